@@ -68,6 +68,7 @@ SUBPAGES: Final = (
         Subpage("papers.letters", "letterhead submission invitation หัวหนังสือ หัวกระดาษ", template="papers/letters.html"),
         Subpage("plans.plan", "timeline", title=_l("History"), arguments={"tab": "history"}),
         Subpage("paper_records.index", template="paper_records/index.html"),
+        Subpage("plan_exchange.index", "exchange sealed แลกเปลี่ยน", template="plan_exchange/index.html"),
         Subpage("plans.readers.index", template="plans/readers.html"),
         of=_newest_plan,
     ),

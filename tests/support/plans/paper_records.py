@@ -64,7 +64,8 @@ class LoneOffice:
         self.unit, self.clock = unit, ManualClock(f"{ADOPTED}T09:30:00+07:00")
         self.cycle = f"FY2571-{'REV' if kind is CycleKind.REVISION else 'NEW'}"
         self.key = f"{self.cycle}/{unit}"
-        self.positions = {"admin": "system_admin@TH"} | {who: f"{role}@{unit}" for who, role in ROLES[unit].items()}
+        roles = ROLES["TH-55" if unit.startswith("TH-") else "NU2"]
+        self.positions = {"admin": "system_admin@TH"} | {who: f"{role}@{unit}" for who, role in roles.items()}
         fill_once(url, ("lone office", unit, kind, serves), lambda: self._prepare(url, kind, serves or unit))
         self.engine = install.open_engine(url, clock=self.clock)
         self.store = DirectoryStore(data_dir / "files")

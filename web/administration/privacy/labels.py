@@ -31,6 +31,7 @@ TABLE_WORDS: Final[dict[str, LazyString]] = {
     "action_screening": _l("Screening results"),
     "approval_file": _l("Attached files"),
     "plan_registration": _l("Registration"),
+    "plan_issued_file": _l("Files to send"),
     "plan_paper_record": _l("Paper records"),
     "plan_wet_signature_consent": _l("A signature on paper"),
     "org_scope": _l("Installation scope"),

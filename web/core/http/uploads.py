@@ -158,10 +158,16 @@ class Reception:
 
 @contextmanager
 def receiving(
-    store: FileStore, sent: Sequence[FileStorage], role: FileRole | None = None, *, photographs: bool = False
+    store: FileStore,
+    sent: Sequence[FileStorage],
+    role: FileRole | None = None,
+    *,
+    photographs: bool = False,
+    kinds: Sequence[FileKind] = (),
 ) -> Iterator[Reception]:
     """Receive files one after the other; whatever does not stay leaves nothing behind."""
-    coming, also = Reception(), chosen_kinds(PHOTOGRAPHS if photographs or role in PHOTOGRAPHED else ())
+    coming = Reception()
+    also = (*kinds, *chosen_kinds(PHOTOGRAPHS if photographs or role in PHOTOGRAPHED else ()))
     try:
         for file in sent:
             name = file.filename or ""

@@ -21,7 +21,9 @@ from web.core.permissions.access_terms import (
 )
 
 
-def _lines(own: frozenset[str], answer: Answer = Answer.YES, *, anywhere: frozenset[str] = NOBODY) -> tuple[Line, ...]:
+def plan_lines(
+    own: frozenset[str], answer: Answer = Answer.YES, *, anywhere: frozenset[str] = NOBODY
+) -> tuple[Line, ...]:
     """Return the answers about the own plan and those of other provinces."""
     allowed = {Thing.OWN_PLAN: own | anywhere, Thing.NEIGHBOURS_PLAN: anywhere, Thing.FAR_PLAN: anywhere}
     plans = (
@@ -30,21 +32,23 @@ def _lines(own: frozenset[str], answer: Answer = Answer.YES, *, anywhere: frozen
     return (*plans, line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN))
 
 
-_NO_SUCH_TASK: Final = _lines(PROVINCE, Answer.UNKNOWN, anywhere=OVERSEERS)
+_NO_SUCH_TASK: Final = plan_lines(PROVINCE, Answer.UNKNOWN, anywhere=OVERSEERS)
 _ORDERING: Final = frozenset({"governor", "province_committee"})
 ROUTES: Final = under(
     "plans",
-    Route("GET", "paper_records.index", _l("Paper records"), _lines(PROVINCE, anywhere=OVERSEERS)),
+    Route("GET", "paper_records.index", _l("Paper records"), plan_lines(PROVINCE, anywhere=OVERSEERS)),
     Route(
         "POST",
         "paper_records.allow_signatures",
         _l("Stop allowing signatures on paper"),
-        _lines(frozenset({"governor"})),
+        plan_lines(frozenset({"governor"})),
     ),
     Route("GET", "paper_records.record", _l("Record the letter"), _NO_SUCH_TASK),
     Route("POST", "paper_records.record", _l("Record the letter"), _NO_SUCH_TASK),
-    Route("GET", "paper_records.closing_order", _l("Shorten the comment period"), _lines(_ORDERING)),
-    Route("POST", "paper_records.closing_order", _l("Shorten the comment period"), _lines(_ORDERING, Answer.CHECKED)),
-    Route("GET", "paper_records.earlier_work", _l("Work done before adoption"), _lines(PLANNERS)),
-    Route("POST", "paper_records.earlier_work", _l("Work done before adoption"), _lines(PLANNERS, Answer.CHECKED)),
+    Route("GET", "paper_records.closing_order", _l("Shorten the comment period"), plan_lines(_ORDERING)),
+    Route(
+        "POST", "paper_records.closing_order", _l("Shorten the comment period"), plan_lines(_ORDERING, Answer.CHECKED)
+    ),
+    Route("GET", "paper_records.earlier_work", _l("Work done before adoption"), plan_lines(PLANNERS)),
+    Route("POST", "paper_records.earlier_work", _l("Work done before adoption"), plan_lines(PLANNERS, Answer.CHECKED)),
 )

@@ -68,6 +68,8 @@ KIND_OF_TYPE: Final = {kind.media_type: kind for kind in KINDS}
 KIND_NAMES: Final = tuple(kind.name for kind in KINDS)
 USUAL: Final = ("pdf", "docx", "xlsx")
 """What is accepted unless an installation says otherwise."""
+SEALED_PDF: Final = FileKind("sealed-pdf", PDF, (".pdf",), "PDF")
+"""A PDF that may embed data. A caller accepts it only after it has verified the seal."""
 PHOTOGRAPHS: Final = ("png", "jpg")
 
 

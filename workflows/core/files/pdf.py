@@ -33,18 +33,19 @@ _HARMFUL: Final = (
     ("program", _any_of("Launch", "RichMedia", "EmbeddedFile", "EmbeddedFiles", "GoToE"), "a PDF without attachments"),
     ("encrypted", _any_of("Encrypt"), "a PDF without a password or restrictions"),
 )
+_EMBEDDING: Final = _any_of("EmbeddedFile", "EmbeddedFiles")
 _OBJECT_STREAM: Final = _any_of("ObjStm")
 _BEGIN: Final = re.compile(rb"[0-9]\s+obj\b")
 _PACKED: Final = re.compile(rb"/Filter\s*\[?\s*/(?:FlateDecode|Fl)\s*\]?\s*(?=[/>])")
 _FORBIDDEN_THERE: Final = re.compile(rb"[()%#]|/DecodeParms|/DP\b|/F\s")
 
 
-def check_pdf(file: IO[bytes], size: int, limits: Limits) -> None:
+def check_pdf(file: IO[bytes], size: int, limits: Limits, *, may_embed: bool = False) -> None:
     """Look through a PDF file.
 
     Names of actions are found wherever they stand: in plain objects, in object streams (which are unpacked, counted),
     spelled with escapes. What cannot be looked into is refused: encrypted files, object streams packed in an unusual
-    way.
+    way. With `may_embed`, plain objects may hold attachments.
 
     Raises:
         FileRefused: It has no end, is an archive too, or holds scripts, programs, attachments or encryption.
@@ -64,7 +65,7 @@ def check_pdf(file: IO[bytes], size: int, limits: Limits) -> None:
             break
         window = window[-_OVERLAP:] + piece
         done += len(piece)
-        _refuse_harmful(window)
+        _refuse_harmful(_EMBEDDING.sub(b" ", window) if may_embed else window)
         begin = done - len(window)
         until = len(window) if done >= size else len(window) - _DICTIONARY
         for found in _OBJECT_STREAM.finditer(window, max(0, looked - begin), max(0, until)):

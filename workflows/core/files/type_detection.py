@@ -17,7 +17,7 @@ from workflows.core.files.archives import START as ARCHIVE_START
 from workflows.core.files.archives import Archive, broken
 from workflows.core.files.errors import FileRefused
 from workflows.core.files.image_size import JPEG_START, PNG_START, check_pixels
-from workflows.core.files.kinds import DOCX, JPEG, KIND_OF_TYPE, ODS, ODT, PDF, PNG, PPTX, XLSX, FileKind
+from workflows.core.files.kinds import DOCX, JPEG, KIND_OF_TYPE, ODS, ODT, PDF, PNG, PPTX, SEALED_PDF, XLSX, FileKind
 from workflows.core.files.limits import CHUNK, Budget, Limits, too_much
 from workflows.core.files.pdf import START as PDF_START
 from workflows.core.files.pdf import check_pdf
@@ -47,7 +47,7 @@ def recognise(path: Path, *, name: str, declared: str, kinds: Sequence[FileKind]
     size = path.stat().st_size
     if size == 0:
         raise FileRefused("Expected a file with content, but it is empty.", reason="empty")
-    kind = _kind(path, size, limits)
+    kind = _kind(path, size, limits, sealed=SEALED_PDF in kinds)
     if kind not in kinds:
         raise _other()
     if not kind.fits_name(name) or not kind.fits_declaration(declared):
@@ -60,12 +60,12 @@ def recognise(path: Path, *, name: str, declared: str, kinds: Sequence[FileKind]
     return kind
 
 
-def _kind(path: Path, size: int, limits: Limits) -> FileKind:
+def _kind(path: Path, size: int, limits: Limits, *, sealed: bool) -> FileKind:
     with path.open("rb") as file:
         start = file.read(CHUNK)
         if start.startswith(PDF_START) and _is_known_as("pdf", start):
-            check_pdf(file, size, limits)
-            return KIND_OF_TYPE[PDF]
+            check_pdf(file, size, limits, may_embed=sealed)
+            return SEALED_PDF if sealed else KIND_OF_TYPE[PDF]
         if start.startswith(ARCHIVE_START):
             return KIND_OF_TYPE[check_document(file, size, limits)]
         if start.startswith((PNG_START, JPEG_START)):

@@ -140,7 +140,8 @@ class Offer(Base):
     __table_args__ = (Index("ix_content_offer_project", "document_id", "province", "uid"),)  # to a plan, from whom
 
     id: Mapped[Key]
-    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"))  # the cluster's plan
+    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"))  # the plan that `find_offer_holder` names
+    reference: Mapped[Txt] = mapped_column(default="", server_default="")  # what an imported file calls it
     province: Mapped[Txt]
     uid: Mapped[Txt]  # of the project in the province's plan
     edition: Mapped[int]  # of that plan, at work or sealed

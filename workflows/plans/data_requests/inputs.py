@@ -101,21 +101,34 @@ def keep_external_input(
     """Store an external member's input. Returns the name, key and variables of the message for the cluster.
 
     A punctual letter from before adoption reached the cluster on paper. It is no addendum, and needs no message if
-    the collection has closed here.
+    the collection has closed here. Nor does a further letter, unless it is an addendum that needs a new task.
     """
     due = due_row(session, session.get_one(Cycle, cluster.cycle_id), "cluster_inputs", paper.sender)
     is_closed, key = takes_only_addenda(cluster), input_key(cluster.plan_key, paper.sender)
     is_late = due is not None and paper.dated > as_day(due.due)
     is_addendum = is_closed and (is_late or paper.dated >= adopted_on(session, cluster.unit, paper.entered_at))
-    session.add(
-        ClusterInput(
-            document_id=cluster.id, province=paper.sender, projects=text(given, "projects"), comment="",
-            summary=text(given, "summary"), received_at=paper.entered_at, sent_by=paper.recorded_by, paper_id=paper.id,
-            late=is_late, state=InputState.ADDENDUM if is_addendum else InputState.RECEIVED,
-        )
-    )  # fmt: skip
+    if is_addendum:
+        needs_message = not _waiting_from(session, cluster, paper.sender)
+    else:
+        needs_message = not is_closed and not _inputs(session, cluster, ClusterInput.province == paper.sender)
+    received = ClusterInput(
+        document_id=cluster.id,
+        province=paper.sender,
+        projects=text(given, "projects"),
+        summary=text(given, "summary"),
+        comment="",
+        received_at=paper.entered_at,
+        sent_by=paper.recorded_by,
+        paper_id=paper.id,
+        late=is_late,
+        state=InputState.ADDENDUM if is_addendum else InputState.RECEIVED,
+    )
+    session.add(received)
     session.flush()
-    if is_closed and not is_addendum:
+    if is_addendum and cluster.state in FINAL_STATES:
+        _settle(session, cluster, [received], InputState.CARRIED_OVER, now=paper.entered_at)
+        return None
+    if not needs_message:
         return None
     name = provinces()[paper.sender].name_th
     told = {"unit": paper.sender, "name": name, "late": is_addendum, "key": key, "signed": is_signed(cluster)}

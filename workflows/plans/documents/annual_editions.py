@@ -52,6 +52,10 @@ class AnnualEdition(Protocol):
         """Return the printer for a template version."""
         ...
 
+    def reduced_to(self, file: bytes) -> AnnualEdition:
+        """Return a copy that prints a reduced content file, without the office's own checks and their authors."""
+        ...
+
     def with_replies(self, session: Session, edition: Edition, today: dt.date) -> AnnualEdition:
         """Return a copy that includes the screening results and the ministries' answers."""
         ...

@@ -18,6 +18,8 @@ class PaperKind(StrEnum):
     EXTERNAL_DECISION = "external_decision"  # a letter that reports decisions of national bodies
     TO_CLUSTER = "to_cluster"  # what a province sent to its external cluster
     FROM_MEMBER = "from_member"  # what an external member province sent to a cluster
+    FROM_CLUSTER = "from_cluster"  # an external cluster's answers, in a sealed file
+    RECEIVED_EDITION = "received_edition"  # an edition of an external unit, in a sealed file
     AGENCY_REPLY = "agency_reply"
     WET_SIGNATURE = "wet_signature"
     BEFORE_ADOPTION = "before_adoption"  # one stage that was done before the unit's adoption date

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from typing_extensions import override
 
-from engine import Task
+from engine import Task, TaskFilter
 from workflows.core.form_values import mapping, text
 from workflows.organization.approvals.commands import Attachment, Command, Target
 from workflows.organization.approvals.models import ApprovalRequest
@@ -23,6 +23,7 @@ from workflows.plans.paper_records.errors import BodyWorksHere, PaperIncomplete,
 from workflows.plans.paper_records.recording import DATE, NUMBER, Letter
 from workflows.plans.rules.paper_source import FROM_MEMBER, TO_CLUSTER
 from workflows.plans.schedule.cycles import plan_key
+from workflows.plans.states import Level
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -108,6 +109,14 @@ class RecordClusterLetter(TaskLetter):
         if is_input and (message := keep_external_input(uow.session, document, paper, self.answers)):
             with uow.as_system():
                 uow.messages.correlate(*message)
+
+
+def waiting_letter_task(read: UnitOfWork, document: Document, partner: str) -> Task | None:
+    """Return the open task that records the letter to an external cluster, or from an external member."""
+    process_id, element_id = FROM_MEMBER if document.level == Level.CLUSTER else TO_CLUSTER
+    waiting = read.tasks.find(TaskFilter(business_key=document.plan_key, element_id=element_id))
+    tasks = (read.tasks.get(task.id) for task in waiting if task.process_id == process_id)
+    return next((task for task in tasks if _parties(task, document)[2] == partner), None)
 
 
 def _parties(task: Task, document: Document) -> tuple[PaperKind, str, str]:

@@ -228,7 +228,7 @@ def _by_real_dates(
                 (took if came_late(step.due, step.opened_at) else late).append(
                     days_late(session, step, paper, working_days)
                 )
-        is_one_of_many = latest.kind in {PaperKind.AGENCY_REPLY, PaperKind.FROM_MEMBER}
+        is_one_of_many = latest.kind in {PaperKind.AGENCY_REPLY, PaperKind.FROM_MEMBER, PaperKind.RECEIVED_EDITION}
         ended_it = not is_one_of_many and (not own or own[-1].paper_id == latest.id)
         entered = finished.get(key)
         found[key] = Finished(

@@ -49,6 +49,13 @@ TABLES: Final = (
         "plain:kind,stage,sender,capacity text:reference person:recorded_by,confirmed_by",
         RECORD,
     ),
+    table(
+        "plan_issued_file",
+        Way.BY_LAW,
+        "plain:kind,recipient,pdf text:letter_number data:data person:issued_by",
+        ("what was sent to another office under seal, and by whom", DUTY, "the planners; the recipient", ARCHIVED),
+    ),
+    table("plan_received_file", Way.NONE, "plain:kind,sender,sha256,content_sha256", NOTHING),
     table("plan_wet_signature_consent", Way.BY_LAW, "plain:position person:person_id", _FROM_PAPER),
     table(
         "org_scope",

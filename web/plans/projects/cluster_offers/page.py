@@ -18,7 +18,6 @@ from web.plans.panels.late_inputs import sender_of
 from web.plans.projects.cluster_offers.duplicates import Duplicates, beside, lines_beside, read_of
 from web.plans.working_copy import Workspace
 from workflows.core.money import format_baht
-from workflows.organization.geography import provinces_around
 from workflows.plans.content.models import Offer, SealedProject
 from workflows.plans.content.new_plan.copying import copies_in
 from workflows.plans.content.objects.tree import Content
@@ -29,6 +28,8 @@ from workflows.plans.content.offers.queries import (
     Offered,
     State,
     counting,
+    find_offer_holder,
+    get_offer_holder,
     held_in,
     homes_in,
     lines_of,
@@ -38,12 +39,12 @@ from workflows.plans.content.offers.queries import (
     sealed_with,
     with_its_others,
 )
-from workflows.plans.content.offers.sending import hash_of
+from workflows.plans.content.offers.sending import hash_of, member_provinces
 from workflows.plans.content.projects.budget_totals import unread_amounts
 from workflows.plans.content.projects.summaries import Summary, summary_of
 from workflows.plans.content.similarity.across_plans import Near
 from workflows.plans.content.storage.cache import content_of
-from workflows.plans.data_requests.inputs import find_cluster, get_cluster, is_signed, takes_only_addenda
+from workflows.plans.data_requests.inputs import is_signed, takes_only_addenda
 from workflows.plans.models import Document
 from workflows.plans.queries.registers import inputs_to
 from workflows.plans.states import Level
@@ -87,7 +88,8 @@ def offers_title(level: str) -> str:
 
 def sent(read: Reading, space: Workspace) -> dict[str, Any]:
     """Return a province's offers, and a page of the projects that the cluster does not have as they stand."""
-    cluster, content, unit = find_cluster(read.session, space.document), space.content, space.document.unit
+    cluster = find_offer_holder(read.session, space.document, read.now)
+    content, unit = space.content, space.document.unit
     if cluster is None:
         return {"cluster": None}
     every = offers_to(read.session, cluster, Offer.province == unit)
@@ -102,21 +104,22 @@ def sent(read: Reading, space: Workspace) -> dict[str, Any]:
     ]
     part, of_offers = offset_page("page", len(found)), offset_page("offers", len(made))
     lines = part.slice(found)
-    duplicates = Duplicates.of_province(read, space, cluster) if lines else None
+    duplicates = Duplicates.of_province(read, space, cluster) if lines and cluster is not space.document else None
     alike = {
         one.uid: [(other, near, lines_beside(one, other)) for other, near in duplicates.of(one.uid)]
         for one in lines
         if duplicates is not None
     }
     return {
-        "cluster": cluster, "is_late": takes_only_addenda(cluster), "is_signed": is_signed(cluster),
+        "cluster": cluster, "is_external": cluster is space.document,
+        "is_late": takes_only_addenda(cluster), "is_signed": is_signed(cluster),
         "offers": of_offers.slice(list(made.values())), "of_offers": of_offers,
         "has_taken": bool(in_cluster(read, space.document).keys() & content.items.keys()),
         "changed": changed, "lines": lines, "part": part, "is_narrowed": bool(words or only),
         **_of_merged(read, cluster, every), "has_offered_all": bool(there & content.items.keys()),
         "duplicates": duplicates, "alike": alike, "resized": _resized(read, space, cluster, list(made.values())),
         "unread": {one.uid: unread_amounts(content, one.uid) for one in lines},
-        "neighbours": [code for code in provinces_around(cluster.unit) if code != unit],
+        "neighbours": [code for code in member_provinces(cluster) if code != unit],
         "task": next(iter(_tasks(read, space, "cluster_input")), None),
     }  # fmt: skip
 
@@ -140,7 +143,7 @@ def received(read: Reading, space: Workspace) -> dict[str, Any]:
 def one_offer(read: Reading, space: Workspace, offer_id: int) -> dict[str, Any]:
     """Return an offer to its province or to its cluster; raises PlanNotFound for that of others."""
     is_cluster = space.document.level == Level.CLUSTER
-    cluster = space.document if is_cluster else get_cluster(read.session, space.document)
+    cluster = space.document if is_cluster else get_offer_holder(read.session, space.document, read.now)
     own = () if is_cluster else (Offer.province == space.document.unit,)
     offered, every = with_its_others(read.session, cluster, offer_id, *own)
     sealed, counts = sealed_with(read.session, offered.row), counting(every)[offered.key]
@@ -159,7 +162,7 @@ def offers_at(read: Reading, space: Workspace, uid: str) -> dict[str, Any] | Non
     """Return for the page of a project what went into it, or how its offer stands; None without a cluster."""
     if space.document.level == Level.CLUSTER:
         return {"held": held_in(read.session, space.document, [space.content.items[uid]])}
-    if (cluster := find_cluster(read.session, space.document)) is None:
+    if (cluster := find_offer_holder(read.session, space.document, read.now)) is None:
         return None
     key = space.document.unit, uid
     own = counting(offers_of(read.session, cluster, key)).get(key)
@@ -168,7 +171,7 @@ def offers_at(read: Reading, space: Workspace, uid: str) -> dict[str, Any] | Non
 
 def in_cluster(read: Reading, province: Document) -> dict[str, Offered]:
     """Return by uid the offers of a province's projects that stand in its cluster's plan."""
-    cluster = find_cluster(read.session, province) if province.level == Level.PROVINCE else None
+    cluster = find_offer_holder(read.session, province, read.now) if province.level == Level.PROVINCE else None
     offers = offers_to(read.session, cluster, Offer.province == province.unit, Offer.into != "") if cluster else []
     return {uid: one for uid, one in {one.row.uid: one for one in offers}.items() if one.state in IN_THE_PLAN}
 
@@ -224,7 +227,7 @@ def _resized(
 
     The cluster reads its working copy; a province only the newest edition that is open to it.
     """
-    if not (taken := [one for one in offers if one.state is State.TAKEN]):
+    if cluster.level != Level.CLUSTER or not (taken := [one for one in offers if one.state is State.TAKEN]):
         return {}
     copies: Mapping[str, Summary | SealedProject]
     if space.document.level == Level.CLUSTER:

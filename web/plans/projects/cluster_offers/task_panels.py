@@ -25,6 +25,7 @@ from workflows.plans.content.offers.queries import (
     Offered,
     State,
     counting,
+    find_offer_holder,
     listed,
     offers_to,
     sealed_last,
@@ -81,10 +82,10 @@ def waiting_slots(read: Reading, task: Task) -> Contribution | None:
 
 @blueprint.app_template_global()
 def has_offers(plan_key: str) -> bool:
-    """Tell whether a plan can receive or send offers. A province needs a cluster plan in the same cycle."""
+    """Tell whether a plan can receive or send offers. A province needs a cluster in this cycle or elsewhere."""
     with reading_at_hand() as read:
         document = get_document(read.session, plan_key)
-        return document.level == Level.CLUSTER or find_cluster(read.session, document) is not None
+        return document.level == Level.CLUSTER or find_offer_holder(read.session, document, read.now) is not None
 
 
 @blueprint.app_template_global()

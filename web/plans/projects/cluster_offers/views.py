@@ -16,10 +16,13 @@ from web.plans.projects.blueprint import blueprint
 from web.plans.projects.cluster_offers.duplicates import duplicates_of
 from web.plans.projects.cluster_offers.page import ANSWER_WORDS, WORDS, offers_title, one_offer, received, sent
 from web.plans.working_copy import plan_to_write, workspace
+from workflows.plans.content.models import Offer
 from workflows.plans.content.offers.answering import Reply, answer
 from workflows.plans.content.offers.queries import State
 from workflows.plans.content.offers.sending import LONGEST_TEXT, offer, withdraw
 from workflows.plans.content.similarity.duplicate_search import Progress, Seeker, order_search, progress_of
+from workflows.plans.editions.lifecycle import get_document
+from workflows.plans.exchange.queries import partners_of
 from workflows.plans.states import Level
 
 _ONE_AT_A_TIME: Final = threading.Lock()
@@ -74,7 +77,9 @@ def send_offers(cycle: str, unit: str) -> Response:
     key, form = _key(cycle, unit), request.form
     uids, note, provinces = form.getlist("uid"), form.get("note", ""), form.getlist("province")
     late = transact(lambda uow: [bool(one.input_id) for one in offer(uow, key, uids, note=note, provinces=provinces)])
-    if any(late):
+    if late and _external_partners(key):
+        flash(_("The offers are saved. The cluster gets them when you send it a sealed file."), "done")
+    elif any(late):
         flash(_("Projects that were offered after the closing, as an addendum: %(count)s", count=len(late)), "done")
     elif count := len(late):
         flash(_("Projects that were sealed and offered to the cluster: %(count)s", count=count), "done")
@@ -103,7 +108,12 @@ def answer_offer(cycle: str, unit: str, offer_id: int) -> Response:
         into=form.get("into", ""), with_parts="with_parts" in form,
     )  # fmt: skip
     left = transact(lambda uow: answer(uow, key, offer_id, reply))
-    told = _("The province is notified of the answer.")
+    with reading() as read:
+        province = read.session.get_one(Offer, offer_id).province
+    if province in _external_partners(key):
+        told = _("The answer is saved. The province gets it when you send it a sealed file.")
+    else:
+        told = _("The province is notified of the answer.")
     following = _("On the project page, choose what it supports in this plan.")
     flash(f"{told} {following}" if reply.outcome == State.TAKEN else told, "done")
     if left:
@@ -117,8 +127,16 @@ def withdraw_offer(cycle: str, unit: str, offer_id: int) -> Response:
     """Take back an offer that has no answer."""
     key = _key(cycle, unit)
     transact(lambda uow: withdraw(uow, key, offer_id))
-    flash(_("The offer is withdrawn, and the cluster is notified."), "done")
+    if _external_partners(key):
+        flash(_("The offer is withdrawn. If the cluster already has it, send a new sealed file."), "done")
+    else:
+        flash(_("The offer is withdrawn, and the cluster is notified."), "done")
     return redirect(url_for("projects.offers", cycle=cycle, unit=unit), code=303)
+
+
+def _external_partners(plan_key: str) -> list[str]:
+    with reading() as read:
+        return partners_of(read.session, get_document(read.session, plan_key), read.now)
 
 
 def _key(cycle: str, unit: str) -> str:

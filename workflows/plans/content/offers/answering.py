@@ -41,12 +41,14 @@ from workflows.plans.content.offers.queries import (
 )
 from workflows.plans.content.offers.sending import said_in, sealed_offer
 from workflows.plans.content.queries import edition_content
-from workflows.plans.content.storage.offer_notifications import province_of, tell_of_offers
+from workflows.plans.content.storage.offer_notifications import province_of, source_key, tell_of_offers
 from workflows.plans.content.storage.working_copy import WorkingCopy, writing
 from workflows.plans.data_requests.inputs import find_cluster, is_signed
-from workflows.plans.editions.lifecycle import get_document
+from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.errors import InputTooLate, PlanNotFound, ReasonRequired
+from workflows.plans.exchange.queries import received_edition
 from workflows.plans.models import Document
+from workflows.plans.states import Level
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -108,8 +110,7 @@ def answer(uow: UnitOfWork, plan_key: str, offer_id: int, reply: Reply) -> str:
         if before and before.state == State.MERGED and is_undone and not is_signed(copy.document):
             take_out(uow.session, copy, before, around)
         if reply.outcome != State.DECLINED and not repeats:
-            source = province_of(uow.session, copy.document, row)
-            origin = Origin(plan=source.plan_key, edition=row.edition, uid=row.uid, offer=row.sha256)
+            origin = Origin(plan=source_key(copy.document, row), edition=row.edition, uid=row.uid, offer=row.sha256)
             into = _work_in(uow, copy, row, origin, every, into=into, with_parts=with_parts)
         is_bare = (
             into is not None and reply.outcome == State.MERGED and not parts_from(copy.part(into), into, row, every)
@@ -201,16 +202,26 @@ def _keep(
         row.answered_at, row.answered_by = uow.now, uow.actor.id
     uow.session.flush()
     copy.leaving.forget()
-    readers = province_of(uow.session, copy.document, row)
+    if (readers := province_of(uow.session, copy.document, row)) is None:
+        return
     into_from = province_behind(project, copy.document) if project and outcome is State.MERGED else ""
     tell_of_offers(uow.session, readers, [row], now=uow.now, is_bare=is_bare, into_from=into_from)
 
 
 def _read_by(uow: UnitOfWork, cluster: Document, origin: Origin) -> Content:
-    other = get_document(uow.session, origin.plan)
-    is_member = find_cluster(uow.session, other) is cluster
-    if is_member and origin.edition in readable(uow.session, other, Reader.PARTNER, tuple).editions.values():
-        source = edition_content(uow, origin.plan, origin.edition).content
-        if origin.uid in source.items and isinstance(source.items[origin.uid].body, Project):
-            return source
+    source = _readable_edition(uow, cluster, origin)
+    if source is not None and origin.uid in source.items and isinstance(source.items[origin.uid].body, Project):
+        return source
     raise PlanNotFound(f"Expected {origin.uid} in an edition that {cluster.unit} reads, but it is in none.")
+
+
+def _readable_edition(uow: UnitOfWork, cluster: Document, origin: Origin) -> Content | None:
+    province = find_document(uow.session, origin.plan)
+    if province is None:
+        file, content = received_edition(uow.session, cluster, origin.unit)
+        is_named = (content.frame.plan, file.edition) == (origin.plan, origin.edition)
+        return content if is_named and cluster.level == Level.CLUSTER and not cluster.is_action_plan else None
+    is_member = find_cluster(uow.session, province) is cluster
+    if is_member and origin.edition in readable(uow.session, province, Reader.PARTNER, tuple).editions.values():
+        return edition_content(uow, origin.plan, origin.edition).content
+    return None

@@ -17,6 +17,7 @@ from workflows.plans.content.objects.kinds import Activity, Body, Project
 from workflows.plans.content.objects.rows import read_file
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.storage.sealing import sealed_bytes
+from workflows.plans.data_requests.inputs import external_cluster, find_cluster
 from workflows.plans.editions.lifecycle import find_edition, last_number
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import ClusterInput, Document, Edition
@@ -33,8 +34,8 @@ class State(StrEnum):
     WITHDRAWN = "withdrawn"
     REPLACED = "replaced"  # by a later one of the same project, before it was answered
     LATE = "late"  # never stored: it is open, and its addendum is not settled
-    KEPT = "kept"  # never stored: it is open, and its addendum is kept for later or the cluster's plan has ended
-    GONE = "gone"  # never stored: it was taken or merged, and the cluster has removed that project
+    KEPT = "kept"  # stored only on import: its addendum is kept for later, or the cluster's plan has ended
+    GONE = "gone"  # stored only on import: it was taken or merged, and the cluster has removed that project
 
 
 IN_THE_PLAN: Final = frozenset({State.TAKEN, State.MERGED})
@@ -76,6 +77,21 @@ class Offered:
     def is_admitted(self) -> bool:
         """Whether it came in time, or its addendum was taken in."""
         return self.addendum is None or self.addendum.state in {InputState.RECEIVED, InputState.ACCEPTED}
+
+
+def find_offer_holder(session: Session, province: Document, now: dt.datetime) -> Document | None:
+    """Return the plan that holds a province's offers: the cluster's, or its own if the cluster is external."""
+    if (cluster := find_cluster(session, province)) is not None:
+        return cluster
+    can_offer = not province.is_action_plan and not province.is_registered
+    return province if can_offer and external_cluster(session, province, now) else None
+
+
+def get_offer_holder(session: Session, province: Document, now: dt.datetime) -> Document:
+    """Return the same, or raise `PlanNotFound`."""
+    if (holder := find_offer_holder(session, province, now)) is None:
+        raise PlanNotFound(f"Expected a cluster for {province.unit} in this cycle, but there is none.")
+    return holder
 
 
 def offers_to(session: Session, cluster: Document, *only: ColumnElement[bool]) -> list[Offered]:
@@ -170,6 +186,8 @@ def sealed_with(session: Session, offer: Offer) -> Content:
 
 
 def _state(cluster: Document, row: Offer, addendum: ClusterInput | None, *, stands: bool) -> State:
+    if cluster.level != Level.CLUSTER:  # An external cluster states in its file what has become of the offer.
+        return State(row.state)
     if row.state in IN_THE_PLAN and not stands:
         return State.GONE
     late = addendum.state if addendum is not None else None

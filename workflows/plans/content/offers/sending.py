@@ -6,9 +6,7 @@ import hashlib
 from collections.abc import Collection, Sequence
 from typing import TYPE_CHECKING, Final
 
-from sqlalchemy.orm import Session
-
-from workflows.organization.geography import provinces_around
+from workflows.organization.geography import cluster_of, provinces_around
 from workflows.plans.content.errors import ContentRefused
 from workflows.plans.content.models import Offer
 from workflows.plans.content.new_plan.copying import detached
@@ -22,6 +20,7 @@ from workflows.plans.content.offers.queries import (
     Offered,
     State,
     counting,
+    get_offer_holder,
     listed,
     offers_to,
     sent_by,
@@ -35,7 +34,6 @@ from workflows.plans.content.storage.working_copy import writable
 from workflows.plans.data_requests.inputs import (
     ADDENDUM_MESSAGE,
     add_addendum,
-    get_cluster,
     keep_offered,
     takes_only_addenda,
 )
@@ -67,11 +65,11 @@ def offer(
         TooManyOffers: The province has made as many as it may.
     """
     session, province = uow.session, writable(uow, plan_key)
-    cluster, content = _held_cluster(session, province), content_of(session, province)
+    cluster, content = _locked_holder(uow, province), content_of(session, province)
     _ensure_projects(content, uids)
     if not (note := said_in(note, field="note")):
         raise GainUntold(field="note")
-    serves = " ".join(sorted({province.unit} | (set(provinces) & set(provinces_around(cluster.unit)))))
+    serves = " ".join(sorted({province.unit} | (set(provinces) & set(member_provinces(cluster)))))
     earlier = offers_to(session, cluster, Offer.province == province.unit)
     had, (last, is_draft) = counting(earlier), last_number(session, province)
     made = []
@@ -85,7 +83,7 @@ def offer(
         raise TooManyOffers(most=MOST_OFFERS)
     session.add_all(made)
     session.flush()
-    if not made:
+    if not made or cluster is province:  # An external cluster learns of them from a file.
         return made
     if not takes_only_addenda(cluster):
         _as_input(uow, province, cluster)
@@ -104,7 +102,7 @@ def withdraw(uow: UnitOfWork, plan_key: str, offer_id: int) -> None:
         OfferChanged: It has its answer, or was sent anew.
     """
     province = writable(uow, plan_key)
-    cluster = _held_cluster(uow.session, province)
+    cluster = _locked_holder(uow, province)
     offered, _every = with_its_others(uow.session, cluster, offer_id, Offer.province == province.unit)
     row = offered.row
     if row.state == State.WITHDRAWN:
@@ -112,6 +110,8 @@ def withdraw(uow: UnitOfWork, plan_key: str, offer_id: int) -> None:
     if row.state != State.OPEN:
         raise OfferChanged(state=row.state)
     row.state, row.turn = State.WITHDRAWN, row.turn + 1
+    if cluster is province:
+        return
     if offered.addendum is not None:
         left = sent_by(uow.session, cluster, province.unit, Offer.input_id == row.input_id)
         offered.addendum.projects = listed(left)["projects"]
@@ -147,11 +147,16 @@ def said_in(typed: str, *, field: str) -> str:
     return said
 
 
-def _held_cluster(session: Session, province: Document) -> Document:
-    """Return the cluster's plan; its closing, its answers and other offers wait until the transaction ends."""
-    cluster = get_cluster(session, province)
-    session.refresh(cluster, with_for_update=True)
-    return cluster
+def member_provinces(holder: Document) -> list[str]:
+    """Return the provinces that the offers in a plan can serve."""
+    return provinces_around(cluster_of(holder.unit) or holder.unit)
+
+
+def _locked_holder(uow: UnitOfWork, province: Document) -> Document:
+    """Return the plan that holds the offers. Its closing, answers and other offers wait for this transaction."""
+    holder = get_offer_holder(uow.session, province, uow.now)
+    uow.session.refresh(holder, with_for_update=True)
+    return holder
 
 
 def _ensure_projects(content: Content, uids: Sequence[str]) -> None:

@@ -11,13 +11,18 @@ from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
 from workflows.organization.positions.capacities import holders_of_any
 from workflows.plans.content.models import Offer
-from workflows.plans.editions.lifecycle import drafters_of, get_document
+from workflows.plans.editions.lifecycle import drafters_of, find_document
 from workflows.plans.models import Document
 
 
-def province_of(session: Session, cluster: Document, row: Offer) -> Document:
-    """Return the plan from which an offer came."""
-    return get_document(session, f"{cluster.plan_key.partition('/')[0]}/{row.province}")
+def source_key(cluster: Document, row: Offer) -> str:
+    """Return the key of the plan from which an offer came."""
+    return f"{cluster.plan_key.partition('/')[0]}/{row.province}"
+
+
+def province_of(session: Session, cluster: Document, row: Offer) -> Document | None:
+    """Return that plan, unless it is written in another installation."""
+    return find_document(session, source_key(cluster, row))
 
 
 def tell_of_offers(

@@ -51,8 +51,9 @@ class Leaving:
         for held in {(one.province, one.uid): one for one in offers if one.into}.values():
             if held.into in touched:
                 hashes = {one.sha256 for one in offers if (one.province, one.uid) == (held.province, held.uid)}
-                if fate := self._fate(held, hashes, rows):
-                    tell_of_offers(uow.session, province_of(uow.session, cluster, held), [held], now=uow.now, fate=fate)
+                fate = self._fate(held, hashes, rows)
+                if fate and (province := province_of(uow.session, cluster, held)):
+                    tell_of_offers(uow.session, province, [held], now=uow.now, fate=fate)
 
     def _fate(self, held: Offer, hashes: Collection[str], rows: Mapping[str, ContentObject]) -> Fate | None:
         if any(row.uid == held.into for row in self._rows):

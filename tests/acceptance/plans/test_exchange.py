@@ -1,0 +1,315 @@
+"""Separate installations consolidate projects and share editions by exchanging only PDF files."""
+
+from __future__ import annotations
+
+import io
+import re
+import shutil
+from contextlib import ExitStack, closing
+from dataclasses import replace
+
+import orjson
+import pytest
+from pypdf import PdfReader
+from sqlalchemy import select
+
+from engine import NotAuthorized
+from tests.support.budget.action_plans import ActionOffice
+from tests.support.files.pdf_text import bare
+from tests.support.plans import seals
+from tests.support.plans.exchange import Installation, connect, data_in, texts
+from tests.support.plans.live_blocks import cited_indicator, live, recorded
+from tests.support.plans.paper_records import ADOPTED, NAMES, LoneOffice
+from tests.unit.plans.test_exchange_format import example
+from workflows.core.richtext.blocks import Block, Run
+from workflows.data.releases.commands import withdraw
+from workflows.organization.approvals.models import ApprovalRequest
+from workflows.plans.content.models import Offer
+from workflows.plans.content.objects.annual_values import Evidence
+from workflows.plans.content.objects.kinds import Activity, Project, Section
+from workflows.plans.content.objects.tree import Item
+from workflows.plans.content.objects.values import Answer, Money, Party
+from workflows.plans.content.storage.working_copy import new_uid, writing
+from workflows.plans.exchange.errors import NothingToIssue
+from workflows.plans.exchange.issuing import Dispatch, issue_file
+from workflows.plans.exchange.models import IssuedFile, PackageKind, ReceivedFile
+from workflows.plans.models import ClusterInput, PaperRecord
+from workflows.plans.paper_records.task_letters import RecordClusterLetter
+from workflows.plans.seals.errors import KeyWithdrawn
+from workflows.simulation.replay import plan_content
+from workflows.simulation.replay.sample_plans import Round
+
+OFFERS = "offers:NU1:0"
+NOTE = "ลดไฟป่าข้ามจังหวัด"
+
+
+@pytest.fixture
+def install(sqlite_template, tmp_path):
+    """Return a function that sets up an installation with its own database, files and key."""
+    with ExitStack() as stack:
+
+        def installation(unit, office=LoneOffice, url=None):
+            folder = tmp_path / unit
+            folder.mkdir()
+            url = url or f"sqlite:///{shutil.copyfile(sqlite_template, folder / 'plans.db')}"
+            return Installation(stack.enter_context(closing(office(url, folder, unit))))
+
+        yield installation
+
+
+@pytest.fixture
+def pair(install):
+    cluster, lampang = install("NU1"), install("TH-52")
+    connect(cluster, lampang)
+    return cluster, lampang
+
+
+def add(uow, key, body, parent=None):
+    item = Item(uid=new_uid(), body=body, parent=parent)
+    with writing(uow, key) as copy:
+        copy.add(item)
+    return item.uid
+
+
+def printed(pdf):
+    text = "".join(page.extract_text() for page in PdfReader(io.BytesIO(pdf)).pages)
+    return bare(text)
+
+
+def assert_printed(pdf, *phrases):
+    """Compare only Thai letters, because pypdf can read a vowel mark or tone mark as another character."""
+    pages, *wanted = (re.sub("[^ก-ฮ]", "", text) for text in (printed(pdf), *phrases))
+    assert [phrase for phrase in wanted if phrase not in pages] == []
+
+
+def offer_sample_projects(province, count):
+    """Write the demo's plan of the province, and offer its first projects."""
+    province.do(lambda uow, _key: plan_content.seed_references(uow.session, uow.now))
+    province.do(plan_content.begin, Round.DRAFT, looks_at_all=False)
+    projects = province.content().every(Project)[:count]
+    task = province.planner.get(f"/tasks/{province.office.task('record_cluster_letter').id}")
+    assert f"{province.url}/offers" in texts(task, "//a/@href")
+    province.submit("/offers", "/offers", uid=[project.uid for project in projects], note=NOTE, province="TH-51")
+    return projects
+
+
+def answer(cluster, uid, outcome, reason, **entries):
+    path = f"/offers/{cluster.office.rows(Offer, Offer.uid == uid)[-1].id}"
+    cluster.submit(path, path, outcome=outcome, reason=reason, **entries)
+
+
+def offers_file(serial, *references):
+    """Return the documented example as a later file, with one project for each reference."""
+    offers = [example(uid=f"project-{name[0]}")["offers"][0] | {"reference": name} for name in references]
+    return example() | {"serial": serial, "letter_number": f"ลป 0017.2/{serial}", "offers": offers}
+
+
+def test_two_provinces_and_their_cluster_consolidate_projects_by_exchanging_pdf_files(install):
+    cluster, lampang, chiang_mai = install("NU1"), install("TH-52"), install("TH-50")
+    connect(cluster, lampang, chiang_mai)
+    accepted, declined = offer_sample_projects(lampang, 2)
+    (merged,) = offer_sample_projects(chiang_mai, 1)
+    from_lampang, from_chiang_mai = lampang.issue(OFFERS), chiang_mai.issue(OFFERS)
+    assert_printed(from_lampang, accepted.body.name, NOTE, NAMES["planner"])
+    lampang.confirm(lampang.submit("/exchange", "/exchange/sent"))
+    assert not lampang.office.engine.tasks(element_id="record_cluster_letter")
+
+    task = cluster.planner.get(f"/tasks/{cluster.office.task('record_member_input').id}")
+    assert f"{cluster.url}/exchange/import" in texts(task, "//a/@href")
+    preview, request = cluster.request_import(from_lampang)
+    assert accepted.body.name in preview
+    assert cluster.planner.post(f"{request}/confirm").status_code == 403
+    assert cluster.office.rows(Offer) == []
+    cluster.confirm(request)
+    cluster.receive(from_chiang_mai)
+    assert "already imported" in cluster.refusal(from_lampang)
+    (stored,) = texts(cluster.secretary.get(request), "//a[contains(@href, '/files/')]/@href")
+    with cluster.secretary.get(stored) as download:
+        assert download.data == from_lampang
+
+    office = cluster.office
+    for _member_on_paper in range(2):
+        letter = RecordClusterLetter(office.task("record_member_input").id, office.letter(), {"projects": "ถนน"})
+        office.confirm(office.submit(letter))
+    assert office.open() == ["consolidate"]
+    answer(cluster, accepted.uid, "taken", "ตรงกับประเด็นการพัฒนา")
+    (joint,) = cluster.content().every(Project)
+    answer(cluster, merged.uid, "merged", "พื้นที่ต่อเนื่องกัน", into=joint.uid)
+    answer(cluster, declined.uid, "declined", "เป็นภารกิจของจังหวัดเดียว")
+    office.do("planner", "consolidate", note="รวมแล้ว")
+
+    budgets = [*lampang.content().money(accepted.uid).values(), *chiang_mai.content().money(merged.uid).values()]
+    (joint,) = cluster.content().every(Project)
+    assert sum(cluster.content().money().values()) == sum(budgets) > 0
+    assert (joint.body.objectives, joint.body.places) == (accepted.body.objectives, accepted.body.places)
+    assert joint.body.provinces == ("TH-50", "TH-51", "TH-52")
+    assert "Lampang" in texts(cluster.page(f"/projects/{joint.uid}"), "//*[@data-origin]")[0]
+
+    to_lampang, to_chiang_mai = cluster.issue("answers:TH-52:0"), cluster.issue("answers:TH-50:0")
+    assert [entry["uid"] for entry in data_in(to_chiang_mai)["answers"]] == [merged.uid]
+    assert "Its recipient is Chiang Mai" in lampang.refusal(to_chiang_mai)
+    lampang.receive(to_lampang)
+    chiang_mai.receive(to_chiang_mai)
+    assert (lampang.offer_states(), chiang_mai.offer_states()) == (["taken", "declined"], ["merged"])
+    assert "เป็นภารกิจของจังหวัดเดียว" in texts(lampang.planner.get("/notifications"), "//main")[0]
+    assert joint.body.name in texts(chiang_mai.page("/offers/1"), "//*[@data-answered]")[0]
+    assert f"{lampang.url}/exchange" in texts(lampang.page("?tab=documents"), "//a/@href")
+
+
+def test_later_files_update_and_withdraw_offers_and_late_ones_are_an_addendum(install, database_url):
+    cluster, lampang = install("NU1", url=database_url), install("TH-52")
+    connect(cluster, lampang)
+    cluster.receive(lampang.seal(offers_file(1, "a", "b", "c")))
+    answer(cluster, "project-c", "taken", "ตามมติ")
+
+    assert "Withdrawn offer" in cluster.receive(lampang.seal(offers_file(3, "a2")))
+    assert [offer.state for offer in cluster.office.rows(Offer)] == ["replaced", "withdrawn", "taken", "open"]
+    assert "A newer file" in cluster.refusal(lampang.seal(offers_file(2, "a", "b")))
+    assert "already on record" in cluster.refusal(lampang.seal(offers_file(3, "d") | {"serial": 4}))
+
+    cluster.office.do("planner", "close_gathering")
+    cluster.receive(lampang.seal(offers_file(5, "a2", "d")))
+    cluster.receive(lampang.seal(offers_file(6, "a2", "d", "e")))
+    assert (cluster.offer_states().count("late"), cluster.office.open().count("settle_addendum")) == (2, 1)
+    cluster.office.do("planner", "settle_addendum", "accept")
+    assert cluster.offer_states().count("open") == 3
+    assert "an offer that this plan does not have" in lampang.refusal(cluster.issue("answers:TH-52:0"))
+
+
+def test_a_province_learns_what_became_of_a_withdrawn_a_removed_and_a_deferred_offer(pair):
+    cluster, lampang = pair
+    withdrawn, removed, deferred = (lampang.do(add, Project(name=name)) for name in ("ฝาย", "ถนน", "สะพาน"))
+
+    def send(sender, recipient, contents):
+        sender.order(contents)
+        with sender.office.engine.reading() as read:
+            data = read.session.scalar(select(IssuedFile.data).order_by(IssuedFile.id.desc()))
+        recipient.receive(sender.seal(orjson.loads(data)))
+
+    lampang.submit("/offers", "/offers", uid=[withdrawn, removed], note=NOTE)
+    send(lampang, cluster, OFFERS)
+    answer(cluster, withdrawn, "taken", "ตามมติ")
+    answer(cluster, removed, "taken", "ตามมติ")
+    with (
+        cluster.office.engine.unit_of_work(cluster.office.actor("planner")) as uow,
+        writing(uow, cluster.office.key) as copy,
+    ):
+        copy.remove(copy.content().every(Project)[-1].uid)
+    cluster.office.do("planner", "close_gathering")
+    lampang.submit("/offers/1", "/offers/1/withdraw")
+    lampang.submit("/offers", "/offers", uid=deferred, note=NOTE)
+    send(lampang, cluster, OFFERS)
+    cluster.office.do("planner", "settle_addendum", "carry_over", comment="พิจารณาปีหน้า")
+    assert lampang.offer_states() == ["withdrawn", "open", "open"]
+
+    send(cluster, lampang, "answers:TH-52:0")
+
+    assert lampang.offer_states() == ["taken", "gone", "kept"]
+    assert "พิจารณาปีหน้า" in texts(lampang.page("/offers/3"), "//*[@data-reason]")[0]
+    assert texts(lampang.page("/projects"), "//@data-offer-state") == ["taken"]
+    for installation in pair:
+        assert "0017.2/101" in installation.page("/from-paper").text
+        installation.page("?tab=all")
+
+
+def test_refusals_name_their_cause_and_change_nothing(pair):
+    cluster, lampang = pair
+    valid = lampang.seal(example())
+    empty = offers_file(1)
+    tomorrow = empty["issuer"] | {"at": "2026-11-25T09:00:00+07:00"}
+    for cause, pdf in {
+        "The PDF was changed": valid.replace(b"595", b"596", 1),
+        "The embedded data was changed": seals.swap_attachment(valid, b"{}"),
+        "no data to import": lampang.seal(None),
+        "another office": lampang.seal(empty | {"recipient": "NU2"}),
+        "FY2572-REV": lampang.seal(empty | {"cycle": "FY2572-REV"}),
+        "Check who sent it": lampang.seal(empty | {"sender": "TH-50"}),
+        "newer data format": lampang.seal(empty | {"version": 2}),
+        "The invalid part is “serial”": lampang.seal(empty | {"serial": "first"}),
+        "dated in the future": lampang.seal(empty | {"issuer": tomorrow}),
+    }.items():
+        assert cause in cluster.refusal(pdf)
+    seals.give_key(lampang.office)
+    assert "not registered" in cluster.refusal(lampang.seal(example()))
+    office = cluster.office
+    assert [office.rows(table) for table in (ApprovalRequest, PaperRecord, Offer, ClusterInput)] == [[]] * 4
+    assert not list((office.settings.data_dir / "files").rglob("*"))
+
+    cluster.request_import(valid)
+    seals.withdraw(office, "TH-52", lampang.seal_key)
+    with pytest.raises(KeyWithdrawn):
+        office.confirm(office.rows(ApprovalRequest)[0].id)
+    assert "withdrawn" in cluster.refusal(valid)
+    assert office.rows(ReceivedFile) == []
+
+
+def test_offers_and_an_edition_leak_nothing_and_the_cluster_copies_from_the_newest_edition(pair):
+    cluster, lampang = pair
+    engine = lampang.office.engine
+    explanation = Answer(code="no_place", reason="INTERNAL-REASON", by="secretary", on=ADOPTED)
+    lead = Party(name="สำนักงานเกษตรจังหวัด", unit="TH-55-A1")
+    project = Project(name="แนวกันไฟ", reason="ติดต่อ 081-234-5678", answers=(explanation,), parties=(lead,))
+    offered = lampang.do(add, project)
+    lampang.do(add, Activity(name="ทำแนวกันไฟ", money=(Money(year=2028, satang=1_500_000_00),)), offered)
+    lampang.do(add, cited_indicator(engine, {"2025": 918273}, "2025", name="จุดความร้อน"), offered)
+    lampang.do(add, cited_indicator(engine, {"2025": 564738}, "2025", name="พื้นที่ป่า", released=True), offered)
+    other = lampang.do(add, Project(name="NOT-OFFERED"))
+    measure = recorded(engine, {"2025": 746352})
+    paragraph = Block(id="contact", runs=(Run(text="เขียนถึง somsri"), Run(text="@mail.test", bold=True)))
+    lampang.do(add, Section(name="ข้อมูลพื้นฐาน", blocks=(paragraph, live(measure=measure))))
+    lampang.submit("/offers", "/offers", uid=offered, note="สอบถาม 089-876-5432")
+    letter = {"number": "ลป 1", "dated": ADOPTED}
+    with pytest.raises(NothingToIssue):
+        lampang.do(issue_file, Dispatch(PackageKind.EDITION, "NU1", 1), **letter)
+    with pytest.raises(NotAuthorized), engine.unit_of_work(lampang.office.actor("secretary")) as uow:
+        issue_file(uow, lampang.office.key, Dispatch(PackageKind.OFFERS, "NU1"), **letter)
+
+    lampang.office.start_after("consultation")
+    lampang.do(lambda uow, _key: withdraw(uow, measure))
+    lampang.do(add, Project(name="LATER-DRAFT"))
+    assert lampang.choices() == [OFFERS, "edition:NU1:1"]
+    offers, edition = lampang.issue(OFFERS), lampang.issue("edition:NU1:1")
+
+    private = ["INTERNAL-REASON", "secretary", "planner", "234-5678", "876-5432", "somsri", "TH-55-A1", ".pdf"]
+    unreleased = ["918273", "746352", "LATER-DRAFT", "catalogue", "parameters"]
+    for pdf in (offers, edition):
+        everything = f"{data_in(pdf)} {printed(pdf)}".replace(",", "")
+        assert [secret for secret in (*private, *unreleased) if secret in everything] == []
+        assert "564738" in everything
+        assert ("NOT-OFFERED" in everything) == (pdf is edition)
+
+    cluster.receive(edition)
+    assert cluster.office.open().count("record_member_input") == 3
+    cluster.submit("/exchange/edition?sender=TH-52", "/content/members", uid=other)
+    assert [copy.body.name for copy in cluster.content().every(Project)] == ["NOT-OFFERED"]
+    lampang.receive(cluster.issue("answers:TH-52:0"))
+    assert lampang.offer_states() == ["open", "taken"]
+
+    first = data_in(edition)
+    cluster.receive(lampang.seal(first | {"letter_number": "ลป 2", "edition": first["edition"] | {"number": 2}}))
+    assert "A newer file" in cluster.refusal(lampang.seal(first | {"letter_number": "ลป 3", "serial": 99}))
+    assert texts(cluster.page("/exchange"), "//*[@data-received]//a") == ["Edition 2, from Lampang"]
+
+
+def test_a_signed_action_plan_travels_without_its_evidence(install):
+    cluster, nan = install("NU2", ActionOffice), install("TH-55", ActionOffice)
+    connect(cluster, nan)
+    uid = nan.office.add_project()
+    project = nan.content().items[uid].body
+    request = replace(project.request, evidence=(Evidence(topic="land", note="PRIVATE-EVIDENCE"),))
+    with nan.office.engine.unit_of_work(nan.office.actor("planner")) as uow, writing(uow, nan.office.key) as copy:
+        copy.change(uid, replace(project, request=request))
+    nan.office.play_to("record_letter")
+    assert nan.choices() == ["edition:NU2:1", "edition:TH:1"]
+
+    pdf = nan.issue("edition:NU2:1")
+
+    assert "PRIVATE" not in f"{data_in(pdf)} {printed(pdf)}"
+    assert_printed(pdf, NAMES["governor"], project.name)
+    assert NAMES["governor"] in cluster.receive(pdf)
+    assert project.name in texts(cluster.page("/exchange/edition?sender=TH-55"), "//*[@data-project]")[0]
+
+    nan.order("edition:TH:1")
+    seals.seal_of(nan.office).key_file.unlink()
+    nan.run_worker()
+    assert "no usable office seal" in texts(nan.page("/exchange"), "//*[@data-failed]")[0]

@@ -1,0 +1,103 @@
+"""The embedded data is read as the manual describes it, and any other data is refused."""
+
+from __future__ import annotations
+
+import io
+from contextlib import suppress
+from pathlib import Path
+
+import orjson
+import pytest
+
+from tests.support.files.hostile_files import pdf
+from workflows.core.files.errors import FileRefused
+from workflows.core.files.kinds import SEALED_PDF
+from workflows.core.files.store import DirectoryStore
+from workflows.plans.exchange.errors import PackageMalformed, PackageTooLarge, PackageTooNew
+from workflows.plans.exchange.package import write_package
+from workflows.plans.exchange.parsing import read_package
+
+MANUAL = Path(__file__).parents[3] / "docs/reference/exchange-format.md"
+CONTENT = ("offers", 0, "content")
+
+
+def example(uid="p1"):
+    """Return the manual's example."""
+    text = MANUAL.read_text("utf-8").partition("```json")[2].partition("```")[0]
+    return orjson.loads(text.replace('"p1"', f'"{uid}"'))
+
+
+def changed(path, value):
+    data = part = example()
+    for key in path[:-1]:
+        part = part[key]
+    part[path[-1]] = value
+    return orjson.dumps(data)
+
+
+def paths_in(value, path=()):
+    keys = value if isinstance(value, dict) else range(len(value)) if isinstance(value, list) else ()
+    for key in keys:
+        yield (*path, key)
+        yield from paths_in(value[key], (*path, key))
+
+
+def test_the_documented_example_survives_reading_and_writing():
+    expected = changed((*CONTENT, "objects", 1, "body", "money", 0, "stage"), "asked")
+    assert orjson.loads(write_package(read_package(orjson.dumps(example())))) == orjson.loads(expected)
+
+
+@pytest.mark.parametrize(
+    ("path", "value", "error"),
+    [
+        (("version",), 2, PackageTooNew),
+        ((*CONTENT, "schema"), 99, PackageTooNew),
+        (("unknown",), 1, PackageMalformed),
+        (("kind",), "edition", PackageMalformed),
+        (("issuer", "at"), "2026-11-24T02:30:00", PackageMalformed),
+        (("offers", 0, "uid"), "a1", PackageMalformed),
+        (("offers", 0, "provinces"), ["TH-00"], PackageMalformed),
+        ((*CONTENT, "frame", "unit"), "TH-50", PackageMalformed),
+        ((*CONTENT, "frame", "last_year"), 10**9, PackageMalformed),
+        ((*CONTENT, "objects", 0, "parent"), "a1", PackageMalformed),
+        ((*CONTENT, "objects", 1, "uid"), "p1", PackageMalformed),
+        ((*CONTENT, "objects", 1, "body", "money", 0, "satang"), -1, PackageMalformed),
+    ],
+)
+def test_data_that_breaks_the_format_is_refused(path, value, error):
+    with pytest.raises(error):
+        read_package(changed(path, value))
+
+
+def test_any_value_in_any_field_is_either_refused_or_read_consistently():
+    for path in paths_in(example()):
+        for value in (None, True, -1, 2**63, 1.5, "", "content", [], ["content"], {}, {"content": 1}):
+            package = None
+            with suppress(PackageMalformed, PackageTooNew):
+                package = read_package(changed(path, value))
+            assert package is None or read_package(write_package(package)) == package
+
+
+def test_unreadable_and_oversized_data_is_refused():
+    for data in (b"", b"\xff", b"[]", b"[" * 5000):
+        with pytest.raises(PackageMalformed):
+            read_package(data)
+    with pytest.raises(PackageTooLarge):
+        read_package(b" " * 10_000_001)
+
+
+def test_a_sender_cannot_name_the_accounts_or_offices_of_the_recipient():
+    answers = [{"code": "no_place", "by": "governor", "on": "2026-11-24"}]
+    body = {"name": "ถนน", "answers": answers, "parties": [{"name": "แขวงทางหลวง", "unit": "TH-52-A1"}]}
+    (offer,) = read_package(changed((*CONTENT, "objects", 0, "body"), body)).offers
+    assert [text in offer.content for text in ("แขวงทางหลวง", "governor", "TH-52-A1")] == [True, False, False]
+
+
+def test_a_sealed_pdf_may_have_an_attachment_but_no_script(tmp_path):
+    store = DirectoryStore(tmp_path)
+    with_attachment = pdf(b"<</Type/EmbeddedFile>>")
+    assert store.receive(io.BytesIO(with_attachment), also=[SEALED_PDF]).stored.media_type == "application/pdf"
+    with pytest.raises(FileRefused):
+        store.receive(io.BytesIO(with_attachment))
+    with pytest.raises(FileRefused):
+        store.receive(io.BytesIO(pdf(b"<</S/JavaScript/EmbeddedFile 1>>")), also=[SEALED_PDF])

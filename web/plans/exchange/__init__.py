@@ -1,0 +1,1 @@
+"""Pages on which a plan sends and imports sealed files."""

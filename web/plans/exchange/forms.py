@@ -1,0 +1,121 @@
+"""The forms that issue a sealed file and that import one."""
+
+from __future__ import annotations
+
+import datetime as dt
+import io
+from collections.abc import Sequence
+from functools import cached_property
+
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from typing_extensions import override
+from werkzeug.datastructures import FileStorage
+
+from web.core.composition import composition, reading_at_hand
+from web.core.error_pages.field_errors import own_words
+from web.core.http.uploads import largest_file, receiving
+from web.core.record_forms import Button, Choice, Day, FileField, Form, Text
+from web.organization.approvals.forms import ApprovalForm
+from web.plans.exchange.labels import outgoing_label, recipient_label
+from web.plans.paper_records.letter_fields import RECENT_PAST
+from workflows.core.errors import DomainError
+from workflows.core.files.kinds import SEALED_PDF
+from workflows.core.files.names import clean_name
+from workflows.organization.approvals.commands import Attachment
+from workflows.plans.exchange.errors import PackageMalformed, WrongCycle, WrongRecipient
+from workflows.plans.exchange.importing import ImportSealedFile, VerifiedFile, verify_file
+from workflows.plans.exchange.issuing import Dispatch
+from workflows.plans.exchange.package import MAX_LETTER_NUMBER
+
+
+class IssueForm(Form):
+    """What to send, and with which letter."""
+
+    contents = Choice[str](_l("What to send"), radio=True)
+    document_number = Text(
+        _l("Letter number"),
+        limit=MAX_LETTER_NUMBER,
+        hint=_l("The letter with which you email the file. If you send an update later, it needs a new letter."),
+    )
+    document_date = Day(_l("Date of the letter"), within=RECENT_PAST)
+
+    def __init__(self, dispatches: Sequence[Dispatch], today: dt.date) -> None:
+        self.dispatches = {f"{option.kind}:{option.recipient}:{option.edition}": option for option in dispatches}
+        only_choice = next(iter(self.dispatches)) if len(dispatches) == 1 else None
+        super().__init__({"contents": only_choice, "document_date": today})
+        labels = {
+            code: outgoing_label(option.kind, option.edition, option.recipient)
+            for code, option in self.dispatches.items()
+        }
+        self.change("contents", choices=labels)
+
+
+class SealedFileField(FileField):
+    """Verifies a file before anything is stored, and keeps only its sealed revision."""
+
+    def __init__(self, plan_key: str) -> None:
+        super().__init__("file", _("Sealed PDF file"), photographs=False, accept=".pdf")
+        self.hint = _("Use the email's attachment itself. A scan or a copy that was saved again cannot be imported.")
+        self.plan_key = plan_key
+        self.verified: VerifiedFile | None = None
+
+    @override
+    def receive(self) -> None:
+        super().receive()
+        if self.value is not None and self.verified is None and not self.error:
+            with composition().files.open(self.value.stored.sha256) as kept:
+                self._verify(kept.read())
+
+    @override
+    def store(self, upload: FileStorage) -> None:
+        self.value = None
+        self._verify(upload.stream.read(largest_file() + 1))
+        if self.verified is None:
+            return
+        revision = FileStorage(io.BytesIO(self.verified.pdf), upload.filename)
+        with receiving(composition().files, [revision], kinds=[SEALED_PDF]) as received:
+            self.error = " ".join(problem.message for problem in received.problems)
+            received.keep()
+            received.stay()
+            for name, file in received.files:
+                self.value = Attachment(clean_name(name, SEALED_PDF), file.stored)
+
+    def _verify(self, pdf: bytes) -> None:
+        try:
+            with reading_at_hand() as read:
+                self.verified = verify_file(read, self.plan_key, pdf, limit=largest_file())
+        except DomainError as error:
+            self.error = f"{own_words(error)} {_detail(error)}".strip()
+
+
+class ImportForm(ApprovalForm):
+    """The file. It is sent once for the preview, and again by reference for confirmation."""
+
+    previewed = Button()
+
+    def __init__(self, plan_key: str) -> None:
+        super().__init__()
+        self.upload = SealedFileField(plan_key)
+
+    @cached_property
+    @override
+    def files(self) -> list[FileField]:
+        return [self.upload]
+
+    def command(self) -> ImportSealedFile:
+        """Return the command of a valid form."""
+        upload = self.upload
+        assert upload.value is not None
+        assert upload.verified is not None
+        return ImportSealedFile(upload.plan_key, upload.value, upload.verified.data, upload.verified.fingerprint)
+
+
+def _detail(error: DomainError) -> str:
+    if isinstance(error, WrongRecipient):
+        return str(_("Its recipient is %(unit)s.", unit=recipient_label(str(error.facts["recipient"]))))
+    if isinstance(error, WrongCycle):
+        return str(_("Its cycle is %(code)s.", code=error.facts["cycle"]))
+    if isinstance(error, PackageMalformed):
+        return str(_("The invalid part is “%(part)s”.", part=error.facts["part"]))
+    return ""

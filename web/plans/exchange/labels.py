@@ -1,0 +1,31 @@
+"""Names the files that installations exchange."""
+
+from __future__ import annotations
+
+from flask_babel import gettext as _
+
+from web.core.text.areas import area_name
+from workflows.organization.geography import NATION
+from workflows.plans.exchange.models import PackageKind
+
+
+def contents_label(kind: str, edition: int) -> str:
+    """Return what a file carries."""
+    if kind == PackageKind.EDITION:
+        return str(_("Edition %(number)s", number=edition))
+    return str(_("Offers to the cluster") if kind == PackageKind.OFFERS else _("The cluster's answers"))
+
+
+def recipient_label(unit: str) -> str:
+    """Return the name of a recipient."""
+    return str(_("the national reviewers")) if unit == NATION else area_name(unit)
+
+
+def outgoing_label(kind: str, edition: int, recipient: str) -> str:
+    """Return what a file carries and to whom."""
+    return str(_("%(contents)s, for %(unit)s", contents=contents_label(kind, edition), unit=recipient_label(recipient)))
+
+
+def incoming_label(kind: str, edition: int, sender: str) -> str:
+    """Return what a file carries and from whom."""
+    return str(_("%(contents)s, from %(unit)s", contents=contents_label(kind, edition), unit=area_name(sender)))

@@ -1,0 +1,96 @@
+"""Describes a sealed file to the planner who imports it and to the person who confirms."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from web.core.composition import Reading
+from web.core.text.formatting import long_date
+from web.core.text.translated_names import translated
+from web.organization.approvals.descriptions import Description, describes
+from web.plans.editions.object_descriptions import province_words
+from web.plans.exchange.labels import incoming_label
+from web.plans.paper_records.letter_fields import plan_url
+from web.plans.projects.cluster_offers.page import STATES
+from workflows.core.money import format_baht
+from workflows.plans.content.objects.kinds import Project
+from workflows.plans.content.objects.rows import from_file, read_file
+from workflows.plans.content.offers.queries import State
+from workflows.plans.editions.lifecycle import get_document
+from workflows.plans.exchange.importing import ImportSealedFile
+from workflows.plans.exchange.models import PackageKind
+from workflows.plans.exchange.offers import OfferChanges, offer_changes
+from workflows.plans.exchange.package import EditionEntry, Official, Package
+from workflows.plans.exchange.queries import is_newest
+
+Fact = tuple[str, str]
+
+
+def describe_import(read: Reading, command: ImportSealedFile) -> Description:
+    """Return what a file says and what importing it changes."""
+    package = command.package
+    document = get_document(read.session, command.plan_key)
+    is_pending = is_newest(read.session, document, package)
+    facts = [
+        (_("Sealed PDF file"), incoming_label(package.kind, package.edition_number, package.sender)),
+        (_("Plan"), translated(package.title)),
+        (_("Letter number"), package.letter_number),
+        (_("Date of the letter"), long_date(package.letter_date)),
+        (_("File issued by"), _official(package.issuer)),
+        (_("Registered certificate of the seal"), f"SHA-256 {command.fingerprint}"),
+    ]
+    if package.edition:
+        facts += _edition_facts(package.edition)
+        effect = _("Once the import is confirmed, this edition replaces any earlier one from the same sender.")
+    elif package.kind is PackageKind.OFFERS:
+        changes = offer_changes(read.session, document, package) if is_pending else OfferChanges([], [])
+        facts += _offer_facts(package, changes)
+        effect = _("Once the import is confirmed, the cluster can answer the new offers.")
+    else:
+        facts += _answer_facts(package)
+        effect = _("Once the import is confirmed, these answers replace any earlier ones at the offers.")
+    if is_pending and (task := command.waiting_task(read)):
+        facts.append((_("Task that the import completes"), translated(task.name)))
+    return Description(
+        facts,
+        effect,
+        result_url=plan_url("plan_exchange.index", command.plan_key),
+        form_url=plan_url("plan_exchange.import_file", command.plan_key),
+    )
+
+
+def _offer_facts(package: Package, changes: OfferChanges) -> Iterator[Fact]:
+    new = {offer.reference for offer in changes.new}
+    for offer in package.offers:
+        content = read_file(offer.content.encode())
+        budget = _("%(baht)s baht", baht=format_baht(sum(content.money().values())))
+        lines = [content.items[offer.uid].body.name, f"{budget} · {province_words(offer.provinces)}", offer.note]
+        yield _("New or changed offer") if offer.reference in new else _("Project"), "\n".join(lines)
+    for withdrawn in changes.withdrawn:
+        yield _("Withdrawn offer"), withdrawn.name
+
+
+def _answer_facts(package: Package) -> Iterator[Fact]:
+    for answer in package.answers:
+        outcome = str(STATES[State(answer.outcome)])
+        lines = [answer.name, f"{outcome}: {answer.into_name}" if answer.into_name else outcome, answer.reason]
+        yield _("Project"), "\n".join(lines).strip()
+
+
+def _edition_facts(edition: EditionEntry) -> Iterator[Fact]:
+    content = from_file(edition.content.encode())
+    if edition.signer:
+        yield _("Edition signed by"), _official(edition.signer)
+    yield _("Edition hash"), edition.hash
+    yield _("Projects"), f"{len(content.every(Project)):,}"
+    yield _("Total (baht)"), format_baht(sum(content.money().values()))
+
+
+def _official(official: Official) -> str:
+    return f"{official.name} · {official.capacity} · {long_date(official.time)}"
+
+
+describes(ImportSealedFile, _l("A sealed file from another office"), describe_import)

@@ -1,0 +1,187 @@
+"""The page on which a plan issues and imports sealed files."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from typing import Any
+
+from flask import Blueprint, abort, redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
+from flask_login import current_user
+
+from engine import ConcurrentUpdate, UnitOfWork
+from web.core.composition import Reading, composition, reading, reading_at_hand, transact, trying
+from web.core.http.downloads import download
+from web.core.http.post_redirect_get import keep_page
+from web.core.http.request_limits import takes_files
+from web.core.pagination import PAGE_SIZE, offset_page
+from web.core.permissions.route_guards import background, signed_in
+from web.organization.approvals.forms import send_for_confirmation
+from web.plans.editions.object_descriptions import told
+from web.plans.exchange.error_messages import job_failure
+from web.plans.exchange.forms import ImportForm, IssueForm
+from web.plans.exchange.labels import incoming_label, outgoing_label
+from web.plans.exchange.preview import describe_import
+from web.plans.plan_page.page import may_draft, visible_document
+from workflows.core.calendar import day_of
+from workflows.core.files.kinds import PDF
+from workflows.organization.approvals.queries import may_read
+from workflows.organization.approvals.requests import rehearse, submit
+from workflows.organization.geography import NATION
+from workflows.organization.structure.installation_scope import served
+from workflows.plans.content.objects.kinds import Project
+from workflows.plans.content.offers.queries import homes_in, offers_to
+from workflows.plans.content.storage.cache import content_of
+from workflows.plans.editions.lifecycle import drafts_for, get_document
+from workflows.plans.exchange import issuing, queries
+from workflows.plans.exchange.print_job import ExchangePrinter
+from workflows.plans.models import Document
+from workflows.plans.paper_records.task_letters import waiting_letter_task
+from workflows.plans.schedule.cycles import plan_key
+from workflows.plans.states import Level
+
+blueprint = Blueprint("plan_exchange", __name__, url_prefix="/plans/<cycle>/<unit>/exchange")
+
+
+@blueprint.app_template_global()
+def exchange_partners(key: str) -> list[str]:
+    """Return the units with which a plan exchanges sealed files."""
+    with reading_at_hand() as read:
+        return queries.partners_of(read.session, get_document(read.session, key), read.now)
+
+
+@blueprint.app_template_global()
+def exchanges_files() -> bool:
+    """Tell whether any unit works outside this installation."""
+    with reading_at_hand() as read:
+        return served(read.session) != NATION
+
+
+@blueprint.route("", methods=["GET", "POST"])
+@signed_in
+def index(cycle: str, unit: str) -> ResponseReturnValue:
+    """List the files that a plan has issued and imported, and issue another."""
+    with reading() as read:
+        document = _plan(read, cycle, unit, as_planner=request.method == "POST")
+        form = IssueForm(issuing.possible_dispatches(read.session, document, read.now), day_of(read.now))
+
+    def issue(uow: UnitOfWork) -> int:
+        dispatch = form.dispatches[form.contents]
+        return issuing.issue_file(
+            uow, document.plan_key, dispatch, number=form.document_number, dated=form.document_date
+        )
+
+    if form.submit(issue):
+        return redirect(url_for(".index", cycle=cycle, unit=unit), code=303)
+    with reading() as read:
+        return form.render(
+            "plan_exchange/index.html",
+            document=document,
+            received=queries.latest_received(read.session, document).values(),
+            incoming_label=incoming_label,
+            **_issued_files(read, document),
+        )
+
+
+@blueprint.get("/progress")
+@signed_in
+@background
+def progress(cycle: str, unit: str) -> str:
+    """Show the issued files again while one is being printed."""
+    with reading() as read:
+        return render_template("plan_exchange/_issued.html", **_issued_files(read, _plan(read, cycle, unit)))
+
+
+@blueprint.get("/file")
+@signed_in
+def download_file(cycle: str, unit: str) -> ResponseReturnValue:
+    """Send an issued file."""
+    with reading() as read:
+        document = _plan(read, cycle, unit, as_planner=True)
+        issued = queries.get_issued(read.session, document, request.args.get("serial", 0, type=int))
+        return download(issued.pdf, issuing.file_name(document, issued), PDF)
+
+
+@blueprint.post("/sent")
+@signed_in
+def record_sent(cycle: str, unit: str) -> ResponseReturnValue:
+    """Ask to record a file of offers as the province's letter to its cluster."""
+    with reading() as read:
+        document = _plan(read, cycle, unit, as_planner=True)
+        issued = queries.get_issued(read.session, document, request.form.get("serial", 0, type=int))
+        command = issuing.sent_letter(read, composition().files, document, issued)
+    number = transact(lambda uow: submit(uow, command).id)
+    return redirect(url_for("confirmations.show", number=number), code=303)
+
+
+@blueprint.route("/import", methods=["GET", "POST"])
+@signed_in
+@takes_files
+def import_file(cycle: str, unit: str) -> ResponseReturnValue:
+    """Verify an uploaded file, show what it says, and send it for confirmation."""
+    with reading() as read:
+        document = _plan(read, cycle, unit, as_planner=True)
+    form = ImportForm(document.plan_key)
+    preview = None
+    if form.previewed:
+        if response := send_for_confirmation(form, form.command):
+            return response
+    elif form.attempt(lambda: _rehearse(form)):
+        with reading() as read:
+            preview = describe_import(read, form.command())
+        keep_page()
+    return form.render("plan_exchange/import.html", document=document, preview=preview)
+
+
+@blueprint.get("/edition")
+@signed_in
+def edition(cycle: str, unit: str) -> str:
+    """List the projects of the newest edition that another unit has sent."""
+    with reading() as read:
+        document = _plan(read, cycle, unit)
+        file, content = queries.received_edition(read.session, document, request.args.get("sender", ""))
+        projects = content.every(Project)
+        page = offset_page("page", len(projects))
+        may_copy = document.level == Level.CLUSTER and not document.is_action_plan and may_draft(current_user, document)
+        copies = homes_in(content_of(read.session, document), offers_to(read.session, document)) if may_copy else {}
+        return render_template(
+            "plan_exchange/edition.html",
+            heading=incoming_label(file.kind, file.edition, file.sender),
+            file=file,
+            source=content.frame.plan,
+            projects=[told(content, project) for project in page.slice(projects)],
+            page=page,
+            may_copy=may_copy,
+            copies=copies,
+        )
+
+
+def _rehearse(form: ImportForm) -> None:
+    with suppress(ConcurrentUpdate), trying() as trial:
+        rehearse(trial, form.command())
+
+
+def _issued_files(read: Reading, document: Document) -> dict[str, Any]:
+    page = offset_page("page", queries.count_issued(read.session, document))
+    files = queries.issued_files(read.session, document, offset=page.offset, limit=PAGE_SIZE)
+    clusters = queries.partners_of(read.session, document, read.now) if document.level == Level.PROVINCE else []
+    return {
+        "issued": files,
+        "page": page,
+        "latest": queries.latest_serials(read.session, document),
+        "jobs": {file.id: ExchangePrinter.find(read.session, str(file.id)) for file in files if not file.size},
+        "is_planner": _is_planner(document),
+        "letter_is_due": any(waiting_letter_task(read, document, cluster) for cluster in clusters),
+        "outgoing_label": outgoing_label,
+        "job_failure": job_failure,
+    }
+
+
+def _plan(read: Reading, cycle: str, unit: str, *, as_planner: bool = False) -> Document:
+    document = visible_document(read, current_user, plan_key(cycle, unit))
+    is_allowed = _is_planner(document) if as_planner else may_read(current_user.actor.groups, document.unit)
+    return document if is_allowed else abort(403)
+
+
+def _is_planner(document: Document) -> bool:
+    return drafts_for(current_user.actor.groups, document.level, document.unit)

@@ -1,0 +1,85 @@
+"""Turns a cluster's answers into the entries of a file, and records those entries at the province's offers."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from workflows.plans.content.models import Offer
+from workflows.plans.content.objects.kinds import Project
+from workflows.plans.content.objects.masking import masked
+from workflows.plans.content.offers.queries import IN_THE_PLAN, VOID, State, offers_to
+from workflows.plans.content.offers.sending import sealed_offer
+from workflows.plans.content.public_editions import find_sealed
+from workflows.plans.content.storage.offer_notifications import tell_of_offers
+from workflows.plans.content.storage.removed_offers import Fate
+from workflows.plans.exchange.errors import UnknownOffer
+from workflows.plans.exchange.offers import reference_of
+from workflows.plans.exchange.package import AnswerEntry, AnswerOutcome, Package
+from workflows.plans.models import Document
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+
+def answer_entries(session: Session, cluster: Document, province: str) -> tuple[AnswerEntry, ...]:
+    """Return what has become of each offer of one province."""
+    entries = {}
+    for offered in offers_to(session, cluster, Offer.province == province):
+        if offered.state in VOID:
+            continue
+        offer = offered.row
+        is_in_plan = offered.state in IN_THE_PLAN
+        entries[offer.reference, offer.uid, offer.edition] = AnswerEntry(
+            reference=offer.reference,
+            uid=offer.uid,
+            edition=offer.edition,
+            name=offer.name,
+            outcome=AnswerOutcome.OPEN if offered.state is State.LATE else AnswerOutcome(offered.state),
+            reason=masked(offered.reason),
+            into_uid=offer.into if is_in_plan else "",
+            into_name=masked(offer.into_name) if is_in_plan else "",
+        )
+    return tuple(entries.values())
+
+
+def import_answers(uow: UnitOfWork, province: Document, package: Package) -> None:
+    """Record the answers that have changed, and notify the planners. Raises `UnknownOffer`."""
+    rows = (offered.row for offered in offers_to(uow.session, province))
+    offers = {(reference_of(offer) if offer.sent_by else "", offer.uid, offer.edition): offer for offer in rows}
+    for answer in package.answers:
+        key = answer.reference, answer.uid, answer.edition
+        if key not in offers:
+            offers[key] = _copied_project(uow, province, answer)
+        if answer.outcome is not AnswerOutcome.OPEN:
+            _record(uow, province, offers[key], answer)
+
+
+def _copied_project(uow: UnitOfWork, province: Document, answer: AnswerEntry) -> Offer:
+    """Add the offer that stands for a project which the cluster copied from an edition."""
+    content = None if answer.reference else find_sealed(uow.session, province, answer.edition)
+    if content is None or answer.uid not in {project.uid for project in content.every(Project)}:
+        raise UnknownOffer
+    offer = sealed_offer(uow, province, content, answer.uid, before=None, edition=answer.edition)
+    uow.session.add(offer)
+    uow.session.flush()
+    return offer
+
+
+def _record(uow: UnitOfWork, province: Document, offer: Offer, answer: AnswerEntry) -> None:
+    """Record an answer. It also holds for an offer whose withdrawal reached the cluster too late."""
+    state = State(answer.outcome)
+    if (offer.state, offer.reason, offer.into) == (state, answer.reason, answer.into_uid):
+        return
+    if state is State.KEPT and offer.state in VOID:
+        return
+    offer.state = state
+    offer.reason = answer.reason
+    offer.into = answer.into_uid
+    offer.into_name = answer.into_name
+    offer.answered_at = uow.now
+    offer.answered_by = uow.actor.id
+    offer.turn += 1
+    if state is not State.KEPT:
+        tell_of_offers(uow.session, province, [offer], now=uow.now, fate=Fate.REMOVED if state is State.GONE else "")

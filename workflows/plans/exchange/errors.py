@@ -1,0 +1,83 @@
+"""Why a file is not issued or not imported."""
+
+from __future__ import annotations
+
+from workflows.core.errors import DomainError
+
+
+class PackageMalformed(DomainError):
+    """Expected data in the exchange format, but the fact `part` is invalid. Ask the sender for a new file."""
+
+    code = "exchange_package_malformed"
+
+
+class PackageTooNew(DomainError):
+    """Expected a known version of the exchange format, but the file has a newer one. Upgrade this installation."""
+
+    code = "exchange_package_too_new"
+
+
+class PackageTooLarge(DomainError):
+    """Expected data within the limit of the exchange format. Use a paper letter instead."""
+
+    code = "exchange_package_too_large"
+
+
+class WrongRecipient(DomainError):
+    """Expected a file for this plan's unit, but it is addressed to another. Ask the sender for the right one."""
+
+    code = "exchange_wrong_recipient"
+
+
+class WrongSender(DomainError):
+    """Expected a file that an external cluster or member province has sealed for itself. Check who sent it."""
+
+    code = "exchange_wrong_sender"
+
+
+class WrongCycle(DomainError):
+    """Expected a file of this plan's cycle. Import it into the plan of the cycle that the fact `cycle` names."""
+
+    code = "exchange_wrong_cycle"
+
+
+class AlreadyImported(DomainError):
+    """Expected a new file, but this one is already imported."""
+
+    code = "exchange_already_imported"
+
+
+class NewerFileImported(DomainError):
+    """Expected the sender's newest file, but a later file or edition is already imported."""
+
+    code = "exchange_newer_file_imported"
+
+
+class IssuedInFuture(DomainError):
+    """Expected a file that was issued in the past. Check the clocks of both servers."""
+
+    code = "exchange_issued_in_future"
+
+
+class UnknownOffer(DomainError):
+    """Expected answers to this plan's offers, but one is about another offer. Ask the cluster to check."""
+
+    code = "exchange_unknown_offer"
+
+
+class NothingToIssue(DomainError):
+    """Expected offers, answers or an edition that the recipient may read, but there are none."""
+
+    code = "exchange_nothing_to_issue"
+
+
+class NoEmbeddedData(DomainError):
+    """Expected a file with embedded data, but this sealed document has none. Record it as a paper letter."""
+
+    code = "exchange_no_embedded_data"
+
+
+class NoOfficeKey(DomainError):
+    """Expected a usable office key, because nobody can import an unsealed file. Ask the operator to create one."""
+
+    code = "exchange_no_office_key"

@@ -1,0 +1,217 @@
+"""Verifies a file from another installation, and imports it as a letter that a second person confirms."""
+
+from __future__ import annotations
+
+import datetime as dt
+import hashlib
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import select
+from typing_extensions import override
+
+from workflows.organization.approvals.commands import Attachment, Command, Target
+from workflows.organization.approvals.models import ApprovalRequest
+from workflows.plans.content.offers.queries import listed, offers_to
+from workflows.plans.content.storage.sealing import keep_sealed
+from workflows.plans.data_requests.inputs import keep_external_input
+from workflows.plans.editions.lifecycle import drafters_of, get_document
+from workflows.plans.exchange import errors
+from workflows.plans.exchange.answers import import_answers
+from workflows.plans.exchange.models import PackageKind, ReceivedFile
+from workflows.plans.exchange.offers import import_offers, offer_changes
+from workflows.plans.exchange.package import Package
+from workflows.plans.exchange.parsing import read_package
+from workflows.plans.exchange.queries import is_newest, partners_of
+from workflows.plans.models import ClusterInput, Document, PaperKind, PaperRecord
+from workflows.plans.paper_records import recording
+from workflows.plans.paper_records.task_letters import waiting_letter_task
+from workflows.plans.seals.later_changes import LaterChanges
+from workflows.plans.seals.verification import ensure_key_accepted, verify_for_import
+from workflows.plans.states import InputState, Level
+
+if TYPE_CHECKING:
+    from engine import Task, UnitOfWork
+
+_CLOCK_TOLERANCE: Final = dt.timedelta(hours=1)
+_PAPER_KINDS: Final = {
+    PackageKind.OFFERS: PaperKind.FROM_MEMBER,
+    PackageKind.ANSWERS: PaperKind.FROM_CLUSTER,
+    PackageKind.EDITION: PaperKind.RECEIVED_EDITION,
+}
+
+
+@dataclass(frozen=True, slots=True)
+class VerifiedFile:
+    """The sealed revision of a file that a plan can import."""
+
+    pdf: bytes
+    data: str
+    fingerprint: str
+    has_later_signature: bool
+
+
+def verify_file(read: UnitOfWork, plan_key: str, pdf: bytes, *, limit: int) -> VerifiedFile:
+    """Check a file's seal and data for a plan. It stores nothing, and raises a `DomainError` that names the cause."""
+    sealed = verify_for_import(read.session, pdf, read.now, limit=limit)
+    if sealed.data is None:
+        raise errors.NoEmbeddedData
+    package = read_package(sealed.data.body)
+    _ensure_importable(read, get_document(read.session, plan_key), sealed.data.body)
+    if sealed.certificate.unit != package.sender:
+        raise errors.WrongSender
+    return VerifiedFile(
+        pdf=sealed.sealed_bytes,
+        data=sealed.data.body.decode(),
+        fingerprint=sealed.certificate.fingerprint,
+        has_later_signature=sealed.later_changes is LaterChanges.SIGNATURE,
+    )
+
+
+@dataclass(frozen=True)
+class ImportSealedFile(Command):
+    """Import the offers, answers or edition of a `VerifiedFile`."""
+
+    kind = "sealed_file"
+
+    plan_key: str
+    file: Attachment
+    data: str
+    fingerprint: str
+
+    @property
+    def package(self) -> Package:
+        """What the file says."""
+        return read_package(self.data.encode())
+
+    @override
+    def attachments(self) -> Sequence[Attachment]:
+        return [self.file]
+
+    @override
+    def lock(self, uow: UnitOfWork, /) -> None:
+        if task := self.waiting_task(uow):
+            recording.open_task(uow, task.id)  # Completing a task also locks its process before its plan.
+        uow.session.refresh(get_document(uow.session, self.plan_key), with_for_update=True)
+
+    @override
+    def replaces(self, uow: UnitOfWork, /) -> Sequence[str]:
+        if self.package.kind is PackageKind.EDITION:
+            return ()
+        offers = (offered.row for offered in offers_to(uow.session, get_document(uow.session, self.plan_key)))
+        units = (self.package.sender, self.package.recipient)
+        return [f"{offer.id}:{offer.state}" for offer in offers if offer.province in units]
+
+    @override
+    def check(self, uow: UnitOfWork) -> Target:
+        document = get_document(uow.session, self.plan_key)
+        package = self.package
+        recording.ensure_position(uow, drafters_of(document))
+        ensure_key_accepted(uow.session, self.fingerprint, package.sender, uow.now)
+        _ensure_importable(uow, document, self.data.encode())
+        recording.ensure_date(uow, package.letter_date, earliest=None, field=recording.DATE)
+        recording.ensure_new(uow, document, self._letter, kind=_PAPER_KINDS[package.kind], sender=package.sender)
+        return Target(document.unit, subject_of(document, package.kind, package.sender), document.title)
+
+    @override
+    def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
+        document = get_document(uow.session, self.plan_key)
+        package = self.package
+        task = self.waiting_task(uow)
+        paper = self._store_letter(uow, request, document, task)
+        content_sha256 = keep_sealed(uow.session, package.edition.content.encode()) if package.edition else ""
+        uow.session.add(
+            ReceivedFile(
+                document_id=document.id,
+                paper_id=paper.id,
+                kind=package.kind,
+                sender=package.sender,
+                edition=package.edition_number,
+                issued_at=package.issuer.time,
+                serial=package.serial,
+                sha256=hashlib.sha256(self.data.encode()).hexdigest(),
+                content_sha256=content_sha256,
+            )
+        )
+        if package.kind is PackageKind.ANSWERS:
+            import_answers(uow, document, package)
+        elif package.kind is PackageKind.OFFERS:
+            if offers := import_offers(uow, document, package):
+                cluster_input = _record_input(uow, document, paper, task, listed(offers))
+                for offer in offers:
+                    offer.input_id = None if cluster_input.state == InputState.RECEIVED else cluster_input.id
+        elif task is not None:
+            _record_input(uow, document, paper, task, {"projects": f"{package.title} ฉบับที่ {package.edition_number}"})
+        uow.session.flush()
+
+    def waiting_task(self, read: UnitOfWork) -> Task | None:
+        """Return the cluster's task that this file completes."""
+        document = get_document(read.session, self.plan_key)
+        package = self.package
+        is_input = document.level == Level.CLUSTER and (
+            package.edition or offer_changes(read.session, document, package).new
+        )
+        return waiting_letter_task(read, document, package.sender) if is_input else None
+
+    @property
+    def _letter(self) -> recording.Letter:
+        return recording.Letter(self.package.letter_number, self.package.letter_date, self.file)
+
+    def _store_letter(
+        self, uow: UnitOfWork, request: ApprovalRequest, document: Document, task: Task | None
+    ) -> PaperRecord:
+        package = self.package
+        kind = _PAPER_KINDS[package.kind]
+        if task is not None:
+            return recording.store_letter(uow, request, task, self._letter, kind=kind, sender=package.sender)
+        return recording.store(
+            uow,
+            request,
+            document,
+            kind=kind,
+            stage="",
+            sender=package.sender,
+            reference=package.letter_number,
+            dated=package.letter_date,
+            scan=self.file,
+        )
+
+
+def subject_of(document: Document, kind: PackageKind, sender: str) -> str:
+    """Return the subject of the approval requests for one kind of file from one sender."""
+    return f"sealed-file:{document.plan_key}:{sender}:{kind}"
+
+
+def _ensure_importable(read: UnitOfWork, document: Document, data: bytes) -> None:
+    package = read_package(data)
+    if package.recipient != document.unit:
+        raise errors.WrongRecipient(recipient=package.recipient)
+    if package.cycle != document.plan_key.partition("/")[0]:
+        raise errors.WrongCycle(cycle=package.cycle)
+    if package.sender not in partners_of(read.session, document, read.now):
+        raise errors.WrongSender
+    expected = PackageKind.OFFERS if document.level == Level.CLUSTER else PackageKind.ANSWERS
+    if package.kind is not PackageKind.EDITION and (package.kind is not expected or document.is_action_plan):
+        raise errors.PackageMalformed(part="kind")
+    if package.issuer.time > read.now + _CLOCK_TOLERANCE:  # Such a file would block all its successors.
+        raise errors.IssuedInFuture
+    same_data = select(ReceivedFile.id).filter_by(document_id=document.id, sha256=hashlib.sha256(data).hexdigest())
+    if read.session.scalar(same_data) is not None:
+        raise errors.AlreadyImported
+    if not is_newest(read.session, document, package):
+        raise errors.NewerFileImported
+
+
+def _record_input(
+    uow: UnitOfWork, cluster: Document, paper: PaperRecord, task: Task | None, answers: dict[str, str]
+) -> ClusterInput:
+    """Complete the waiting task, and pass the input to the cluster's process as a paper letter does."""
+    if task is not None:
+        recording.complete(
+            uow, task, paper, {**answers, recording.NUMBER: paper.reference, recording.DATE: paper.dated}
+        )
+    if message := keep_external_input(uow.session, cluster, paper, answers):
+        with uow.as_system():
+            uow.messages.correlate(*message)
+    return uow.session.scalars(select(ClusterInput).filter_by(document_id=cluster.id, paper_id=paper.id)).one()

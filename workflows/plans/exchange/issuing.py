@@ -1,0 +1,164 @@
+"""What a plan can send to other installations, and the command that orders such a file."""
+
+from __future__ import annotations
+
+import datetime as dt
+import io
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from engine import Actor
+from workflows.core.files.kinds import SEALED_PDF
+from workflows.core.files.store import FileStore
+from workflows.core.letter_numbers import is_blank_letter_number
+from workflows.core.thai import tidy
+from workflows.organization.approvals.commands import Attachment
+from workflows.organization.geography import NATION
+from workflows.organization.structure.installation_scope import served
+from workflows.plans.access.edition_access import Reader, readable
+from workflows.plans.content.models import Offer
+from workflows.plans.content.objects.rows import read_file
+from workflows.plans.content.storage.sealing import contents_of
+from workflows.plans.documents.official_letters.context import signature_lines
+from workflows.plans.documents.signatures import online_signature
+from workflows.plans.editions.lifecycle import drafters_of, get_document
+from workflows.plans.exchange.answers import answer_entries
+from workflows.plans.exchange.errors import NoOfficeKey, NothingToIssue
+from workflows.plans.exchange.models import IssuedFile, PackageKind
+from workflows.plans.exchange.offers import offer_entries
+from workflows.plans.exchange.package import MAX_LETTER_NUMBER, EditionEntry, Official, Package, write_package
+from workflows.plans.exchange.parsing import decode_package
+from workflows.plans.exchange.print_job import ExchangePrinter, PrintOrder
+from workflows.plans.exchange.queries import partners_of
+from workflows.plans.models import Document, Edition, PlanFile
+from workflows.plans.paper_records import recording
+from workflows.plans.paper_records.errors import PaperIncomplete, PlanMovedOn
+from workflows.plans.paper_records.task_letters import RecordClusterLetter, waiting_letter_task
+from workflows.plans.seals.register import own_certificate
+from workflows.plans.states import Level
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+
+@dataclass(frozen=True, slots=True)
+class Dispatch:
+    """Something that a plan can send, and to whom."""
+
+    kind: PackageKind
+    recipient: str
+    edition: int = 0
+
+
+def possible_dispatches(session: Session, document: Document, now: dt.datetime) -> list[Dispatch]:
+    """Return the offers, the answers, and for each recipient the newest edition that it could read online."""
+    partners = partners_of(session, document, now)
+    offers = select(Offer.province).where(Offer.document_id == document.id).distinct()
+    if document.level == Level.CLUSTER:
+        offering = set(session.scalars(offers))
+        dispatches = [Dispatch(PackageKind.ANSWERS, member) for member in partners if member in offering]
+    else:
+        has_offered = session.scalar(offers.where(Offer.sent_by.is_not(None))) is not None
+        dispatches = [Dispatch(PackageKind.OFFERS, cluster) for cluster in partners if has_offered]
+    reviewers = [] if served(session) == NATION or document.is_registered else [NATION]
+    for reader, recipients in ((Reader.PARTNER, partners), (Reader.REVIEWER, reviewers)):
+        numbers = _contents(session, document).keys() & readable(session, document, reader, tuple).editions.values()
+        dispatches += [Dispatch(PackageKind.EDITION, unit, max(numbers)) for unit in recipients if numbers]
+    return dispatches
+
+
+def issue_file(uow: UnitOfWork, plan_key: str, dispatch: Dispatch, *, number: str, dated: dt.date) -> int:
+    """Fix what a file says, order its PDF and return its serial number. `number` and `dated` name its letter.
+
+    Raises:
+        NotAuthorized: The actor is not a planner of this plan.
+        NothingToIssue: The plan cannot send this to that recipient.
+        NoOfficeKey: The installation cannot seal.
+    """
+    document = get_document(uow.session, plan_key)
+    recording.ensure_position(uow, drafters_of(document))
+    uow.session.refresh(document, with_for_update=True)
+    if dispatch not in possible_dispatches(uow.session, document, uow.now):
+        raise NothingToIssue
+    if own_certificate(uow.session, uow.now) is None:
+        raise NoOfficeKey
+    if is_blank_letter_number(number) or len(number) > MAX_LETTER_NUMBER:
+        raise PaperIncomplete(field=recording.NUMBER)
+    recording.ensure_date(uow, dated, earliest=None, field=recording.DATE)
+    issued = IssuedFile(
+        document_id=document.id,
+        kind=dispatch.kind,
+        recipient=dispatch.recipient,
+        edition=dispatch.edition,
+        letter_number=tidy(number),
+        letter_date=dated,
+        issued_at=uow.now,
+        issued_by=uow.actor.id,
+        data="",
+        size=0,
+        pdf=b"",
+    )
+    uow.session.add(issued)
+    uow.session.flush()
+    issued.data = write_package(_package(uow, document, issued)).decode()
+    ExchangePrinter.enqueue(uow, PrintOrder(issued.id), key=str(issued.id))
+    return issued.id
+
+
+def file_name(document: Document, issued: IssuedFile) -> str:
+    """Return a name that survives every mail system."""
+    return f"{document.plan_key.replace('/', '_')}_{issued.kind}_to_{issued.recipient}_{issued.id}.pdf"
+
+
+def sent_letter(read: UnitOfWork, files: FileStore, document: Document, issued: IssuedFile) -> RecordClusterLetter:
+    """Return the command that records a file of offers as the letter to the cluster, or raise `PlanMovedOn`."""
+    task = waiting_letter_task(read, document, issued.recipient)
+    if task is None or issued.kind != PackageKind.OFFERS:
+        raise PlanMovedOn
+    offers = decode_package(issued.data.encode()).offers
+    if not offers:
+        raise NothingToIssue
+    names = (read_file(offer.content.encode()).items[offer.uid].body.name for offer in offers)
+    notes = dict.fromkeys(offer.note for offer in offers)
+    incoming = files.receive(io.BytesIO(issued.pdf), also=[SEALED_PDF])
+    incoming.keep()
+    scan = Attachment(file_name(document, issued), incoming.stored)
+    letter = recording.Letter(issued.letter_number, issued.letter_date, scan)
+    return RecordClusterLetter(task.id, letter, {"projects": "\n".join(names), "summary": "\n".join(notes)})
+
+
+def _package(uow: UnitOfWork, document: Document, issued: IssuedFile) -> Package:
+    package = Package(
+        kind=PackageKind(issued.kind),
+        cycle=document.plan_key.partition("/")[0],
+        sender=document.unit,
+        recipient=issued.recipient,
+        title=document.title,
+        serial=issued.id,
+        letter_number=issued.letter_number,
+        letter_date=issued.letter_date,
+        issuer=_official(uow, uow.actor, uow.now),
+    )
+    if package.kind is PackageKind.OFFERS:
+        return replace(package, offers=offer_entries(uow.session, document))
+    if package.kind is PackageKind.ANSWERS:
+        if not (answers := answer_entries(uow.session, document, issued.recipient)):
+            raise NothingToIssue
+        return replace(package, answers=answers)
+    edition, file = _contents(uow.session, document)[issued.edition]
+    signature = online_signature(uow.session, edition)
+    signer = _official(uow, Actor(signature.actor, signature.capacity), signature.at) if signature else None
+    entry = EditionEntry(number=edition.number, hash=edition.hash, source_sha256=file.sha256, signer=signer)
+    return replace(package, edition=entry)
+
+
+def _contents(session: Session, document: Document) -> dict[int, tuple[Edition, PlanFile]]:
+    return {edition.number: (edition, file) for edition, file in contents_of(session, document) if not file.withheld}
+
+
+def _official(read: UnitOfWork, actor: Actor, at: dt.datetime) -> Official:
+    name, posts = signature_lines(read, actor, at)
+    return Official(name=name, capacity=" ".join(posts.splitlines()), at=at.isoformat())

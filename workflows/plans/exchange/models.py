@@ -1,0 +1,56 @@
+"""The files that a plan has issued to other installations, and those that it has imported."""
+
+from __future__ import annotations
+
+from enum import StrEnum
+
+from sqlalchemy import ForeignKey, LargeBinary, UniqueConstraint
+from sqlalchemy.orm import Mapped, mapped_column
+
+from engine import Base
+from workflows.core.database.columns import Day, Key, Moment, Ref, Txt
+
+
+class PackageKind(StrEnum):
+    """What a file carries."""
+
+    OFFERS = "offers"
+    ANSWERS = "answers"
+    EDITION = "edition"
+
+
+class IssuedFile(Base):
+    """A file for another installation. Its id is the serial number in its data."""
+
+    __tablename__ = "plan_issued_file"
+
+    id: Mapped[Key]
+    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), index=True)
+    kind: Mapped[Txt]
+    recipient: Mapped[Txt]
+    edition: Mapped[int]  # 0 for offers and answers
+    letter_number: Mapped[Txt]
+    letter_date: Mapped[Day]
+    issued_at: Mapped[Moment]
+    issued_by: Mapped[Txt]
+    data: Mapped[Txt] = mapped_column(deferred=True)  # the package, without the content of an edition
+    size: Mapped[int]  # 0 until the PDF is printed
+    pdf: Mapped[bytes] = mapped_column(LargeBinary, deferred=True)
+
+
+class ReceivedFile(Base):
+    """A confirmed import. Its approval request holds the PDF and the data."""
+
+    __tablename__ = "plan_received_file"
+    __table_args__ = (UniqueConstraint("document_id", "sha256"),)
+
+    id: Mapped[Key]
+    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"))
+    paper_id: Mapped[Ref] = mapped_column(ForeignKey("plan_paper_record.id"))
+    kind: Mapped[Txt]
+    sender: Mapped[Txt]
+    edition: Mapped[int]  # 0 for offers and answers
+    issued_at: Mapped[Moment]
+    serial: Mapped[int]
+    sha256: Mapped[Txt]  # of the embedded data
+    content_sha256: Mapped[Txt]  # of an edition's reduced content in content_file

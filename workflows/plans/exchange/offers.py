@@ -1,0 +1,89 @@
+"""Turns a province's offers into the entries of a file, and those entries into offers to the cluster."""
+
+from __future__ import annotations
+
+import hashlib
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from workflows.plans.content.models import Offer
+from workflows.plans.content.objects.masking import masked
+from workflows.plans.content.objects.rows import read_file
+from workflows.plans.content.offers.errors import TooManyOffers
+from workflows.plans.content.offers.queries import State, counting, offers_to, sealed_with, sent_by
+from workflows.plans.content.offers.sending import MOST_OFFERS, sealed_offer
+from workflows.plans.content.storage.offer_notifications import tell_of_offers
+from workflows.plans.exchange.package import OfferEntry, Package
+from workflows.plans.exchange.reduction import reduced_file
+from workflows.plans.models import Document
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+
+@dataclass(frozen=True, slots=True)
+class OfferChanges:
+    """How a file differs from the offers that the cluster has."""
+
+    new: list[OfferEntry]
+    withdrawn: list[Offer]
+
+
+def reference_of(offer: Offer) -> str:
+    """Return how files name a province's own offer. Its id alone could return after a backup is restored."""
+    return hashlib.sha256(f"{offer.id} {offer.uid} {offer.sent_at.timestamp()}".encode()).hexdigest()[:32]
+
+
+def offer_entries(session: Session, province: Document) -> tuple[OfferEntry, ...]:
+    """Return all current offers of a province, so that a later file makes up for one that was lost."""
+    return tuple(
+        OfferEntry(
+            reference=reference_of(offer),
+            uid=offer.uid,
+            edition=offer.edition,
+            note=masked(offer.note),
+            provinces=tuple(offer.provinces.split()),
+            content=reduced_file(session, sealed_with(session, offer)),
+        )
+        for offer in sent_by(session, province, province.unit)
+    )
+
+
+def offer_changes(session: Session, cluster: Document, package: Package) -> OfferChanges:
+    """Return the offers that are new, and the unanswered ones that the province no longer lists."""
+    earlier = [offered.row for offered in offers_to(session, cluster, Offer.province == package.sender)]
+    known = {offer.reference for offer in earlier}
+    listed = {entry.reference for entry in package.offers}
+    new = [entry for entry in package.offers if entry.reference not in known]
+    replaced = {entry.uid for entry in new}
+    unanswered = (offer for offer in earlier if offer.state == State.OPEN and offer.uid not in replaced)
+    return OfferChanges(new, [offer for offer in unanswered if offer.reference not in listed])
+
+
+def import_offers(uow: UnitOfWork, cluster: Document, package: Package) -> list[Offer]:
+    """Apply a province's file and return the new offers. Raises `TooManyOffers`."""
+    changes = offer_changes(uow.session, cluster, package)
+    earlier = offers_to(uow.session, cluster, Offer.province == package.sender)
+    if len(earlier) + len(changes.new) > MOST_OFFERS:
+        raise TooManyOffers(most=MOST_OFFERS)
+    for offer in changes.withdrawn:
+        offer.state = State.WITHDRAWN
+        offer.turn += 1
+    current = counting(earlier)
+    offers = []
+    for entry in changes.new:
+        content = read_file(entry.content.encode())
+        before = current.get((package.sender, entry.uid))
+        offer = sealed_offer(uow, cluster, content, entry.uid, before=before, edition=entry.edition)
+        offer.reference = entry.reference
+        offer.note = entry.note
+        offer.provinces = " ".join(sorted({package.sender, *entry.provinces}))
+        offer.sent_by = uow.actor.id
+        offers.append(offer)
+    uow.session.add_all(offers)
+    uow.session.flush()
+    if offers:
+        tell_of_offers(uow.session, cluster, offers, now=uow.now)
+    return offers

@@ -1,0 +1,123 @@
+"""The data that a file embeds. docs/reference/exchange-format.md describes it; any change needs a new `VERSION`."""
+
+from __future__ import annotations
+
+import datetime as dt
+from dataclasses import dataclass
+from enum import StrEnum
+from typing import Annotated, Final
+
+import orjson
+
+from workflows.plans.content.objects.codec import encoded, plain
+from workflows.plans.exchange.errors import PackageTooLarge
+from workflows.plans.exchange.models import PackageKind
+
+FORMAT: Final = "saanphaen-exchange"
+VERSION: Final = 1
+MAX_MEGABYTES: Final = 10
+MAX_LETTER_NUMBER: Final = 80
+POSITIVE: Final = range(1, 2**31)
+Positive = Annotated[int, POSITIVE]
+
+
+class AnswerOutcome(StrEnum):
+    """What has become of an offer in the cluster."""
+
+    OPEN = "open"
+    TAKEN = "taken"
+    MERGED = "merged"
+    DECLINED = "declined"
+    KEPT = "kept"
+    GONE = "gone"
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Official:
+    """Who issued a file or signed an edition."""
+
+    name: str
+    capacity: str
+    at: str  # ISO 8601, with a time zone
+
+    @property
+    def time(self) -> dt.datetime:
+        """When they did so."""
+        return dt.datetime.fromisoformat(self.at)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class OfferEntry:
+    """One offered project."""
+
+    reference: str
+    uid: str
+    edition: Positive
+    note: str
+    provinces: tuple[str, ...]
+    content: str  # a content file, which the embedded JSON holds as an object
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class AnswerEntry:
+    """The cluster's answer to one offer. A project that it copied from an edition has no reference."""
+
+    reference: str = ""
+    uid: str
+    edition: Positive
+    name: str
+    outcome: AnswerOutcome
+    reason: str = ""
+    into_uid: str = ""
+    into_name: str = ""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class EditionEntry:
+    """A whole edition. Both hashes name the sender's originals, and not the reduced `content`."""
+
+    number: Positive
+    hash: str
+    source_sha256: str
+    signer: Official | None = None
+    content: str = ""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Package:
+    """Everything that one file says."""
+
+    kind: PackageKind
+    cycle: str
+    sender: str
+    recipient: str
+    title: str
+    serial: Positive
+    letter_number: str
+    letter_date: dt.date
+    issuer: Official
+    offers: tuple[OfferEntry, ...] = ()
+    answers: tuple[AnswerEntry, ...] = ()
+    edition: EditionEntry | None = None
+
+    @property
+    def edition_number(self) -> int:
+        """The number of its edition, or 0 for offers and answers."""
+        return self.edition.number if self.edition else 0
+
+
+def write_package(package: Package) -> bytes:
+    """Return the JSON that a file embeds, or raise `PackageTooLarge`."""
+    fields = plain(package)
+    for entry in (*fields.get("offers", ()), fields.get("edition", {})):
+        if "content" in entry:
+            entry["content"] = orjson.Fragment(entry["content"])
+    data = encoded({"format": FORMAT, "version": VERSION, **fields})
+    ensure_size(data)
+    return data
+
+
+def ensure_size(data: bytes) -> None:
+    """Raise `PackageTooLarge` for data beyond the limit."""
+    if len(data) > MAX_MEGABYTES * 1_000_000:
+        raise PackageTooLarge(megabytes=MAX_MEGABYTES)

@@ -1,0 +1,167 @@
+"""Reads the embedded data as untrusted input. A valid seal proves who wrote it, and not that it is well formed."""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import replace
+from typing import Any, Final
+
+import orjson
+
+from engine import Cache
+from workflows.core.letter_numbers import is_blank_letter_number
+from workflows.organization.geography import NATION, clusters, provinces
+from workflows.plans.content.errors import ChapterTooLarge, ContentRefused
+from workflows.plans.content.objects.codec import checked, dumps, read
+from workflows.plans.content.objects.kinds import Body, Indicator, Project, Section
+from workflows.plans.content.objects.rows import MOST_OBJECTS, SCHEMA, file_of_items, item_in
+from workflows.plans.content.objects.tree import Content, Frame, Item
+from workflows.plans.content.objects.values import YEARS
+from workflows.plans.content.offers.sending import LONGEST_TEXT, MOST_OFFERS
+from workflows.plans.exchange.errors import PackageMalformed, PackageTooNew
+from workflows.plans.exchange.models import PackageKind
+from workflows.plans.exchange.package import (
+    FORMAT,
+    MAX_LETTER_NUMBER,
+    VERSION,
+    EditionEntry,
+    OfferEntry,
+    Official,
+    Package,
+    ensure_size,
+)
+from workflows.plans.exchange.reduction import without_local_fields
+from workflows.plans.schedule.cycles import plan_key
+
+_IDENTIFIER: Final = re.compile(r"[A-Za-z0-9_-]{1,64}")
+_SHA256: Final = re.compile(r"[0-9a-f]{64}")
+_MAX_TEXT: Final = 2 * LONGEST_TEXT  # The placeholders for personal data can lengthen a text.
+_MAX_PLAN_YEARS: Final = 20
+_packages: Final = Cache[bytes, Package](2)
+
+
+def read_package(data: bytes) -> Package:
+    """Return a valid package, whose content is in the form in which this installation stores it.
+
+    Raises:
+        PackageTooLarge: The data exceeds the limit.
+        PackageTooNew: It has a later version of the exchange format or the content format.
+        PackageMalformed: It breaks the format.
+    """
+    ensure_size(data)
+    return _packages.get_or_load(hashlib.sha256(data).digest(), lambda: _validated(decode_package(data)))
+
+
+def decode_package(data: bytes) -> Package:
+    """Return a package whose fields have the right types. Only this installation's own data needs no more checks."""
+    with _reading("JSON"):
+        fields = orjson.loads(data)
+        _require(isinstance(fields, dict) and fields.pop("format", None) == FORMAT, "format")
+        _ensure_known(fields.pop("version", None), VERSION)
+        for entry in (*fields.get("offers", ()), fields.get("edition") or {}):
+            if "content" in entry:
+                entry["content"] = dumps(entry["content"])
+        return read(Package, fields)
+
+
+def _validated(package: Package) -> Package:
+    units = {*provinces(), *clusters()}
+    _require(package.sender in units, "sender")
+    _require(package.recipient in {*units, NATION}, "recipient")
+    _require(_IDENTIFIER.fullmatch(package.cycle), "cycle")
+    _require(0 < len(package.title) <= _MAX_TEXT, "title")
+    _require(len(package.letter_number) <= MAX_LETTER_NUMBER, "letter_number")
+    _require(not is_blank_letter_number(package.letter_number), "letter_number")
+    _require(package.letter_date.year in YEARS, "letter_date")
+    _check_official(package.issuer, "issuer")
+    _require(package.kind is PackageKind.OFFERS or not package.offers, "offers")
+    _require(bool(package.answers) == (package.kind is PackageKind.ANSWERS), "answers")
+    _require(bool(package.edition) == (package.kind is PackageKind.EDITION), "edition")
+    _require(len({offer.uid for offer in package.offers}) == len(package.offers) <= MOST_OFFERS, "offers")
+    _require(len({offer.reference for offer in package.offers}) == len(package.offers), "offers.reference")
+    _require(len(package.answers) <= MOST_OBJECTS, "answers")
+    for answer in package.answers:
+        _require(len(answer.reason) <= _MAX_TEXT, "answers.reason")
+        _require(not answer.into_uid or _IDENTIFIER.fullmatch(answer.into_uid), "answers.into_uid")
+    offers = tuple(_validated_offer(package, offer) for offer in package.offers)
+    edition = _validated_edition(package, package.edition) if package.edition else None
+    return replace(package, offers=offers, edition=edition)
+
+
+def _check_official(official: Official, part: str) -> None:
+    with _reading(part):
+        _require(official.time.tzinfo and official.time.year in YEARS, part)
+    _require(len(official.name + official.capacity) <= _MAX_TEXT, part)
+
+
+def _validated_offer(package: Package, offer: OfferEntry) -> OfferEntry:
+    _require(_IDENTIFIER.fullmatch(offer.reference), "offers.reference")
+    _require(0 < len(offer.note.strip()) <= _MAX_TEXT, "offers.note")
+    _require(set(offer.provinces) <= provinces().keys(), "offers.provinces")
+    content = _content(package, offer.content)
+    _require([item.uid for item in content.parts(None, Body)] == [offer.uid], "offers.uid")
+    project = content.items[offer.uid].body
+    _require(isinstance(project, Project) and project.name.strip() and not project.request, "offers.content")
+    return replace(offer, content=_as_file(content))
+
+
+def _validated_edition(package: Package, edition: EditionEntry) -> EditionEntry:
+    _require(_SHA256.fullmatch(edition.hash) and _SHA256.fullmatch(edition.source_sha256), "edition.hash")
+    if edition.signer:
+        _check_official(edition.signer, "edition.signer")
+    return replace(edition, content=_as_file(_content(package, edition.content)))
+
+
+def _content(package: Package, file: str) -> Content:
+    with _reading("content"):
+        fields = orjson.loads(file)
+        _ensure_known(fields["schema"], SCHEMA)
+        frame = read(Frame, fields["frame"])
+        _require((frame.plan, frame.unit) == (plan_key(package.cycle, package.sender), package.sender), "frame")
+        _require(frame.first_year in YEARS and 0 < len(frame.years) <= _MAX_PLAN_YEARS, "frame")
+        _require(len(fields["objects"]) <= MOST_OBJECTS, "objects")
+        items: dict[str, Item[Body]] = {}
+        for item in map(item_in, fields["objects"]):
+            _require(_IDENTIFIER.fullmatch(item.uid) and item.uid not in items, "objects.uid")
+            parent_kind = None if item.parent is None else items[item.parent].body.kind
+            _require(parent_kind in item.body.below, "objects.parent")
+            items[item.uid] = Item(uid=item.uid, parent=item.parent, body=_validated_body(item.body))
+        return Content(frame, items.values())
+
+
+def _validated_body(body: Body) -> Body:
+    body = without_local_fields(body)
+    if isinstance(body, Project):
+        _require(set(body.provinces) <= provinces().keys(), "objects.provinces")
+    if isinstance(body, Indicator) and body.baseline:
+        body = replace(body, baseline=replace(body.baseline, citation=None))  # It cites the sender's catalogue.
+    valid = checked(body)
+    return body if isinstance(body, Section) else valid  # Checking removes the results of live blocks.
+
+
+def _as_file(content: Content) -> str:
+    return file_of_items(content.frame, content.within(None)).decode()
+
+
+def _ensure_known(version: Any, newest: int) -> None:
+    _require(type(version) is int and version > 0, "version")
+    if version > newest:
+        raise PackageTooNew
+
+
+def _require(condition: object, part: str) -> None:
+    if not condition:
+        raise PackageMalformed(part=part)
+
+
+@contextmanager
+def _reading(part: str) -> Iterator[None]:
+    try:
+        yield
+    except (ContentRefused, ChapterTooLarge) as error:
+        raise PackageMalformed(part=str(error.facts.get("field") or part)[:100]) from error
+    except (KeyError, TypeError, ValueError) as error:
+        raise PackageMalformed(part=part) from error

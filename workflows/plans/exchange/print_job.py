@@ -1,0 +1,137 @@
+"""The job that prints an issued file, embeds its data and seals it."""
+
+from __future__ import annotations
+
+import io
+from dataclasses import dataclass, replace
+from functools import partial
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import update
+from typing_extensions import override
+
+from workflows.core.files.store import FileStore
+from workflows.core.jobs.leases import Save
+from workflows.core.jobs.queue import Progress, QueueRunner
+from workflows.core.richtext.walk import images
+from workflows.plans.content.objects.kinds import Section
+from workflows.plans.content.objects.rows import from_file
+from workflows.plans.content.public_editions import find_sealed, sealed_files
+from workflows.plans.content.storage.images import image_bytes
+from workflows.plans.documents.annual_editions import AnnualPaper
+from workflows.plans.documents.book_jobs import book_manuscript
+from workflows.plans.documents.forms import laid_out
+from workflows.plans.documents.print_data import Manuscript, in_first_of
+from workflows.plans.documents.rendering.pdf import as_pdf_book
+from workflows.plans.documents.rendering.style import Style
+from workflows.plans.documents.reports.printing import print_report
+from workflows.plans.exchange.errors import NoOfficeKey, NothingToIssue
+from workflows.plans.exchange.models import IssuedFile
+from workflows.plans.exchange.package import Package, write_package
+from workflows.plans.exchange.pages import report_of
+from workflows.plans.exchange.parsing import decode_package
+from workflows.plans.exchange.reduction import reduced_file
+from workflows.plans.models import Document
+from workflows.plans.seals.sealing import OfficeSeal
+from workflows.plans.seals.statement import EmbeddedData, Statement
+from workflows.plans.states import FileRole
+
+if TYPE_CHECKING:
+    from engine import ProcessEngine, UnitOfWork
+
+DATA_NAME: Final = "saanphaen-exchange.json"
+_STEPS: Final = 4
+
+
+@dataclass(frozen=True, slots=True)
+class PrintOrder:
+    """Names the `IssuedFile` to print."""
+
+    serial: int
+
+
+class ExchangePrinter(QueueRunner[PrintOrder]):
+    """Prints the files for other installations."""
+
+    kind = "exchange_file"
+    payload_type = PrintOrder
+
+    def __init__(self, engine: ProcessEngine, seal: OfficeSeal, *, site: str, files: FileStore) -> None:
+        super().__init__(engine)
+        self._seal = seal
+        self._site = site
+        self._files = files
+
+    @override
+    def run(self, payload: PrintOrder, progress: Progress, /) -> Save:
+        if (sealer := self._seal.sealer()) is None:
+            raise NoOfficeKey
+        manuscript = None
+        with self._engine.reading() as read:
+            issued = read.session.get_one(IssuedFile, payload.serial)
+            package = decode_package(issued.data.encode())
+            if package.edition:
+                manuscript = self._reduced_manuscript(read, issued)
+                package = replace(package, edition=replace(package.edition, content=manuscript.file.decode()))
+        data = EmbeddedData(DATA_NAME, write_package(package), description=package.title)
+        progress.report(1, _STEPS)
+        report = report_of(package)
+        pdf = print_report(report, "pdf")
+        progress.report(2, _STEPS)
+        if manuscript is not None:
+            book, _style = in_first_of(manuscript.styles, partial(self._print_book, manuscript))
+            pdf = _with_covering_page(book, pdf)
+        progress.report(3, _STEPS)
+        sealed = sealer.seal(pdf, _statement(package, f"{report.title} {package.title}"), data)
+        progress.report(_STEPS, _STEPS)
+
+        def save(uow: UnitOfWork) -> None:
+            uow.session.execute(update(IssuedFile).filter_by(id=payload.serial).values(pdf=sealed, size=len(sealed)))
+
+        return save
+
+    def _reduced_manuscript(self, read: UnitOfWork, issued: IssuedFile) -> Manuscript:
+        """Return the book of the reduced content, without the annex of opinions."""
+        document = read.session.get_one(Document, issued.document_id)
+        if (content := find_sealed(read.session, document, issued.edition)) is None:
+            raise NothingToIssue
+        source = sealed_files(read.session, document, issued.edition, FileRole.CONTENT)[0]
+        manuscript = book_manuscript(read.session, source, site=self._site, now=read.now)
+        file = reduced_file(read.session, content).encode()
+        annual = manuscript.annual.reduced_to(file) if manuscript.annual else None
+        return replace(manuscript, file=file, annex=(), annual=annual)
+
+    def _print_book(self, manuscript: Manuscript, style: Style) -> bytes:
+        if manuscript.annual:
+            return manuscript.annual.printer(manuscript.imprint, style).print(AnnualPaper.BOOK, "pdf")
+        chapters = from_file(manuscript.file).every(Section)
+        hashes = {image.sha256 for chapter in chapters for image in images(chapter.body.blocks)}
+        pictures = {sha256: image_bytes(self._files, sha256) for sha256 in hashes}
+        book = laid_out(manuscript.file, manuscript.imprint, style, pictures, references=manuscript.references)
+        return as_pdf_book(book, style, manuscript.file)[0]
+
+
+def _with_covering_page(book: bytes, covering_page: bytes) -> bytes:
+    from pypdf import PdfReader, PdfWriter
+
+    writer = PdfWriter(clone_from=io.BytesIO(book), keep_initial_header=True)
+    for index, page in enumerate(PdfReader(io.BytesIO(covering_page)).pages):
+        writer.insert_page(page, index)
+    writer.root_object.pop("/PageLabels", None)  # They would be shifted by the new page.
+    output = io.BytesIO()
+    writer.write(output)
+    return output.getvalue()
+
+
+def _statement(package: Package, title: str) -> Statement:
+    edition = package.edition
+    official = edition.signer if edition and edition.signer else package.issuer
+    return Statement(
+        unit=package.sender,
+        title=title,
+        signer=official.name,
+        capacity=official.capacity,
+        signed_at=official.time,
+        edition=edition.number if edition else None,
+        edition_hash=edition.hash if edition else "",
+    )

@@ -1,0 +1,78 @@
+"""With whom a plan exchanges files, and which files it has issued and imported."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Sequence
+
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session
+
+from workflows.plans.content.objects.rows import from_file
+from workflows.plans.content.objects.tree import Content
+from workflows.plans.content.storage.sealing import sealed_bytes
+from workflows.plans.data_requests.inputs import external_cluster, external_members
+from workflows.plans.errors import PlanNotFound
+from workflows.plans.exchange.models import IssuedFile, PackageKind, ReceivedFile
+from workflows.plans.exchange.package import POSITIVE, Package
+from workflows.plans.models import Cycle, Document
+from workflows.plans.states import Level
+
+
+def partners_of(session: Session, document: Document, now: dt.datetime) -> list[str]:
+    """Return a province's external cluster, or a cluster's external members."""
+    if document.is_registered:
+        return []
+    if document.level == Level.CLUSTER:
+        cycle = session.get_one(Cycle, document.cycle_id)
+        return [member.unit for member in external_members(session, cycle, document)]
+    cluster = external_cluster(session, document, now)
+    return [cluster] if cluster else []
+
+
+def issued_files(session: Session, document: Document, *, offset: int, limit: int) -> Sequence[IssuedFile]:
+    """Return a page of the files that a plan has issued, the newest first."""
+    files = select(IssuedFile).filter_by(document_id=document.id).order_by(IssuedFile.id.desc())
+    return session.scalars(files.offset(offset).limit(limit)).all()
+
+
+def count_issued(session: Session, document: Document) -> int:
+    """Return how many files a plan has issued."""
+    return session.scalars(select(func.count(IssuedFile.id)).where(IssuedFile.document_id == document.id)).one()
+
+
+def latest_serials(session: Session, document: Document) -> set[int]:
+    """Return the serial number of the last file of each kind for each recipient."""
+    latest = select(func.max(IssuedFile.id)).where(IssuedFile.document_id == document.id)
+    return set(session.scalars(latest.group_by(IssuedFile.kind, IssuedFile.recipient)))
+
+
+def get_issued(session: Session, document: Document, serial: int) -> IssuedFile:
+    """Return a printed file of a plan, or raise `PlanNotFound`."""
+    issued = session.get(IssuedFile, serial) if serial in POSITIVE else None
+    if issued is None or issued.document_id != document.id or not issued.size:
+        raise PlanNotFound(f"Expected a file {serial} of {document.plan_key}, but there is none.")
+    return issued
+
+
+def latest_received(session: Session, document: Document) -> dict[tuple[str, str], ReceivedFile]:
+    """Return the last import by kind and sender. It is also the newest, because older files are refused."""
+    latest = select(func.max(ReceivedFile.id)).where(ReceivedFile.document_id == document.id)
+    latest = latest.group_by(ReceivedFile.kind, ReceivedFile.sender)
+    files = session.scalars(select(ReceivedFile).where(ReceivedFile.id.in_(latest)).order_by(ReceivedFile.id.desc()))
+    return {(file.kind, file.sender): file for file in files}
+
+
+def is_newest(session: Session, document: Document, package: Package) -> bool:
+    """Tell whether a package is newer than all of its kind that a plan has imported from its sender."""
+    latest = latest_received(session, document).get((package.kind, package.sender))
+    order = (package.edition_number, package.issuer.time, package.serial)
+    return latest is None or order > (latest.edition, latest.issued_at, latest.serial)
+
+
+def received_edition(session: Session, document: Document, sender: str) -> tuple[ReceivedFile, Content]:
+    """Return the newest edition that a unit has sent to a plan, or raise `PlanNotFound`."""
+    file = latest_received(session, document).get((PackageKind.EDITION, sender))
+    if file is None:
+        raise PlanNotFound(f"Expected an edition that {sender!r} has sent, but there is none.")
+    return file, from_file(sealed_bytes(session, file.content_sha256))
