@@ -7,14 +7,17 @@ import io
 
 from pypdf import PdfWriter
 
+from tests.support.plans.drafting import LAMPANG
+from tests.support.product import Product
 from web.core.composition import EXTENSION
 from web.plans.seals.office_seal import office_seal
 from workflows.plans.seals.certificates import certificate_row
 from workflows.plans.seals.office_key import OfficeKey
 from workflows.plans.seals.register import add_certificate, withdraw_certificate
+from workflows.plans.seals.sealing import OfficeSeal
 
 
-def seal_of(product):
+def seal_of(product: Product) -> OfficeSeal:
     """Return a product's `OfficeSeal`."""
     return office_seal(product.engine, product.app.extensions[EXTENSION].settings)
 
@@ -36,6 +39,27 @@ def withdraw(product, unit, key):
     """Withdraw a registered certificate."""
     with product.engine.unit_of_work() as uow:
         withdraw_certificate(uow, key.fingerprint, unit)
+
+
+def bring_to_signature(product: Product) -> None:
+    """Take Lampang's written draft through its consultation and committee."""
+    reason = {"comment": "เอกสารประกอบจะส่งตามไป"}
+    day = product.day(10)
+    invited = [{"sector": "local", "name": "เทศบาล"}]
+    meeting = {"meeting_date": day, "place": "หอประชุม", "channel": "onsite", "invitations": invited}
+    product.act(LAMPANG, "draft", {"edition": 1, **reason})
+    product.act(LAMPANG, "plan_meeting", meeting | reason)
+    product.act(LAMPANG, "sign_invitation", {}, "sign")
+    product.clock.advance(days=10)
+    product.act(LAMPANG, "hold_meeting", {"held_on": day, "opinions": [], "summary": "สรุป"})
+    product.clock.advance(days=21)
+    product.engine.run_due()
+    product.act(LAMPANG, "committee_resolution", {"meeting_no": "2/2569", "meeting_date": day, **reason}, "approve")
+
+
+def sign_plan(product: Product) -> None:
+    """Sign Lampang's plan online as its governor."""
+    product.act(LAMPANG, "sign_submission", {"comment": "เอกสารประกอบจะส่งตามไป"}, "sign")
 
 
 def swap_attachment(pdf, body):

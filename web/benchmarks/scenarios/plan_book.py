@@ -1,11 +1,10 @@
-"""Measures the job that prints a 300-page book with 60 tables and 40 images, as PDF and Word."""
+"""Measures the job that prints a 300-page book with 60 tables and 40 images, as a sealed PDF and as Word."""
 
 from __future__ import annotations
 
 import io
 import os
 import random
-import re
 import time
 from collections.abc import Iterator, Sequence
 from contextlib import closing
@@ -13,10 +12,12 @@ from dataclasses import replace
 from typing import Any
 
 from PIL import Image
+from pypdf import PdfReader
 
 from engine import UnitOfWork
 from tests.support.plans.drafting import LAMPANG, bring_to_draft
 from tests.support.plans.rich_chapter import numbered, paragraph
+from tests.support.plans.seals import bring_to_signature, seal_of, sign_plan
 from tests.support.product import Product
 from web.benchmarks.rows import Row
 from web.benchmarks.run import Run
@@ -32,7 +33,8 @@ from workflows.core.richtext.grid import table_of
 from workflows.plans.content import commands, queries
 from workflows.plans.content.objects.kinds import Section
 from workflows.plans.content.storage.images import add_image
-from workflows.plans.documents.book_jobs import Bindery, ask_for_book, book_beside
+from workflows.plans.documents.book_jobs import Bindery, book_beside
+from workflows.plans.seals.verification import read_seal
 
 PAGES_PER_CHAPTER = 15
 CHAPTERS = 20  # each with three tables and two images
@@ -76,7 +78,7 @@ def _write_chapters(product: Product, chapters: int) -> None:
 
 
 def _content_file(uow: UnitOfWork) -> Any:
-    return queries.content_file(uow, LAMPANG, None)[1]
+    return queries.content_file(uow, LAMPANG, 1)[1]
 
 
 def measure(run: Run) -> Iterator[Row]:
@@ -86,16 +88,20 @@ def measure(run: Run) -> Iterator[Row]:
     chapters = run.size(CHAPTERS, 1)
     with database_and_folder(run) as (database, folder), closing(Product(database, folder)) as product:
         _write_chapters(product, chapters)
-        with product.engine.unit_of_work() as uow:
-            ask_for_book(uow, _content_file(uow))
+        seal = seal_of(product)
+        seal.create()
+        bring_to_signature(product)
+        sign_plan(product)
         began = time.perf_counter()
         cpu_before = sum(os.times()[:4])
-        Bindery(product.engine, site="", files=product.app.extensions[EXTENSION].files).print_due()
+        Bindery(product.engine, site="", files=product.app.extensions[EXTENSION].files, seal=seal).print_due()
         yield seconds_since(run, "plan-book", began)
         yield run.row("plan-book/cpu", sum(os.times()[:4]) - cpu_before, unit="s")
         with product.engine.reading() as read:
             book = book_beside(read.session, _content_file(read))
             assert book is not None
-            pages = len(re.findall(rb"/Type\s*/Page\b", book.pdf or b""))
+            assert book.pdf, book.troubles
+            assert read_seal(read.session, book.pdf, read.now).refusal is None
+            pages = len(PdfReader(io.BytesIO(book.pdf)).pages)
             assert pages >= PAGES_PER_CHAPTER * chapters, (pages, book.troubles)
         yield run.row("plan-book/pages", pages, unit="pages")

@@ -74,7 +74,7 @@ def sign(
     """Append the statement and a certifying signature. It is invisible, because pyHanko's stamp is not PDF/A."""
     writer = IncrementalPdfFileWriter(io.BytesIO(pdf), strict=False)
     writer.root[CATALOG_KEY] = TextStringObject(statement.to_json())
-    writer.update_root()
+    writer.update_root()  # type: ignore[no-untyped-call]
     metadata = PdfSignatureMetadata(
         field_name="OfficeSeal",
         md_algorithm="sha256",
@@ -84,7 +84,7 @@ def sign(
     )
     timestamper = None
     if timestamps is not None:
-        timestamper = _Timestamps()
+        timestamper = _Timestamps()  # type: ignore[no-untyped-call]
         timestamper.service = timestamps
     signer = _SignerWithClock(metadata, _signer_of(key), timestamper=timestamper)
     signer.now = now
@@ -96,7 +96,8 @@ def sign(
 def _signer_of(key: OfficeKey) -> SimpleSigner:
     chain = [x509.Certificate.load(entry.public_bytes(Encoding.DER)) for entry in (key.certificate, *key.issuers)]
     private_key = key.private_key.private_bytes(Encoding.DER, PrivateFormat.PKCS8, NoEncryption())
-    return SimpleSigner(chain[0], keys.PrivateKeyInfo.load(private_key), SimpleCertificateStore.from_certs(chain))
+    store = SimpleCertificateStore.from_certs(chain)  # type: ignore[no-untyped-call]
+    return SimpleSigner(chain[0], keys.PrivateKeyInfo.load(private_key), store)
 
 
 def signatures_in(pdf: bytes) -> Iterator[Signature]:

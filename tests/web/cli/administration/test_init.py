@@ -126,7 +126,7 @@ def test_settings_and_keys_are_for_the_service_alone(alone: Machine) -> None:
     assert settings["SAANPHAEN_MAIL_FROM"] == "saanphaen@plans.example.go.th"
     assert (settings["SAANPHAEN_COOKIE_SECURE"], settings["SAANPHAEN_TRUSTED_PROXIES"]) == ("1", "1")
     key = Path(settings["SAANPHAEN_AUDIT_KEY"])
-    for path in (alone.settings, key, Path(alone.url.removeprefix("sqlite:///"))):
+    for path in (alone.settings, key, alone.data / "office-key.pem", Path(alone.url.removeprefix("sqlite:///"))):
         assert path.stat().st_mode & 0o777 == 0o600
     assert alone.data.stat().st_mode & 0o777 == 0o700
     assert [path.name for path in alone.settings.parent.iterdir() if path.name.startswith(".")] == []

@@ -1,0 +1,146 @@
+"""The operator's commands for the office key, its health check, and the timestamp service."""
+
+import datetime as dt
+import io
+import json
+import zipfile
+from contextlib import closing
+
+import pytest
+from asn1crypto import tsp
+from cryptography import x509
+from cryptography.hazmat.primitives import hashes
+from cryptography.hazmat.primitives.asymmetric import rsa
+from cryptography.hazmat.primitives.serialization import BestAvailableEncryption, pkcs12
+from pyhanko.pdf_utils.reader import PdfFileReader
+from pyhanko.sign.timestamps import DummyTimeStamper
+
+from engine import SystemClock
+from tests.support.command import Command
+from tests.web.plans.seals.conftest import STATEMENT
+from web.cli.doctor.office_key import office_key
+from web.core.config.settings import Settings
+from web.core.outbound.http_client import Answer, NotReached
+from web.plans.seals import office_seal
+from workflows.install import open_engine
+from workflows.plans.seals import pades
+from workflows.plans.seals.office_key import OfficeKey
+
+
+@pytest.fixture
+def command(sqlite_url, tmp_path):
+    return Command(sqlite_url, tmp_path)
+
+
+@pytest.fixture
+def seal(sqlite_url, tmp_path):
+    with closing(open_engine(sqlite_url)) as engine:
+        yield office_seal.office_seal(engine, Settings(data_dir=tmp_path))
+
+
+@pytest.fixture(scope="module")
+def issued_key():
+    authority = OfficeKey.generate("Authority", SystemClock().now())
+    private_key = rsa.generate_private_key(65537, 2048)
+    builder = x509.CertificateBuilder(
+        authority.certificate.subject, x509.Name.from_rfc4514_string("CN=Nan"), private_key.public_key(), 1
+    )
+    builder = builder.not_valid_before(authority.certificate.not_valid_before_utc)
+    builder = builder.not_valid_after(authority.certificate.not_valid_after_utc)
+    return OfficeKey(private_key, builder.sign(authority.private_key, hashes.SHA256()), [authority.certificate])
+
+
+def health(seal, days=0):
+    with seal.engine.reading() as read:
+        finding = office_key(read.session, read.now + dt.timedelta(days), Settings(office_key=seal.key_file))
+    return finding.status, finding.facts["state"]
+
+
+def verify(command, path):
+    result = command("documents", "verify", str(path), "--json")
+    report = json.loads(result.stdout)
+    assert result.exit_code == (0 if report["valid"] else 1)
+    return report
+
+
+def test_a_key_is_created_rotated_and_withdrawn(database_url, tmp_path, plain_pdf):
+    command = Command(database_url, tmp_path)
+    path = tmp_path / "letter.pdf"
+    with closing(open_engine(database_url)) as engine:
+        seal = office_seal.office_seal(engine, Settings(data_dir=tmp_path))
+        assert health(seal) == ("warning", "missing")
+        assert command("documents", "key", "create").exit_code == 0
+        assert "--replace" in command("documents", "key", "create").stderr
+        assert [health(seal, days) for days in (0, 3600, 3700)] == [
+            ("good", "active"),
+            ("warning", "active"),
+            ("warning", "expired"),
+        ]
+        path.write_bytes(seal.sealer().seal(plain_pdf, STATEMENT))
+
+        command("documents", "key", "create", "--replace", "--name", "สำนักงานจังหวัดนครศรีธรรมราช")
+        report = verify(command, path)
+        assert (report["valid"], report["signer"], report["edition"]) == (True, STATEMENT.signer, 2)
+        assert report["key"]["state"] == "replaced"
+
+        for row in json.loads(command("documents", "key", "list", "--json").stdout):
+            assert command("documents", "key", "withdraw", row["fingerprint"], "--yes").exit_code == 0
+        assert verify(command, path)["code"] == "seal_key_withdrawn"
+        assert (seal.sealer(), health(seal)) == (None, ("warning", "withdrawn"))
+        seal.key_file.write_text("damaged")
+        assert (seal.sealer(), health(seal)) == (None, ("warning", "unreadable"))
+
+
+def test_an_authoritys_certificate_is_imported(command, seal, issued_key, tmp_path, plain_pdf):
+    path = tmp_path / "letter.pdf"
+    path.write_bytes(pades.sign(plain_pdf, STATEMENT, issued_key, SystemClock().now()))
+    assert verify(command, path)["signer"] is None
+    bundle = pkcs12.serialize_key_and_certificates(
+        b"Nan", issued_key.private_key, issued_key.certificate, issued_key.issuers, BestAvailableEncryption(b"secret")
+    )
+    (tmp_path / "office.p12").write_bytes(bundle)
+    arguments = ("documents", "key", "import", str(tmp_path / "office.p12"), "--ask-password")
+
+    assert command(*arguments, input="wrong\n").exit_code == 1
+    assert seal.sealer() is None
+    assert command(*arguments, input="secret\n").exit_code == 0
+
+    assert seal.sealer().key.issuers == issued_key.issuers
+    sealed = seal.sealer().seal(plain_pdf, STATEMENT)
+    path.write_bytes(sealed + b"\n")
+    result = command("documents", "verify", str(path), "--sealed-copy", str(tmp_path / "copy.pdf"))
+    assert (result.exit_code, (tmp_path / "copy.pdf").read_bytes()) == (0, sealed)
+    assert issued_key.fingerprint in result.stdout
+
+
+@pytest.mark.usefixtures("product")
+def test_a_backup_leaves_out_the_key(command, seal, tmp_path):
+    seal.create()
+    secret_line = seal.key_file.read_bytes().splitlines()[1]
+
+    assert command("backup", str(tmp_path / "backup.zip")).exit_code == 0
+
+    with zipfile.ZipFile(tmp_path / "backup.zip") as backup:
+        assert [name for name in backup.namelist() if secret_line in backup.read(name)] == []
+
+
+@pytest.mark.parametrize("service", ["working", "unreachable", "garbled"])
+def test_a_timestamp_is_added_if_the_service_gives_one(seal, issued_key, plain_pdf, monkeypatch, service):
+    def post(_url, query, _headers, **_options):
+        if service == "unreachable":
+            raise NotReached
+        signer = pades._signer_of(issued_key)
+        reply = DummyTimeStamper(signer.signing_cert, signer.signing_key).request_tsa_response(
+            tsp.TimeStampReq.load(query)
+        )
+        return Answer(200, reply.dump() if service == "working" else b"<html>")
+
+    monkeypatch.setattr(office_seal, "post", post)
+    seal.create()
+    settings = Settings(office_key=seal.key_file, timestamp_url="https://timestamps.invalid")
+
+    pdf = office_seal.office_seal(seal.engine, settings).sealer().seal(plain_pdf, STATEMENT)
+
+    (signature,) = PdfFileReader(io.BytesIO(pdf)).embedded_signatures
+    assert bool(signature.signer_info["unsigned_attrs"]) == (service == "working")
+    assert next(pades.signatures_in(pdf)).is_intact

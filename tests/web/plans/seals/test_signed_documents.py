@@ -1,0 +1,135 @@
+"""Letters and books that were signed online state the signature, and carry the seal if there is a key."""
+
+import io
+from dataclasses import replace
+
+import pytest
+from lxml import html
+
+from tests.support.files.letters import said_in
+from tests.support.plans.drafting import LAMPANG
+from tests.support.plans.seals import bring_to_signature, give_key, seal_of, sign_plan
+from tests.support.plans.writing import added, chapter
+from tests.web.plans.seals.conftest import NOW
+from workflows.plans.content.queries import content_file
+from workflows.plans.documents import forms, print_data
+from workflows.plans.documents.book_jobs import Bindery
+from workflows.plans.documents.rendering.letter_kinds import LetterKind
+from workflows.plans.documents.rendering.letter_layout import letter_of, sample_facts
+from workflows.plans.documents.rendering.style import Style
+from workflows.plans.documents.signatures import online_signature
+from workflows.plans.models import Decision
+from workflows.plans.seals.statement import seal_note
+from workflows.plans.seals.verification import check_file
+
+LETTERS = f"/plans/{LAMPANG}/letters"
+SEALED = seal_note(is_sealed=True)
+UNSEALED = seal_note(is_sealed=False)
+pytestmark = pytest.mark.usefixtures("blank_papers")
+
+
+@pytest.fixture
+def papers(drafting):
+    added(drafting, chapter("ข้อมูล", "จังหวัดมีฝาย 12 แห่ง"))
+    bring_to_signature(drafting)
+    with drafting.engine.reading() as read:
+        return f"/plans/{LAMPANG}/files/{content_file(read, LAMPANG, 1)[1].id}/papers"
+
+
+@pytest.fixture
+def typeset_letters(monkeypatch):
+    texts = []
+    typeset = forms.as_pdf_letter
+    monkeypatch.setattr(
+        forms, "as_pdf_letter", lambda letter, style: texts.append(str(letter)) or typeset(letter, style)
+    )
+    return texts
+
+
+def download(browser, path):
+    with browser.get(path) as response:
+        assert response.status_code == 200
+        return response.data
+
+
+def statement_in(product, pdf):
+    with product.engine.reading() as read:
+        document, refusal = check_file(read.session, pdf, read.now)
+    return None if refusal else document.statement
+
+
+def print_books(product):
+    return Bindery(product.engine, site="", seal=seal_of(product)).print_due()
+
+
+def test_signing_seals_the_letter_and_the_book(drafting, papers, typeset_letters):
+    give_key(drafting)
+    planner = drafting.browser("demo-th52-planner")
+    print_books(drafting)
+    assert statement_in(drafting, download(planner, f"{papers}/book-pdf")) is None
+
+    sign_plan(drafting)
+    signed_at = drafting.clock.now()
+    drafting.clock.advance(minutes=5)
+    assert print_books(drafting) == 1
+
+    letter = download(planner, f"{LETTERS}/submission.pdf")
+    statement = statement_in(drafting, letter)
+    assert (statement.unit, statement.edition, statement.signed_at) == ("TH-52", 1, signed_at)
+    assert statement.capacity == "ผู้ว่าราชการจังหวัดลำปาง"
+    assert statement_in(drafting, download(planner, f"{papers}/book-pdf")) == statement
+    for text in (typeset_letters[0], said_in(download(planner, f"{papers}/book-docx"))):
+        assert [part for part in (statement.signer, statement.capacity, SEALED) if part not in text] == []
+    assert UNSEALED in said_in(download(planner, f"{LETTERS}/submission.docx"))
+    assert statement_in(drafting, download(planner, f"{LETTERS}/invitation.pdf")).edition == 1
+    assert statement_in(drafting, download(planner, f"{LETTERS}/agenda.pdf")) is None
+    assert "data-standing" in planner.post("/check", {"file": (io.BytesIO(letter), "letter.pdf")}).text
+
+
+def test_without_a_key_documents_say_so_and_keep_their_bytes_until_regenerated(drafting, papers, typeset_letters):
+    planner = drafting.browser("demo-th52-planner")
+    sign_plan(drafting)
+    print_books(drafting)
+    paths = (f"{LETTERS}/submission.pdf", f"{papers}/book-pdf")
+    unsealed = [download(planner, path) for path in paths]
+    assert UNSEALED in typeset_letters[0]
+    assert UNSEALED in said_in(download(planner, f"{papers}/book-docx"))
+
+    drafting.clock.advance(minutes=1)
+    give_key(drafting)
+    assert [download(planner, path) for path in paths] == unsealed
+
+    for page, action in ((LETTERS, LETTERS), (papers, f"{papers}/book")):
+        (form,) = html.fromstring(planner.get(page).text).xpath(f"//form[@action='{action}']")
+        planner.post(action, dict(form.fields))
+    print_books(drafting)
+    assert all(statement_in(drafting, download(planner, path)) for path in paths)
+
+
+@pytest.mark.parametrize("change", [{"outcome": "recalled"}, {"paper_id": 1}])
+def test_a_book_states_only_an_online_signature_that_still_stands(drafting, papers, change, monkeypatch):
+    def cover_only(_file, imprint, *_arguments, **_options):
+        return dict.fromkeys(forms.BookFormat, f"cover {' '.join(imprint.signature)}".encode())
+
+    monkeypatch.setattr(print_data, "printed_book", cover_only)
+    planner = drafting.browser("demo-th52-planner")
+    sign_plan(drafting)
+    print_books(drafting)
+    assert "ผู้ว่าราชการ" in download(planner, f"{papers}/book-pdf").decode()
+    with drafting.engine.unit_of_work() as uow:
+        signature = online_signature(uow.session, content_file(uow, LAMPANG, 1)[0])
+        values = {column.name: getattr(signature, column.name) for column in Decision.__table__.columns}
+        uow.session.add(Decision(**values | change | {"id": None, "corrects": signature.id}))
+
+    planner.post(f"{papers}/book")
+    print_books(drafting)
+
+    assert download(planner, f"{papers}/book-pdf") == b"cover "
+
+
+def test_an_offices_own_wording_cannot_leave_out_the_signer():
+    facts = replace(sample_facts(LetterKind.SUBMISSION, NOW.date()), signed_on=NOW.date())
+
+    text = letter_of(facts, Style(letters="[หนังสือนำส่งแผน]\nข้อความ = ขอส่งแผน")).blocks[-1].text
+
+    assert "ชื่อผู้ลงนาม\nผู้ว่าราชการจังหวัดตัวอย่าง\nลงนามทางอิเล็กทรอนิกส์เมื่อวันที่" in text

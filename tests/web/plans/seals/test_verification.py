@@ -1,0 +1,182 @@
+"""What verification accepts, reports and refuses."""
+
+import datetime as dt
+import io
+import socket
+import subprocess
+from dataclasses import replace
+
+import pytest
+from asn1crypto import x509
+from cryptography.hazmat.primitives.serialization import Encoding
+from lxml import html
+from pyhanko.pdf_utils.incremental_writer import IncrementalPdfFileWriter
+from pyhanko.pdf_utils.reader import PdfFileReader
+from pyhanko.sign import PdfSignatureMetadata, sign_pdf
+from pyhanko.sign.validation import validate_pdf_signature
+from pyhanko_certvalidator import ValidationContext
+from pypdf import PdfReader, PdfWriter
+
+from tests.support.environment.programs import program
+from tests.support.plans.seals import swap_attachment, trust, withdraw
+from tests.support.web import new_browser
+from tests.web.plans.seals.conftest import DATA, NOW, STATEMENT
+from workflows.plans.seals import embedding, pades
+from workflows.plans.seals.errors import SealRefused
+from workflows.plans.seals.office_key import OfficeKey
+from workflows.plans.seals.sealing import Sealer
+from workflows.plans.seals.verification import check_file, verify_for_import
+
+
+@pytest.fixture(scope="module")
+def key(shared_product):
+    key = OfficeKey.generate("Nan", NOW)
+    trust(shared_product, "TH-55", key)
+    return key
+
+
+@pytest.fixture(scope="module")
+def pdf(key, sealed_with):
+    return sealed_with(key)
+
+
+def check(product, pdf, at=NOW):
+    with product.engine.reading() as read:
+        document, refusal = check_file(read.session, pdf, at)
+    return document, refusal and refusal.code
+
+
+def import_refusal(product, pdf, at=NOW, **options):
+    with product.engine.reading() as read, pytest.raises(SealRefused) as refused:
+        verify_for_import(read.session, pdf, at, **options)
+    return refused.value.code
+
+
+def edited(pdf, edit, *, incremental=True):
+    writer = PdfWriter(io.BytesIO(pdf), incremental=True) if incremental else PdfWriter(clone_from=io.BytesIO(pdf))
+    edit(writer)
+    output = io.BytesIO()
+    writer.write(output)
+    return output.getvalue()
+
+
+def countersigned(pdf):
+    signer = pades._signer_of(OfficeKey.generate("Governor", NOW))
+    writer = IncrementalPdfFileWriter(io.BytesIO(pdf), strict=False)
+    return sign_pdf(writer, PdfSignatureMetadata(field_name="Governor"), signer).getvalue()
+
+
+def with_other_page(pdf):
+    return edited(pdf, lambda writer: writer.pages[0]["/Contents"].set_data(b"0 0 99 99 re f"))
+
+
+def test_a_registered_seal_yields_its_statement_and_data_without_a_connection(shared_product, pdf, monkeypatch):
+    monkeypatch.setattr(socket.socket, "connect", lambda *_: pytest.fail("Verification opened a connection."))
+
+    with shared_product.engine.reading() as read:
+        document = verify_for_import(read.session, pdf + b"\r\n", NOW)
+
+    assert (document.statement, document.data, document.sealed_bytes) == (STATEMENT, DATA, pdf)
+    assert (document.key_state, document.later_changes, document.sealed_at) == ("active", "none", NOW)
+    assert not document.is_own
+
+
+def test_other_readers_find_a_certified_pdf_a_3_with_its_data(pdf, key):
+    root = x509.Certificate.load(key.certificate.public_bytes(Encoding.DER))
+    (signature,) = PdfFileReader(io.BytesIO(pdf)).embedded_signatures
+    reader = PdfReader(io.BytesIO(pdf))
+
+    assert validate_pdf_signature(signature, ValidationContext(trust_roots=[root], moment=NOW)).bottom_line
+    assert reader.attachments["plan.json"] == [DATA.body]
+    assert reader.xmp_metadata.pdfaid_part == "3"
+
+
+def test_pdfsig_accepts_the_seal_and_notices_a_change(pdf, tmp_path):
+    def report(body):
+        (tmp_path / "file.pdf").write_bytes(body)
+        command = [program("pdfsig"), "-nocert", tmp_path / "file.pdf"]
+        return subprocess.run(command, capture_output=True, text=True, check=False).stdout
+
+    accepted = report(pdf)
+    assert "Signature is Valid" in accepted
+    assert "Total document signed" in accepted
+    assert "ETSI.CAdES.detached" in accepted
+    assert "Digest Mismatch" in report(pdf.replace(b"%PDF-1.7", b"%PDF-1.6"))
+
+
+@pytest.mark.parametrize(
+    ("change", "code"),
+    [
+        (lambda pdf: pdf.replace(b"%PDF-1.7", b"%PDF-1.6"), "document_altered"),
+        (lambda pdf: pdf.replace(b"00000000>", b"00000001>"), "document_altered"),
+        (lambda pdf: pdf[:-200], "document_altered"),
+        (lambda pdf: pdf + b"more", "document_altered"),
+        (lambda pdf: edited(pdf, lambda _writer: None, incremental=False), "document_altered"),
+        (lambda pdf: countersigned(with_other_page(pdf)), "document_altered"),
+        (lambda pdf: countersigned(swap_attachment(pdf, b"{}")), "attachment_swapped"),
+        (lambda pdf: edited(pdf, lambda writer: writer.add_attachment("plan.json", b"{}")), "attachment_swapped"),
+        (lambda pdf: edited(pdf, lambda writer: writer.encrypt("x"), incremental=False), "document_encrypted"),
+        (lambda pdf: pdf[:500], "document_unreadable"),
+        (lambda _pdf: b"", "document_unreadable"),
+    ],
+)
+def test_a_changed_file_is_refused_with_its_cause(shared_product, pdf, change, code):
+    assert import_refusal(shared_product, change(pdf)) == code
+
+
+def test_the_data_comes_from_the_sealed_revision(shared_product, pdf):
+    document, code = check(shared_product, swap_attachment(pdf, b"{}"))
+
+    assert (code, document.data, document.sealed_bytes) == ("attachment_swapped", DATA, pdf)
+
+
+def test_a_sender_cannot_seal_a_second_attachment(shared_product, plain_pdf, key):
+    embedded = embedding.embed(plain_pdf, DATA, NOW)
+    with_two = edited(embedded, lambda writer: writer.add_attachment("other.txt", b"x"), incremental=False)
+
+    assert import_refusal(shared_product, Sealer(key, NOW).seal(with_two, STATEMENT)) == "document_unreadable"
+
+
+def test_a_seal_needs_the_certificate_that_is_registered_for_its_sender(shared_product, key, sealed_with):
+    assert check(shared_product, sealed_with(OfficeKey.generate("Nan", NOW))) == (None, "seal_key_unknown")
+    for_another = sealed_with(key, statement=replace(STATEMENT, unit="TH-52"))
+    assert check(shared_product, for_another) == (None, "seal_key_unknown")
+    wrong_key = replace(OfficeKey.generate("Nan", NOW), certificate=key.certificate)
+    assert check(shared_product, sealed_with(wrong_key)) == (None, "document_altered")
+
+
+def test_an_old_document_outlives_its_key_but_not_a_withdrawal(shared_product, sealed_with):
+    key = OfficeKey.generate("Nan", NOW, dt.timedelta(days=1))
+    trust(shared_product, "TH-55", key)
+    pdf = sealed_with(key)
+    later = NOW + dt.timedelta(days=2)
+
+    document, code = check(shared_product, pdf, later)
+    assert (document.key_state, code) == ("expired", None)
+    assert import_refusal(shared_product, pdf, later) == "seal_key_expired"
+    assert check(shared_product, sealed_with(key, later), later)[1] == "seal_key_expired"
+
+    withdraw(shared_product, "TH-55", key)
+    document, code = check(shared_product, pdf)
+    assert (document.certificate.withdrawn_at, code) == (NOW, "seal_key_withdrawn")
+
+
+def test_the_file_and_its_data_have_limits(shared_product, pdf, monkeypatch):
+    assert import_refusal(shared_product, pdf, limit=len(pdf) - 1) == "document_too_large"
+    monkeypatch.setattr(embedding, "LARGEST_DATA", len(DATA.body) - 1)
+    assert import_refusal(shared_product, pdf) == "document_too_large"
+
+
+def test_anybody_checks_a_file_on_the_page(shared_product, pdf, plain_pdf, key):
+    def upload(body):
+        response = new_browser(shared_product.app).post("/check", {"file": (io.BytesIO(body), "plan.pdf")})
+        return html.fromstring(response.text).xpath("//*[@data-seal]")[0]
+
+    valid = upload(countersigned(pdf))
+
+    assert valid.get("data-seal") == "valid"
+    assert valid.xpath("//*[@data-later-signature]")
+    assert valid.xpath("string(//*[@data-signer])") == STATEMENT.signer
+    assert valid.xpath("string(//*[@data-fingerprint])").replace(" ", "").lower() == key.fingerprint
+    assert STATEMENT.title in valid.text_content()
+    assert upload(plain_pdf).get("data-seal") == "document_unsealed"
