@@ -24,6 +24,7 @@ ALLOWED = {
     ("web/release/", "starts programs"): "auditors and listers with arguments of ours",
     ("web/public/gate.py", "raw markup"): "previews: the input is escaped, and so is every text that masking changes",
     ("workflows/core/personal_data/documents.py", "starts programs"): "our own parser script, without a shell",
+    ("workflows/plans/seals/later_changes.py", "starts programs"): "our own parser script, without a shell",
     ("workflows/imports/readers/formats/xls.py", "starts programs"): "our own parser script, without a shell",
     (
         "workflows/plans/documents/rendering/pdf.py",
