@@ -135,7 +135,7 @@ def _runners(engine: ProcessEngine, settings: Settings, app: Callable[[], Flask]
     from workflows.participation.opinions.classification.comparison_job import Comparer
     from workflows.plans.content.similarity.duplicate_search import Seeker
     from workflows.plans.documents.book_jobs import presses_of
-    from workflows.plans.exchange.print_job import ExchangePrinter
+    from workflows.plans.paper_records.exchange.print_job import ExchangePrinter
 
     return [
         _search_indexer(engine, settings),

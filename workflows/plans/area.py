@@ -33,11 +33,11 @@ from workflows.plans.documents.form_commands import AddFormVersion
 from workflows.plans.documents.print_orders import Orders
 from workflows.plans.editions.generated_files import FILE_REFRESHERS, FILE_WRITERS
 from workflows.plans.editions.printed_documents import CONTENT_PRINTER, SIGNATURE_LISTENER
-from workflows.plans.exchange.importing import ImportSealedFile
 from workflows.plans.handover.file_copies import DRAFT_LISTENER
 from workflows.plans.handover.legacy_unsealed import seal_what_was_sent
 from workflows.plans.paper_records import external_decisions
 from workflows.plans.paper_records.before_adoption import RecordEarlierWork
+from workflows.plans.paper_records.exchange.importing import ImportSealedFile
 from workflows.plans.paper_records.external_decisions import RecordDecisions
 from workflows.plans.paper_records.options import expire_requests
 from workflows.plans.paper_records.task_letters import RecordClusterLetter, RecordReply

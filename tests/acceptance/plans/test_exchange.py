@@ -30,10 +30,9 @@ from workflows.plans.content.objects.kinds import Activity, Project, Section
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Answer, Money, Party
 from workflows.plans.content.storage.working_copy import new_uid, writing
-from workflows.plans.exchange.errors import NothingToIssue
-from workflows.plans.exchange.issuing import Dispatch, issue_file
-from workflows.plans.exchange.models import IssuedFile, PackageKind, ReceivedFile
-from workflows.plans.models import ClusterInput, PaperRecord
+from workflows.plans.models import ClusterInput, IssuedFile, PackageKind, PaperRecord, ReceivedFile
+from workflows.plans.paper_records.exchange.errors import NothingToIssue
+from workflows.plans.paper_records.exchange.issuing import Dispatch, issue_file
 from workflows.plans.paper_records.task_letters import RecordClusterLetter
 from workflows.plans.seals.errors import KeyWithdrawn
 from workflows.simulation.replay import plan_content
@@ -300,6 +299,7 @@ def test_a_signed_action_plan_travels_without_its_evidence(install):
     with nan.office.engine.unit_of_work(nan.office.actor("planner")) as uow, writing(uow, nan.office.key) as copy:
         copy.change(uid, replace(project, request=request))
     nan.office.play_to("record_letter")
+    assert f"{nan.url}/exchange" in texts(nan.page("?tab=documents"), "//a/@href")
     assert nan.choices() == ["edition:NU2:1", "edition:TH:1"]
 
     pdf = nan.issue("edition:NU2:1")

@@ -84,6 +84,8 @@ NOT_IN_THE_WALLS: Final = {
     "public.read_plan",
     "public.report_file",
     "paper_records.record",
+    "plan_exchange.download_file",
+    "plan_exchange.edition",
     "projects.show",
     "projects.remove_form",
     "projects.list_show",

@@ -12,7 +12,7 @@ from pypdf import PdfReader, PdfWriter
 from tests.support.plans.seals import give_key, seal_of, trust
 from tests.support.plans.writing import form_in
 from workflows.plans.content import queries
-from workflows.plans.exchange.print_job import DATA_NAME, ExchangePrinter
+from workflows.plans.paper_records.exchange.print_job import DATA_NAME, ExchangePrinter
 from workflows.plans.seals.statement import EmbeddedData, Statement
 
 

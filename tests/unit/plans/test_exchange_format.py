@@ -13,9 +13,9 @@ from tests.support.files.hostile_files import pdf
 from workflows.core.files.errors import FileRefused
 from workflows.core.files.kinds import SEALED_PDF
 from workflows.core.files.store import DirectoryStore
-from workflows.plans.exchange.errors import PackageMalformed, PackageTooLarge, PackageTooNew
-from workflows.plans.exchange.package import write_package
-from workflows.plans.exchange.parsing import read_package
+from workflows.plans.paper_records.exchange.errors import PackageMalformed, PackageTooLarge, PackageTooNew
+from workflows.plans.paper_records.exchange.package import write_package
+from workflows.plans.paper_records.exchange.parsing import read_package
 
 MANUAL = Path(__file__).parents[3] / "docs/reference/exchange-format.md"
 CONTENT = ("offers", 0, "content")

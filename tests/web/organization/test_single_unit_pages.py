@@ -118,10 +118,10 @@ def test_the_period_follows_the_kind_of_cycle(sqlite_url, tmp_path, *, kind, yea
         assert [(one.plan_from, one.plan_to) for one in nan.rows(Cycle, Cycle.fiscal_year == year)] == [period]
 
 
-def test_no_page_offers_projects_to_an_external_cluster(nan):
+def test_the_draft_leads_to_the_offers_to_an_external_cluster(nan):
     planner = nan.browser("planner")
-    for page in ("", "/projects", "/content"):
-        assert not read(planner, f"/plans/{nan.key}{page}").xpath('//a[contains(@href, "/offers")]')
+    for page in ("/projects", "/content"):
+        assert read(planner, f"/plans/{nan.key}{page}").xpath('//a[contains(@href, "/offers")]')
 
 
 def test_the_board_of_a_cluster_has_only_its_own_columns(sqlite_url, tmp_path):

@@ -7,7 +7,7 @@ from typing import Final
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from workflows.plans.exchange.errors import NoOfficeKey, PackageTooLarge
+from workflows.plans.paper_records.exchange.errors import NoOfficeKey, PackageTooLarge
 
 MESSAGES: Final = {
     "exchange_already_imported": _l("This file is already imported. You need not do anything."),

@@ -23,10 +23,10 @@ from workflows.core.errors import DomainError
 from workflows.core.files.kinds import SEALED_PDF
 from workflows.core.files.names import clean_name
 from workflows.organization.approvals.commands import Attachment
-from workflows.plans.exchange.errors import PackageMalformed, WrongCycle, WrongRecipient
-from workflows.plans.exchange.importing import ImportSealedFile, VerifiedFile, verify_file
-from workflows.plans.exchange.issuing import Dispatch
-from workflows.plans.exchange.package import MAX_LETTER_NUMBER
+from workflows.plans.paper_records.exchange.errors import PackageMalformed, WrongCycle, WrongRecipient
+from workflows.plans.paper_records.exchange.importing import ImportSealedFile, VerifiedFile, verify_file
+from workflows.plans.paper_records.exchange.issuing import Dispatch
+from workflows.plans.paper_records.exchange.package import MAX_LETTER_NUMBER
 
 
 class IssueForm(Form):

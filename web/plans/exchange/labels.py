@@ -6,7 +6,7 @@ from flask_babel import gettext as _
 
 from web.core.text.areas import area_name
 from workflows.organization.geography import NATION
-from workflows.plans.exchange.models import PackageKind
+from workflows.plans.models import PackageKind
 
 
 def contents_label(kind: str, edition: int) -> str:

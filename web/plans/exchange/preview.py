@@ -20,11 +20,11 @@ from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.rows import from_file, read_file
 from workflows.plans.content.offers.queries import State
 from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.exchange.importing import ImportSealedFile
-from workflows.plans.exchange.models import PackageKind
-from workflows.plans.exchange.offers import OfferChanges, offer_changes
-from workflows.plans.exchange.package import EditionEntry, Official, Package
-from workflows.plans.exchange.queries import is_newest
+from workflows.plans.models import PackageKind
+from workflows.plans.paper_records.exchange.importing import ImportSealedFile
+from workflows.plans.paper_records.exchange.offers import OfferChanges, offer_changes
+from workflows.plans.paper_records.exchange.package import EditionEntry, Official, Package
+from workflows.plans.paper_records.exchange.queries import is_newest
 
 Fact = tuple[str, str]
 

@@ -13,8 +13,8 @@ from web.plans.paper_records.letter_fields import plan_url
 from workflows.core.form_values import mapping, text
 from workflows.organization.approvals.queries import waiting_for
 from workflows.plans.editions.lifecycle import drafts_for, find_document
-from workflows.plans.exchange.importing import subject_of
-from workflows.plans.exchange.models import PackageKind
+from workflows.plans.models import PackageKind
+from workflows.plans.paper_records.exchange.importing import subject_of
 from workflows.plans.rules.paper_source import FROM_MEMBER, TO_CLUSTER
 
 

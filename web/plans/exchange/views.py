@@ -15,6 +15,7 @@ from web.core.http.downloads import download
 from web.core.http.post_redirect_get import keep_page
 from web.core.http.request_limits import takes_files
 from web.core.pagination import PAGE_SIZE, offset_page
+from web.core.permissions.installation_scope import own_unit
 from web.core.permissions.route_guards import background, signed_in
 from web.organization.approvals.forms import send_for_confirmation
 from web.plans.editions.object_descriptions import told
@@ -27,15 +28,14 @@ from workflows.core.calendar import day_of
 from workflows.core.files.kinds import PDF
 from workflows.organization.approvals.queries import may_read
 from workflows.organization.approvals.requests import rehearse, submit
-from workflows.organization.geography import NATION
-from workflows.organization.structure.installation_scope import served
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.offers.queries import homes_in, offers_to
+from workflows.plans.content.offers.received_editions import received_edition
 from workflows.plans.content.storage.cache import content_of
 from workflows.plans.editions.lifecycle import drafts_for, get_document
-from workflows.plans.exchange import issuing, queries
-from workflows.plans.exchange.print_job import ExchangePrinter
 from workflows.plans.models import Document
+from workflows.plans.paper_records.exchange import issuing, queries
+from workflows.plans.paper_records.exchange.print_job import ExchangePrinter
 from workflows.plans.paper_records.task_letters import waiting_letter_task
 from workflows.plans.schedule.cycles import plan_key
 from workflows.plans.states import Level
@@ -53,8 +53,7 @@ def exchange_partners(key: str) -> list[str]:
 @blueprint.app_template_global()
 def exchanges_files() -> bool:
     """Tell whether any unit works outside this installation."""
-    with reading_at_hand() as read:
-        return served(read.session) != NATION
+    return bool(own_unit())
 
 
 @blueprint.route("", methods=["GET", "POST"])
@@ -139,7 +138,7 @@ def edition(cycle: str, unit: str) -> str:
     """List the projects of the newest edition that another unit has sent."""
     with reading() as read:
         document = _plan(read, cycle, unit)
-        file, content = queries.received_edition(read.session, document, request.args.get("sender", ""))
+        file, content = received_edition(read.session, document, request.args.get("sender", ""))
         projects = content.every(Project)
         page = offset_page("page", len(projects))
         may_copy = document.level == Level.CLUSTER and not document.is_action_plan and may_draft(current_user, document)

@@ -10,6 +10,7 @@ from workflows.plans.models.cycle_rules import CycleRules
 from workflows.plans.models.decision import STANDS, Decision, LeftOutStep, Observation, Pin
 from workflows.plans.models.document import Document, Edition, PlanFile, Sending, Withholding
 from workflows.plans.models.enclosure import EnclosureRule
+from workflows.plans.models.exchange import IssuedFile, PackageKind, ReceivedFile
 from workflows.plans.models.opinion import HAS_OPINIONS, IS_COUNTED, IS_IN, Effect, Opinion, OpinionGroup
 from workflows.plans.models.paper_record import PaperKind, PaperRecord, WetSignatureConsent
 from workflows.plans.models.reading import FileRead
@@ -38,14 +39,17 @@ __all__ = [
     "EnclosureRule",
     "FileRead",
     "Invitation",
+    "IssuedFile",
     "LeftOutStep",
     "Observation",
     "Opinion",
     "OpinionGroup",
+    "PackageKind",
     "PaperKind",
     "PaperRecord",
     "Pin",
     "PlanFile",
+    "ReceivedFile",
     "ReturnFile",
     "Sending",
     "Step",

@@ -22,7 +22,7 @@ from workflows.plans.content.offers.queries import State
 from workflows.plans.content.offers.sending import LONGEST_TEXT, offer, withdraw
 from workflows.plans.content.similarity.duplicate_search import Progress, Seeker, order_search, progress_of
 from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.exchange.queries import partners_of
+from workflows.plans.paper_records.exchange.queries import partners_of
 from workflows.plans.states import Level
 
 _ONE_AT_A_TIME: Final = threading.Lock()

@@ -39,6 +39,7 @@ from workflows.plans.content.offers.queries import (
     sealed_with,
     with_its_others,
 )
+from workflows.plans.content.offers.received_editions import received_edition
 from workflows.plans.content.offers.sending import said_in, sealed_offer
 from workflows.plans.content.queries import edition_content
 from workflows.plans.content.storage.offer_notifications import province_of, source_key, tell_of_offers
@@ -46,7 +47,6 @@ from workflows.plans.content.storage.working_copy import WorkingCopy, writing
 from workflows.plans.data_requests.inputs import find_cluster, is_signed
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.errors import InputTooLate, PlanNotFound, ReasonRequired
-from workflows.plans.exchange.queries import received_edition
 from workflows.plans.models import Document
 from workflows.plans.states import Level
 

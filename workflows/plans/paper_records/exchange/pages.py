@@ -8,6 +8,7 @@ from typing import Final
 from workflows.core.calendar import day_of
 from workflows.core.money import to_fixed_baht
 from workflows.organization.geography import clusters, provinces
+from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.rows import read_file
 from workflows.plans.documents.form_pages import brief_of
 from workflows.plans.documents.rendering.fields import Subject
@@ -15,8 +16,8 @@ from workflows.plans.documents.rendering.layout import layout_of
 from workflows.plans.documents.rendering.style import Digits, MoneyUnit, Style
 from workflows.plans.documents.rendering.wording import Wording
 from workflows.plans.documents.reports.model import Block, Column, Grid, Heading, Report, Value
-from workflows.plans.exchange.models import PackageKind
-from workflows.plans.exchange.package import AnswerOutcome, Official, Package
+from workflows.plans.models import PackageKind
+from workflows.plans.paper_records.exchange.package import AnswerOutcome, Official, Package
 from workflows.plans.seals.statement import seal_note
 
 _STYLE: Final = Style(digits=Digits.ARABIC, money=MoneyUnit.BAHT)
@@ -35,7 +36,7 @@ _OUTCOMES: Final = {
 }
 _HOW_TO_IMPORT: Final = (
     "ไฟล์นี้มีข้อมูลแนบสำหรับนำเข้าระบบ โดยตัดข้อมูลส่วนบุคคล บันทึกภายใน และตัวเลขที่ยังไม่เผยแพร่ออกแล้ว "
-    "โปรดส่งต่อไฟล์ต้นฉบับ เพราะไฟล์ที่สแกนหรือบันทึกใหม่จะนำเข้าไม่ได้"
+    "โปรดใช้ไฟล์ต้นฉบับ เพราะไฟล์ที่สแกนหรือบันทึกใหม่จะนำเข้าไม่ได้"
 )
 _DETAILS: Final = (Column("หัวข้อ", 28), Column("รายละเอียด", 72))
 _NUMBER: Final = Column("ที่", 6)
@@ -78,7 +79,7 @@ def _offers(package: Package) -> Iterator[Block]:
     briefs: list[Block] = []
     for number, offer in enumerate(package.offers, 1):
         content = read_file(offer.content.encode())
-        project = content.items[offer.uid]
+        (project,) = content.every(Project)
         served = " ".join(provinces()[code].name_th for code in offer.provinces)
         summary.append([number, project.body.name, served, to_fixed_baht(sum(content.money(offer.uid).values()))])
         wording = Wording(content, _STYLE, _unit_name(package.sender))

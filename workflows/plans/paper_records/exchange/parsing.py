@@ -21,9 +21,9 @@ from workflows.plans.content.objects.rows import MOST_OBJECTS, SCHEMA, file_of_i
 from workflows.plans.content.objects.tree import Content, Frame, Item
 from workflows.plans.content.objects.values import YEARS
 from workflows.plans.content.offers.sending import LONGEST_TEXT, MOST_OFFERS
-from workflows.plans.exchange.errors import PackageMalformed, PackageTooNew
-from workflows.plans.exchange.models import PackageKind
-from workflows.plans.exchange.package import (
+from workflows.plans.models import PackageKind
+from workflows.plans.paper_records.exchange.errors import PackageMalformed, PackageTooNew
+from workflows.plans.paper_records.exchange.package import (
     FORMAT,
     MAX_LETTER_NUMBER,
     VERSION,
@@ -33,7 +33,7 @@ from workflows.plans.exchange.package import (
     Package,
     ensure_size,
 )
-from workflows.plans.exchange.reduction import without_local_fields
+from workflows.plans.paper_records.exchange.reduction import without_local_fields
 from workflows.plans.schedule.cycles import plan_key
 
 _IDENTIFIER: Final = re.compile(r"[A-Za-z0-9_-]{1,64}")

@@ -8,14 +8,10 @@ from collections.abc import Sequence
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from workflows.plans.content.objects.rows import from_file
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.storage.sealing import sealed_bytes
 from workflows.plans.data_requests.inputs import external_cluster, external_members
 from workflows.plans.errors import PlanNotFound
-from workflows.plans.exchange.models import IssuedFile, PackageKind, ReceivedFile
-from workflows.plans.exchange.package import POSITIVE, Package
-from workflows.plans.models import Cycle, Document
+from workflows.plans.models import Cycle, Document, IssuedFile, ReceivedFile
+from workflows.plans.paper_records.exchange.package import POSITIVE, Package
 from workflows.plans.states import Level
 
 
@@ -68,11 +64,3 @@ def is_newest(session: Session, document: Document, package: Package) -> bool:
     latest = latest_received(session, document).get((package.kind, package.sender))
     order = (package.edition_number, package.issuer.time, package.serial)
     return latest is None or order > (latest.edition, latest.issued_at, latest.serial)
-
-
-def received_edition(session: Session, document: Document, sender: str) -> tuple[ReceivedFile, Content]:
-    """Return the newest edition that a unit has sent to a plan, or raise `PlanNotFound`."""
-    file = latest_received(session, document).get((PackageKind.EDITION, sender))
-    if file is None:
-        raise PlanNotFound(f"Expected an edition that {sender!r} has sent, but there is none.")
-    return file, from_file(sealed_bytes(session, file.content_sha256))

@@ -15,9 +15,9 @@ from workflows.plans.content.offers.errors import TooManyOffers
 from workflows.plans.content.offers.queries import State, counting, offers_to, sealed_with, sent_by
 from workflows.plans.content.offers.sending import MOST_OFFERS, sealed_offer
 from workflows.plans.content.storage.offer_notifications import tell_of_offers
-from workflows.plans.exchange.package import OfferEntry, Package
-from workflows.plans.exchange.reduction import reduced_file
 from workflows.plans.models import Document
+from workflows.plans.paper_records.exchange.package import OfferEntry, Package
+from workflows.plans.paper_records.exchange.reduction import reduced_file
 
 if TYPE_CHECKING:
     from engine import UnitOfWork

@@ -10,8 +10,8 @@ from typing import Annotated, Final
 import orjson
 
 from workflows.plans.content.objects.codec import encoded, plain
-from workflows.plans.exchange.errors import PackageTooLarge
-from workflows.plans.exchange.models import PackageKind
+from workflows.plans.models import PackageKind
+from workflows.plans.paper_records.exchange.errors import PackageTooLarge
 
 FORMAT: Final = "saanphaen-exchange"
 VERSION: Final = 1

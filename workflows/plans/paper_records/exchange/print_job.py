@@ -25,13 +25,12 @@ from workflows.plans.documents.print_data import Manuscript, in_first_of
 from workflows.plans.documents.rendering.pdf import as_pdf_book
 from workflows.plans.documents.rendering.style import Style
 from workflows.plans.documents.reports.printing import print_report
-from workflows.plans.exchange.errors import NoOfficeKey, NothingToIssue
-from workflows.plans.exchange.models import IssuedFile
-from workflows.plans.exchange.package import Package, write_package
-from workflows.plans.exchange.pages import report_of
-from workflows.plans.exchange.parsing import decode_package
-from workflows.plans.exchange.reduction import reduced_file
-from workflows.plans.models import Document
+from workflows.plans.models import Document, IssuedFile
+from workflows.plans.paper_records.exchange.errors import NoOfficeKey, NothingToIssue
+from workflows.plans.paper_records.exchange.package import Package, write_package
+from workflows.plans.paper_records.exchange.pages import report_of
+from workflows.plans.paper_records.exchange.parsing import decode_package
+from workflows.plans.paper_records.exchange.reduction import reduced_file
 from workflows.plans.seals.sealing import OfficeSeal
 from workflows.plans.seals.statement import EmbeddedData, Statement
 from workflows.plans.states import FileRole

@@ -17,15 +17,14 @@ from workflows.plans.content.offers.queries import listed, offers_to
 from workflows.plans.content.storage.sealing import keep_sealed
 from workflows.plans.data_requests.inputs import keep_external_input
 from workflows.plans.editions.lifecycle import drafters_of, get_document
-from workflows.plans.exchange import errors
-from workflows.plans.exchange.answers import import_answers
-from workflows.plans.exchange.models import PackageKind, ReceivedFile
-from workflows.plans.exchange.offers import import_offers, offer_changes
-from workflows.plans.exchange.package import Package
-from workflows.plans.exchange.parsing import read_package
-from workflows.plans.exchange.queries import is_newest, partners_of
-from workflows.plans.models import ClusterInput, Document, PaperKind, PaperRecord
+from workflows.plans.models import ClusterInput, Document, PackageKind, PaperKind, PaperRecord, ReceivedFile
 from workflows.plans.paper_records import recording
+from workflows.plans.paper_records.exchange import errors
+from workflows.plans.paper_records.exchange.answers import import_answers
+from workflows.plans.paper_records.exchange.offers import import_offers, offer_changes
+from workflows.plans.paper_records.exchange.package import Package
+from workflows.plans.paper_records.exchange.parsing import read_package
+from workflows.plans.paper_records.exchange.queries import is_newest, partners_of
 from workflows.plans.paper_records.task_letters import waiting_letter_task
 from workflows.plans.seals.later_changes import LaterChanges
 from workflows.plans.seals.verification import ensure_key_accepted, verify_for_import

@@ -14,10 +14,10 @@ from workflows.plans.content.offers.sending import sealed_offer
 from workflows.plans.content.public_editions import find_sealed
 from workflows.plans.content.storage.offer_notifications import tell_of_offers
 from workflows.plans.content.storage.removed_offers import Fate
-from workflows.plans.exchange.errors import UnknownOffer
-from workflows.plans.exchange.offers import reference_of
-from workflows.plans.exchange.package import AnswerEntry, AnswerOutcome, Package
 from workflows.plans.models import Document
+from workflows.plans.paper_records.exchange.errors import UnknownOffer
+from workflows.plans.paper_records.exchange.offers import reference_of
+from workflows.plans.paper_records.exchange.package import AnswerEntry, AnswerOutcome, Package
 
 if TYPE_CHECKING:
     from engine import UnitOfWork

@@ -25,17 +25,22 @@ from workflows.plans.content.storage.sealing import contents_of
 from workflows.plans.documents.official_letters.context import signature_lines
 from workflows.plans.documents.signatures import online_signature
 from workflows.plans.editions.lifecycle import drafters_of, get_document
-from workflows.plans.exchange.answers import answer_entries
-from workflows.plans.exchange.errors import NoOfficeKey, NothingToIssue
-from workflows.plans.exchange.models import IssuedFile, PackageKind
-from workflows.plans.exchange.offers import offer_entries
-from workflows.plans.exchange.package import MAX_LETTER_NUMBER, EditionEntry, Official, Package, write_package
-from workflows.plans.exchange.parsing import decode_package
-from workflows.plans.exchange.print_job import ExchangePrinter, PrintOrder
-from workflows.plans.exchange.queries import partners_of
-from workflows.plans.models import Document, Edition, PlanFile
+from workflows.plans.models import Document, Edition, IssuedFile, PackageKind, PlanFile
 from workflows.plans.paper_records import recording
 from workflows.plans.paper_records.errors import PaperIncomplete, PlanMovedOn
+from workflows.plans.paper_records.exchange.answers import answer_entries
+from workflows.plans.paper_records.exchange.errors import NoOfficeKey, NothingToIssue
+from workflows.plans.paper_records.exchange.offers import offer_entries
+from workflows.plans.paper_records.exchange.package import (
+    MAX_LETTER_NUMBER,
+    EditionEntry,
+    Official,
+    Package,
+    write_package,
+)
+from workflows.plans.paper_records.exchange.parsing import decode_package
+from workflows.plans.paper_records.exchange.print_job import ExchangePrinter, PrintOrder
+from workflows.plans.paper_records.exchange.queries import partners_of
 from workflows.plans.paper_records.task_letters import RecordClusterLetter, waiting_letter_task
 from workflows.plans.seals.register import own_certificate
 from workflows.plans.states import Level
