@@ -20,7 +20,8 @@ from web.core.config.system_user import account_named, acting_as, may, own_accou
 _USUAL_ACCOUNT: Final = "saanphaen"
 _FOR_ITSELF: Final = 0o700
 _SECRET: Final = 0o600
-_OURS: Final = re.compile(r"files|files\.lock|saanphaen.*\.(?:db|backup)(?:-.*|\..*)?|lost\+found")  # in its folders
+# The entries of an installation's own folders.
+_OURS: Final = re.compile(r"files|files\.lock|saanphaen.*\.(?:db|backup)(?:-.*|\..*)?|office-key\.pem|lost\+found")
 
 
 def usual_account(settings: Path) -> str:

@@ -18,6 +18,7 @@ from pyhanko.sign.timestamps import DummyTimeStamper
 from engine import SystemClock
 from tests.support.command import Command
 from tests.web.plans.seals.conftest import STATEMENT
+from web.cli import demo
 from web.cli.doctor.office_key import office_key
 from web.core.config.settings import Settings
 from web.core.outbound.http_client import Answer, NotReached
@@ -144,3 +145,14 @@ def test_a_timestamp_is_added_if_the_service_gives_one(seal, issued_key, plain_p
     (signature,) = PdfFileReader(io.BytesIO(pdf)).embedded_signatures
     assert bool(signature.signer_info["unsigned_attrs"]) == (service == "working")
     assert next(pades.signatures_in(pdf)).is_intact
+
+
+def test_the_demo_keeps_a_key_of_its_own(sqlite_url, tmp_path):
+    settings = Settings(database_url=sqlite_url, data_dir=tmp_path, demo=True, office_key=tmp_path / "real.pem")
+
+    demo._ensure_office_key(settings)
+    fingerprint = OfficeKey.read(settings.office_key_file).fingerprint
+    demo._ensure_office_key(settings)
+
+    assert OfficeKey.read(settings.office_key_file).fingerprint == fingerprint
+    assert not settings.office_key.exists()
