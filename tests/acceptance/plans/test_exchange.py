@@ -12,6 +12,7 @@ import orjson
 import pytest
 from pypdf import PdfReader
 from sqlalchemy import select
+from werkzeug.datastructures import FileStorage
 
 from engine import NotAuthorized
 from tests.support.budget.action_plans import ActionOffice
@@ -21,6 +22,8 @@ from tests.support.plans.exchange import Installation, connect, data_in, texts
 from tests.support.plans.live_blocks import cited_indicator, live, recorded
 from tests.support.plans.paper_records import ADOPTED, NAMES, LoneOffice
 from tests.unit.plans.test_exchange_format import example
+from web.plans.exchange import forms
+from web.plans.paper_records.letter_fields import scan_field
 from workflows.core.richtext.blocks import Block, Run
 from workflows.data.releases.commands import withdraw
 from workflows.organization.approvals.models import ApprovalRequest
@@ -30,10 +33,11 @@ from workflows.plans.content.objects.kinds import Activity, Project, Section
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Answer, Money, Party
 from workflows.plans.content.storage.working_copy import new_uid, writing
+from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import ClusterInput, IssuedFile, PackageKind, PaperRecord, ReceivedFile
 from workflows.plans.paper_records.exchange.errors import NothingToIssue
 from workflows.plans.paper_records.exchange.issuing import Dispatch, issue_file
-from workflows.plans.paper_records.task_letters import RecordClusterLetter
+from workflows.plans.paper_records.task_letters import RecordClusterLetter, waiting_letter_task
 from workflows.plans.seals.errors import KeyWithdrawn
 from workflows.simulation.replay import plan_content
 from workflows.simulation.replay.sample_plans import Round
@@ -100,6 +104,8 @@ def answer(cluster, uid, outcome, reason, **entries):
 def offers_file(serial, *references):
     """Return the documented example as a later file, with one project for each reference."""
     offers = [example(uid=f"project-{name[0]}")["offers"][0] | {"reference": name} for name in references]
+    for offer in offers:
+        offer["content"]["objects"][0]["body"]["name"] = offer["uid"][-1]
     return example() | {"serial": serial, "letter_number": f"ลป 0017.2/{serial}", "offers": offers}
 
 
@@ -110,6 +116,9 @@ def test_two_provinces_and_their_cluster_consolidate_projects_by_exchanging_pdf_
     (merged,) = offer_sample_projects(chiang_mai, 1)
     from_lampang, from_chiang_mai = lampang.issue(OFFERS), chiang_mai.issue(OFFERS)
     assert_printed(from_lampang, accepted.body.name, NOTE, NAMES["planner"])
+    check = cluster.planner.post("/check", {"file": (io.BytesIO(from_lampang), "offers.pdf")}).text
+    assert "File issued by" in check
+    assert "Signed by" not in check
     lampang.confirm(lampang.submit("/exchange", "/exchange/sent"))
     assert not lampang.office.engine.tasks(element_id="record_cluster_letter")
 
@@ -172,7 +181,11 @@ def test_later_files_update_and_withdraw_offers_and_late_ones_are_an_addendum(in
     assert (cluster.offer_states().count("late"), cluster.office.open().count("settle_addendum")) == (2, 1)
     cluster.office.do("planner", "settle_addendum", "accept")
     assert cluster.offer_states().count("open") == 3
-    assert "an offer that this plan does not have" in lampang.refusal(cluster.issue("answers:TH-52:0"))
+    assert "an offer that this plan does not have" in lampang.receive(cluster.issue("answers:TH-52:0"))
+    assert lampang.office.rows(Offer) == []
+
+    cluster.receive(lampang.seal(offers_file(7, "a2", "d")))
+    assert [row.projects for row in cluster.office.rows(ClusterInput)] == ["a\nc", "a", "d", ""]
 
 
 def test_a_province_learns_what_became_of_a_withdrawn_a_removed_and_a_deferred_offer(pair):
@@ -313,3 +326,33 @@ def test_a_signed_action_plan_travels_without_its_evidence(install):
     seals.seal_of(nan.office).key_file.unlink()
     nan.run_worker()
     assert "no usable office seal" in texts(nan.page("/exchange"), "//*[@data-failed]")[0]
+
+
+def test_the_import_page_refuses_an_oversized_file_and_an_expired_key(pair, monkeypatch):
+    cluster, lampang = pair
+    seals.trust(cluster.office, "TH-52", seals.give_key(lampang.office, days=1 / 1440))
+    pdf = lampang.seal(example())
+    with monkeypatch.context() as patch:
+        patch.setattr(forms, "largest_file", lambda: len(pdf) - 1)
+        assert "too large" in cluster.refusal(pdf)
+    cluster.office.clock.advance(minutes=2)
+
+    assert "has expired" in cluster.refusal(pdf)
+    assert cluster.office.rows(ApprovalRequest) == []
+
+
+def test_a_sealed_file_serves_as_the_scan_of_its_letter_and_is_imported_later(pair):
+    cluster, lampang = pair
+    office = cluster.office
+    pdf = lampang.seal(offers_file(1, "a"))
+    scan = scan_field().receiver("scan", "Scan")
+    with office.app.test_request_context():
+        scan.store(FileStorage(io.BytesIO(pdf), "letter.pdf"))
+    assert (scan.error, scan.value.stored.size) == ("", len(pdf))
+    task = cluster.do(lambda uow, key: waiting_letter_task(uow, get_document(uow.session, key), "TH-52"))
+    letter = replace(office.letter(), number="ลป 0017.2/1", scan=scan.value)
+    office.confirm(office.submit(RecordClusterLetter(task.id, letter, {"projects": "ถนน"})))
+
+    cluster.receive(pdf)
+
+    assert cluster.offer_states() == ["open"]

@@ -44,6 +44,8 @@ from workflows.organization.delegation.absences import orders_of
 from workflows.organization.models import Absence, ActingOrder, Correction, Holding, ScopeChange
 from workflows.organization.positions.acting_orders import signing_kind
 from workflows.organization.positions.term_history import Dated, Days, How, TermChange, TermHistory, days_of, is_change
+from workflows.plans.seals.models import KeyChange, KeyState
+from workflows.plans.seals.register import grouped
 
 _Column = QueryableAttribute[Any]
 _EVENTS: Final[Sequence[tuple[LazyString, _Column, _Column, _Column | None]]] = (
@@ -51,7 +53,7 @@ _EVENTS: Final[Sequence[tuple[LazyString, _Column, _Column, _Column | None]]] = 
     (_l("Revoke a service account"), ServiceAccount.revoked_at, ServiceAccount.revoked_by, None),
 )
 
-Row = TypeVar("Row", Holding, ActingOrder, ChangeRequest, Absence, Correction, ScopeChange)
+Row = TypeVar("Row", Holding, ActingOrder, ChangeRequest, Absence, Correction, ScopeChange, KeyChange)
 _OTHER_ACTS: Final = ("dismiss", "substitutes", "lower_rule", "seal_certificate")
 _KINDS: Final[Mapping[str, LazyString]] = {
     "appoint": _l("Appointment to a position"),
@@ -71,7 +73,7 @@ _HOWS: Final[Mapping[How, LazyString]] = {
     How.SUBSTITUTE: _l("Substitute changed"),
 }
 # Lines of one moment are ordered by table, then by id.
-_TABLES: Final = (Holding, ActingOrder, ChangeRequest, Absence, Correction, ScopeChange)
+_TABLES: Final = (Holding, ActingOrder, ChangeRequest, Absence, Correction, ScopeChange, KeyChange)
 _DONE: Final = ChangeRequest.state == RequestState.APPROVED
 _CHANGED_A_TERM: Final = or_(
     ChangeRequest.id.in_(select(Correction.request_id).where(is_change(), Correction.request_id.is_not(None))),
@@ -146,6 +148,8 @@ def _find(read: Reading, asked: Asked, before: str, limit: int) -> list[Found]:
     lines = [*_terms(read, terms, history), *_others(read, others), *_absences(read, absences, history), *changes]
     if asked.act in {"", "scope"} and not asked.person:
         lines += map(_scope_change, page(ScopeChange, ScopeChange.at))
+    if asked.act in {"", "seal_certificate"} and not asked.person:
+        lines += map(_key_change, page(KeyChange, KeyChange.at))
     if asked.act in {"", "service_account"}:
         lines += account_entries(read, asked, place, limit, first_rank=len(_TABLES))
     return sorted(lines, key=lambda one: numbers_in(one.place, 3) or [], reverse=True)[:limit]
@@ -155,6 +159,13 @@ def _scope_change(row: ScopeChange) -> Found:
     about = f"{area_name(row.serves)} ({row.serves})"
     return Found(
         place=_place(row, row.at), at=row.at, act=str(_KINDS["scope"]), who=by_command(row.capacity), about=about
+    )
+
+
+def _key_change(row: KeyChange) -> Found:
+    action = _("Key withdrawn") if row.state == KeyState.WITHDRAWN else _("Office key installed")
+    return Found(
+        place=_place(row, row.at), at=row.at, act=action, who=by_command(row.capacity), about=grouped(row.fingerprint)
     )
 
 
@@ -176,7 +187,9 @@ def _changing(person: str) -> list[ColumnElement[bool]]:
     return [or_(Correction.person_id == person, Correction.recorded_by == person, for_two)] if person else []
 
 
-def _place(row: Holding | ActingOrder | ChangeRequest | Absence | Correction | ScopeChange, at: dt.datetime) -> str:
+def _place(
+    row: Holding | ActingOrder | ChangeRequest | Absence | Correction | ScopeChange | KeyChange, at: dt.datetime
+) -> str:
     return f"{ticks_of(at)}-{_TABLES.index(type(row))}-{row.id}"
 
 

@@ -104,6 +104,8 @@ TABLE_WORDS: Final[dict[str, LazyString]] = {
     "content_duplicates": _l("Likely duplicates"),
     "content_project": _l("Projects of editions that were submitted"),
     "paper_public_book": _l("Public copy of the plan book"),
+    "seal_key_change": _l("Office key"),
+    "paper_earlier_book": _l("Replaced or withdrawn copies"),
     "paper_book": _l("Generated plan book"),
     "paper_file": _l("Forms printed from the content of plans"),
     "paper_letter": _l("Letters and minutes"),

@@ -19,7 +19,8 @@ def command(ctx: click.Context, *, file: Path | None, as_json: bool) -> None:
 
     The command verifies the audit log in the copy and reads FILE back to check it. If the audit log is broken, or an
     upload is missing or altered, it still writes FILE, reports the problem and exits with status 1. The backup does not
-    contain the secret key, the audit signing key or the office key; store those separately.
+    contain the secret key or the audit signing key; store those separately. The office key is left out too. If you
+    lose it, replace it with `saanphaen documents key`.
 
     Without FILE, it creates a nightly backup in SAANPHAEN_BACKUP_DIR and keeps the newest SAANPHAEN_BACKUPS_KEPT good
     backups there. When root starts a nightly backup, it runs as the service account.

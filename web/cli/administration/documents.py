@@ -54,13 +54,18 @@ def verify(*, file: Path, as_json: bool, sealed_copy: Path | None) -> None:
 
 def _report(document: SealedDocument | None, refusal: SealRefused | None, now: dt.datetime) -> dict[str, object]:
     statement = document.statement if document else None
-    stated = ("signer", "capacity", "unit", "title", "edition", "edition_hash")
+    signed = statement if statement and statement.is_signed else None
+    issued = None if signed else statement
+    stated = ("capacity", "unit", "title", "edition", "edition_hash")
     return {
         "valid": refusal is None,
         "code": refusal.code if refusal else None,
         "message": refusal.message if refusal else None,
+        "signer": signed.signer if signed else None,
+        "issuer": issued.signer if issued else None,
         **{name: getattr(statement, name, None) for name in stated},
-        "signed_at": statement.signed_at.isoformat() if statement else None,
+        "signed_at": signed.signed_at.isoformat() if signed else None,
+        "issued_at": issued.signed_at.isoformat() if issued else None,
         "sealed_at": document.sealed_at.isoformat() if document else None,
         "attachment": document.data.name if document and document.data else None,
         "later_changes": document.later_changes if document else None,
@@ -75,7 +80,8 @@ def _describe(document: SealedDocument | None, refusal: SealRefused | None) -> N
     statement = document.statement
     certificate = document.certificate
     say(f"Plan: {statement.title} ({statement.unit}), edition {statement.edition or '-'}")
-    say(f"Signed by: {statement.signer}, {statement.capacity}, at {statement.signed_at:%Y-%m-%d %H:%M} UTC")
+    label = "Signed by" if statement.is_signed else "Issued without a signature by"
+    say(f"{label}: {statement.signer}, {statement.capacity}, at {statement.signed_at:%Y-%m-%d %H:%M} UTC")
     say(f"Key: {document.key_state}, valid from {certificate.valid_from.date()} to {certificate.valid_until.date()}")
     say(f"Fingerprint: {certificate.fingerprint}")
     say(f"Later additions, which the seal does not cover: {document.later_changes}")

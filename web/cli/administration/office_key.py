@@ -31,8 +31,10 @@ def key() -> None:
 @_replace_option
 def create(*, name: str, replace: bool) -> None:
     """Create an office key with a self-signed certificate that is valid for ten years."""
+    from web.organization.accounts.account_log import operator_name
+
     with _seal_to_change(replace=replace) as seal:
-        _announce(seal, seal.create(name.strip()))
+        _announce(seal, seal.create(name.strip(), operator=operator_name()))
 
 
 @key.command("import", short_help="Use a key with a certification authority's certificate.")
@@ -41,6 +43,7 @@ def create(*, name: str, replace: bool) -> None:
 @_replace_option
 def import_key(*, files: tuple[Path, ...], ask_password: bool, replace: bool) -> None:
     """Use the key in FILES: one PKCS #12 file, or PEM files with the key, its certificate and its issuers."""
+    from web.organization.accounts.account_log import operator_name
     from workflows.plans.seals.office_key import OfficeKey
 
     if any(path.stat().st_size > _LARGEST_FILE for path in files):
@@ -49,7 +52,7 @@ def import_key(*, files: tuple[Path, ...], ask_password: bool, replace: bool) ->
     body = b"\n".join(path.read_bytes() for path in files)  # The service account may be unable to read them.
     with _seal_to_change(replace=replace) as seal:
         office_key = OfficeKey.parse(body, password)
-        seal.install(office_key)
+        seal.install(office_key, operator=operator_name())
         _announce(seal, office_key)
 
 
@@ -75,13 +78,14 @@ def list_certificates(*, as_json: bool) -> None:
 def withdraw(*, fingerprint: str, yes: bool) -> None:
     """Withdraw our own or another office's certificate for all its units. This cannot be undone."""
     from web.cli.context import opened
+    from web.organization.accounts.account_log import operator_name
     from workflows.plans.seals.register import plain, withdraw_everywhere
 
     with opened() as engine:
         if not yes:
             click.confirm("Every document with this seal becomes invalid here. Continue?", abort=True, err=True)
         with engine.unit_of_work() as uow:
-            withdraw_everywhere(uow, plain(fingerprint))
+            withdraw_everywhere(uow, plain(fingerprint), operator=operator_name())
     say("The certificate is withdrawn. Tell the other offices that have registered it.")
 
 

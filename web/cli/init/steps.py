@@ -32,6 +32,7 @@ from web.core.config.settings_file import MACHINE, add_file, read_file
 from web.core.config.system_user import acting_as, owner_of_first, unreadable_program
 from web.core.outbound.host_resolution import opens_here_only
 from web.core.text.formatting import long_date
+from web.organization.accounts.account_log import operator_name
 from web.organization.accounts.credentials.one_time_links import address_of
 from web.plans.seals.office_seal import office_seal
 from workflows.install import deploy_missing
@@ -163,7 +164,7 @@ def _begin_work(
 def _make_office_key(seal: OfficeSeal) -> None:
     is_new = not seal.key_file.exists()
     if is_new:
-        seal.create()
+        seal.create(operator=operator_name())
     _tell(_("Office key"), seal.key_file, is_new=is_new)
 
 

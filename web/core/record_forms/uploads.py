@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import astuple, dataclass
 
@@ -16,7 +16,7 @@ from web.core.composition import composition
 from web.core.http.uploads import receiving
 from web.core.record_forms.field_set import FormField, Words
 from workflows.core.files.errors import FileGone
-from workflows.core.files.kinds import KIND_OF_TYPE
+from workflows.core.files.kinds import KIND_OF_TYPE, FileKind
 from workflows.core.files.names import clean_name
 from workflows.core.files.store import StoredFile
 from workflows.organization.approvals.commands import Attachment
@@ -55,7 +55,11 @@ class FileField:
 
     def store(self, upload: FileStorage) -> None:
         """Check and store a new upload."""
-        with receiving(composition().files, [upload], photographs=self.photographs) as received:
+        self.store_as(upload, ())
+
+    def store_as(self, upload: FileStorage, kinds: Sequence[FileKind]) -> None:
+        """Check and store an upload of a usual kind, or of one of `kinds`."""
+        with receiving(composition().files, [upload], photographs=self.photographs, kinds=kinds) as received:
             self.error = " ".join(problem.message for problem in received.problems)
             received.keep()
             received.stay()

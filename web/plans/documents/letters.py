@@ -39,6 +39,7 @@ from workflows.plans.documents.official_letters.printing import (
     keep_letter,
     order_of,
     prints_of,
+    resealing_order,
     standing,
 )
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
@@ -84,7 +85,7 @@ def letter(cycle: str, unit: str, kind: str, suffix: str) -> Response:
 @blueprint.post(_LETTERS)
 @signed_in
 def renew_letter(cycle: str, unit: str) -> Response:
-    """Print a letter from the same facts in today's letterhead and version; the print before it stays."""
+    """Print a letter again with today's seal, or also with today's letterhead and version. The old print stays."""
     with reading() as read:
         document = visible_document(read, current_user, plan_key(cycle, unit))
         if not may_draft(current_user, document):
@@ -93,7 +94,7 @@ def renew_letter(cycle: str, unit: str) -> Response:
     if it.is_draft:
         abort(404)
     try:
-        _print(it, replaces=request.form.get("print", 0, type=int))
+        _print(it, replaces=request.form.get("print", 0, type=int), only_seal="only_seal" in request.form)
     except NotPrinted as error:
         return _failed(document, error)
     flash(_("The letter has been regenerated. The previous copy is kept."), "done")
@@ -150,9 +151,13 @@ def _as_typed(read: Reading, it: Occasion) -> Occasion:
     return replace(it, task=task, given=given, by=me.actor if does_it else None)
 
 
-def _print(it: Occasion, *, replaces: int | None = None) -> int:
+def _print(it: Occasion, *, replaces: int | None = None, only_seal: bool = False) -> int:
+    site = composition().settings.site_on_paper
     with reading() as read:
-        order = order_of(read, it, anew=replaces is not None, site=composition().settings.site_on_paper)
+        if only_seal:
+            order = resealing_order(read, it, site=site)
+        else:
+            order = order_of(read, it, anew=replaces is not None, site=site)
     sealer = office_seal(composition().engine, composition().settings).sealer() if it.takes_seal else None
     with ONE_AT_A_TIME:
         files, style = order.print(*SUFFIXES, sealer=sealer)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import io
+from collections.abc import Sequence
 from typing import Final
 
 from flask import Blueprint, abort, flash, make_response, redirect, render_template, request
@@ -11,7 +12,7 @@ from flask_babel import gettext as _
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from web.core.composition import composition, reading, reading_at_hand, transact
+from web.core.composition import Reading, composition, reading, reading_at_hand, transact
 from web.core.forms.repair_fields import reason_problem
 from web.core.permissions.route_guards import background, signed_in
 from web.plans.attachments.files import answer_bytes, damaged
@@ -29,13 +30,15 @@ from workflows.plans.documents.book_jobs import (
     Bindery,
     ask_for_book,
     book_beside,
+    book_bytes,
     book_manuscript,
     can_be_sealed,
+    earlier_books,
     kept_book,
 )
 from workflows.plans.documents.errors import NotPrinted
 from workflows.plans.documents.forms import MEDIA_TYPES, BookFormat, Format
-from workflows.plans.documents.models import BookPrinting
+from workflows.plans.documents.models import BookPrinting, EarlierBook
 from workflows.plans.documents.print_data import file_name
 from workflows.plans.documents.queries import paper_or_manuscript
 from workflows.plans.documents.render_job import Press
@@ -126,10 +129,14 @@ def annual_place(document: Document, number: int | None) -> dict[str, object] | 
 
 
 def _book(cycle: str, unit: str, file_id: int, form: BookFormat) -> Response:
+    found: bytes | None
     with reading() as read:
         _document, file = readable_content(read, cycle, unit, file_id)
         try:
-            if (found := kept_book(read.session, file, form)) is None:
+            if "print" in request.args:
+                prints = {str(book.id): book for book in _earlier_books(read, file)}
+                found = book_bytes(prints.get(request.args["print"]) or abort(404), form)
+            elif (found := kept_book(read.session, file, form)) is None:
                 return redirect(shelf_of(read.session, cycle, unit, file_id).address(_anchor="book"), code=303)
         except SealBroken:
             found = None
@@ -213,7 +220,19 @@ def book_of_file(file_id: int) -> BookPrinting | None:
 def book_can_be_sealed(file: PlanFile) -> bool:
     """Tell whether printing a book again would give it the present office seal."""
     with reading_at_hand() as read:
-        return can_be_sealed(read.session, file, read.now)
+        return can_be_sealed(read.session, file, current_user.actor, read.now)
+
+
+@blueprint.app_template_global()
+def readable_earlier_books(file: PlanFile) -> Sequence[EarlierBook]:
+    """Return the replaced prints of a book that the user may download."""
+    with reading_at_hand() as read:
+        return _earlier_books(read, file)
+
+
+def _earlier_books(read: Reading, file: PlanFile) -> Sequence[EarlierBook]:
+    reader = reader_of(current_user.actor.capacity, read.session.get_one(Document, file.document_id))
+    return earlier_books(read.session, file) if reader in {Reader.OWN, Reader.WATCHER} else ()
 
 
 def _page(cycle: str, unit: str, file_id: int, *, reason: str = "", problem: str = "") -> str:

@@ -19,7 +19,6 @@ MESSAGES: Final = {
     "exchange_package_malformed": _l("The data in this file is invalid. Ask the sender for a new file."),
     "exchange_package_too_large": _l("The data in this file exceeds 10 MB. Use a paper letter instead."),
     "exchange_package_too_new": _l("This file has a newer data format. Ask the administrator to upgrade this system."),
-    "exchange_unknown_offer": _l("This file answers an offer that this plan does not have. Ask the cluster to check."),
     "exchange_wrong_cycle": _l("This file belongs to another planning cycle. Import it into that cycle's plan."),
     "exchange_wrong_recipient": _l("This file is addressed to another office. Ask the sender for your own file."),
     "exchange_wrong_sender": _l("This file was not sealed by your external cluster or member. Check who sent it."),

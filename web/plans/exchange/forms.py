@@ -14,15 +14,13 @@ from werkzeug.datastructures import FileStorage
 
 from web.core.composition import composition, reading_at_hand
 from web.core.error_pages.field_errors import own_words
-from web.core.http.uploads import largest_file, receiving
+from web.core.http.uploads import largest_file
 from web.core.record_forms import Button, Choice, Day, FileField, Form, Text
 from web.organization.approvals.forms import ApprovalForm
 from web.plans.exchange.labels import outgoing_label, recipient_label
 from web.plans.paper_records.letter_fields import RECENT_PAST
 from workflows.core.errors import DomainError
 from workflows.core.files.kinds import SEALED_PDF
-from workflows.core.files.names import clean_name
-from workflows.organization.approvals.commands import Attachment
 from workflows.plans.paper_records.exchange.errors import PackageMalformed, WrongCycle, WrongRecipient
 from workflows.plans.paper_records.exchange.importing import ImportSealedFile, VerifiedFile, verify_file
 from workflows.plans.paper_records.exchange.issuing import Dispatch
@@ -73,13 +71,7 @@ class SealedFileField(FileField):
         self._verify(upload.stream.read(largest_file() + 1))
         if self.verified is None:
             return
-        revision = FileStorage(io.BytesIO(self.verified.pdf), upload.filename)
-        with receiving(composition().files, [revision], kinds=[SEALED_PDF]) as received:
-            self.error = " ".join(problem.message for problem in received.problems)
-            received.keep()
-            received.stay()
-            for name, file in received.files:
-                self.value = Attachment(clean_name(name, SEALED_PDF), file.stored)
+        self.store_as(FileStorage(io.BytesIO(self.verified.pdf), upload.filename), [SEALED_PDF])
 
     def _verify(self, pdf: bytes) -> None:
         try:

@@ -21,9 +21,10 @@ from workflows.plans.content.objects.rows import from_file, read_file
 from workflows.plans.content.offers.queries import State
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import PackageKind
+from workflows.plans.paper_records.exchange.answers import unknown_answers
 from workflows.plans.paper_records.exchange.importing import ImportSealedFile
 from workflows.plans.paper_records.exchange.offers import OfferChanges, offer_changes
-from workflows.plans.paper_records.exchange.package import EditionEntry, Official, Package
+from workflows.plans.paper_records.exchange.package import AnswerEntry, EditionEntry, Official, Package
 from workflows.plans.paper_records.exchange.queries import is_newest
 
 Fact = tuple[str, str]
@@ -50,7 +51,7 @@ def describe_import(read: Reading, command: ImportSealedFile) -> Description:
         facts += _offer_facts(package, changes)
         effect = _("Once the import is confirmed, the cluster can answer the new offers.")
     else:
-        facts += _answer_facts(package)
+        facts += _answer_facts(package, unknown_answers(read.session, document, package))
         effect = _("Once the import is confirmed, these answers replace any earlier ones at the offers.")
     if is_pending and (task := command.waiting_task(read)):
         facts.append((_("Task that the import completes"), translated(task.name)))
@@ -73,11 +74,12 @@ def _offer_facts(package: Package, changes: OfferChanges) -> Iterator[Fact]:
         yield _("Withdrawn offer"), withdrawn.name
 
 
-def _answer_facts(package: Package) -> Iterator[Fact]:
+def _answer_facts(package: Package, skipped: list[AnswerEntry]) -> Iterator[Fact]:
     for answer in package.answers:
         outcome = str(STATES[State(answer.outcome)])
         lines = [answer.name, f"{outcome}: {answer.into_name}" if answer.into_name else outcome, answer.reason]
-        yield _("Project"), "\n".join(lines).strip()
+        label = _("Skipped answer to an offer that this plan does not have") if answer in skipped else _("Project")
+        yield label, "\n".join(lines).strip()
 
 
 def _edition_facts(edition: EditionEntry) -> Iterator[Fact]:

@@ -2,18 +2,25 @@
 
 from __future__ import annotations
 
+import io
 from typing import Final
 
 from flask import url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
+from typing_extensions import override
+from werkzeug.datastructures import FileStorage
 
+from web.core.composition import reading_at_hand
 from web.core.forms.page_forms import Within, years_away
-from web.core.record_forms import Form, Upload
+from web.core.http.uploads import largest_file
+from web.core.record_forms import FileField, Form, Upload
 from web.core.task_forms.date_limits import TODAY
 from web.core.text.formatting import long_date
+from workflows.core.files.kinds import SEALED_PDF
 from workflows.core.form_values import as_day, text
 from workflows.plans.paper_records.recording import DATE, NUMBER, Letter
+from workflows.plans.seals.verification import check_file
 
 RECENT_PAST: Final[Within] = {"earliest": years_away(-5), "latest": TODAY}
 """The limits of the real date of something on paper."""
@@ -21,10 +28,25 @@ LONGEST_NUMBER: Final = 80
 LONGEST_COPIED_TEXT: Final = 20_000
 
 
+class ScanField(FileField):
+    """Also accepts a PDF with embedded data if its office seal is valid, and keeps its sealed revision."""
+
+    @override
+    def store(self, upload: FileStorage) -> None:
+        body = upload.stream.read(largest_file() + 1)
+        upload.stream.seek(0)
+        with reading_at_hand() as read:
+            sealed, refusal = check_file(read.session, body, read.now)
+        if sealed is not None and sealed.data is not None and refusal is None:
+            self.store_as(FileStorage(io.BytesIO(sealed.sealed_bytes), upload.filename), [SEALED_PDF])
+        else:
+            super().store(upload)
+
+
 def scan_field() -> Upload:
     """Return the field for the scan."""
     hint = _l("A PDF or a photograph that shows the number, the date and the signature.")
-    return Upload(_l("Scan of the letter"), hint=hint)
+    return Upload(_l("Scan of the letter"), hint=hint, receiver=ScanField)
 
 
 def letter_values(letter: Letter) -> dict[str, object]:

@@ -13,6 +13,9 @@ MESSAGES: Final = {
     "document_encrypted": _l("The PDF is encrypted. Ask the sender for the original file, which has no password."),
     "document_unsealed": _l("The PDF has no office seal. Ask the sender for the sealed file, not a scan or a copy."),
     "document_altered": _l("The PDF was changed after it was sealed. Ask the sender for the original file."),
+    "document_later_addition": _l(
+        "A visible or broken signature was added after the seal. Ask the sender for the file without it."
+    ),
     "attachment_swapped": _l("The embedded data was changed after sealing. Ask the sender for the original file."),
     "seal_key_unknown": _l(
         "The seal's certificate is not registered for this sender, so anyone could have made it. Ask an administrator"

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import datetime as dt
 import hashlib
+from collections.abc import Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
@@ -21,11 +23,12 @@ from workflows.plans.content.objects.rows import from_file
 from workflows.plans.documents.annexes import ANSWERS_ANNEX, annexed_to
 from workflows.plans.documents.form_versions import style_of, with_chosen_digits
 from workflows.plans.documents.forms import BookFormat
-from workflows.plans.documents.models import BookPrinting, Printing, PrintState, Template
+from workflows.plans.documents.models import BookPrinting, EarlierBook, Printing, PrintState, Template
 from workflows.plans.documents.print_data import Failed, Manuscript, manuscript_of
 from workflows.plans.documents.render_job import Press
 from workflows.plans.documents.rendering.style import Style
 from workflows.plans.documents.signatures import online_signature, statement_of
+from workflows.plans.editions.lifecycle import drafts_for
 from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.references.names import ReferenceNames
 from workflows.plans.seals.register import has_newer_key
@@ -38,6 +41,7 @@ if TYPE_CHECKING:
 
 DRAFTS_KEPT: Final = dt.timedelta(days=1)
 """How long the book of a working copy stays; that of a sealed edition stays for good."""
+_MOST_EARLIER_BOOKS: Final = 1_000
 _STEPS_BEFORE_SEALING: Final = 3
 
 
@@ -58,13 +62,16 @@ def book_beside(session: Session, file: PlanFile) -> BookPrinting | None:
 
 def ask_for_book(uow: UnitOfWork, file: PlanFile) -> None:
     """Order a book for an actor. The caller has checked that the actor may read it."""
-    order_book(uow.session, file, uow.now, again=can_be_sealed(uow.session, file, uow.now))
+    order_book(uow.session, file, uow.now, again=can_be_sealed(uow.session, file, uow.actor, uow.now))
 
 
-def can_be_sealed(session: Session, file: PlanFile, now: dt.datetime) -> bool:
-    """Tell whether the book of an edition that was signed online is older than the office key."""
+def can_be_sealed(session: Session, file: PlanFile, actor: Actor, now: dt.datetime) -> bool:
+    """Tell whether the actor drafts the plan, and its book was signed online and is older than the office key."""
     book = session.get(BookPrinting, file.id)
     if book is None or book.state != PrintState.READY or not has_newer_key(session, book.changed_at, now):
+        return False
+    document = session.get_one(Document, file.document_id)
+    if not drafts_for(actor.groups, document.level, document.unit):
         return False
     return online_signature(session, session.get_one(Edition, file.edition_id)) is not None
 
@@ -77,6 +84,17 @@ def order_book(session: Session, file: PlanFile, now: dt.datetime, *, again: boo
     if known is not None and (known.is_coming or (known.state == PrintState.READY and not known.of_draft)):
         return
     book = session.get(BookPrinting, file.id, with_for_update=True, populate_existing=True)
+    if book is not None and book.state == PrintState.READY and not book.of_draft:
+        session.add(
+            EarlierBook(
+                file_id=file.id,
+                pdf_sha256=book.pdf_sha256,
+                docx_sha256=book.docx_sha256,
+                pdf=book.pdf,
+                docx=book.docx,
+                at=book.changed_at,
+            )
+        )
     book = book or BookPrinting(file_id=file.id, turn=0)
     if again:
         book.turn += 1  # A runner that is still printing the earlier book loses its lease.
@@ -95,6 +113,17 @@ def kept_book(session: Session, file: PlanFile, form: BookFormat) -> bytes | Non
     book = book_beside(session, file)
     if book is None or book.state != PrintState.READY:
         return None
+    return book_bytes(book, form)
+
+
+def earlier_books(session: Session, file: PlanFile) -> Sequence[EarlierBook]:
+    """Return the prints of a book that were replaced, newest first."""
+    prints = select(EarlierBook).filter_by(file_id=file.id).order_by(EarlierBook.id.desc())
+    return session.scalars(prints.limit(_MOST_EARLIER_BOOKS)).all()
+
+
+def book_bytes(book: BookPrinting | EarlierBook, form: BookFormat) -> bytes:
+    """Return a file of a finished print, or raise `SealBroken` if it does not match its hash."""
     body, sha256 = book.pdf if form is BookFormat.PDF else book.docx, book.hashes[form.suffix]
     if hashlib.sha256(body).hexdigest() != sha256:
         raise SealBroken(sha256=sha256, damage=Damage.ALTERED)

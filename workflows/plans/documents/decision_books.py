@@ -9,6 +9,7 @@ from sqlalchemy.orm import Session
 import engine
 from workflows.plans.content.storage.sealing import file_of, files_of_content
 from workflows.plans.documents.book_jobs import order_book
+from workflows.plans.documents.models import BookPrinting
 from workflows.plans.documents.signatures import online_signature
 from workflows.plans.editions.lifecycle import find_document, has_content
 from workflows.plans.editions.required_files import COMMITTEE, SIGNING
@@ -29,8 +30,8 @@ def order_book_for_decision(session: Session, event: object, now: dt.datetime) -
 
 
 def order_signed_book(session: Session, edition: Edition, now: dt.datetime) -> None:
-    """Print the book again with the signature on its cover, if the office can seal it."""
-    if own_certificate(session, now) is None or online_signature(session, edition) is None:
+    """Print the book with the signature on its cover. Without a key, a book that nobody has ordered can wait."""
+    if (file := file_of(session, edition)) is None or online_signature(session, edition) is None:
         return
-    if (file := file_of(session, edition)) is not None:
+    if session.get(BookPrinting, file.id) is not None or own_certificate(session, now) is not None:
         order_book(session, file, now, again=True)

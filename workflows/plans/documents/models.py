@@ -106,6 +106,25 @@ class BookPrinting(Job):
         return {"pdf": self.pdf_sha256, "docx": self.docx_sha256} if self.state == PrintState.READY else {}
 
 
+class EarlierBook(Base):
+    """A sealed edition's book that was printed again; append-only by trigger."""
+
+    __tablename__ = "paper_earlier_book"
+
+    id: Mapped[Key]
+    file_id: Mapped[Ref] = mapped_column(ForeignKey("plan_file.id"), index=True)
+    pdf_sha256: Mapped[Txt]
+    docx_sha256: Mapped[Txt]
+    pdf: Mapped[bytes] = mapped_column(LargeBinary, deferred=True)
+    docx: Mapped[bytes] = mapped_column(LargeBinary, deferred=True)
+    at: Mapped[Moment]  # when it was printed
+
+    @property
+    def hashes(self) -> dict[str, str]:
+        """The hashes of its files, by suffix."""
+        return {"pdf": self.pdf_sha256, "docx": self.docx_sha256}
+
+
 class PublicBook(LeasedRow):
     """The job that prints an approved plan's book for the public, with its result."""
 

@@ -19,9 +19,9 @@ from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.objects.rows import from_file
 from workflows.plans.content.projects.budget_totals import Totals, totals_of
 from workflows.plans.content.storage.sealing import bytes_of
-from workflows.plans.documents.book_jobs import book_beside
+from workflows.plans.documents.book_jobs import book_beside, earlier_books
 from workflows.plans.documents.forms import BookFormat, Format
-from workflows.plans.documents.models import Paper, Printing
+from workflows.plans.documents.models import BookPrinting, Paper, Printing
 from workflows.plans.documents.print_data import Manuscript, manuscript_of
 from workflows.plans.documents.print_orders import CODE, papers_of
 from workflows.plans.editions.edition_status import Verdict, signature_on, verdicts_on
@@ -45,6 +45,7 @@ class Checked:
     totals: Totals | None  # as the paper has them
     papers: Mapping[str, str]  # their hashes by their names; also those of the book
     paper_id: int | None = None  # the record of what `body` decided
+    earlier_hashes: tuple[tuple[str, str], ...] = ()  # the file names and hashes of replaced books
 
 
 def paper_or_manuscript(
@@ -80,6 +81,9 @@ def _checked(session: Session, file: PlanFile) -> Checked:
     considered = select(Decision).where(*on_it, Decision.outcome != Outcome.SKIPPED)
     last, book = sent_last(session, document), book_beside(session, file)
     of_book = {form.file_name: book.hashes[form.suffix] for form in BookFormat if book is not None and book.hashes}
+    earlier = [replaced.hashes for replaced in earlier_books(session, file)]
+    if book is None and (outdated := session.get(BookPrinting, file.id)) and not outdated.of_draft:
+        earlier.insert(0, outdated.hashes)
     decided = session.scalar(considered.order_by(Decision.id.desc()).limit(1))
     if (totals := totals_of(session, file.id, file.sha256)) and document.is_action_plan:
         ranked = ranked_list(from_file(bytes_of(session, file)))
@@ -95,4 +99,5 @@ def _checked(session: Session, file: PlanFile) -> Checked:
         sha256=file.sha256,
         totals=totals,
         papers={one.name: one.sha256 for one in papers_of(session, file.id)} | of_book,
+        earlier_hashes=tuple((form.file_name, hashes[form.suffix]) for hashes in earlier for form in BookFormat),
     )

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
-from sqlalchemy import select, update
+from sqlalchemy import ColumnElement, select, update
 
 import engine
 from engine import InstanceState, Task, TaskNotActive
@@ -91,12 +91,15 @@ def ensure_date(uow: UnitOfWork, date: dt.date, *, earliest: dt.date | None, fie
         raise DateOutOfOrder(field=field, limit=earliest)
 
 
-def ensure_new(uow: UnitOfWork, document: Document, letter: Letter, *, kind: PaperKind, sender: str) -> None:
+def ensure_new(
+    uow: UnitOfWork, document: Document, letter: Letter, *only: ColumnElement[bool], kind: PaperKind, sender: str
+) -> None:
     """Refuse a letter without a number, or one that is on record. Offices restart their numbers each year."""
     if is_blank_letter_number(letter.number):
         raise PaperIncomplete(field=NUMBER)
     same_sender = (PaperRecord.document_id == document.id, PaperRecord.kind == kind, PaperRecord.sender == sender)
-    known = [(one.reference, one.dated) for one in uow.session.scalars(select(PaperRecord).where(*same_sender))]
+    papers = uow.session.scalars(select(PaperRecord).where(*same_sender, *only))
+    known = [(paper.reference, paper.dated) for paper in papers]
     if kind is PaperKind.WET_SIGNATURE:
         known += submission_letters(uow, document)
     for reference, dated in known:

@@ -41,6 +41,12 @@ class DocumentAltered(SealRefused):
     code = "document_altered"
 
 
+class LaterAddition(SealRefused):
+    """A visible or broken signature was added after the seal. Ask the sender for the file without it."""
+
+    code = "document_later_addition"
+
+
 class AttachmentSwapped(SealRefused):
     """The embedded data was changed after the PDF was sealed. Ask the sender for the original file."""
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import subprocess
 import sys
 from enum import StrEnum
@@ -16,7 +17,9 @@ class LaterChanges(StrEnum):
     """What follows the sealed revision."""
 
     NONE = "none"
-    SIGNATURE = "signature"  # only signatures, which are not verified
+    SIGNATURE = "signature"  # only intact, invisible signatures, whose signers are not verified
+    BROKEN_SIGNATURE = "broken_signature"  # It is not intact, or does not cover the whole file.
+    APPEARANCE = "appearance"  # a visible signature, which can hide the sealed text
     ATTACHMENT = "attachment"
     OTHER = "other"  # anything else, including what cannot be read
 
@@ -25,11 +28,15 @@ def later_changes(pdf: bytes, sealed_length: int) -> LaterChanges:
     """Compare a file with its first `sealed_length` bytes."""
     if not pdf[sealed_length:].strip():  # Some mail programs add a line break.
         return LaterChanges.NONE
+    from workflows.plans.seals.pades import signatures_in
+
+    intact_ranges = json.dumps([signature.byte_range for signature in signatures_in(pdf) if signature.is_intact])
+    script = Path(__file__).with_name("revision_process.py")
     spec = find_spec("pypdf")
     packages = Path(spec.origin).parents[1] if spec and spec.origin else ""
     try:
         process = subprocess.run(  # noqa: S603 (our own script; the file goes to its standard input)
-            [sys.executable, "-IS", Path(__file__).with_name("revision_process.py"), str(sealed_length), packages],
+            [sys.executable, "-IS", script, str(sealed_length), packages, intact_ranges],
             input=pdf,
             stdout=subprocess.PIPE,
             stderr=subprocess.DEVNULL,

@@ -9,7 +9,7 @@ from typing import Final
 from sqlalchemy.orm import Mapped, mapped_column
 
 from engine import Base
-from workflows.core.database.columns import Moment, Txt
+from workflows.core.database.columns import Key, Moment, Txt
 from workflows.core.database.running_command import FromRequest
 
 OWN: Final = ""
@@ -50,3 +50,16 @@ class SealCertificate(Base, FromRequest):
         if now < self.valid_from:
             return KeyState.PENDING
         return KeyState.ACTIVE if self.replaced_at is None else KeyState.REPLACED
+
+
+class KeyChange(Base):
+    """A key that an operator installed or withdrew by a command; append-only by trigger."""
+
+    __tablename__ = "seal_key_change"
+
+    id: Mapped[Key]
+    state: Mapped[Txt]  # active or withdrawn
+    fingerprint: Mapped[Txt]
+    actor: Mapped[Txt]
+    capacity: Mapped[Txt]  # the operator's system account
+    at: Mapped[Moment]

@@ -30,6 +30,7 @@ TIMESTAMP_ERRORS: Final = (OSError, ValueError, TypeError, KeyError, SigningErro
 """What `sign` raises if the timestamp service is unreachable or its answer is unusable."""
 _BYTE_RANGE: Final = re.compile(rb"/ByteRange\s{0,9}\[\s{0,9}0" + rb"\s{1,20}(\d{1,10})" * 3)
 _CONTENTS: Final = re.compile(rb"<([0-9A-Fa-f]{2,400000})>")
+_DIGESTS: Final = {"sha256": hashlib.sha256, "sha384": hashlib.sha384, "sha512": hashlib.sha512}
 _MOST_SIGNATURES: Final = 8
 
 
@@ -75,12 +76,13 @@ def sign(
     writer = IncrementalPdfFileWriter(io.BytesIO(pdf), strict=False)
     writer.root[CATALOG_KEY] = TextStringObject(statement.to_json())
     writer.update_root()  # type: ignore[no-untyped-call]
+    action = "ลงนาม" if statement.is_signed else "ออกไฟล์"
     metadata = PdfSignatureMetadata(
         field_name="OfficeSeal",
         md_algorithm="sha256",
         subfilter=SigSeedSubFilter.PADES,
         certify=True,
-        reason=f"ตราของหน่วยงาน รับรองการลงนามในระบบของ {statement.signer}",
+        reason=f"ตราของหน่วยงาน รับรองการ{action}ในระบบของ {statement.signer}",
     )
     timestamper = None
     if timestamps is not None:
@@ -111,14 +113,14 @@ def _checked(pdf: bytes, signature: Signature) -> Signature:
     contents = _CONTENTS.fullmatch(pdf, gap_start, gap_end)
     if contents is None or signature.end > len(pdf):
         return signature
-    digest = hashlib.sha256(memoryview(pdf)[:gap_start])
-    digest.update(memoryview(pdf)[gap_end : signature.end])
     try:
         padded = bytes.fromhex(contents[1].decode())
         container = cms.ContentInfo.load(padded)
         padding = padded[len(container.dump()) :]
         certificate = extract_certificate_info(container["content"]).signer_cert
         signer_info = extract_signer_info(container["content"])
+        digest = _DIGESTS[signer_info["digest_algorithm"]["algorithm"].native](memoryview(pdf)[:gap_start])
+        digest.update(memoryview(pdf)[gap_end : signature.end])
         is_intact = all(validate_sig_integrity(signer_info, certificate, "data", digest.digest()))
     except Exception:  # noqa: BLE001 (malformed ASN.1 raises errors of many built-in types)
         return signature

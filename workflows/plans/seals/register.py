@@ -13,7 +13,7 @@ from workflows.core.thai import arabic
 from workflows.organization.safeguards.last_administrator import take_turns
 from workflows.organization.safeguards.two_person_rule import guard
 from workflows.plans.seals.errors import CertificateKnown, CertificateNotFound
-from workflows.plans.seals.models import OWN, KeyState, SealCertificate
+from workflows.plans.seals.models import OWN, KeyChange, KeyState, SealCertificate
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -81,13 +81,19 @@ def withdraw_certificate(uow: UnitOfWork, fingerprint: str, unit: str) -> None:
     certificate_in_use(uow.session, fingerprint, unit).withdrawn_at = uow.now
 
 
-def withdraw_everywhere(uow: UnitOfWork, fingerprint: str) -> None:
+def withdraw_everywhere(uow: UnitOfWork, fingerprint: str, *, operator: str) -> None:
     """Withdraw a certificate for all its units, or raise `CertificateNotFound`."""
     units = [unit for unit, row in registrations(uow.session, fingerprint).items() if row.withdrawn_at is None]
     if not units:
         raise CertificateNotFound
     for unit in units:
         withdraw_certificate(uow, fingerprint, unit)
+    record_key_change(uow, fingerprint, KeyState.WITHDRAWN, operator)
+
+
+def record_key_change(uow: UnitOfWork, fingerprint: str, state: KeyState, operator: str) -> None:
+    """Record an operator's command for the auditors."""
+    uow.session.add(KeyChange(state=state, fingerprint=fingerprint, actor=uow.actor.id, capacity=operator, at=uow.now))
 
 
 def has_newer_key(session: Session, printed_at: dt.datetime, now: dt.datetime) -> bool:

@@ -1,4 +1,4 @@
-"""Compares a PDF with its sealed revision, within limits: `revision_process.py LENGTH PACKAGES`.
+"""Compares a PDF with its sealed revision, within limits: `revision_process.py LENGTH PACKAGES RANGES`.
 
 It reads the PDF from standard input and prints a value of `LaterChanges`. Anybody can append to a sealed file, so this
 runs in its own process and imports nothing of the product.
@@ -7,6 +7,7 @@ runs in its own process and imports nothing of the product.
 from __future__ import annotations
 
 import io
+import json
 import resource
 import sys
 from contextlib import suppress
@@ -16,18 +17,37 @@ _LIMITS: Final = ((resource.RLIMIT_CPU, 10), (resource.RLIMIT_CORE, 0), (resourc
 _CHANGED_BY_SIGNING: Final = frozenset({"/AcroForm", "/DSS", "/Extensions", "/Metadata", "/Perms", "/Version"})
 
 
-def classify(pdf: bytes, sealed_length: int) -> str:
-    """Return what the bytes after the sealed revision change."""
+def classify(pdf: bytes, sealed_length: int, intact_ranges: list[list[int]]) -> str:
+    """Return what the bytes after the sealed revision change, given the byte ranges of the intact signatures."""
     from pypdf import PdfReader
 
     sealed: Any = PdfReader(io.BytesIO(pdf[:sealed_length])).root_object
-    current: Any = PdfReader(io.BytesIO(pdf)).root_object
+    reader = PdfReader(io.BytesIO(pdf))
+    current: Any = reader.root_object
     if not _are_equal(_attachments(sealed), _attachments(current)):
         return "attachment"
     form = current["/AcroForm"]
-    has_new_field = len(form["/Fields"]) > len(sealed["/AcroForm"]["/Fields"])
-    is_signed = has_new_field and all(map(_is_signature, form["/Fields"])) and "/XFA" not in form
-    return "signature" if is_signed and _are_equal(_document(sealed), _document(current)) else "other"
+    fields = [_resolved(field) for field in form["/Fields"]]
+    if not all(map(_is_signature, fields)) or "/XFA" in form or not _are_equal(_document(sealed), _document(current)):
+        return "other"
+    annotations = [entry for page in reader.pages for entry in _resolved(page.get("/Annots", []))]
+    if not all(map(_is_invisible, [*fields, *filter(_is_signature, annotations)])):
+        return "appearance"
+    if len(fields) <= len(sealed["/AcroForm"]["/Fields"]):
+        return "other"
+    ranges = sorted(list(field["/V"]["/ByteRange"]) for field in fields)
+    signed_length = max(start + length for _, _, start, length in intact_ranges)
+    is_intact = ranges == sorted(intact_ranges) and not pdf[signed_length:].strip()
+    return "signature" if is_intact else "broken_signature"
+
+
+def _is_invisible(reference: Any) -> bool:
+    """Tell whether a field and its widgets have no size and no actions, like the seal's own."""
+    field = _resolved(reference)
+    if "/A" in field or "/AA" in field or ("/AP" in field and "/Rect" not in field):
+        return False
+    left, bottom, right, top = map(_resolved, _resolved(field.get("/Rect", [0, 0, 0, 0])))
+    return (left, bottom) == (right, top) and all(map(_is_invisible, _resolved(field.get("/Kids", []))))
 
 
 def _resolved(value: Any) -> Any:
@@ -89,4 +109,4 @@ if __name__ == "__main__":
         with suppress(ValueError, OSError):  # A lower limit is in force, or the system has no such limit.
             resource.setrlimit(kind, (limit, limit))
     sys.path.append(sys.argv[2])
-    sys.stdout.write(classify(sys.stdin.buffer.read(), int(sys.argv[1])))
+    sys.stdout.write(classify(sys.stdin.buffer.read(), int(sys.argv[1]), json.loads(sys.argv[3])))

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 from workflows.organization.structure.installation_scope import served
 from workflows.plans.seals.errors import KeyRefused
 from workflows.plans.seals.models import KeyState
-from workflows.plans.seals.register import own_certificate, record_own
+from workflows.plans.seals.register import own_certificate, record_key_change, record_own
 from workflows.plans.seals.statement import EmbeddedData, Statement
 
 if TYPE_CHECKING:
@@ -81,16 +81,16 @@ class OfficeSeal:
             return None
         return Sealer(key, now, self.timestamps)
 
-    def create(self, name: str = "") -> OfficeKey:
+    def create(self, name: str = "", *, operator: str = "") -> OfficeKey:
         """Install a new self-signed key. Its default name states the unit that the installation serves."""
         from workflows.plans.seals.office_key import OfficeKey
 
         with self.engine.reading() as read:
             key = OfficeKey.generate(name or f"Saanphaen office seal {served(read.session)}", read.now)
-        self.install(key)
+        self.install(key, operator=operator)
         return key
 
-    def install(self, key: OfficeKey) -> None:
+    def install(self, key: OfficeKey, *, operator: str = "") -> None:
         """Seal with this key from now on. The previous key is deleted, and its certificate stays in the register.
 
         Raises:
@@ -102,4 +102,6 @@ class OfficeSeal:
             state = record_own(uow, certificate_row(key.certificate, uow.now))
             if state is not KeyState.ACTIVE:
                 raise KeyRefused(f"Expected a certificate that is valid today, but this one is {state}.")
+            if operator:
+                record_key_change(uow, key.fingerprint, state, operator)
             key.write(self.key_file)

@@ -23,13 +23,14 @@ class EmbeddedData:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Statement:
-    """The signature that the office recorded, and what it was given on."""
+    """Who signed or issued which document, as the office recorded it."""
 
     unit: str  # the code of the sending province or cluster
     title: str
     signer: str
     capacity: str  # as it is printed
     signed_at: dt.datetime
+    is_signed: bool = True  # If false, `signer` only issued the file, at `signed_at`.
     edition: int | None = None
     edition_hash: str = ""
 
@@ -51,7 +52,7 @@ class Statement:
         if not has_texts or not isinstance(fields["edition"], int | None):
             raise ValueError("A field of the statement has the wrong type.")
         signed_at = dt.datetime.fromisoformat(fields["signed_at"]).astimezone(dt.UTC)
-        return cls(**texts, signed_at=signed_at, edition=fields["edition"])
+        return cls(**texts, signed_at=signed_at, is_signed=fields["is_signed"] is True, edition=fields["edition"])
 
 
 def seal_note(*, is_sealed: bool) -> str:

@@ -47,6 +47,8 @@ class SealedDocument:
             return errors.AttachmentSwapped()
         if self.later_changes is LaterChanges.OTHER:
             return errors.DocumentAltered()
+        if self.later_changes in {LaterChanges.APPEARANCE, LaterChanges.BROKEN_SIGNATURE}:
+            return errors.LaterAddition()
         if self.key_state is KeyState.WITHDRAWN:
             return errors.KeyWithdrawn()
         if not self.certificate.valid_from <= self.sealed_at <= self.certificate.valid_until:

@@ -5,6 +5,7 @@ import io
 import json
 import zipfile
 from contextlib import closing
+from dataclasses import replace
 
 import pytest
 from asn1crypto import tsp
@@ -22,10 +23,12 @@ from web.cli import demo
 from web.cli.doctor.office_key import office_key
 from web.core.config.settings import Settings
 from web.core.outbound.http_client import Answer, NotReached
+from web.organization.accounts.account_log import operator_name
 from web.plans.seals import office_seal
 from workflows.install import open_engine
 from workflows.plans.seals import pades
 from workflows.plans.seals.office_key import OfficeKey
+from workflows.plans.seals.register import grouped
 
 
 @pytest.fixture
@@ -156,3 +159,26 @@ def test_the_demo_keeps_a_key_of_its_own(sqlite_url, tmp_path):
 
     assert OfficeKey.read(settings.office_key_file).fingerprint == fingerprint
     assert not settings.office_key.exists()
+
+
+def test_an_issued_file_has_no_signer(command, seal, tmp_path, plain_pdf):
+    seal.create()
+    path = tmp_path / "offers.pdf"
+    path.write_bytes(seal.sealer().seal(plain_pdf, replace(STATEMENT, is_signed=False)))
+
+    report = verify(command, path)
+
+    assert (report["signer"], report["signed_at"], report["issuer"]) == (None, None, STATEMENT.signer)
+
+
+def test_auditors_see_the_operators_key_changes(product, command, seal):
+    command("documents", "key", "create")
+    fingerprint = OfficeKey.read(seal.key_file).fingerprint
+    command("documents", "key", "withdraw", fingerprint, "--yes")
+    auditor = product.browser("demo-auditor")
+    auditor.post("/preferences/language", {"language": "en"})
+
+    page = auditor.get("/audit/authority?act=seal_certificate").text
+
+    for text in ("Office key installed", "Key withdrawn", grouped(fingerprint), operator_name()):
+        assert text in page

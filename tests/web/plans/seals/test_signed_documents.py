@@ -1,5 +1,6 @@
 """Letters and books that were signed online state the signature, and carry the seal if there is a key."""
 
+import hashlib
 import io
 from dataclasses import replace
 
@@ -14,6 +15,7 @@ from tests.web.plans.seals.conftest import NOW
 from workflows.plans.content.queries import content_file
 from workflows.plans.documents import forms, print_data
 from workflows.plans.documents.book_jobs import Bindery
+from workflows.plans.documents.models import Letterhead
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
 from workflows.plans.documents.rendering.letter_layout import letter_of, sample_facts
 from workflows.plans.documents.rendering.style import Style
@@ -99,11 +101,22 @@ def test_without_a_key_documents_say_so_and_keep_their_bytes_until_regenerated(d
     give_key(drafting)
     assert [download(planner, path) for path in paths] == unsealed
 
+    assert drafting.browser("demo-auditor").post(f"{papers}/book").status_code == 303
+    assert print_books(drafting) == 0
+    with drafting.engine.unit_of_work() as uow:
+        texts = dict.fromkeys(("address", "prefix", "owner", "contact", "signer", "post", "actor", "capacity"), "NEW")
+        uow.session.add(Letterhead(unit="TH-52", emblem=b"", at=uow.now, **texts))
+        edition_hash = content_file(uow, LAMPANG, 1)[0].hash
+
     for page, action in ((LETTERS, LETTERS), (papers, f"{papers}/book")):
         (form,) = html.fromstring(planner.get(page).text).xpath(f"//form[@action='{action}']")
         planner.post(action, dict(form.fields))
     print_books(drafting)
     assert all(statement_in(drafting, download(planner, path)) for path in paths)
+    assert "NEW" not in said_in(download(planner, f"{LETTERS}/submission.docx"))
+    (earlier,) = html.fromstring(planner.get(papers).text).xpath("//*[@data-earlier-book]/a/@href[contains(., 'pdf')]")
+    assert download(planner, earlier) == unsealed[1]
+    assert hashlib.sha256(unsealed[1]).hexdigest() in planner.get(f"/check/{edition_hash}", follow_redirects=True).text
 
 
 @pytest.mark.parametrize("change", [{"outcome": "recalled"}, {"paper_id": 1}])
@@ -112,6 +125,7 @@ def test_a_book_states_only_an_online_signature_that_still_stands(drafting, pape
         return dict.fromkeys(forms.BookFormat, f"cover {' '.join(imprint.signature)}".encode())
 
     monkeypatch.setattr(print_data, "printed_book", cover_only)
+    assert print_books(drafting) == 1  # The committee reads this unsigned book.
     planner = drafting.browser("demo-th52-planner")
     sign_plan(drafting)
     print_books(drafting)

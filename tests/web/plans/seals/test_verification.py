@@ -13,14 +13,17 @@ from lxml import html
 from pyhanko.pdf_utils.incremental_writer import IncrementalPdfFileWriter
 from pyhanko.pdf_utils.reader import PdfFileReader
 from pyhanko.sign import PdfSignatureMetadata, sign_pdf
+from pyhanko.sign.fields import SigFieldSpec
 from pyhanko.sign.validation import validate_pdf_signature
 from pyhanko_certvalidator import ValidationContext
 from pypdf import PdfReader, PdfWriter
+from pypdf.generic import NameObject, RectangleObject
 
 from tests.support.environment.programs import program
 from tests.support.plans.seals import swap_attachment, trust, withdraw
 from tests.support.web import new_browser
 from tests.web.plans.seals.conftest import DATA, NOW, STATEMENT
+from workflows.participation.documents.meetings import pack
 from workflows.plans.seals import embedding, pades
 from workflows.plans.seals.errors import SealRefused
 from workflows.plans.seals.office_key import OfficeKey
@@ -60,10 +63,12 @@ def edited(pdf, edit, *, incremental=True):
     return output.getvalue()
 
 
-def countersigned(pdf):
+def countersigned(pdf, box=None):
     signer = pades._signer_of(OfficeKey.generate("Governor", NOW))
     writer = IncrementalPdfFileWriter(io.BytesIO(pdf), strict=False)
-    return sign_pdf(writer, PdfSignatureMetadata(field_name="Governor"), signer).getvalue()
+    return sign_pdf(
+        writer, PdfSignatureMetadata(field_name="Governor"), signer, new_field_spec=SigFieldSpec("Governor", box=box)
+    ).getvalue()
 
 
 def with_other_page(pdf):
@@ -180,3 +185,35 @@ def test_anybody_checks_a_file_on_the_page(shared_product, pdf, plain_pdf, key):
     assert valid.xpath("string(//*[@data-fingerprint])").replace(" ", "").lower() == key.fingerprint
     assert STATEMENT.title in valid.text_content()
     assert upload(plain_pdf).get("data-seal") == "document_unsealed"
+
+
+def with_visible_seal(pdf):
+    size = {NameObject("/Rect"): RectangleObject((0, 0, 595, 842))}
+    return edited(pdf, lambda writer: writer.pages[0]["/Annots"][0].get_object().update(size))
+
+
+@pytest.mark.parametrize(
+    ("change", "addition"),
+    [
+        (lambda pdf: countersigned(pdf, (0, 0, 595, 842)), "appearance"),
+        (lambda pdf: countersigned(with_visible_seal(pdf)), "appearance"),
+        (lambda pdf: countersigned(pdf).replace(b"(Governor)", b"(Minister)"), "broken_signature"),
+        (
+            lambda pdf: edited(countersigned(pdf), lambda writer: writer.add_metadata({"/Title": "x"})),
+            "broken_signature",
+        ),
+    ],
+)
+def test_a_visible_or_broken_later_signature_is_never_valid(shared_product, pdf, change, addition):
+    document, code = check(shared_product, change(pdf))
+
+    assert (code, document.later_changes) == ("document_later_addition", addition)
+
+
+def test_a_meeting_pack_inherits_no_signature(pdf):
+    writer = PdfWriter()
+    assert pack._append(writer, countersigned(pdf, (0, 0, 200, 50))) == 1
+    writer.write(output := io.BytesIO())
+
+    assert b"/ByteRange" not in output.getvalue()
+    assert [entry["/Subtype"] for entry in writer.pages[0].annotations] == ["/Stamp"]

@@ -58,6 +58,12 @@ TABLES: Final = (
     table("plan_received_file", Way.NONE, "plain:kind,sender,sha256,content_sha256", NOTHING),
     table("plan_wet_signature_consent", Way.BY_LAW, "plain:position person:person_id", _FROM_PAPER),
     table(
+        "seal_key_change",
+        Way.BY_LAW,
+        "plain:state,fingerprint text:capacity person:actor",
+        ("who installed or withdrew a seal's key", DUTY, ADMINISTRATORS, ARCHIVED),
+    ),
+    table(
         "org_scope",
         Way.BY_LAW,
         "plain:serves text:capacity person:actor",

@@ -73,6 +73,12 @@ TABLES: Final = (
         ("the plan as a book", OFFICE, "who reads the edition", f"{ARCHIVED}; of a working copy a day"),
     ),
     table(
+        "paper_earlier_book",
+        Way.BY_LAW,
+        "plain:pdf_sha256,docx_sha256 data:pdf,docx",
+        ("replaced prints of the plan book", OFFICE, "the plan's unit, administrators, auditors", ARCHIVED),
+    ),
+    table(
         "paper_public_book",
         Way.BY_LAW,
         "plain:stamp,source_sha256 data:pdf",

@@ -31,7 +31,7 @@ from workflows.plans.models import PlanFile
 from workflows.plans.states import NAMING_PEOPLE, EditionState, FileRole
 
 if TYPE_CHECKING:
-    from pypdf import PdfWriter
+    from pypdf import PdfReader, PdfWriter
 
 MAX_BYTES: Final = 100 * MEGABYTE
 MAX_PAGES: Final = 5000
@@ -109,11 +109,33 @@ def _append(writer: PdfWriter, body: bytes) -> int:
     try:
         reader = PdfReader(io.BytesIO(body))
         if start + len(reader.pages) <= MAX_PAGES:
+            _drop_signatures(reader)
             writer.append(reader, import_outline=False)
     except Exception:  # noqa: BLE001 - pypdf also raises built-in errors for damaged files
         while len(writer.pages) > start:
             writer.remove_page(start)
     return len(writer.pages) - start
+
+
+def _drop_signatures(reader: PdfReader) -> None:
+    """Remove digital signatures, which would be broken in the pack. A visible one stays as a picture."""
+    from pypdf.generic import NameObject
+
+    for page in reader.pages:
+        annotations = page.annotations or []
+        for reference in list(annotations):
+            widget = reference.get_object()
+            if not isinstance(widget, dict) or "/Sig" not in (
+                widget.get("/FT"),
+                widget.get("/Parent", widget).get("/FT"),
+            ):
+                continue
+            reader.root_object.pop("/AcroForm", None)
+            for key in ("/FT", "/V", "/Parent"):
+                widget.pop(key, None)
+            widget[NameObject("/Subtype")] = NameObject("/Stamp")
+            if not any(widget["/Rect"]):
+                annotations.remove(reference)
 
 
 def _stored(store: FileStore, sha256: str) -> bytes:

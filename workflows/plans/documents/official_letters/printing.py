@@ -20,9 +20,9 @@ from workflows.core.form_values import mapping, rows, text
 from workflows.organization.bodies import Outcome
 from workflows.plans.access.edition_access import Reader
 from workflows.plans.content.errors import SealBroken
-from workflows.plans.documents.form_versions import styles_for
+from workflows.plans.documents.form_versions import style_of, styles_for
 from workflows.plans.documents.forms import printed_letter
-from workflows.plans.documents.models import KeptLetter
+from workflows.plans.documents.models import KeptLetter, Letterhead, Template
 from workflows.plans.documents.official_letters.context import Occasion, edition_of
 from workflows.plans.documents.official_letters.facts import facts_of
 from workflows.plans.documents.official_letters.letterheads import letterhead_of
@@ -48,7 +48,7 @@ from workflows.plans.rules.paper_source import RECORDED_FROM_PAPER
 from workflows.plans.rules.registry_numbers import NUMBERED_IN, numbered_completions
 from workflows.plans.rules.steps import ANSWERS_POSTPONEMENT
 from workflows.plans.seals.sealing import Sealer
-from workflows.plans.seals.statement import EmbeddedData, Statement
+from workflows.plans.seals.statement import Statement
 from workflows.plans.signing.document_evidence import LETTER_KEPT, PRINTED
 from workflows.plans.states import NATIONAL, StepState
 from workflows.plans.tracking.waiting_for import REVIEW
@@ -70,12 +70,10 @@ class LetterOrder:
     letterhead: int
     statement: Statement | None = None  # only if it was signed online
 
-    def print(
-        self, *suffixes: str, sealer: Sealer | None = None, data: EmbeddedData | None = None
-    ) -> tuple[dict[str, bytes], Style]:
+    def print(self, *suffixes: str, sealer: Sealer | None = None) -> tuple[dict[str, bytes], Style]:
         """Return its files in the first version that does not fail, and that version.
 
-        With a `sealer`, the PDF of a letter that was signed online gets the office seal and embeds the `data`.
+        With a `sealer`, the PDF of a letter that was signed online gets the office seal.
 
         Raises:
             NotPrinted: All fail.
@@ -85,7 +83,7 @@ class LetterOrder:
             if suffix != "pdf" or sealer is None or self.statement is None:
                 return printed_letter(suffix, self.facts, style)
             pdf = printed_letter(suffix, replace(self.facts, is_sealed=True), style)
-            return sealer.seal(pdf, self.statement, data)
+            return sealer.seal(pdf, self.statement)
 
         return in_first_of(self.styles, lambda style: {suffix: render(suffix, style) for suffix in suffixes})
 
@@ -207,6 +205,16 @@ def order_of(read: UnitOfWork, it: Occasion, *, anew: bool = False, site: str = 
     head = letterhead_of(read.session, it.document, at)
     styles = styles_for(read.session, it.document, at=at)
     return LetterOrder(facts_of(read, it, head, site), styles, head.id, _statement(read, it))
+
+
+def resealing_order(read: UnitOfWork, letter: Occasion, *, site: str) -> LetterOrder:
+    """Return an order with the wording and the letterhead of the letter's stored copy."""
+    session = read.session
+    if (kept := standing(prints_of(session, letter.document), letter)) is None:
+        return order_of(read, letter, site=site)
+    head = session.get(Letterhead, kept.letterhead) or letterhead_of(session, letter.document, letter.at)
+    style = style_of(session, session.get_one(Template, int(kept.version))) if kept.version.isdigit() else Style()
+    return LetterOrder(facts_of(read, letter, head, site), [style], head.id, _statement(read, letter))
 
 
 def _statement(read: UnitOfWork, letter: Occasion) -> Statement | None:

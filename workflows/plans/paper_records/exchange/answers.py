@@ -9,13 +9,13 @@ from sqlalchemy.orm import Session
 from workflows.plans.content.models import Offer
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.masking import masked
+from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.offers.queries import IN_THE_PLAN, VOID, State, offers_to
 from workflows.plans.content.offers.sending import sealed_offer
 from workflows.plans.content.public_editions import find_sealed
 from workflows.plans.content.storage.offer_notifications import tell_of_offers
 from workflows.plans.content.storage.removed_offers import Fate
 from workflows.plans.models import Document
-from workflows.plans.paper_records.exchange.errors import UnknownOffer
 from workflows.plans.paper_records.exchange.offers import reference_of
 from workflows.plans.paper_records.exchange.package import AnswerEntry, AnswerOutcome, Package
 
@@ -45,26 +45,38 @@ def answer_entries(session: Session, cluster: Document, province: str) -> tuple[
 
 
 def import_answers(uow: UnitOfWork, province: Document, package: Package) -> None:
-    """Record the answers that have changed, and notify the planners. Raises `UnknownOffer`."""
-    rows = (offered.row for offered in offers_to(uow.session, province))
-    offers = {(reference_of(offer) if offer.sent_by else "", offer.uid, offer.edition): offer for offer in rows}
+    """Record the answers that have changed, and notify the planners. Answers to unknown offers are skipped."""
+    offers = _offers_by_key(uow.session, province)
     for answer in package.answers:
         key = answer.reference, answer.uid, answer.edition
         if key not in offers:
-            offers[key] = _copied_project(uow, province, answer)
+            if (content := _copied_from(uow.session, province, answer)) is None:
+                continue
+            offers[key] = sealed_offer(uow, province, content, answer.uid, before=None, edition=answer.edition)
+            uow.session.add(offers[key])
+            uow.session.flush()
         if answer.outcome is not AnswerOutcome.OPEN:
             _record(uow, province, offers[key], answer)
 
 
-def _copied_project(uow: UnitOfWork, province: Document, answer: AnswerEntry) -> Offer:
-    """Add the offer that stands for a project which the cluster copied from an edition."""
-    content = None if answer.reference else find_sealed(uow.session, province, answer.edition)
+def unknown_answers(session: Session, province: Document, package: Package) -> list[AnswerEntry]:
+    """Return the answers to offers that the province does not have, for example after it restored a backup."""
+    offers = _offers_by_key(session, province)
+    unmatched = (answer for answer in package.answers if (answer.reference, answer.uid, answer.edition) not in offers)
+    return [answer for answer in unmatched if _copied_from(session, province, answer) is None]
+
+
+def _offers_by_key(session: Session, province: Document) -> dict[tuple[str, str, int], Offer]:
+    rows = (offered.row for offered in offers_to(session, province))
+    return {(reference_of(offer) if offer.sent_by else "", offer.uid, offer.edition): offer for offer in rows}
+
+
+def _copied_from(session: Session, province: Document, answer: AnswerEntry) -> Content | None:
+    """Return the edition from which the cluster copied the answer's project, if there is one."""
+    content = None if answer.reference else find_sealed(session, province, answer.edition)
     if content is None or answer.uid not in {project.uid for project in content.every(Project)}:
-        raise UnknownOffer
-    offer = sealed_offer(uow, province, content, answer.uid, before=None, edition=answer.edition)
-    uow.session.add(offer)
-    uow.session.flush()
-    return offer
+        return None
+    return content
 
 
 def _record(uow: UnitOfWork, province: Document, offer: Offer, answer: AnswerEntry) -> None:

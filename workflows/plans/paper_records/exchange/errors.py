@@ -59,12 +59,6 @@ class IssuedInFuture(DomainError):
     code = "exchange_issued_in_future"
 
 
-class UnknownOffer(DomainError):
-    """Expected answers to this plan's offers, but one is about another offer. Ask the cluster to check."""
-
-    code = "exchange_unknown_offer"
-
-
 class NothingToIssue(DomainError):
     """Expected offers, answers or an edition that the recipient may read, but there are none."""
 

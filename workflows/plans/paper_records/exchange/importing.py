@@ -110,7 +110,10 @@ class ImportSealedFile(Command):
         ensure_key_accepted(uow.session, self.fingerprint, package.sender, uow.now)
         _ensure_importable(uow, document, self.data.encode())
         recording.ensure_date(uow, package.letter_date, earliest=None, field=recording.DATE)
-        recording.ensure_new(uow, document, self._letter, kind=_PAPER_KINDS[package.kind], sender=package.sender)
+        is_imported = PaperRecord.id.in_(select(ReceivedFile.paper_id).filter_by(document_id=document.id))
+        recording.ensure_new(
+            uow, document, self._letter, is_imported, kind=_PAPER_KINDS[package.kind], sender=package.sender
+        )
         return Target(document.unit, subject_of(document, package.kind, package.sender), document.title)
 
     @override

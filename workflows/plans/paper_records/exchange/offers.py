@@ -6,6 +6,7 @@ import hashlib
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.plans.content.models import Offer
@@ -15,7 +16,7 @@ from workflows.plans.content.offers.errors import TooManyOffers
 from workflows.plans.content.offers.queries import State, counting, offers_to, sealed_with, sent_by
 from workflows.plans.content.offers.sending import MOST_OFFERS, sealed_offer
 from workflows.plans.content.storage.offer_notifications import tell_of_offers
-from workflows.plans.models import Document
+from workflows.plans.models import ClusterInput, Document, PackageKind, ReceivedFile
 from workflows.plans.paper_records.exchange.package import OfferEntry, Package
 from workflows.plans.paper_records.exchange.reduction import reduced_file
 
@@ -84,6 +85,17 @@ def import_offers(uow: UnitOfWork, cluster: Document, package: Package) -> list[
         offers.append(offer)
     uow.session.add_all(offers)
     uow.session.flush()
+    if changes.withdrawn:
+        _remove_from_inputs(uow.session, cluster, package.sender)
     if offers:
         tell_of_offers(uow.session, cluster, offers, now=uow.now)
     return offers
+
+
+def _remove_from_inputs(session: Session, cluster: Document, province: str) -> None:
+    """Leave only current offers in the province's inputs. Each earlier file of offers has an input of its own."""
+    names = {offer.name for offer in sent_by(session, cluster, province)}
+    papers = select(ReceivedFile.paper_id).filter_by(document_id=cluster.id, sender=province, kind=PackageKind.OFFERS)
+    inputs = select(ClusterInput).where(ClusterInput.document_id == cluster.id, ClusterInput.paper_id.in_(papers))
+    for cluster_input in session.scalars(inputs):
+        cluster_input.projects = "\n".join(name for name in cluster_input.projects.split("\n") if name in names)

@@ -131,6 +131,7 @@ def _statement(package: Package, title: str) -> Statement:
         signer=official.name,
         capacity=official.capacity,
         signed_at=official.time,
+        is_signed=bool(edition and edition.signer),
         edition=edition.number if edition else None,
         edition_hash=edition.hash if edition else "",
     )
