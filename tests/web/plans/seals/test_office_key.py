@@ -175,7 +175,7 @@ def test_auditors_see_the_operators_key_changes(product, command, seal):
     command("documents", "key", "create")
     fingerprint = OfficeKey.read(seal.key_file).fingerprint
     command("documents", "key", "withdraw", fingerprint, "--yes")
-    auditor = product.browser("demo-auditor")
+    auditor = product.browser("demo-th-auditor")
     auditor.post("/preferences/language", {"language": "en"})
 
     page = auditor.get("/audit/authority?act=seal_certificate").text

@@ -101,7 +101,7 @@ def test_without_a_key_documents_say_so_and_keep_their_bytes_until_regenerated(d
     give_key(drafting)
     assert [download(planner, path) for path in paths] == unsealed
 
-    assert drafting.browser("demo-auditor").post(f"{papers}/book").status_code == 303
+    assert drafting.browser("demo-th-auditor").post(f"{papers}/book").status_code == 303
     assert print_books(drafting) == 0
     with drafting.engine.unit_of_work() as uow:
         texts = dict.fromkeys(("address", "prefix", "owner", "contact", "signer", "post", "actor", "capacity"), "NEW")
