@@ -217,17 +217,19 @@ def book_of_file(file_id: int) -> BookPrinting | None:
 
 
 @blueprint.app_template_global()
-def book_can_be_sealed(file: PlanFile) -> bool:
+def book_can_be_sealed(file_id: int) -> bool:
     """Tell whether printing a book again would give it the present office seal."""
     with reading_at_hand() as read:
-        return can_be_sealed(read.session, file, current_user.actor, read.now)
+        file = read.session.get(PlanFile, file_id)
+        return file is not None and can_be_sealed(read.session, file, current_user.actor, read.now)
 
 
 @blueprint.app_template_global()
-def readable_earlier_books(file: PlanFile) -> Sequence[EarlierBook]:
+def readable_earlier_books(file_id: int) -> Sequence[EarlierBook]:
     """Return the replaced prints of a book that the user may download."""
     with reading_at_hand() as read:
-        return _earlier_books(read, file)
+        file = read.session.get(PlanFile, file_id)
+        return _earlier_books(read, file) if file else ()
 
 
 def _earlier_books(read: Reading, file: PlanFile) -> Sequence[EarlierBook]:

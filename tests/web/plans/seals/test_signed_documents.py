@@ -103,6 +103,7 @@ def test_without_a_key_documents_say_so_and_keep_their_bytes_until_regenerated(d
 
     assert drafting.browser("demo-th-auditor").post(f"{papers}/book").status_code == 303
     assert print_books(drafting) == 0
+    assert planner.get(f"/plans/{LAMPANG}?tab=documents").status_code == 200
     with drafting.engine.unit_of_work() as uow:
         texts = dict.fromkeys(("address", "prefix", "owner", "contact", "signer", "post", "actor", "capacity"), "NEW")
         uow.session.add(Letterhead(unit="TH-52", emblem=b"", at=uow.now, **texts))

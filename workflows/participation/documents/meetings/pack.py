@@ -119,10 +119,10 @@ def _append(writer: PdfWriter, body: bytes) -> int:
 
 def _drop_signatures(reader: PdfReader) -> None:
     """Remove digital signatures, which would be broken in the pack. A visible one stays as a picture."""
-    from pypdf.generic import NameObject
+    from pypdf.generic import ArrayObject, NameObject
 
     for page in reader.pages:
-        annotations = page.annotations or []
+        annotations = page.annotations or ArrayObject()
         for reference in list(annotations):
             widget = reference.get_object()
             if not isinstance(widget, dict) or "/Sig" not in (

@@ -63,7 +63,7 @@ _CIRCULARS: Final = frozenset({LetterKind.DATA_REQUEST, LetterKind.INVITATION, L
 
 
 def facts_of(read: UnitOfWork, it: Occasion, head: Letterhead, site: str) -> Facts:
-    """Return all that a letter may name; its number is that of its day, whatever the `head`."""
+    """Return all that a letter may name; its number is that of its day, whichever saved `head` it has."""
     session, document = read.session, it.document
     cycle, typed_day = session.get_one(Cycle, document.cycle_id), day(it.given, "document_date")
     dated, is_open = typed_day or day_of(it.at), it.is_draft and it.task.ended_at is None
@@ -71,13 +71,14 @@ def facts_of(read: UnitOfWork, it: Occasion, head: Letterhead, site: str) -> Fac
     signs_here = it.by is not None and it.task.element_id in {INVITING, *SIGNINGS}
     chief = f"{Body.GOVERNOR if document.level == Level.PROVINCE else Body.CLUSTER_HEAD}@{document.unit}"
     signer = writer if signs_here else signatory(read, chief, head, it.at)
+    prefix = head.prefix if head.id == 0 else letterhead_of(session, document, it.at).prefix
     circular_date = f" ลงวันที่ {day_words(cycle.circular_date)}" if cycle.circular_date else ""
     said = {
         "เจ้าของแผน": session.get_one(Unit, document.unit).name_th,
         "แผน": document.title,
         "ปีงบประมาณ": str(cycle.fiscal_year),
         "คณะกรรมการ": BODIES[committee_of(document)],
-        "เลขที่": _number_at(session, document, it.kind, text(it.given, "document_number"), it.at),
+        "เลขที่": number_of(text(it.given, "document_number"), prefix, is_circular=it.kind in _CIRCULARS),
         "วันที่": day_words(typed_day if is_open else dated),
         "ส่วนราชการ": head.address,
         "เจ้าของเรื่อง": head.owner,

@@ -45,6 +45,11 @@ def unit_letterhead(session: Session, unit: str, at: dt.datetime) -> Letterhead:
     newest_then_first = case((Letterhead.at <= at, -Letterhead.id), else_=Letterhead.id)
     if found := session.scalar(select(Letterhead).where(Letterhead.unit == unit).order_by(newest_then_first).limit(1)):
         return found
+    return default_letterhead(session, unit)
+
+
+def default_letterhead(session: Session, unit: str) -> Letterhead:
+    """Return the letterhead of a unit that has saved none."""
     owner = shared_row(session, Unit, unit)
     usual = {
         "address": f"ศาลากลาง{owner.name_th}" if owner.kind == Level.PROVINCE else owner.name_th,

@@ -25,7 +25,7 @@ from workflows.plans.documents.forms import printed_letter
 from workflows.plans.documents.models import KeptLetter, Letterhead, Template
 from workflows.plans.documents.official_letters.context import Occasion, edition_of
 from workflows.plans.documents.official_letters.facts import facts_of
-from workflows.plans.documents.official_letters.letterheads import letterhead_of
+from workflows.plans.documents.official_letters.letterheads import default_letterhead, letterhead_of
 from workflows.plans.documents.print_data import in_first_of
 from workflows.plans.documents.rendering.letter_kinds import (
     ENCLOSURES,
@@ -212,7 +212,7 @@ def resealing_order(read: UnitOfWork, letter: Occasion, *, site: str) -> LetterO
     session = read.session
     if (kept := standing(prints_of(session, letter.document), letter)) is None:
         return order_of(read, letter, site=site)
-    head = session.get(Letterhead, kept.letterhead) or letterhead_of(session, letter.document, letter.at)
+    head = session.get(Letterhead, kept.letterhead) or default_letterhead(session, letter.document.unit)
     style = style_of(session, session.get_one(Template, int(kept.version))) if kept.version.isdigit() else Style()
     return LetterOrder(facts_of(read, letter, head, site), [style], head.id, _statement(read, letter))
 
