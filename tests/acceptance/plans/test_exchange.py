@@ -22,6 +22,7 @@ from tests.support.plans.exchange import Installation, connect, data_in, texts
 from tests.support.plans.live_blocks import cited_indicator, live, recorded
 from tests.support.plans.paper_records import ADOPTED, NAMES, LoneOffice
 from tests.unit.plans.test_exchange_format import example
+from tests.web.plans.seals.test_verification import countersigned
 from web.plans.exchange import forms
 from web.plans.paper_records.letter_fields import scan_field
 from workflows.core.richtext.blocks import Block, Run
@@ -39,6 +40,7 @@ from workflows.plans.paper_records.exchange.errors import NothingToIssue
 from workflows.plans.paper_records.exchange.issuing import Dispatch, issue_file
 from workflows.plans.paper_records.task_letters import RecordClusterLetter, waiting_letter_task
 from workflows.plans.seals.errors import KeyWithdrawn
+from workflows.plans.seals.register import grouped
 from workflows.simulation.replay import plan_content
 from workflows.simulation.replay.sample_plans import Round
 
@@ -173,7 +175,7 @@ def test_later_files_update_and_withdraw_offers_and_late_ones_are_an_addendum(in
     assert "Withdrawn offer" in cluster.receive(lampang.seal(offers_file(3, "a2")))
     assert [offer.state for offer in cluster.office.rows(Offer)] == ["replaced", "withdrawn", "taken", "open"]
     assert "A newer file" in cluster.refusal(lampang.seal(offers_file(2, "a", "b")))
-    assert "already on record" in cluster.refusal(lampang.seal(offers_file(3, "d") | {"serial": 4}))
+    assert "ลป 0017.2/3" in cluster.receive(lampang.seal(offers_file(3, "a2") | {"serial": 4}))
 
     cluster.office.do("planner", "close_gathering")
     cluster.receive(lampang.seal(offers_file(5, "a2", "d")))
@@ -356,3 +358,36 @@ def test_a_sealed_file_serves_as_the_scan_of_its_letter_and_is_imported_later(pa
     cluster.receive(pdf)
 
     assert cluster.offer_states() == ["open"]
+
+
+def test_both_offices_see_the_same_budget_and_what_is_unsent_or_already_waiting(pair):
+    cluster, lampang = pair
+    for installation, step in ((cluster, "record_member_input"), (lampang, "record_cluster_letter")):
+        assert "/exchange-files" in installation.planner.get(f"/tasks/{installation.office.task(step).id}").text
+    uid = lampang.do(add, Project(name="ฝาย", stated_total=65_000_000_00))
+    assert "65,000,000" in lampang.page("/offers").text
+    lampang.submit("/offers", "/offers", uid=uid, note=NOTE)
+    assert texts(lampang.page("/offers"), "//*[@data-offer-state]") == ["not in a sealed file yet"]
+    pdf = lampang.issue(OFFERS)
+    assert texts(lampang.page("/offers"), "//*[@data-offer-state]") == ["waiting for the cluster's answer"]
+    assert "data-outdated" not in lampang.page("/exchange").text
+
+    preview, request = cluster.request_import(countersigned(pdf, (0, 0, 200, 50)))
+    assert grouped(lampang.seal_key.fingerprint) in preview
+    assert cluster.upload(pdf).location == request
+    assert "Another record of this is waiting" in cluster.upload(lampang.seal(example())).text
+    cluster.confirm(request)
+    (stored,) = texts(cluster.secretary.get(request), "//a[contains(@href, '/files/')]/@href")
+    with cluster.secretary.get(stored) as download:
+        assert download.data == pdf
+    for text in (printed(pdf), preview, cluster.page("/offers").text):
+        assert "65,000,000" in text
+
+    cluster.order("answers:TH-52:0")
+    answer(cluster, uid, "taken", "ตามมติ")
+    lampang.submit("/offers/1", "/offers/1/withdraw")
+    for installation in pair:
+        assert "not in a sealed file yet" in installation.page("/offers").text
+        assert "data-outdated" in installation.page("/exchange").text
+    cluster.order("answers:TH-52:0")
+    assert "not in a sealed file yet" not in cluster.page("/offers").text

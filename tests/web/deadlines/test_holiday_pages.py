@@ -81,6 +81,7 @@ def test_everybody_looks_days_off_up_and_only_administrators_change_them(draftin
         assert "ยังไม่ยืนยันวันที่" in page.text
     assert "ยังไม่ประกาศ" in as_(drafting, PLANNER).get("/holidays?year=2571").text
     assert "/holidays/new" in admin.text
+    assert "/holidays/announced" in as_(drafting, ADMIN).get("/holidays?year=2568").text
     assert "/holidays/new" not in planner.text
 
 

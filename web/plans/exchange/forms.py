@@ -34,7 +34,7 @@ class IssueForm(Form):
     document_number = Text(
         _l("Letter number"),
         limit=MAX_LETTER_NUMBER,
-        hint=_l("The letter with which you email the file. If you send an update later, it needs a new letter."),
+        hint=_l("The letter with which you email the file."),
     )
     document_date = Day(_l("Date of the letter"), within=RECENT_PAST)
 

@@ -19,6 +19,7 @@ from workflows.core.money import format_baht
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.rows import from_file, read_file
 from workflows.plans.content.offers.queries import State
+from workflows.plans.content.projects.budget_totals import project_budget
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import PackageKind
 from workflows.plans.paper_records.exchange.answers import unknown_answers
@@ -26,6 +27,7 @@ from workflows.plans.paper_records.exchange.importing import ImportSealedFile
 from workflows.plans.paper_records.exchange.offers import OfferChanges, offer_changes
 from workflows.plans.paper_records.exchange.package import AnswerEntry, EditionEntry, Official, Package
 from workflows.plans.paper_records.exchange.queries import is_newest
+from workflows.plans.seals.register import grouped
 
 Fact = tuple[str, str]
 
@@ -41,7 +43,7 @@ def describe_import(read: Reading, command: ImportSealedFile) -> Description:
         (_("Letter number"), package.letter_number),
         (_("Date of the letter"), long_date(package.letter_date)),
         (_("File issued by"), _official(package.issuer)),
-        (_("Registered certificate of the seal"), f"SHA-256 {command.fingerprint}"),
+        (_("Registered certificate of the seal"), grouped(command.fingerprint)),
     ]
     if package.edition:
         facts += _edition_facts(package.edition)
@@ -67,7 +69,7 @@ def _offer_facts(package: Package, changes: OfferChanges) -> Iterator[Fact]:
     new = {offer.reference for offer in changes.new}
     for offer in package.offers:
         content = read_file(offer.content.encode())
-        budget = _("%(baht)s baht", baht=format_baht(sum(content.money().values())))
+        budget = _("%(baht)s baht", baht=format_baht(project_budget(content, offer.uid)))
         lines = [content.items[offer.uid].body.name, f"{budget} · {province_words(offer.provinces)}", offer.note]
         yield _("New or changed offer") if offer.reference in new else _("Project"), "\n".join(lines)
     for withdrawn in changes.withdrawn:

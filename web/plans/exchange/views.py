@@ -5,8 +5,9 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import Any
 
-from flask import Blueprint, abort, redirect, render_template, request, url_for
+from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
+from flask_babel import gettext as _
 from flask_login import current_user
 
 from engine import ConcurrentUpdate, UnitOfWork
@@ -28,6 +29,7 @@ from workflows.core.calendar import day_of
 from workflows.core.files.kinds import PDF
 from workflows.organization.approvals.queries import may_read
 from workflows.organization.approvals.requests import rehearse, submit
+from workflows.plans.content.models import Offer
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.offers.queries import homes_in, offers_to
 from workflows.plans.content.offers.received_editions import received_edition
@@ -36,6 +38,7 @@ from workflows.plans.editions.lifecycle import drafts_for, get_document
 from workflows.plans.models import Document
 from workflows.plans.paper_records.exchange import issuing, queries
 from workflows.plans.paper_records.exchange.print_job import ExchangePrinter
+from workflows.plans.paper_records.exchange.unsent import is_outdated, unsent_offers
 from workflows.plans.paper_records.task_letters import waiting_letter_task
 from workflows.plans.schedule.cycles import plan_key
 from workflows.plans.states import Level
@@ -54,6 +57,13 @@ def exchange_partners(key: str) -> list[str]:
 def exchanges_files() -> bool:
     """Tell whether any unit works outside this installation."""
     return bool(own_unit())
+
+
+@blueprint.app_template_global()
+def awaits_file(offer: Offer) -> bool:
+    """Tell whether an offer, its withdrawal or its answer still has to go into a sealed file."""
+    with reading_at_hand() as read:
+        return offer.id in unsent_offers(read.session, offer.document_id, read.now)
 
 
 @blueprint.route("", methods=["GET", "POST"])
@@ -125,7 +135,10 @@ def import_file(cycle: str, unit: str) -> ResponseReturnValue:
     if form.previewed:
         if response := send_for_confirmation(form, form.command):
             return response
-    elif form.attempt(lambda: _rehearse(form)):
+    elif attempt := form.attempt(lambda: _rehearse(form)):
+        if attempt.result is not None:
+            flash(_("This file is already waiting for confirmation."), "done")
+            return redirect(url_for("confirmations.show", number=attempt.result), code=303)
         with reading() as read:
             preview = describe_import(read, form.command())
         keep_page()
@@ -155,19 +168,26 @@ def edition(cycle: str, unit: str) -> str:
         )
 
 
-def _rehearse(form: ImportForm) -> None:
+def _rehearse(form: ImportForm) -> int | None:
+    """Try the import. If the file already awaits confirmation, return the number of that request instead."""
+    with reading() as read:
+        if waiting := form.command().waiting_request(read):
+            return waiting.id
     with suppress(ConcurrentUpdate), trying() as trial:
         rehearse(trial, form.command())
+    return None
 
 
 def _issued_files(read: Reading, document: Document) -> dict[str, Any]:
     page = offset_page("page", queries.count_issued(read.session, document))
     files = queries.issued_files(read.session, document, offset=page.offset, limit=PAGE_SIZE)
     clusters = queries.partners_of(read.session, document, read.now) if document.level == Level.PROVINCE else []
+    latest = queries.latest_serials(read.session, document)
     return {
         "issued": files,
         "page": page,
-        "latest": queries.latest_serials(read.session, document),
+        "latest": latest,
+        "outdated": {file.id for file in files if file.id in latest and is_outdated(read.session, document, file)},
         "jobs": {file.id: ExchangePrinter.find(read.session, str(file.id)) for file in files if not file.size},
         "is_planner": _is_planner(document),
         "letter_is_due": any(waiting_letter_task(read, document, cluster) for cluster in clusters),

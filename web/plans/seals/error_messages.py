@@ -21,10 +21,16 @@ MESSAGES: Final = {
         "The seal's certificate is not registered for this sender, so anyone could have made it. Ask an administrator"
         " to contact the sender."
     ),
+    "seal_key_awaits_approval": _l(
+        "The seal's certificate has not been approved here yet. Ask the second administrator to review the request."
+    ),
     "seal_key_expired": _l("The seal's certificate has expired or is not valid yet. Ask the sender for a new file."),
     "seal_key_withdrawn": _l("The seal's certificate has been withdrawn. Ask the sender to seal with a new key."),
     "office_key_refused": _l("The office key cannot be used. Ask the server's operator to replace it."),
     "certificate_refused": _l("This is not a current certificate for signing documents. Ask the office for its file."),
+    "certificate_of_another_unit": _l(
+        "This certificate names another province or cluster. Check the sender and the file."
+    ),
     "certificate_known": _l("This certificate is our own, or is already listed for this sender. Check the list."),
     "certificate_not_found": _l("This certificate is not listed, or has already been withdrawn. Check the list."),
 }

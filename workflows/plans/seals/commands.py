@@ -7,11 +7,14 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, ClassVar
 
+from sqlalchemy import select
+from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from workflows.core.calendar import day_of
-from workflows.organization.approvals.commands import ChangeCommand, require_valid
+from workflows.organization.approvals.commands import ChangeCommand, command_of, require_valid
 from workflows.organization.approvals.differences import Difference, Value, day, text
+from workflows.organization.approvals.models import ChangeRequest, RequestState
 from workflows.organization.geography import clusters, provinces
 from workflows.plans.seals import register
 from workflows.plans.seals.models import SealCertificate
@@ -37,6 +40,7 @@ class RegisterCertificate(ChangeCommand[None]):
     @override
     def differences(self, uow: UnitOfWork) -> Sequence[Difference]:
         certificate = self._certificate(uow.now)
+        register.ensure_named_for(certificate, self.unit)
         register.ensure_new(uow.session, certificate.fingerprint, self.unit)
         return [Difference((field,), (), (value,)) for field, value in _details(self.unit, certificate)]
 
@@ -73,6 +77,14 @@ class WithdrawCertificate(ChangeCommand[None]):
     @override
     def apply(self, uow: UnitOfWork) -> None:
         register.withdraw_certificate(uow, self.fingerprint, self.unit)
+
+
+def units_awaiting_approval(session: Session, fingerprint: str) -> set[str]:
+    """Return the units for which one administrator has asked to register a certificate."""
+    waiting = select(ChangeRequest).filter_by(state=RequestState.WAITING, kind=RegisterCertificate.kind)
+    requests = session.scalars(waiting.where(ChangeRequest.differences.contains(register.grouped(fingerprint))))
+    commands = (command_of(request) for request in requests)
+    return {command.unit for command in commands if isinstance(command, RegisterCertificate)}
 
 
 def _details(unit: str, certificate: SealCertificate) -> list[tuple[Value, Value]]:

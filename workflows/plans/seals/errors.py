@@ -59,6 +59,12 @@ class KeyUnknown(SealRefused):
     code = "seal_key_unknown"
 
 
+class KeyAwaitsApproval(SealRefused):
+    """The seal's certificate has not been approved here yet. Ask the second administrator to review the request."""
+
+    code = "seal_key_awaits_approval"
+
+
 class KeyExpired(SealRefused):
     """The seal's certificate has expired or is not valid yet. Ask the sender to seal with a current key."""
 
@@ -81,6 +87,12 @@ class CertificateRefused(DomainError):
     """The file is not a current certificate for signing documents. Ask the office for its certificate."""
 
     code = "certificate_refused"
+
+
+class CertificateOfAnotherUnit(DomainError):
+    """The certificate names another province or cluster. Check the sender and the file."""
+
+    code = "certificate_of_another_unit"
 
 
 class CertificateKnown(DomainError):

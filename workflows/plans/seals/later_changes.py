@@ -19,7 +19,8 @@ class LaterChanges(StrEnum):
     NONE = "none"
     SIGNATURE = "signature"  # only intact, invisible signatures, whose signers are not verified
     BROKEN_SIGNATURE = "broken_signature"  # It is not intact, or does not cover the whole file.
-    APPEARANCE = "appearance"  # a visible signature, which can hide the sealed text
+    VISIBLE_SIGNATURE = "visible_signature"  # It is intact, but its picture can hide the sealed text.
+    APPEARANCE = "appearance"  # The seal itself has gained a picture, or a signature has an action.
     ATTACHMENT = "attachment"
     OTHER = "other"  # anything else, including what cannot be read
 

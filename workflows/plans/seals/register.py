@@ -10,15 +10,17 @@ from sqlalchemy import select, update
 from sqlalchemy.orm import Session
 
 from workflows.core.thai import arabic
+from workflows.organization.geography import clusters, containing_units, provinces
 from workflows.organization.safeguards.last_administrator import take_turns
 from workflows.organization.safeguards.two_person_rule import guard
-from workflows.plans.seals.errors import CertificateKnown, CertificateNotFound
+from workflows.plans.seals.errors import CertificateKnown, CertificateNotFound, CertificateOfAnotherUnit
 from workflows.plans.seals.models import OWN, KeyChange, KeyState, SealCertificate
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
 ACTION: Final = "seal_certificate"
+_NAME_PREFIX: Final = "Saanphaen office seal "
 _MOST_LISTED: Final = 1_000  # ten keys for every province and cluster
 
 
@@ -56,6 +58,21 @@ def ensure_new(session: Session, fingerprint: str, unit: str) -> None:
     rows = registrations(session, fingerprint)
     if unit in rows or OWN in rows:
         raise CertificateKnown(field="certificate")
+
+
+def default_name(unit: str) -> str:
+    """Return the name in the certificate that an installation creates for the unit that it serves."""
+    area = provinces().get(unit) or clusters().get(unit)
+    return f"{_NAME_PREFIX}{unit} {area.name_en}" if area else f"{_NAME_PREFIX}{unit}"
+
+
+def ensure_named_for(certificate: SealCertificate, unit: str) -> None:
+    """Raise `CertificateOfAnotherUnit` if a certificate has the default name of an area that lacks the unit."""
+    if not certificate.subject.startswith(_NAME_PREFIX):
+        return
+    named_unit = certificate.subject.removeprefix(_NAME_PREFIX).partition(" ")[0]
+    if named_unit in {*provinces(), *clusters()} - containing_units(unit):
+        raise CertificateOfAnotherUnit(field="unit")
 
 
 def add_certificate(uow: UnitOfWork, unit: str, certificate: SealCertificate) -> None:

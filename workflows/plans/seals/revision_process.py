@@ -31,14 +31,24 @@ def classify(pdf: bytes, sealed_length: int, intact_ranges: list[list[int]]) -> 
     if not all(map(_is_signature, fields)) or "/XFA" in form or not _are_equal(_document(sealed), _document(current)):
         return "other"
     annotations = [entry for page in reader.pages for entry in _resolved(page.get("/Annots", []))]
-    if not all(map(_is_invisible, [*fields, *filter(_is_signature, annotations)])):
+    visible = [entry for entry in (*fields, *filter(_is_signature, annotations)) if not _is_invisible(entry)]
+    if not all(_is_countersignature(entry, sealed_length) for entry in visible):
         return "appearance"
     if len(fields) <= len(sealed["/AcroForm"]["/Fields"]):
         return "other"
     ranges = sorted(list(field["/V"]["/ByteRange"]) for field in fields)
     signed_length = max(start + length for _, _, start, length in intact_ranges)
     is_intact = ranges == sorted(intact_ranges) and not pdf[signed_length:].strip()
-    return "signature" if is_intact else "broken_signature"
+    if not is_intact:
+        return "broken_signature"
+    return "visible_signature" if visible else "signature"
+
+
+def _is_countersignature(reference: Any, sealed_length: int) -> bool:
+    """Tell whether a field or widget has no actions, and belongs to a signature that follows the seal."""
+    widget = _resolved(reference)
+    field = widget if "/V" in widget else widget["/Parent"]
+    return "/A" not in widget and "/AA" not in widget and int(field["/V"]["/ByteRange"][1]) > sealed_length
 
 
 def _is_invisible(reference: Any) -> bool:

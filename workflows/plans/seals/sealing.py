@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 from workflows.organization.structure.installation_scope import served
 from workflows.plans.seals.errors import KeyRefused
 from workflows.plans.seals.models import KeyState
-from workflows.plans.seals.register import own_certificate, record_key_change, record_own
+from workflows.plans.seals.register import default_name, own_certificate, record_key_change, record_own
 from workflows.plans.seals.statement import EmbeddedData, Statement
 
 if TYPE_CHECKING:
@@ -86,7 +86,7 @@ class OfficeSeal:
         from workflows.plans.seals.office_key import OfficeKey
 
         with self.engine.reading() as read:
-            key = OfficeKey.generate(name or f"Saanphaen office seal {served(read.session)}", read.now)
+            key = OfficeKey.generate(name or default_name(served(read.session)), read.now)
         self.install(key, operator=operator)
         return key
 

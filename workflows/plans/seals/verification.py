@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any, Final
 from sqlalchemy.orm import Session
 
 from workflows.plans.seals import errors
+from workflows.plans.seals.commands import units_awaiting_approval
 from workflows.plans.seals.later_changes import LaterChanges, later_changes
 from workflows.plans.seals.models import OWN, KeyState, SealCertificate
 from workflows.plans.seals.register import registrations
@@ -43,6 +44,13 @@ class SealedDocument:
     @property
     def refusal(self) -> errors.SealRefused | None:
         """Why the file is not valid. A key that has since expired or been replaced is no reason."""
+        if self.later_changes is LaterChanges.VISIBLE_SIGNATURE:
+            return self.import_refusal or errors.LaterAddition()
+        return self.import_refusal
+
+    @property
+    def import_refusal(self) -> errors.SealRefused | None:
+        """Why not even `sealed_bytes` may be used. A visible countersignature hides nothing in them."""
         if self.later_changes is LaterChanges.ATTACHMENT:
             return errors.AttachmentSwapped()
         if self.later_changes is LaterChanges.OTHER:
@@ -68,9 +76,9 @@ def check_file(
 
 
 def verify_for_import(session: Session, pdf: bytes, now: dt.datetime, *, limit: int = LARGEST_PDF) -> SealedDocument:
-    """Return a valid document whose certificate is still valid today, or raise a `SealRefused`."""
+    """Return a document whose sealed revision may be imported today, or raise a `SealRefused`."""
     document = read_seal(session, pdf, now, limit=limit)
-    if refusal := document.refusal:
+    if refusal := document.import_refusal:
         raise refusal
     ensure_key_accepted(session, document.certificate.fingerprint, document.certificate.unit, now)
     return document
@@ -108,6 +116,8 @@ def read_seal(session: Session, pdf: bytes, now: dt.datetime, *, limit: int = LA
     by_unit = registrations(session, signature.fingerprint)
     certificate = by_unit.get(OWN) or by_unit.get(statement.unit)
     if certificate is None:
+        if statement.unit in units_awaiting_approval(session, signature.fingerprint):
+            raise errors.KeyAwaitsApproval
         raise errors.KeyUnknown(fingerprint=signature.fingerprint)
     return SealedDocument(
         statement=statement,
@@ -133,6 +143,8 @@ def _find_seal(session: Session, pdf: bytes) -> Signature:
     if _ENCRYPTED.search(pdf):
         raise errors.DocumentEncrypted
     if seal is None and signatures and signatures[0].fingerprint:
+        if signatures[0].is_intact and units_awaiting_approval(session, signatures[0].fingerprint):
+            raise errors.KeyAwaitsApproval
         raise errors.KeyUnknown(fingerprint=signatures[0].fingerprint)
     if signatures or CATALOG_KEY.encode() in pdf:
         raise errors.DocumentAltered

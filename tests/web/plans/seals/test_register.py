@@ -11,7 +11,7 @@ from tests.support.plans.seals import give_key
 from tests.web.plans.seals.conftest import NOW
 from workflows.organization.approvals import changes
 from workflows.plans.seals.office_key import OfficeKey
-from workflows.plans.seals.register import grouped
+from workflows.plans.seals.register import default_name, grouped
 
 ADMIN = "demo-th-system-admin"
 
@@ -28,7 +28,7 @@ def approve(product, response):
 
 def test_a_certificate_counts_from_its_approval_until_its_withdrawal(product, sealed_with):
     admin = product.browser(ADMIN)
-    key = OfficeKey.generate("Nan", NOW)
+    key = OfficeKey.generate(default_name("TH-55"), NOW)
     certificate = key.certificate.public_bytes(Encoding.DER)
     pdf = sealed_with(key)
 
@@ -39,9 +39,13 @@ def test_a_certificate_counts_from_its_approval_until_its_withdrawal(product, se
     mistyped = register(admin, certificate, "1234")
     assert mistyped.status_code == 422
     (form,) = html.fromstring(mistyped.text).xpath("//form[@action='/seals']")
+    assert "TH-55 Nan" in mistyped.text
+    for_phrae = admin.post("/seals", dict(form.form_values()) | {"fingerprint": key.fingerprint, "unit": "TH-54"})
+    assert "ระบุชื่อจังหวัดหรือกลุ่มจังหวัดอื่น" in for_phrae.text
+    assert verdict() == "seal_key_unknown"
     requested = admin.post("/seals", dict(form.form_values()) | {"fingerprint": grouped(key.fingerprint)})
     assert grouped(key.fingerprint) in admin.get(requested.location).text
-    assert verdict() == "seal_key_unknown"
+    assert verdict() == "seal_key_awaits_approval"
     approve(product, requested)
     assert verdict() == "valid"
     assert register(admin, certificate, key.fingerprint).status_code == 422
@@ -58,6 +62,7 @@ def test_the_page_offers_our_certificate_and_refuses_unusable_ones(product):
     expired = OfficeKey.generate("Nan", NOW - dt.timedelta(days=9), dt.timedelta(days=1))
 
     assert grouped(own.fingerprint) in admin.get("/seals").text
+    assert "facts told" in admin.get("/seals").text
     assert admin.get("/seals?format=pem").data == own.certificate.public_bytes(Encoding.PEM)
     for key in (own, expired):
         assert register(admin, key.certificate.public_bytes(Encoding.PEM), key.fingerprint).status_code == 422

@@ -117,6 +117,7 @@ def test_without_a_key_documents_say_so_and_keep_their_bytes_until_regenerated(d
     assert "NEW" not in said_in(download(planner, f"{LETTERS}/submission.docx"))
     (earlier,) = html.fromstring(planner.get(papers).text).xpath("//*[@data-earlier-book]/a/@href[contains(., 'pdf')]")
     assert download(planner, earlier) == unsealed[1]
+    assert earlier in html.fromstring(planner.get(f"/plans/{LAMPANG}?tab=documents").text).xpath("//a/@href")
     assert hashlib.sha256(unsealed[1]).hexdigest() in planner.get(f"/check/{edition_hash}", follow_redirects=True).text
 
 

@@ -30,6 +30,8 @@ from workflows.plans.seals.office_key import OfficeKey
 from workflows.plans.seals.sealing import Sealer
 from workflows.plans.seals.verification import check_file, verify_for_import
 
+BOX = (0, 0, 200, 50)
+
 
 @pytest.fixture(scope="module")
 def key(shared_product):
@@ -121,6 +123,10 @@ def test_pdfsig_accepts_the_seal_and_notices_a_change(pdf, tmp_path):
         (lambda pdf: countersigned(swap_attachment(pdf, b"{}")), "attachment_swapped"),
         (lambda pdf: edited(pdf, lambda writer: writer.add_attachment("plan.json", b"{}")), "attachment_swapped"),
         (lambda pdf: edited(pdf, lambda writer: writer.encrypt("x"), incremental=False), "document_encrypted"),
+        (lambda pdf: countersigned(swap_attachment(pdf, b"{}"), BOX), "attachment_swapped"),
+        (lambda pdf: countersigned(with_other_page(pdf), BOX), "document_altered"),
+        (lambda pdf: countersigned(with_visible_seal(pdf), BOX), "document_later_addition"),
+        (lambda pdf: countersigned(pdf, BOX).replace(b"(Governor)", b"(Minister)"), "document_later_addition"),
         (lambda pdf: pdf[:500], "document_unreadable"),
         (lambda _pdf: b"", "document_unreadable"),
     ],
@@ -183,6 +189,7 @@ def test_anybody_checks_a_file_on_the_page(shared_product, pdf, plain_pdf, key):
     assert valid.xpath("//*[@data-later-signature]")
     assert valid.xpath("string(//*[@data-signer])") == STATEMENT.signer
     assert valid.xpath("string(//*[@data-fingerprint])").replace(" ", "").lower() == key.fingerprint
+    assert valid.xpath("dl/@class") == ["facts told"]
     assert STATEMENT.title in valid.text_content()
     assert upload(plain_pdf).get("data-seal") == "document_unsealed"
 
@@ -195,7 +202,7 @@ def with_visible_seal(pdf):
 @pytest.mark.parametrize(
     ("change", "addition"),
     [
-        (lambda pdf: countersigned(pdf, (0, 0, 595, 842)), "appearance"),
+        (lambda pdf: countersigned(pdf, (0, 0, 595, 842)), "visible_signature"),
         (lambda pdf: countersigned(with_visible_seal(pdf)), "appearance"),
         (lambda pdf: countersigned(pdf).replace(b"(Governor)", b"(Minister)"), "broken_signature"),
         (

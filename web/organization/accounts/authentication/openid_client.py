@@ -26,7 +26,7 @@ MISFITS: Final = (JoseError, ValueError, TypeError, KeyError, OverflowError, Run
 _SIGNATURES: Final = ("RS", "PS", "ES", "Ed")  # by a key that only the provider has
 
 
-class _ProxiedSession(OAuth2Session):  # type: ignore[misc]  # Authlib has no types
+class _ProxiedSession(OAuth2Session):
     """Chooses the proxy by the same rules as every other outbound request."""
 
     @override
@@ -42,7 +42,7 @@ class _ProxiedSession(OAuth2Session):  # type: ignore[misc]  # Authlib has no ty
         return {}
 
 
-class Client(FlaskOAuth2App):  # type: ignore[misc]  # Authlib has no types
+class Client(FlaskOAuth2App):
     """The client of one provider."""
 
     client_cls = _ProxiedSession

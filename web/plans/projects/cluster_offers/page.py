@@ -40,7 +40,7 @@ from workflows.plans.content.offers.queries import (
     with_its_others,
 )
 from workflows.plans.content.offers.sending import hash_of, member_provinces
-from workflows.plans.content.projects.budget_totals import unread_amounts
+from workflows.plans.content.projects.budget_totals import project_budget, unread_in_budget
 from workflows.plans.content.projects.summaries import Summary, summary_of
 from workflows.plans.content.similarity.across_plans import Near
 from workflows.plans.content.storage.cache import content_of
@@ -118,7 +118,7 @@ def sent(read: Reading, space: Workspace) -> dict[str, Any]:
         "changed": changed, "lines": lines, "part": part, "is_narrowed": bool(words or only),
         **_of_merged(read, cluster, every), "has_offered_all": bool(there & content.items.keys()),
         "duplicates": duplicates, "alike": alike, "resized": _resized(read, space, cluster, list(made.values())),
-        "unread": {one.uid: unread_amounts(content, one.uid) for one in lines},
+        "budgets": {line.uid: _budget(content, line.uid) for line in lines},
         "neighbours": [code for code in member_provinces(cluster) if code != unit],
         "task": next(iter(_tasks(read, space, "cluster_input")), None),
     }  # fmt: skip
@@ -134,7 +134,7 @@ def received(read: Reading, space: Workspace) -> dict[str, Any]:
     return {
         "offers": shown, "part": part, "lines": lines, "waiting": sum(one.waits for one in offers),
         "duplicates": Duplicates.of_offers(read, space, counts, lines) if any(one.waits for one in shown) else None,
-        "unread": {one.row.id: unread_amounts(sealed_with(read.session, one.row)) for one in shown},
+        "budgets": {offer.row.id: _budget(sealed_with(read.session, offer.row), offer.row.uid) for offer in shown},
         **_of_merged(read, space.document, every), "resized": _resized(read, space, space.document, shown),
         "silent": {one.province for one in inputs_to(read.session, space.document) if one.received_at is None},
     }  # fmt: skip
@@ -152,6 +152,7 @@ def one_offer(read: Reading, space: Workspace, offer_id: int) -> dict[str, Any]:
         "project": told(sealed, sealed.items[offered.row.uid]), "is_cluster": is_cluster,
         **_of_merged(read, cluster, every), "may_come_again": offered.is_kept and not is_signed(cluster),
         "resized": _resized(read, space, cluster, [offered]),
+        "budget": _budget(sealed, offered.row.uid),
     }  # fmt: skip
     if not is_cluster:
         return shown | {"has_changed": has_changed(space.content, offered)}
@@ -203,6 +204,10 @@ def _to_answer(read: Reading, space: Workspace, offered: Offered, sealed: Conten
         "sealed_edition": sealed_last(read.session, space.document),
         "task": next((one for one in tasks if sender_of(one) == row.province), None),
     }  # fmt: skip
+
+
+def _budget(content: Content, uid: str) -> dict[str, int]:
+    return {"satang": project_budget(content, uid), "unread": unread_in_budget(content, uid)}
 
 
 def _choice(project: Summary) -> tuple[str, str]:

@@ -83,6 +83,18 @@ def asked_in(entries: Iterable[Mapping[str, Any]]) -> Counter[int]:
     return years
 
 
+def project_budget(content: Content, uid: str) -> int:
+    """Return the satang that a project asks for: its yearly amounts, or its stated total if it has none."""
+    body = content.items[uid].body
+    stated_total = body.stated_total if isinstance(body, Project) else None
+    return sum(content.money(uid).values()) or stated_total or 0
+
+
+def unread_in_budget(content: Content, uid: str) -> int:
+    """Count the amounts that `project_budget` leaves out."""
+    return unread_amounts(content, uid) if project_budget(content, uid) == sum(content.money(uid).values()) else 0
+
+
 def unread_amounts(content: Content, uid: str | None = None) -> int:
     """Count the amounts of an object or the plan that are in no sum, because they are no numbers or have no year."""
     return unread_by_project(content, uid).total()

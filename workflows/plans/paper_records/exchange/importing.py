@@ -11,8 +11,11 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 from typing_extensions import override
 
-from workflows.organization.approvals.commands import Attachment, Command, Target
+from workflows.core.letter_numbers import is_blank_letter_number
+from workflows.organization.approvals.commands import Attachment, Command, Target, command_of
 from workflows.organization.approvals.models import ApprovalRequest
+from workflows.organization.approvals.queries import waiting_for
+from workflows.organization.approvals.requests import AlreadyRequested
 from workflows.plans.content.offers.queries import listed, offers_to
 from workflows.plans.content.storage.sealing import keep_sealed
 from workflows.plans.data_requests.inputs import keep_external_input
@@ -64,7 +67,7 @@ def verify_file(read: UnitOfWork, plan_key: str, pdf: bytes, *, limit: int) -> V
         pdf=sealed.sealed_bytes,
         data=sealed.data.body.decode(),
         fingerprint=sealed.certificate.fingerprint,
-        has_later_signature=sealed.later_changes is LaterChanges.SIGNATURE,
+        has_later_signature=sealed.later_changes is not LaterChanges.NONE,
     )
 
 
@@ -110,10 +113,8 @@ class ImportSealedFile(Command):
         ensure_key_accepted(uow.session, self.fingerprint, package.sender, uow.now)
         _ensure_importable(uow, document, self.data.encode())
         recording.ensure_date(uow, package.letter_date, earliest=None, field=recording.DATE)
-        is_imported = PaperRecord.id.in_(select(ReceivedFile.paper_id).filter_by(document_id=document.id))
-        recording.ensure_new(
-            uow, document, self._letter, is_imported, kind=_PAPER_KINDS[package.kind], sender=package.sender
-        )
+        if is_blank_letter_number(package.letter_number):
+            raise errors.PackageMalformed(part="letter_number")
         return Target(document.unit, subject_of(document, package.kind, package.sender), document.title)
 
     @override
@@ -146,6 +147,22 @@ class ImportSealedFile(Command):
         elif task is not None:
             _record_input(uow, document, paper, task, {"projects": f"{package.title} ฉบับที่ {package.edition_number}"})
         uow.session.flush()
+
+    def waiting_request(self, read: UnitOfWork) -> ApprovalRequest | None:
+        """Return the request in which this file already awaits confirmation.
+
+        Raises:
+            AlreadyRequested: Another file of this kind from the same sender is waiting.
+        """
+        package = self.package
+        document = get_document(read.session, self.plan_key)
+        request = waiting_for(read.session, subject_of(document, package.kind, package.sender))
+        if request is None:
+            return None
+        command = command_of(request)
+        if not isinstance(command, ImportSealedFile) or command.data != self.data:
+            raise AlreadyRequested(request_id=request.id)
+        return request
 
     def waiting_task(self, read: UnitOfWork) -> Task | None:
         """Return the cluster's task that this file completes."""

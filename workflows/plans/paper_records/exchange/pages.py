@@ -10,6 +10,7 @@ from workflows.core.money import to_fixed_baht
 from workflows.organization.geography import clusters, provinces
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.rows import read_file
+from workflows.plans.content.projects.budget_totals import project_budget
 from workflows.plans.documents.form_pages import brief_of
 from workflows.plans.documents.rendering.fields import Subject
 from workflows.plans.documents.rendering.layout import layout_of
@@ -81,7 +82,7 @@ def _offers(package: Package) -> Iterator[Block]:
         content = read_file(offer.content.encode())
         (project,) = content.every(Project)
         served = " ".join(provinces()[code].name_th for code in offer.provinces)
-        summary.append([number, project.body.name, served, to_fixed_baht(sum(content.money(offer.uid).values()))])
+        summary.append([number, project.body.name, served, to_fixed_baht(project_budget(content, offer.uid))])
         wording = Wording(content, _STYLE, _unit_name(package.sender))
         brief = brief_of(layout, Subject(wording, project.body.name, str(number), [project], project))
         rows = [[topic.text, detail.text] for topic, detail in brief.tables[0].rows]

@@ -1,0 +1,64 @@
+"""Finds the offers and answers that a plan's latest files do not hold."""
+
+from __future__ import annotations
+
+import datetime as dt
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.core.database.read_cache import once_per_reading
+from workflows.organization.geography import NATION
+from workflows.organization.structure.installation_scope import served
+from workflows.plans.content.models import Offer
+from workflows.plans.content.offers.queries import State, offers_to, sent_by
+from workflows.plans.models import Document, IssuedFile, PackageKind
+from workflows.plans.paper_records.exchange.answers import answer_entries
+from workflows.plans.paper_records.exchange.offers import reference_of
+from workflows.plans.paper_records.exchange.package import AnswerOutcome, Package
+from workflows.plans.paper_records.exchange.parsing import decode_package
+from workflows.plans.paper_records.exchange.queries import partners_of
+from workflows.plans.states import Level
+
+
+def is_outdated(session: Session, document: Document, issued: IssuedFile) -> bool:
+    """Tell whether the offers or answers have changed since a file was issued."""
+    if issued.kind == PackageKind.EDITION:
+        return False
+    return bool(_changed_since(session, document, issued.recipient, issued))
+
+
+@once_per_reading
+def unsent_offers(session: Session, document_id: int, now: dt.datetime) -> set[int]:
+    """Return the ids of the offers that were made, withdrawn or answered after the last file for their recipient."""
+    if served(session) == NATION:
+        return set()
+    document = session.get_one(Document, document_id)
+    files = select(IssuedFile).where(IssuedFile.document_id == document_id, IssuedFile.kind != PackageKind.EDITION)
+    unsent: set[int] = set()
+    for partner in partners_of(session, document, now):
+        latest = session.scalar(files.filter_by(recipient=partner).order_by(IssuedFile.id.desc()).limit(1))
+        unsent |= _changed_since(session, document, partner, latest)
+    return unsent
+
+
+def _changed_since(session: Session, document: Document, recipient: str, issued: IssuedFile | None) -> set[int]:
+    package = decode_package(issued.data.encode()) if issued else None
+    if document.level == Level.CLUSTER:
+        return _changed_answers(session, document, recipient, package)
+    return _changed_offers(session, document, package)
+
+
+def _changed_offers(session: Session, province: Document, package: Package | None) -> set[int]:
+    listed = {entry.reference for entry in package.offers} if package else set()
+    unanswered = (offer for offer in sent_by(session, province, province.unit) if offer.state == State.OPEN)
+    void = offers_to(session, province, Offer.state.in_([State.WITHDRAWN, State.REPLACED]))
+    added = {offer.id for offer in unanswered if reference_of(offer) not in listed}
+    return added | {offered.row.id for offered in void if reference_of(offered.row) in listed}
+
+
+def _changed_answers(session: Session, cluster: Document, province: str, package: Package | None) -> set[int]:
+    answers = set(answer_entries(session, cluster, province)).difference(package.answers if package else ())
+    keys = {(entry.reference, entry.uid, entry.edition) for entry in answers if entry.outcome != AnswerOutcome.OPEN}
+    offers = (offered.row for offered in offers_to(session, cluster, Offer.province == province))
+    return {offer.id for offer in offers if (offer.reference, offer.uid, offer.edition) in keys}
