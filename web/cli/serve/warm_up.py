@@ -13,7 +13,7 @@ from flask_login import login_user
 
 from engine import Task
 from web.core.composition import PREFETCH_HEADER, Reading, composition, directory, reading
-from web.core.http.inner_requests import run_view
+from web.core.runtime.dispatch import run_view
 from web.core.runtime.logs import log
 from web.core.users.current_user import SignedIn
 from workflows.organization.positions.capacities import holders_of_any

@@ -32,11 +32,12 @@ from web.core.error_pages.field_errors import refusal_of
 from web.core.error_pages.other_positions import fitting_positions, refused_page
 from web.core.form_redisplay.refill import WayOn, refilled
 from web.core.http.csrf_tokens import is_from_here, is_stale
-from web.core.http.inner_requests import inner_request, passes_guards, run_view
+from web.core.http.inner_requests import inner_request
 from web.core.http.request_limits import LONG_FORM, ordinary_limit
 from web.core.http.submitted_forms import SentForm, bring_back, find_sent_form, is_unread, sent_from
 from web.core.permissions.access_expectations import expected_routes, routes_by_key
 from web.core.permissions.route_guards import Kind, access_of
+from web.core.runtime.dispatch import passes_guards, run_view
 from workflows.core.errors import DomainError
 
 log = structlog.get_logger("web")

@@ -1,15 +1,12 @@
-"""Renders a page of this site from within the application, without the hooks that finish a response.
-
-Flask's own dispatch methods take other arguments from version 3.2 on, so this module calls the registered functions.
-"""
+"""Opens a request for a page of this site from within another request."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import Any, Final
+from typing import Final
 
-from flask import Response, current_app, g, make_response, request, session
+from flask import current_app, g, request, session
 from werkzeug.test import EnvironBuilder
 
 OUTER_SESSION: Final = "saanphaen.outer_session"
@@ -38,31 +35,3 @@ def inner_request(url: str) -> Iterator[None]:
         if inner_globals is not outer_globals:
             outer_globals.clear()
             outer_globals.update(inner_globals)
-
-
-def passes_guards() -> bool:
-    """Run the hooks that precede the current request's view, and tell whether none of them answered in its place."""
-    hooks = (hook for scope in _scopes() for hook in current_app.before_request_funcs.get(scope, ()))
-    return all(hook() is None for hook in hooks)
-
-
-def run_view() -> Response:
-    """Return the response of the current request's view."""
-    if request.routing_exception is not None:
-        raise request.routing_exception
-    view = current_app.view_functions[str(request.endpoint)]
-    return make_response(view(**request.view_args or {}))
-
-
-def template_variables() -> dict[str, Any]:
-    """Return the variables that every template of the current request gets."""
-    variables: dict[str, Any] = {}
-    for scope in _scopes():
-        for processor in current_app.template_context_processors.get(scope, ()):
-            variables.update(current_app.ensure_sync(processor)())
-    return variables
-
-
-def _scopes() -> list[str | None]:
-    """Return the keys under which hooks apply to this request: the application's, then its blueprints' names."""
-    return [None, *reversed(request.blueprints)]

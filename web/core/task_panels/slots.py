@@ -15,7 +15,7 @@ from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
 from engine import Task
-from web.core.http.inner_requests import template_variables
+from web.core.runtime.dispatch import template_variables
 from web.core.task_panels.briefing import MAX_FACTS, Concern, Fact, Severity
 
 DETAILS: Final = {
