@@ -26,6 +26,7 @@ from engine.clock import SystemClock
 from engine.codec import dumps as write_variables
 from engine.codec import loads as read_variables
 from engine.config import EngineConfig
+from engine.element_ids import element_instance_id
 from engine.errors import (
     ChangeRefused,
     ConcurrentUpdate,
@@ -126,6 +127,7 @@ from engine.views import (
     Deployment,
     Draft,
     DraftEvent,
+    ElementInstance,
     HistoryEntry,
     Incident,
     Instance,
@@ -265,6 +267,7 @@ __all__ = [
     "DueDateCalendar",
     "Duty",
     "Element",
+    "ElementInstance",
     "ElementKind",
     "EngineConfig",
     "EngineError",
@@ -396,6 +399,7 @@ __all__ = [
     "describe_subjects",
     "differences",
     "downgrade",
+    "element_instance_id",
     "events",
     "expressions_in",
     "file_name",

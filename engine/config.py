@@ -55,6 +55,7 @@ class EngineConfig:
     patience: dt.timedelta | None = None  #: The timeout for each PostgreSQL response, or None for no timeout.
     heartbeat: dt.timedelta = dt.timedelta(seconds=10)  #: The longest interval between a worker's polls.
     path_events: bool = True  #: Whether listeners receive an `ElementEntered` event for every element.
+    element_instances: bool = False  #: Whether to record each visit to an element for `queries.element_instances`.
     outbox: frozenset[str] = frozenset()  #: The events, such as `TaskCreated`, that are also stored in the outbox.
     # limits of the deploy gate
     max_file_bytes: int = 25_000_000

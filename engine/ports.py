@@ -330,6 +330,13 @@ class Tenancy:
 
     It takes the session and the time, and the keywords `tenant`, `starter` (of the root), `groups` and `people`.
     """
+    handler_refusal: Callable[[str], str] = lambda _job_type: ""
+    """Says why an isolated instance or a restricted author may not use a handler. An empty string allows it."""
+    guards_assignments: bool = False
+    """Whether restricted authors and tenants' messages are kept from changing variables that choose who gets a task.
+
+    This applies to instances whose root is not isolated.
+    """
 
 
 @dataclass(frozen=True, slots=True)

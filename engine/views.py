@@ -277,6 +277,21 @@ class Token:
 
 
 @dataclass(frozen=True, slots=True)
+class ElementInstance:
+    """One visit of a process instance to an activity, event or gateway."""
+
+    id: int
+    instance_id: str
+    element_id: str
+    name: str  #: The element's name, or its ID if it has none.
+    kind: str  #: A value of `ElementKind`, `eventSubProcess`, or `multiInstanceBody` for all items together.
+    state: str  #: One of `active`, `completed` and `cancelled`.
+    started_at: dt.datetime
+    ended_at: dt.datetime | None
+    incident_id: int | None  #: The open incident that stops it, if any.
+
+
+@dataclass(frozen=True, slots=True)
 class StepCount:
     """The number of instances at an element: all (`runs`), with an overdue task (`late`) or an incident (`stuck`)."""
 

@@ -29,6 +29,7 @@ from workflows.administration.service_accounts.policy import TENANCY, ServiceAut
 from workflows.budget.area import AREA as BUDGET
 from workflows.budget.project_changes.queries import is_paper_decision
 from workflows.core.calendar import BANGKOK, DueDates, UnitCalendar, WorkingDaysBetween, seed_holidays
+from workflows.core.job_types import RESERVED_PREFIX, is_built_in
 from workflows.core.ordering import Ordered, in_order
 from workflows.core.process_ids import SHIPPED
 from workflows.core.search.indexing import Indexer
@@ -126,6 +127,7 @@ def config(outbox: Collection[str] = (), patience: dt.timedelta | None = None) -
         message_time_to_live=MESSAGES_LIVE,
         outbox=frozenset(outbox),
         path_events=False,
+        element_instances=True,
         max_variables_bytes=64_000_000,  # older diagrams take the answers to all opinions in one command
         patience=patience,
     )
@@ -140,6 +142,8 @@ def _handlers(parties: Parties) -> dict[str, TaskHandler]:
     handlers: HandlerTable = {}
     for area in _PLANNING_AREAS:
         handlers = area.handlers(handlers, parties)
+    if unreserved := sorted(job_type for job_type in handlers if not is_built_in(job_type)):
+        raise ValueError(f"An office may already use {unreserved[0]!r}. Begin new job types with {RESERVED_PREFIX!r}.")
     return naming_missing_steps(handlers, CONTRACTS)
 
 

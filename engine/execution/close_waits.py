@@ -8,7 +8,7 @@ from typing import Final
 from sqlalchemy import and_, bindparam, delete, or_, select, update
 
 from engine.events import InstanceEnded, TaskCancelled
-from engine.execution import correlation
+from engine.execution import correlation, element_instances
 from engine.execution.candidates import drop_candidates
 from engine.execution.event_fields import run_facts, task_facts
 from engine.execution.incidents import resolve_settled
@@ -97,6 +97,7 @@ def close_run(
     else:
         _close_what_is_left(tx, run)
     _DROP_STATE.put(tx.connection, {"run": run.id})
+    element_instances.cancel_active(run)
     run.state = state
     run.ended_at = tx.now
     run.end_reason = reason

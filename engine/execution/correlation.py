@@ -41,6 +41,7 @@ _SAME: Final = select(MessageRow.__table__).where(
     _M.tenant == bindparam("tenant"),
 )
 _ONE: Final = select(MessageRow.__table__).where(_M.id == bindparam("message"))
+_RELEASE_ID: Final = update(MessageRow).where(_M.id == bindparam("message")).values(message_id=None, state="expired")
 _BUFFER_OF_NAME: Final = (
     select(MessageRow.__table__)
     .where(BUFFERED, _M.name == bindparam("name"), _M.expires_at > bindparam("now"))
@@ -143,7 +144,7 @@ def publish(
     message_id: str | None = None,
     tenant: str = "",
 ) -> AnyRow:
-    """Publish a message and hand it to its receiver; the same message id again is the same message.
+    """Publish a message and hand it to its receiver. A delivered or still buffered message keeps its `message_id`.
 
     Returns:
         The row of `bpm_message`.
@@ -153,7 +154,9 @@ def publish(
         wanted = {"name": name, "key": key, "message_id": message_id, "tenant": tenant}
         same = tx.connection.execute(_SAME, wanted).first()
         if same is not None:
-            return same
+            if same.state == "delivered" or (same.state == "buffered" and same.expires_at > tx.now):
+                return same
+            tx.connection.execute(_RELEASE_ID, {"message": same.id})
     lives = tx.config.message_time_to_live if time_to_live is None else time_to_live
     number: int = tx.connection.execute(
         _PUBLISH,

@@ -9,7 +9,7 @@ from typing import Final
 
 from engine import codec, events
 from engine.errors import InvalidVariables
-from engine.execution import correlation
+from engine.execution import correlation, element_instances
 from engine.execution.close_waits import close_run, close_waits
 from engine.execution.due_dates import due_moments, spelled_due_date
 from engine.execution.event_fields import run_facts
@@ -91,6 +91,7 @@ class Sync:
         if pairs:
             correlation.lock_correlation(tx, pairs)  # before any row, so that locks have one order
         self._record(submitted)
+        element_instances.record(run, self._effects)
         close_waits(tx, run, self._closed.values(), handled=handled)
         if self._opened:
             open_waits(tx, run, self._opened.values(), self._due)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from asyncio import CancelledError
-from collections.abc import AsyncIterable, Awaitable, Coroutine, Mapping
+from collections.abc import AsyncIterable, Awaitable, Callable, Coroutine, Mapping
 from contextlib import AbstractContextManager
 from dataclasses import replace
 from types import TracebackType
@@ -26,7 +26,8 @@ log = EventLog(__name__)
 class HandlerCalls:
     """Calls handlers for one step; what they write inside `with` is undone when the step fails."""
 
-    def __init__(self, tx: Transaction, facts: Mapping[str, Any]) -> None:
+    def __init__(self, tx: Transaction, facts: Mapping[str, Any], refusal: Callable[[str], str] | None = None) -> None:
+        self._refusal = refusal
         self._tx = tx
         self._facts = facts
         self._guards = False
@@ -60,6 +61,8 @@ class HandlerCalls:
         handler = self._tx.ports.handlers.get(work_type)
         if handler is None:
             return None
+        if self._refusal is not None and (refusal := self._refusal(work_type)):
+            raise StepFailed(element_id, "job_type_reserved", refusal)
         if self._guards and self._savepoint is None:
             savepoint = self._tx.savepoint()
             savepoint.__enter__()

@@ -43,6 +43,7 @@ class Deployed:
     xml: bytes | None = None  # None for a draft
     forms: dict[str, bytes] = field(default_factory=dict)
     protected: dict[str, frozenset[str]] = field(default_factory=dict)  # by element, see `reserved.protected_at`
+    jobs_see_scope: bool = True  # whether a job with input mappings also gets the other variables in scope
 
 
 class ModelCache:
@@ -82,7 +83,7 @@ class ModelCache:
         definition = definition_view(row)
         definitions = read(row.content, row.file, self._limits)
         process = next(found for found in definitions.processes if found.id == row.key)
-        return Deployed(definition, process, build(process), bytes(row.content))
+        return Deployed(definition, process, build(process), bytes(row.content), jobs_see_scope=row.jobs_see_scope)
 
 
 def definition_view(row: AnyRow) -> ProcessDefinition:

@@ -23,6 +23,7 @@ HOPELESS: Final = frozenset(
         "call_depth",
         "process_not_found",
         "task_outside_tenant",
+        "job_type_reserved",
         "no_start",
         "decision_error",
         "decision_not_found",

@@ -11,7 +11,7 @@ from sqlalchemy import RowMapping
 
 from engine import codec
 from engine.states import IncidentState, InstanceState, JobKind, JobState, TaskState
-from engine.views import Incident, Instance, Job, ProcessDefinition, Task
+from engine.views import ElementInstance, Incident, Instance, Job, ProcessDefinition, Task
 
 Columns = Mapping[str, Any] | RowMapping
 AnyRow = Any  # a row whose columns its statement tells, not its type
@@ -90,6 +90,21 @@ def job_view(row: Columns, *, with_variables: bool = True) -> Job:
         token=(row["wait_id"] or "").partition(":")[0] or None,
         variables=codec.from_json(payload.get("variables", {})) if with_variables else {},
         headers=codec.from_json(payload.get("headers", {})),
+    )
+
+
+def element_instance_view(row: Columns) -> ElementInstance:
+    """Show a row of `bpm_element_instance`, with the ID of its open incident."""
+    return ElementInstance(
+        id=row["id"],
+        instance_id=str(row["instance_id"]),
+        element_id=row["element_id"],
+        name=row["name"],
+        kind=row["kind"],
+        state=row["state"],
+        started_at=row["started_at"],
+        ended_at=row["ended_at"],
+        incident_id=row["incident_id"],
     )
 
 

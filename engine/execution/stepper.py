@@ -10,15 +10,18 @@ from __future__ import annotations
 
 from collections.abc import Callable, Container, Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Any, Final
 
 from sqlalchemy import bindparam, delete, insert, select, update
 
 from engine import codec
+from engine.execution import element_instances
 from engine.execution.decisions import DecisionCalls
 from engine.execution.effects import Sync
 from engine.execution.handlers import HandlerCalls
 from engine.execution.jobs import continue_later, continue_parked, settle_continuation, settle_parked
+from engine.execution.tenants import handler_refusal, jobs_see_scope
 from engine.execution.transaction import Run, Transaction
 from engine.execution.working_days import lent_functions
 from engine.interpreter.contract import ProcessState, StateChange, StepContext, StepFailed
@@ -44,6 +47,7 @@ __all__ = [
     "load_state",
     "note_loads",
     "read_variables",
+    "refresh_element_instances",
     "save_state",
     "tokens",
     "visible_variables",
@@ -64,7 +68,7 @@ _DEFINITION: Final = Prepared(
     select(InstanceRow.__table__.c.definition_id).where(InstanceRow.__table__.c.id == bindparam("run"))
 )
 _I: Final = InstanceRow.__table__.c
-_FOR_WORKERS: Final = select(_I.definition_id, _I.business_key).where(_I.id == bindparam("run"))
+_FOR_WORKERS: Final = select(_I.definition_id, _I.business_key, _I.parent_id).where(_I.id == bindparam("run"))
 _ADD: Final = Prepared(insert(StatePartRow))
 _WRITE: Final = Prepared(
     update(StatePartRow)
@@ -161,7 +165,14 @@ def visible_variables(
 def handed_to_workers(tx: Transaction, run_id: int) -> tuple[str | None, Callable[[str], dict[str, Any] | None]]:
     """Return a run's business key, and what tells, by its wait, which variables a job has now; nothing is written."""
     row = tx.connection.execute(_FOR_WORKERS, {"run": run_id}).one()
-    return row.business_key, _look(tx, run_id, _HEAD, row.definition_id).handed_at
+    whole_scope = jobs_see_scope(tx, row.definition_id, row.parent_id)
+    return row.business_key, partial(_look(tx, run_id, _HEAD, row.definition_id).handed_at, whole_scope=whole_scope)
+
+
+def refresh_element_instances(run: Run) -> None:
+    """Make the active element instances match a state that a migration or an undo has replaced."""
+    if run.tx.config.element_instances:
+        element_instances.replace_active(run, _look(run.tx, run.id, _HEAD, run.definition_id).active_elements())
 
 
 def attempts_at(run: Run, wait_id: str) -> int:
@@ -259,7 +270,7 @@ def _attempt(step: _Step, budget: int, avoid: frozenset[str] = frozenset()) -> N
     run, tx = step.run, step.run.tx
     state = load_state(tx, run.id, step.part, run.head)
     loaded = note_loads(state)
-    calls = HandlerCalls(tx, handler_facts(run))
+    calls = HandlerCalls(tx, handler_facts(run), partial(handler_refusal, run))
     with calls:
         decisions = DecisionCalls(tx, run.definition_id)
         process = step.make(context_of(tx, calls, decisions, called=run.parent_id is not None), state)
@@ -277,6 +288,8 @@ def _attempt(step: _Step, budget: int, avoid: frozenset[str] = frozenset()) -> N
             settle_continuation(run)
         before, after = process.parked_before, process.parked
         if before != after:
+            changed = sorted(set(before) ^ set(after))
+            element_instances.replace_active(run, process.active_elements(changed), among=changed)
             settle_parked(run, [token for token in before if token not in after])
             continue_parked(run, {token: process.attempts_of(token) for token in after if token not in before})
 

@@ -26,7 +26,7 @@ from engine.execution.incidents import resolve_settled
 from engine.execution.open_rows import OpenRows
 from engine.execution.rows import Columns
 from engine.execution.run_locks import lock_run
-from engine.execution.stepper import save_state
+from engine.execution.stepper import refresh_element_instances, save_state
 from engine.execution.transaction import Run, Transaction
 from engine.interpreter.contract import CloseReason, StateChange, WaitClosed, WaitKind
 from engine.ports import SYSTEM, HandlerContext
@@ -211,6 +211,7 @@ def _bring_back(run: Run, kept: Mapping[str, Any], state: StateChange, task_id: 
     tx.connection.execute(_WAIT_AGAIN, {"jobs": kept["jobs"]})
     correlation.subscribe(tx, kept["dropped"])
     save_state(tx, run.id, state, ())
+    refresh_element_instances(run)
     restore_tasks(run, kept["tasks"], instead_of=kept["opened_tasks"], reason=reason, task_id=task_id)
 
 

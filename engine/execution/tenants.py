@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from typing import Final
 
 from sqlalchemy import ColumnElement, ScalarSelect, bindparam, select
 
+from engine.bpmn.model import Process
 from engine.errors import InvalidArgument
 from engine.execution.transaction import Run, Transaction
 from engine.interpreter.contract import StepFailed, Wait
@@ -17,6 +18,7 @@ _D: Final = DefinitionRow.__table__.c
 _OWN: Final = InstanceRow.__table__.alias("receiver")
 _ROOT: Final = InstanceRow.__table__.alias("receiver_root")
 _ISOLATED_STARTER: Final = select(_ROOT.c.started_by).where(_ROOT.c.id == bindparam("root"), _ROOT.c.isolated)
+_CALLER: Final = select(_OWN.c.definition_id, _OWN.c.parent_id).where(_OWN.c.id == bindparam("id"))
 _MAX_LENGTH: Final = 255
 
 PROTECTED_VERSIONS: Final = select(_D.id).where(_D.key.in_(bindparam("protected", expanding=True)))
@@ -41,13 +43,41 @@ def call_refusal(tx: Transaction, definition_id: int, new_key: str | None) -> st
     return tx.ports.tenancy.call_refusal(process, new_key) if tx.ports.tenancy else ""
 
 
+def handler_refusal(run: Run, job_type: str) -> str:
+    """Say why an instance may not use the application's handler of a job type, or return an empty string."""
+    tenancy = run.tx.ports.tenancy
+    if tenancy is None or not (run.isolated_in or tenancy.restricts_author(run.deployed.definition.author)):
+        return ""
+    return tenancy.handler_refusal(job_type)
+
+
+def calling_processes(tx: Transaction, parent_id: int | None) -> Iterator[Process]:
+    """Yield the process of an instance's parent, and then those of the parent's callers."""
+    while parent_id is not None:
+        definition_id, parent_id = tx.connection.execute(_CALLER, {"id": parent_id}).one()
+        yield tx.models.get(tx.connection, definition_id).process
+
+
+def jobs_see_scope(tx: Transaction, definition_id: int, parent_id: int | None) -> bool:
+    """Tell whether an instance's jobs get all variables in scope even if their task has input mappings."""
+    deployed = tx.models.get(tx.connection, definition_id)
+    process_ids = protected(tx)
+    if not deployed.jobs_see_scope or deployed.process.id in process_ids:
+        return False
+    return not process_ids or all(caller.id not in process_ids for caller in calling_processes(tx, parent_id))
+
+
+def isolated_starter(run: Run) -> str | None:
+    """Return who started the root of an instance, or None if the root is not isolated."""
+    if not run.isolated_in:
+        return None
+    return run.tx.connection.scalar(_ISOLATED_STARTER, {"root": run.root_id}) if run.parent_id else run.started_by
+
+
 def check_candidates(run: Run, wait: Wait) -> None:
     """Raise `StepFailed` if an isolated instance may not offer a user task to its candidates."""
     tx = run.tx
-    if not run.isolated_in or tx.ports.tenancy is None:
-        return
-    starter = tx.connection.scalar(_ISOLATED_STARTER, {"root": run.root_id}) if run.parent_id else run.started_by
-    if starter is None:
+    if tx.ports.tenancy is None or (starter := isolated_starter(run)) is None:
         return
     people = [one for one in (wait.assignee, *wait.candidate_users) if one]
     if refusal := tx.ports.tenancy.task_refusal(

@@ -105,6 +105,7 @@ class ElementEntered:
 
     element_id: str
     token: str
+    is_repetition: bool = False  # one pass of a multi-instance activity or loop, and not the activity as a whole
 
 
 @dataclass(slots=True)

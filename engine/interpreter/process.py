@@ -10,6 +10,7 @@ from engine.interpreter.build import NotExecutable, build
 from engine.interpreter.contract import (
     CloseReason,
     Effect,
+    ElementEntered,
     ProcessState,
     StateChange,
     StepContext,
@@ -303,10 +304,25 @@ class LoadedProcess:
         scope = spec.scope_for(token) if isinstance(spec, ListeningNode) else token.scope
         return copied(scope.everything())
 
-    def handed_at(self, wait_id: str) -> Variables | None:
-        """Return what the worker of a job is given now; None when it waits no more."""
+    def handed_at(self, wait_id: str, *, whole_scope: bool = False) -> Variables | None:
+        """Return a job's variables, or None if it has ended. With `whole_scope`, input mappings hide nothing."""
         token = self._find(wait_id)
-        return token.task_spec.handed(token) if token is not None and token.wait is WaitKind.JOB else None
+        if token is None or token.wait is not WaitKind.JOB:
+            return None
+        return self.variables(wait_id) if whole_scope else token.task_spec.handed(token)
+
+    def active_elements(self, token_ids: Sequence[str] | None = None) -> list[ElementEntered]:
+        """Return the elements that these tokens, or else all tokens, have entered or are parked at."""
+        instance = self._instance
+        if token_ids is None:
+            tokens = [token for root in instance.root_tokens() for token in instance.subtree(root)]
+        else:
+            tokens = [token for token in map(instance.find, token_ids) if token is not None]
+        return [
+            ElementEntered(token.task_spec.element.id, token.id, token.wrapper is not None)
+            for token in tokens
+            if token.entered or token.id in instance.parked
+        ]
 
     def tokens(self) -> list[tuple[str, str, str]]:
         """Return where the instance stands: id, element and kind of every token; bodies are loaded for it."""

@@ -23,7 +23,7 @@ from engine.execution.event_fields import run_facts, task_facts
 from engine.execution.jobs import continue_later, hold_jobs, retry_job, settle_continuation
 from engine.execution.open_rows import open_tasks
 from engine.execution.rows import read_names
-from engine.execution.stepper import save_state
+from engine.execution.stepper import refresh_element_instances, save_state
 from engine.execution.task_reopening import restore_tasks
 from engine.execution.transaction import Run
 from engine.interpreter.contract import CloseReason, StateChange, WaitClosed, WaitKind, WaitOpened
@@ -68,6 +68,7 @@ def carry_out(run: Run, plan: MigrationPlan, found: Preview, *, reason: str) -> 
         found.tasks = [release_if_ineligible(run, change) for change in found.tasks]
     journal, dropped = _relabel(run, plan, found)
     save_state(tx, run.id, migrated.change, found.parts)
+    refresh_element_instances(run)
     if migrated.has_to_look:
         continue_later(run, 0)
     hold_jobs(tx, run.id, hold=run.state is InstanceState.SUSPENDED)
@@ -122,6 +123,7 @@ def undo(run: Run, *, reason: str, check_version: Callable[[int], None]) -> None
     _go_to(run, kept["source"])
     correlation.subscribe(tx, kept["dropped"])
     _restore(run, parts, kept["written"])
+    refresh_element_instances(run)
     hold_jobs(tx, run.id, hold=run.state is InstanceState.SUSPENDED)
     details = {"plan": kept["plan"], "from": previous, "to": run.deployed.definition.version}
     details |= {name: value for name, value in (("renamed", kept["renamed"]), ("reason", reason)) if value}

@@ -349,6 +349,7 @@ class Deployments:
             "deployed_at": tx.now,
             "author": act.author,
             "note": act.note,
+            "jobs_see_scope": True,
         }
         definition_id: int = tx.connection.execute(_DEFINE, row).scalar_one()
         tx.deployed.append(definition_id)

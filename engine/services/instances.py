@@ -27,6 +27,7 @@ from engine.services.idempotency import Commands
 from engine.services.ids import number
 from engine.services.pagination import bounded
 from engine.services.starting import find_version, plain_start, start_run
+from engine.services.steering import expect_no_steering
 from engine.states import INSTANCE_TRANSITIONS, InstanceState
 from engine.store import DefinitionRow, IncidentRow, InstanceRow, StatePartRow
 from engine.store.incident import OPEN as OPEN_INCIDENT
@@ -204,6 +205,7 @@ class Instances:
         run = lock_run(self._tx, run_id)
         run.ensure_active()
         expect_free(self._tx, run.deployed.process, handed)
+        expect_no_steering(run, handed)
         run.record("variables_set", None, {"variables": handed, "reason": reason}, by=self._tx.actor)
         process_id = run.deployed.process.id
 

@@ -20,6 +20,7 @@ from engine.execution.tenants import call_refusal, has_restricted_author
 from engine.execution.transaction import Run, Transaction
 from engine.services.parallel_starts import Arrival, gather, part_of
 from engine.services.starting import find_called, start_run
+from engine.services.steering import without_steering
 from engine.states import InstanceState, JobKind
 from engine.store import InstanceRow
 
@@ -69,6 +70,8 @@ def _deliver_message(tx: Transaction, run: Run, job: Job, payload: Mapping[str, 
     variables = stepper.read_variables(message.variables)
     if tx.ports.reserved is not None and message.name not in tx.ports.reserved.messages:
         variables = without_decisions(run, [job["element_id"]], variables)
+    if message.tenant:
+        variables = without_steering(run, variables)
     tx.delivering.add(number)
     details = {"name": message.name, "key": message.correlation_key, "message": number, "variables": variables}
     run.record("message_received", job["element_id"], details)
@@ -79,6 +82,8 @@ def _deliver_message(tx: Transaction, run: Run, job: Job, payload: Mapping[str, 
 
 def _deliver_signal(_tx: Transaction, run: Run, _job: Job, payload: Mapping[str, Any]) -> None:
     variables = without_decisions(run, [element for *_wait, element in payload["waits"]], payload["variables"])
+    if payload.get("tenant"):
+        variables = without_steering(run, variables)
     waits = [(wait, part) for wait, part, _element in payload["waits"]]
     run.record("signal_received", payload["waits"][0][2], {"name": payload["signal"], "variables": variables})
     stepper.advance(run, lambda process: process.signal(waits, variables), part=waits[0][1], submitted=variables)

@@ -26,6 +26,7 @@ from engine.services.ids import number
 from engine.services.job_failures import Failure, fail_job
 from engine.services.lapsed_leases import still_offered
 from engine.services.pagination import bounded
+from engine.services.steering import expect_no_steering, expect_no_steering_error
 from engine.services.targets import check_target
 from engine.services.unclaimed_jobs import UnclaimedJobs
 from engine.states import JobKind, JobState
@@ -215,6 +216,7 @@ class JobLeases:
         result = checked_variables(self._tx, variables)
         run, job = self._lock_mine(job_id, worker, "finish_job", result)
         expect_free(self._tx, run.deployed.process, result)
+        expect_no_steering(run, result, job)
         self._tx.connection.execute(_FINISH, {"key": job_id, "worker": worker})
         details = {"job": job_id, "worker": worker, "variables": result}
         run.record("job_finished", job["element_id"], details, by=self._tx.actor)
@@ -223,7 +225,7 @@ class JobLeases:
             stepper.advance(run, lambda process: process.complete(wait, part, result), part=part, submitted=result)
         except StepFailed as failure:
             fail_job(self._tx, run, self._row(job_id), Failure.of(failure), retries=0)
-        return self._saved(run, job_id, with_variables=with_variables)
+        return self._answered(run, job, with_variables=with_variables)
 
     def fail(
         self,
@@ -254,7 +256,7 @@ class JobLeases:
             stored = codec.dumps({**payload, "local": local}).decode()
             self._tx.connection.execute(update(JobRow).where(_J.id == job_id).values(payload=stored))
         fail_job(self._tx, run, job, Failure("job_failed", str(error)), retries=retries, back_off=back_off)
-        return self._saved(run, job_id)
+        return self._answered(run, job)
 
     def throw_error(
         self,
@@ -276,6 +278,7 @@ class JobLeases:
         handed = checked_variables(self._tx, variables)
         run, job = self._lock_mine(job_id, worker, "throw_error", handed)
         expect_free(self._tx, run.deployed.process, handed)
+        expect_no_steering_error(run, handed, job, code, message)
         details = {"job": job_id, "worker": worker, "code": code, "message": message, "variables": handed}
         run.record("job_threw_error", job["element_id"], details, by=self._tx.actor)
         wait, part = job["wait_id"], job["part"]
@@ -288,7 +291,7 @@ class JobLeases:
             )
         except StepFailed as failure:
             fail_job(self._tx, run, job, Failure.of(failure), retries=0)
-        return self._saved(run, job_id)
+        return self._answered(run, job)
 
     def _until(self, lock: dt.timedelta | None) -> dt.datetime:
         expect("lock", lock, (dt.timedelta, NoneType))
@@ -320,6 +323,11 @@ class JobLeases:
             raise _not_locked(job)
         run.ensure_active()
         return run, job
+
+    def _answered(self, run: Run, job: Mapping[str, Any], *, with_variables: bool = True) -> Job:
+        saved = self._saved(run, job["id"], with_variables=with_variables)
+        UnclaimedJobs(self._tx).answered(job)
+        return saved
 
     def _saved(self, run: Run, job_id: int, *, with_variables: bool = True) -> Job:
         run.save()

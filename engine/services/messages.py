@@ -56,8 +56,8 @@ class Messages:
         """Publish a message to one receiver, matched by `name` and the correlation `key`.
 
         The oldest waiting instance receives it. If none is waiting, the message starts a process with a matching start
-        event, or else is buffered for `time_to_live`. A repeated `message_id` is treated as the same message.
-        With a `tenant`, the message reaches or starts only an instance of that tenant.
+        event, or else is buffered for `time_to_live`. A repeated `message_id` is treated as the same message,
+        unless the first expired undelivered. With a `tenant`, it reaches or starts only that tenant's instances.
 
         Raises:
             InvalidArgument: The name is empty, or a text contains characters that cannot be stored.

@@ -1,21 +1,23 @@
-"""Searches over instances, user tasks and incidents, with sorting and totals."""
+"""Searches over process versions, instances, elements, user tasks and incidents, with sorting and totals."""
 
 from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
+from types import SimpleNamespace
 from typing import Any, Final, Generic, TypeVar
 
 from sqlalchemy import ColumnElement, FromClause, RowMapping, Select, case, func, select
 
 from engine import codec
-from engine.execution.rows import incident_view, instance_view, task_view
+from engine.execution.model_cache import definition_view
+from engine.execution.rows import element_instance_view, incident_view, instance_view, task_view
 from engine.execution.transaction import Transaction
 from engine.services.query_pages import MAX_TOTAL, Column, Fields, Query, read_page
-from engine.states import TaskState
-from engine.store import DefinitionRow, IncidentRow, InstanceRow, JobRow, MessageRow, TaskRow
-from engine.views import Incident, Instance, ProcessDefinition, Task
+from engine.states import IncidentState, TaskState
+from engine.store import DefinitionRow, ElementInstanceRow, IncidentRow, InstanceRow, JobRow, MessageRow, TaskRow
+from engine.views import ElementInstance, Incident, Instance, ProcessDefinition, Task
 
 T = TypeVar("T")
 _I: Final = InstanceRow.__table__
@@ -23,6 +25,7 @@ _D: Final = DefinitionRow.__table__
 _T: Final = TaskRow.__table__
 _N: Final = IncidentRow.__table__
 _J: Final = JobRow.__table__
+_E: Final = ElementInstanceRow.__table__
 _SHARED: Final = {
     "instance_id": _I.c.id,
     "tenant": _I.c.tenant,
@@ -60,17 +63,61 @@ class QueryResult(Generic[T]):
 class Queries:
     """Search with conditions, sorting and totals. Searches check no permission and return no variables.
 
-    Every search has the fields `id`, `state`, `instance_id`, `tenant`, `business_key`, `definition_id`, `process_id`,
-    `process_name`, `version` and `version_tag`. Record IDs are integers. An unknown field raises `InvalidArgument`.
+    Every search but `definitions` has the fields `id`, `state`, `instance_id`, `tenant`, `business_key`,
+    `definition_id`, `process_id`, `process_name`, `version`, `version_tag` and `element_instance_id`, which belongs to
+    `Hit.token`. Record IDs are integers. An unknown field raises `InvalidArgument`.
     """
 
     def __init__(self, tx: Transaction) -> None:
         self._tx = tx
 
+    def definitions(self, query: Query) -> QueryResult[ProcessDefinition]:
+        """Search process versions by `id`, `process_id`, `name`, `version`, `version_tag`, `file` and `is_latest`.
+
+        The hits belong to no instance, so their facts about one are empty.
+        """
+        newer = _D.alias()
+        has_newer = select(newer.c.id).where(newer.c.key == _D.c.key, newer.c.version > _D.c.version).exists()
+        fields: Fields = {
+            **{name: _D.c[name] for name in ("id", "name", "version", "version_tag", "file")},
+            "process_id": _D.c.key,
+            "is_latest": case((has_newer, 0), else_=1),
+        }
+        rows, total = read_page(self._tx, select(_D), fields, query)
+        hits = []
+        for row, position in rows:
+            definition = definition_view(SimpleNamespace(**row))
+            hits.append(Hit(definition, definition, None, "", "", None, position))
+        return QueryResult(hits, min(total, MAX_TOTAL), total > MAX_TOTAL)
+
+    def element_instances(self, query: Query) -> QueryResult[ElementInstance]:
+        """Search the visits to elements that began while `EngineConfig.element_instances` was set.
+
+        Further fields are `element_id`, `name`, `kind`, `started_at`, `ended_at`, `incident_id` and `has_incident`.
+        """
+        incident = (
+            select(func.min(_N.c.id))
+            .join_from(_N, _J, _J.c.id == _N.c.job_id)
+            .where(
+                _N.c.instance_id == _E.c.instance_id, _N.c.state == str(IncidentState.OPEN), _has_token(_J.c.wait_id)
+            )
+            .correlate(_E)
+            .scalar_subquery()
+        )
+        incident_id = case((_I.c.incidents > 0, incident))
+        fields = _fields(_E, "element_id", "name", "kind", "started_at", "ended_at")
+        fields["element_instance_id"] = _E.c.id
+        fields["incident_id"] = incident_id
+        fields["has_incident"] = case((incident_id.is_(None), 0), else_=1)
+        columns = (_I.c.tenant, _I.c.root_id, _I.c.definition_id, _E.c.token.label("wait_id"))
+        source = select(_E, *columns, incident_id.label("incident_id")).join_from(_E, _I, _I.c.id == _E.c.instance_id)
+        return self._search(source, fields, query, lambda row, _: element_instance_view(row))
+
     def instances(self, query: Query) -> QueryResult[Instance]:
         """Search instances, also by `started_at`, `ended_at`, `parent_id` and `has_incident`."""
         fields = _fields(_I, "started_at", "ended_at", "parent_id")
         fields["has_incident"] = case((_I.c.incidents > 0, 1), else_=0)
+        fields["element_instance_id"] = _element_at(_I.c.parent_id, _I.c.parent_wait_id)
         columns = [column for column in _I.c if column.name != "variables"]
         source = select(*columns, _I.c.parent_wait_id.label("wait_id")).select_from(_I)
         return self._search(source, fields, query, partial(instance_view, variables={}))
@@ -84,6 +131,7 @@ class Queries:
         fields: Fields = {
             **_fields(_T, "element_id", "name", "assignee", "priority", "created_at", "due_at", "follow_up_at"),
             "completed_at": case((_T.c.state == str(TaskState.COMPLETED), _T.c.ended_at)),
+            "element_instance_id": _element_at(_T.c.instance_id, _T.c.wait_id),
             "candidate_group": partial(_contains, _T.c.candidate_groups),
             "candidate_user": partial(_contains, _T.c.candidate_users),
         }
@@ -98,6 +146,7 @@ class Queries:
             .outerjoin(_J, _J.c.id == _N.c.job_id)
         )
         fields = _fields(_N, "element_id", "code", "job_id", "created_at")
+        fields["element_instance_id"] = _element_at(_N.c.instance_id, _J.c.wait_id)
         return self._search(source, fields, query, lambda row, _: incident_view(row))
 
     def receiver_of(self, message: int) -> str | None:
@@ -125,6 +174,16 @@ class Queries:
 
 def _fields(table: FromClause, *names: str) -> dict[str, Column]:
     return {**_SHARED, **{name: table.c[name] for name in ("id", "state", *names)}}
+
+
+def _has_token(wait_id: Column) -> ColumnElement[bool]:
+    """Test whether a wait belongs to an element instance. A repeated wait has a colon and a count after the token."""
+    return (wait_id + ":").startswith(_E.c.token + ":")
+
+
+def _element_at(instance_id: Column, wait_id: Column) -> Column:
+    element = select(_E.c.id).where(_E.c.instance_id == instance_id, _has_token(wait_id))
+    return element.correlate_except(_E).scalar_subquery()
 
 
 def _contains(names: Column, name: str) -> ColumnElement[bool]:

@@ -43,6 +43,7 @@ from engine.services.checked_variables import checked_variables
 from engine.services.due_dates import DueMove, lock_tasks, move_due
 from engine.services.idempotency import Commands
 from engine.services.ids import number
+from engine.services.steering import expect_no_steering
 from engine.services.task_lists import WORK, TaskLists
 from engine.services.task_names import name_anew
 from engine.states import TASK_TRANSITIONS, TaskState
@@ -321,6 +322,7 @@ class Tasks(TaskLists):
         run, row = self._lock(task_id, opens=True)
         check_task(tx, "complete", self._view(run, row), variables=variables)
         expect_no_decision(run, row["element_id"], variables)
+        expect_no_steering(run, variables, row)
         changed = self._change(row, state=TaskState.COMPLETED, ended_at=tx.now, completed_by=tx.actor.id)
         drop_candidates(tx, row)
         details: dict[str, object] = {"task": str(row["id"])}

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from itertools import islice, takewhile
 from typing import TYPE_CHECKING, Any, Final
 
-from sqlalchemy import and_, bindparam, case, or_, select
+from sqlalchemy import and_, bindparam, case, func, or_, select
 from sqlalchemy.dialects import postgresql, sqlite
 
 from engine.execution.incidents import open_incident, resolve_incident
@@ -16,7 +16,7 @@ from engine.execution.run_locks import lock_run_or_skip
 from engine.execution.transaction import Transaction
 from engine.states import IncidentState, JobState
 from engine.store import CommandRow, IncidentRow, JobRow
-from engine.store.job import EXTERNAL
+from engine.store.job import EXTERNAL, LEASED
 from engine.store.prepared import Prepared
 
 if TYPE_CHECKING:
@@ -50,6 +50,12 @@ _INCIDENTS: Final = select(_N.id, _N.job_id, _N.element_id).where(
 # When work of a type was last taken stands among the commands, under a key that nobody types; it goes with them.
 _TAKEN_KEY: Final = "\x1ffetch_jobs:{}"
 _TAKEN: Final = Prepared(select(_K.at).where(_K.key == bindparam("key")))
+_SERVED: Final = Prepared(
+    select(
+        select(_K.at).where(_K.key == bindparam("key")).label("noted_at"),
+        select(func.max(_J.lock_until)).where(LEASED, _J.type == bindparam("work")).label("leased_until"),
+    )
+)
 _NOTE: Final = {
     name: insert(CommandRow).on_conflict_do_update(index_elements=["key"], set_={"at": insert(CommandRow).excluded.at})
     for name, insert in (("sqlite", sqlite.insert), ("postgresql", postgresql.insert))
@@ -98,13 +104,25 @@ class UnclaimedJobs:
                 free.pop(incident.job_id, None)
             elif resolve_incident(tx, run, incident.id, incident.element_id):
                 run.save()
-        if leaves_more and (patience := tx.config.unserved_after) is not None:
-            key = _TAKEN_KEY.format(jobs[0]["type"])
-            last = _TAKEN.scalar(tx.connection, {"key": key})
-            if last is None or tx.now - last >= patience / _NOTED_EVERY:
-                note = {"key": key, "digest": "", "answer": None, "at": tx.now}
-                tx.connection.execute(_NOTE[tx.connection.dialect.name], note)
+        if leaves_more:
+            self._note_worker(jobs[0]["type"])
         return list(free.values())
+
+    def answered(self, job: Columns) -> None:
+        """Give a worker that has reported on a job time to fetch the next one. Call this after taking other locks."""
+        patience = self._tx.config.unserved_after
+        if patience is not None and self._tx.now - job["due_at"] >= patience / _NOTED_EVERY:
+            self._note_worker(job["type"])
+
+    def _note_worker(self, job_type: str) -> None:
+        tx = self._tx
+        if (patience := tx.config.unserved_after) is None:
+            return
+        key = _TAKEN_KEY.format(job_type)
+        last = _TAKEN.scalar(tx.connection, {"key": key})
+        if last is None or tx.now - last >= patience / _NOTED_EVERY:
+            note = {"key": key, "digest": "", "answer": None, "at": tx.now}
+            tx.connection.execute(_NOTE[tx.connection.dialect.name], note)
 
 
 class WatchOverWork:
@@ -128,7 +146,9 @@ def _lying(connection: Connection) -> Iterator[tuple[dt.datetime, Columns]]:
     page = _NEXT_TYPE.rows(connection, {"after": "", "count": _PAGE})
     while page:
         work = page[0]["type"]
-        last = _TAKEN.scalar(connection, {"key": _TAKEN_KEY.format(work)})
+        # A worker at full capacity stops polling, so a lease also shows that the type has a worker.
+        served = _SERVED.row(connection, {"key": _TAKEN_KEY.format(work), "work": work}) or {}
+        last = max(filter(None, served.values()), default=None)
         for job in takewhile(lambda job: job["type"] == work, page):  # noqa: B023 (used up at once)
             since = _free_since(job)
             yield since if last is None else max(since, last), job

@@ -7,6 +7,7 @@ from engine.store.base import Base, UtcDateTime
 from engine.store.command import CommandRow
 from engine.store.deployment import BundleFileRow, DecisionRow, DefinitionRow, DeploymentRow, ResourceRow
 from engine.store.draft import DraftEventRow, DraftFileRow, DraftPastRow, DraftRow
+from engine.store.element_instance import ElementInstanceRow
 from engine.store.history import HistoryRow
 from engine.store.incident import IncidentRow
 from engine.store.job import JobRow
@@ -29,6 +30,7 @@ __all__ = [
     "DraftFileRow",
     "DraftPastRow",
     "DraftRow",
+    "ElementInstanceRow",
     "HistoryRow",
     "IncidentRow",
     "InstanceRow",

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from sqlalchemy import ForeignKey, Index, LargeBinary, UniqueConstraint
+from sqlalchemy import ForeignKey, Index, LargeBinary, UniqueConstraint, false
 from sqlalchemy.orm import Mapped, mapped_column
 
 from engine.store.base import BIG, Base, Json, Key, Moment, Txt
@@ -51,6 +51,7 @@ class DefinitionRow(Base):
     deployed_at: Mapped[Moment]
     author: Mapped[Txt]
     note: Mapped[Txt]
+    jobs_see_scope: Mapped[bool] = mapped_column(server_default=false())  # if false, input mappings hide the rest
 
 
 class BundleFileRow(Base):

@@ -4,6 +4,7 @@ import pytest
 from sqlalchemy import inspect, text
 
 from engine import DatabaseUnavailable, ProcessEngine, current_revision, downgrade, open_database, upgrade
+from tests.support.engine.bpmn import process
 from tests.support.engine.bpmn_xml import bpmn_file
 
 SCHEMA = {
@@ -84,3 +85,20 @@ def test_a_downgrade_leaves_the_hosts_revision_alone(tmp_path):
     with database.connect() as connection:
         assert connection.scalar(text("SELECT * FROM alembic_version")) == "ae1027a6acf"
     database.dispose()
+
+
+def test_a_version_from_before_the_upgrade_still_gives_its_jobs_only_their_inputs(database, database_url):
+    def deploy_and_start(engine, end):
+        engine.deploy(process("p").start().service_task("pay", "pay", inputs={"price": "=total"}).end(end).file())
+        engine.start("p", {"total": 5})
+
+    with ProcessEngine.open(database_url) as engine:
+        deploy_and_start(engine, "old")
+    downgrade(database, "20261231_1037")
+
+    with ProcessEngine.open(database_url, migrate=True) as engine:
+        deploy_and_start(engine, "old")
+        deploy_and_start(engine, "new")
+        jobs = engine.fetch_jobs("pay", limit=3)
+
+    assert [job.variables for job in jobs] == [{"price": 5}, {"price": 5}, {"price": 5, "total": 5}]

@@ -7,6 +7,7 @@ from collections.abc import Collection, Iterator, Mapping
 from typing import TYPE_CHECKING, Final
 
 from engine import ElementKind, walk_from
+from workflows.core.job_types import is_built_in
 from workflows.core.process_ids import SHIPPED
 from workflows.organization.roles import IN_PROVINCES, UnitKind, find_role, group, role_of, split_group
 
@@ -15,8 +16,6 @@ if TYPE_CHECKING:
 
 UNIT: Final = "unit"
 OFFICE: Final = "starting_office"
-OWN_WORK: Final = "external."
-"""How the types of work begin that programs of an office do; all others are the product's, and need a plan."""
 _OF_PLANS: Final = {"provincial-plan": UnitKind.PROVINCE, "cluster-plan": UnitKind.CLUSTER}
 ACTION_PLAN: Final = "action-plan"
 ACTION_CYCLE: Final = "action-cycle"
@@ -174,7 +173,7 @@ def _positions(task: Element, variables: Mapping[str, object]) -> set[str]:
 
 def _is_work_on_plans(element: Element) -> bool:
     work = element.work
-    return work is not None and not work.type.is_feel and not work.type.text.startswith(OWN_WORK)
+    return work is not None and not work.type.is_feel and is_built_in(work.type.text)
 
 
 def _starts(process: Process, scope: str = "") -> list[str]:

@@ -71,7 +71,7 @@ class Node(FlowNode):
     def announce(self, token: Token) -> None:
         """Note that the element is live."""
         token.entered = True
-        token.workflow.top_workflow.emit(ElementEntered(self.element.id, token.id))
+        token.workflow.top_workflow.emit(ElementEntered(self.element.id, token.id, token.wrapper is not None))
 
     def bring(self, token: Token) -> None:
         """Hand on what the element's work brought, once."""

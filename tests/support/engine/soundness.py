@@ -25,6 +25,8 @@ def look(engine: ProcessEngine) -> None:
     with engine.reading() as read:
         for check in CHECKS.values():
             check(read, read.session.connection())
+        if engine.config.element_instances:
+            _element_instances_match_the_state(read, read.session.connection())
     report = engine.verify_audit()
     assert report.verified, report.findings
 
@@ -89,6 +91,16 @@ def _what_has_ended_has_nothing_left(_read: UnitOfWork, connection: Connection) 
     assert {row.id for row in _rows(connection, running)} == {row.instance_id for row in _rows(connection, heads)}
     lines = "SELECT count(*) FROM bpm_history WHERE instance_id = i.id"
     assert not _rows(connection, f"SELECT i.id FROM bpm_process_instance i WHERE history_count <> ({lines})")
+
+
+def _element_instances_match_the_state(read: UnitOfWork, connection: Connection) -> None:
+    expected = {
+        (run.id, visit.token, visit.element_id)
+        for run in _rows(connection, "SELECT id FROM bpm_process_instance WHERE ended_at IS NULL")
+        for visit in stepper._look(read._tx, run.id, "").active_elements()
+    }
+    active = "SELECT instance_id, token, element_id FROM bpm_element_instance WHERE state = 'active'"
+    assert set(map(tuple, _rows(connection, active))) == expected
 
 
 def _incidents_are_counted(_read: UnitOfWork, connection: Connection) -> None:

@@ -105,7 +105,8 @@ OF_THE_DOMAIN: list[tuple[str, str | None, bytes]] = [
     ("other_answer_without_role", "x", settings("userTask", _for(escape('=if a = true then "nesdc@TH" else if a = false then "nesdc@TH" else null')) + FORM)),
     ("task_without_form", "x", settings("userTask", _for("governor@TH-52"))),
     ("step_of_nobody", "x", node("task")),
-    ("unknown_handler", "x", settings("serviceTask", '<zeebe:taskDefinition type="other"/>')),
+    ("unknown_handler", "x", settings("serviceTask", '<zeebe:taskDefinition type="saanphaen.other"/>')),
+    ("similar_job_type", "x", settings("serviceTask", '<zeebe:taskDefinition type="plan.opne"/>')),
     ("unknown_due_step", "x", settings("userTask", WHOLE + '<zeebe:taskSchedule dueDate="cycle:other"/>')),
     ("buddhist_year", "x", catch(timer("timeDate", "2570-01-01T00:00:00+07:00"))),
 ]  # fmt: skip

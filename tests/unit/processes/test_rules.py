@@ -45,6 +45,7 @@ def test_a_known_diagram_has_no_problems() -> None:
     assert problems() == []
     assert problems(due="cycle:draft:working-days:-5") == []
     assert problems(work="external.reserve-budget") == []
+    assert problems(work="reserve-budget") == []
 
 
 @pytest.mark.parametrize(
@@ -58,7 +59,8 @@ def test_a_known_diagram_has_no_problems() -> None:
         ({"groups": ""}, ("draft", "nobody_may_take_it")),
         ({"called": "ผู้ว่า"}, ("consult", "unknown_role")),
         ({"uses": ""}, ("draft", "task_without_form")),
-        ({"work": "plan.opne"}, ("keep", "unknown_handler")),
+        ({"work": "plan.opne"}, ("keep", "similar_job_type")),
+        ({"work": "saanphaen.open"}, ("keep", "unknown_handler")),
         ({"due": "cycle:drafting"}, ("draft", "unknown_due_step")),
         ({"due": "cycle:drafting:working-days:-5"}, ("draft", "unknown_due_step")),
         ({"due": "cycle:draft:sometimes"}, ("draft", "unknown_due_step")),

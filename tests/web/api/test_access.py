@@ -24,7 +24,7 @@ SCOPES = {  # The first pattern that matches a route gives the scopes that open 
     "/v2/.*/(cancellation|resolution|variables)": {"operate"},
     "/v2/process-instances$": {"start"},
     "/v2/decision-definitions": {"read", "start"},
-    "/v2/(process-instances|variables)/": {"read"},
+    "/v2/(process-definitions|process-instances|element-instances|variables)/": {"read"},
 }
 
 
@@ -57,7 +57,7 @@ def test_another_province_reaches_nothing_through_v2(api):
     post(owner, f"jobs/{failed['jobKey']}/failure", 204)
     keys = {
         "process-instances": instance,
-        "element-instances": instance,
+        "element-instances": job["elementInstanceKey"],
         "jobs": job["jobKey"],
         "user-tasks": search(owner, "user-tasks")[0]["userTaskKey"],
         "incidents": search(owner, "incidents")[0]["incidentKey"],
@@ -77,7 +77,9 @@ def test_another_province_reaches_nothing_through_v2(api):
     }
     for method, rule in routes(api.product.app, "/v2"):
         records, action = rule.split("/")[2], rule.split("/")[-1]
-        if action == "search":
+        if records == "process-definitions":  # All units share them.
+            assert stranger.open(rule.replace("<key>", job["processDefinitionKey"]), method=method).status_code == 200
+        elif action == "search":
             body = {"filter": {"processInstanceKey": instance} if records == "variables" else {}}
             assert owner.post(rule, json=body).json["items"]
             found = stranger.post(rule, json=body)

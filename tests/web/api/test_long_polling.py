@@ -11,7 +11,8 @@ from tests.support.api.api_models import files
 from tests.support.api.client import api as api  # noqa: PLC0414
 from tests.unit.core.test_turns import house as house  # noqa: PLC0414
 from tests.web.api.test_jobs import ACTIVATION, ASK, activate, start
-from web.api.v2.waiting import EXTENSION, Watcher
+from web.api.v2 import waiting
+from web.api.v2.waiting import EXTENSION, Quota, Watcher
 from web.core.runtime.cpu_slots import ABANDONED
 from workflows.administration.service_accounts.models import ServiceAccount
 
@@ -59,18 +60,39 @@ def test_pages_answer_with_60_polls_open_and_a_shutdown_answers_them_all(api, ho
     house.until(lambda: house.server.turns.threads == 1)
 
 
-def test_polls_beyond_the_limits_are_refused(api, house, waiters):
-    for account in range(4):
-        token = api.token()
-        for _ in range(16):
-            poll(house, token)
-        waiters(16 * (account + 1))
-        assert answer(house, poll(house, token))[0] == 503
-    assert answer(house, poll(house, api.token()))[1]["title"] == "RESOURCE_EXHAUSTED"
+def waiting_start(house, token):
+    fields = {"processDefinitionId": "archive", "awaitCompletion": True, "requestTimeout": 60_000}
+    return house.call(request(token, "/v2/process-instances", fields))
+
+
+def test_sixty_polls_of_one_account_leave_room_for_a_waiting_start(api, house, waiters):
     api.engine.deploy(files())
-    waiting_start = request(token, "/v2/process-instances", {"processDefinitionId": "archive", "awaitCompletion": True})
-    assert answer(house, house.call(waiting_start))[0] == 503
-    assert api.engine.instances(process_id="archive") == []
+    token = api.token()
+    for _ in range(60):
+        poll(house, token)
+    waiters(60)
+    connection = waiting_start(house, token)
+    waiters(61)
+    api.engine.finish_job(api.engine.fetch_jobs("external.store")[0].id)
+    assert answer(house, connection)[0] == 200
+
+
+def test_surplus_polls_get_no_jobs_and_only_surplus_starts_are_refused(api, house, waiters, monkeypatch):
+    """The SDK's `runtime/backpressure.py` throttles the whole client after a 503 with `RESOURCE_EXHAUSTED`."""
+    for name in ("POLLS", "RESULTS"):
+        monkeypatch.setattr(waiting, name, Quota(per_account=1, total=2))
+    api.engine.deploy(files())
+    for count in (2, 4):
+        token = api.token()
+        poll(house, token)
+        waiting_start(house, token)
+        waiters(count)
+        assert answer(house, poll(house, token)) == (200, {"jobs": []})
+        assert answer(house, waiting_start(house, token))[0] == 503
+    monkeypatch.setattr(waiting, "SURPLUS_POLLS", Quota(per_account=0, total=0))
+    assert answer(house, poll(house, api.token())) == (200, {"jobs": []})
+    assert answer(house, waiting_start(house, api.token()))[1]["title"] == "RESOURCE_EXHAUSTED"
+    assert len(api.engine.instances(process_id="archive")) == 2
 
 
 def test_a_worker_keeps_its_connection_after_a_completion(api, house, waiters):

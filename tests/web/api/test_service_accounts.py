@@ -59,8 +59,8 @@ def test_the_operators_account_is_audited_and_revoked(api, database_url, tmp_pat
     audit = api.product.browser(api.product.holder("auditor@TH").actor.id).get("/audit/authority").text
     assert "เพิ่มบัญชีเชื่อมต่อระบบ" in audit
     assert "เพิกถอนบัญชีเชื่อมต่อระบบ" in audit
-    for option, remedy in (("--unit", "TH-52"), ("--scopes", "plans, submit"), ("--job-types", "external.")):
-        refused = command(*ADD, option, "wrong")
+    for option, remedy in (("--unit", "TH-52"), ("--scopes", "plans, submit"), ("--job-types", "not built in")):
+        refused = command(*ADD, option, "plan.submit")
         assert refused.exit_code
         assert remedy in refused.stderr
     for unit in ("TH", OWN):
@@ -117,7 +117,7 @@ def test_the_page_needs_two_people_and_only_the_requester_gets_the_token(api):
     form |= {"v:last_day:day": "30", "v:last_day:month": "12", "v:last_day:year": "2570"}
     refused = first.post("/service-accounts/new", {**form, "v:job_types": "plan.submit"})
     assert (refused.status_code, "e-Office" in refused.text) == (422, True)
-    assert "external.archive" in refused.text
+    assert "send-letter" in refused.text
     first.post("/service-accounts/new", form)
     assert first.post("/approvals/1/approved").status_code == 403
     assert "e-Office" not in first.get("/service-accounts").text

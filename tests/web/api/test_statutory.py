@@ -76,9 +76,9 @@ def test_no_shipped_process_is_started_replaced_or_called(api):
 def test_a_refused_diagram_is_told_the_remedy(api):
     client = api.client()
     for builder, remedy in (
-        (own().service_task("work", "charge-card"), "`external.charge-card`"),
-        (own().service_task("work", "plan.record_decision"), "must begin with"),
-        (own().service_task("work", "=kind"), '="external." + (kind)'),
+        (own().service_task("work", "saanphaen.charge"), "is reserved"),
+        (own().service_task("work", "plan.record_decision"), "`external.plan.record_decision`"),
+        (own().service_task("work", '="plan.submit"'), "is reserved"),
         (own().throw("send", message="review-outcome", key_="=plan"), "Rename it"),
         (own().catch("take", message="plan-submitted", key_="=plan"), "Rename it"),
         (own().throw("tell", signal="cycle-due-changed"), "Rename it"),

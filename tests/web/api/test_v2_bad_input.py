@@ -32,6 +32,8 @@ ROUTES = {
     "POST messages/correlation": {"name": "arrived"},
     "POST signals/broadcast": {"signalName": "closed"},
     "POST incidents/search": {},
+    "POST process-definitions/search": {},
+    "POST element-instances/search": {},
     "POST variables/search": {"filter": {"processInstanceKey": "17"}},
     "PUT element-instances/{instance}/variables": {"variables": {"a": 1}},
     "POST decision-definitions/evaluation": {"decisionDefinitionId": "size"},

@@ -14,8 +14,9 @@ from typing import Any
 
 import pytest
 
-from tests.support.api.api_models import DESK, FORM, OWN, files
+from tests.support.api.api_models import DESK, FORM, OWN, files, post, start
 from tests.support.api.client import Api, api, credentials
+from tests.support.engine.bpmn import bundle, process
 from tests.unit.core.test_turns import House, house
 
 __all__ = ["api", "house"]
@@ -166,3 +167,62 @@ def test_the_example_in_the_manual_runs(
     monkeypatch.chdir(tmp_path)
     runpy.run_path("example.py")
     assert "Stored as A1.pdf" in capsys.readouterr().out
+
+
+def test_a_camunda_8_diagram_runs_with_twenty_workers(sdk: Any, configuration: dict[str, str], tmp_path: Path) -> None:
+    job_types = [f"check-{number}" for number in range(20)]
+    diagram = process("order").start().parallel("split")
+    for number, job_type in enumerate(job_types):
+        mappings = {"inputs": {"price": f"=total + {number}"}, "outputs": {f"line{number}": "=line"}}
+        diagram.at("split").service_task(f"check{number}", job_type, **mappings)
+        if number:
+            diagram.to("join")
+        else:
+            diagram.parallel("join").catch("paid", message="Money collected", key_="=order").end()
+    file = tmp_path / "order.bpmn"
+    file.write_bytes(bundle(diagram)["bundle.bpmn"])
+    payment = {"name": "Money collected", "correlationKey": "A1", "messageId": "invoice-1", "variables": {"paid": True}}
+
+    async def check(job: Any) -> dict[str, str]:
+        return {"line": f"{job.variables['customer']} {job.variables['price']}"}
+
+    async def run() -> Any:
+        async with sdk.CamundaAsyncClient(configuration=configuration) as client:
+            await client.deploy_resources_from_files([file])
+            for job_type in job_types:
+                client.create_job_worker(sdk.WorkerConfig(job_type, 60_000), check)
+            for message in (payment, {**payment, "timeToLive": 60_000}):  # The first is dropped.
+                await client.publish_message(data=sdk.MessagePublicationRequest.from_dict(message))
+            variables = {"order": "A1", "customer": "มาลี", "total": 100}
+            return await _start(sdk, client, "order", variables=variables, awaitCompletion=True, requestTimeout=60_000)
+
+    result = asyncio.run(run())
+    assert [result.variables[f"line{number}"] for number in range(20)] == [f"มาลี {price}" for price in range(100, 120)]
+    assert result.variables["paid"] is True
+    with sdk.CamundaClient(configuration=configuration) as client:
+        query = sdk.ProcessDefinitionSearchQuery.from_dict({"filter": {"processDefinitionId": "order"}})
+        (definition,) = client.search_process_definitions(data=query).items
+        assert client.get_process_definition(result.process_definition_key) == definition
+        assert client.get_process_definition_xml(definition.process_definition_key) == file.read_text()
+        elements = client.search_element_instances().items
+        assert [element.state for element in elements] == ["COMPLETED"] * 25
+        assert client.get_element_instance(elements[0].element_instance_key).type_ == "START_EVENT"
+
+
+def test_every_sort_field_of_the_sdk_is_accepted(api: Api, sdk: Any) -> None:
+    api.engine.deploy(files())
+    client = api.client()
+    key = start(client, "review")
+    start(client, "parent")
+    api.engine.fail_job(api.engine.fetch_jobs("external.store")[0].id, "disk full", retries=0)
+    for record in ("process-definition", "process-instance", "element-instance", "user-task", "incident", "variable"):
+        conditions = {"processInstanceKey": key} if record == "variable" else {}
+        for field in getattr(sdk, f"{record.title().replace('-', '')}SearchQuerySortRequestField"):
+            query = {"filter": conditions, "sort": [{"field": field.value, "order": "DESC"}]}
+            whole = post(client, f"{record}s/search", **query)
+            rest = post(client, f"{record}s/search", page={"after": whole["page"]["startCursor"]}, **query)
+            assert whole["items"]
+            assert rest["items"] == whole["items"][1:], field
+            if field.value.endswith("Key"):
+                keys = [int(item[field.value] or 0) for item in whole["items"]]
+                assert keys == sorted(keys, reverse=True), field

@@ -90,7 +90,7 @@ class AccountForm(Form):
         key = str(error.facts["field"])
         messages = {
             "name": _("Enter a name that no active service account has."),
-            "job_types": _("Each job type must begin with “external.”, as in external.archive."),
+            "job_types": _("List the job types of your own workers, such as send-letter, and no built-in ones."),
         }
         self.add_error(key, messages.get(key) or _("A value is missing or not allowed. Check your entries."))
 

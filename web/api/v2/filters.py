@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Final, TypeVar
 
 from engine import Condition
@@ -39,6 +39,7 @@ class Field:
     operators: tuple[str, ...] = _MEMBERSHIP
     sortable: bool = True
     labelled: Sequence[str] = ()  #: If set, `UNKNOWN` stands for all stored values but these.
+    matches: Callable[[object], bool] | None = None  #: Set for a field that is not stored. See `constant`.
 
 
 def text(name: str, convert: Callable[[str], str] = str) -> Field:
@@ -59,6 +60,11 @@ def number(name: str) -> Field:
 def flag(name: str) -> Field:
     """Describe a boolean."""
     return Field(name, lambda value: [_typed(value, bool, "true or false")], EQUALITY)
+
+
+def only_if(name: str) -> Field:
+    """Describe a switch: true selects the records with this flag, and false selects all."""
+    return Field(name, lambda value: [True, _typed(value, bool, "true or false")], EQUALITY, sortable=False)
 
 
 def time(name: str) -> Field:
@@ -82,6 +88,12 @@ def choice(name: str, labels: Mapping[str, str], unused: Sequence[str] = ()) -> 
     return Field(name, stored)
 
 
+def constant(field: Field, matches: Callable[[object], bool]) -> Field:
+    """Describe a field that is the same for all records. `matches` tells whether they have a value, or None."""
+    return replace(field, name="id", matches=matches)
+
+
+ELEMENT_KEY: Final = key("element_instance_id", Kind.ELEMENT)
 PROCESS_FIELDS: Final = {
     "processInstanceKey": key("instance_id", Kind.INSTANCE),
     "processDefinitionKey": key("definition_id", Kind.DEFINITION),
@@ -98,7 +110,7 @@ def read_filter(body: Body, fields: Mapping[str, Field]) -> Iterator[Condition]:
         tests = Body(sent if isinstance(sent, dict) else {"$eq": sent}, field.operators, f"filter.{name}")
         for operator, operand in tests.fields.items():
             if operator == "$exists":
-                yield Condition(field.name, [None], "not in" if tests.flag(operator) else "in")
+                yield _condition(field, [None], "not in" if tests.flag(operator) else "in")
                 continue
             values = tests.array(operator, _MAX_VALUES) if operator in ("$in", "$notIn") else [operand]
             try:
@@ -109,7 +121,14 @@ def read_filter(body: Body, fields: Mapping[str, Field]) -> Iterator[Condition]:
             if field.labelled and "UNKNOWN" in values:
                 stored = [one for one in field.labelled if one not in stored]
                 test = "not in" if test == "in" else "in"
-            yield Condition(field.name, stored, test)
+            yield _condition(field, stored, test)
+
+
+def _condition(field: Field, values: Sequence[object], operator: str) -> Condition:
+    if field.matches is None:
+        return Condition(field.name, values, operator)
+    selects_all = any(map(field.matches, values)) != (operator == "not in")
+    return Condition(field.name, [], "not in" if selects_all else "in")
 
 
 def _typed(value: object, kind: type[T], expected: str) -> T:

@@ -33,13 +33,25 @@ _TYPES: Final = {
     "unhandled_error": "UNHANDLED_ERROR_EVENT",
     "error_uncaught": "UNHANDLED_ERROR_EVENT",
 }
+_OTHER_TYPES: Final = (
+    "AD_HOC_SUB_PROCESS_NO_RETRIES",
+    "EXECUTION_LISTENER_NO_RETRIES",
+    "FORM_NOT_FOUND",
+    "MESSAGE_SIZE_EXCEEDED",
+    "RESOURCE_NOT_FOUND",
+    "SECRET_RESOLUTION_ERROR",
+    "TASK_LISTENER_NO_RETRIES",
+    "UNKNOWN",
+    "UNSPECIFIED",
+)
 _FIELDS: Final = {
     **filters.PROCESS_FIELDS,
     "incidentKey": filters.key("id", Kind.INCIDENT),
     "jobKey": filters.key("job_id", Kind.JOB),
     "elementId": filters.text("element_id"),
+    "elementInstanceKey": filters.ELEMENT_KEY,
     "state": filters.choice("state", _STATES, ("MIGRATED", "PENDING", "UNKNOWN")),
-    "errorType": replace(filters.choice("code", _TYPES, ("UNKNOWN",)), labelled=tuple(_TYPES)),
+    "errorType": replace(filters.choice("code", _TYPES, _OTHER_TYPES), labelled=tuple(_TYPES)),
     "creationTime": filters.time("created_at"),
 }
 

@@ -21,7 +21,7 @@ from web.api.v2.keys import Kind, element_key, id_of, key_of
 from web.api.v2.responses import json_response, no_content
 from web.api.v2.search import definition_fields, instance_fields, search_response
 from web.api.v2.visibility import checked_tenant, find
-from web.api.v2.waiting import deadline_after, waiting_place
+from web.api.v2.waiting import deadline_after, result_place
 from web.core.composition import reading
 
 _LATEST: Final = -1
@@ -37,6 +37,8 @@ _FIELDS: Final = {
     "processDefinitionVersion": filters.number("version"),
     "processDefinitionVersionTag": filters.text("version_tag"),
     "parentProcessInstanceKey": filters.key("parent_id", Kind.INSTANCE),
+    "parentElementInstanceKey": filters.ELEMENT_KEY,
+    "suspendedDate": filters.constant(filters.time("suspended_at"), lambda value: value is None),
     "state": filters.choice("state", _STATES),
     "hasIncident": filters.flag("has_incident"),
     "startDate": filters.time("started_at"),
@@ -127,7 +129,7 @@ def _start(body: Body, variables: Mapping[str, object], uow: UnitOfWork) -> Inst
 
 
 def _run_to_end(body: Body, timeout: int) -> Instance:
-    with waiting_place() as place:
+    with result_place() as place:
         instance = command(partial(_start, body, body.prepared_variables()))
         # Clients repeat a request after status 503, which would start a second instance.
         with suppress(DatabaseUnavailable):

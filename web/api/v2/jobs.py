@@ -22,14 +22,14 @@ from engine import (
     NotAuthorized,
     UnitOfWork,
 )
-from web.api.common.authentication import caller, command, reauthenticate, requires
+from web.api.common.authentication import caller, command, requires
 from web.api.v2.aliases import alias_of
 from web.api.v2.blueprint import blueprint
 from web.api.v2.bodies import MAX_MILLISECONDS, MAX_NAME, Body, invalid, read_body
 from web.api.v2.keys import Kind, element_key, id_of, key_of, missing
 from web.api.v2.responses import json_response, milliseconds, no_content
 from web.api.v2.visibility import DEFAULT_TENANT
-from web.api.v2.waiting import WantedJobs, abandonment_check, deadline_after, waiting_place
+from web.api.v2.waiting import WantedJobs, abandonment_check, deadline_after, poll
 from web.core.composition import composition, reading
 from workflows.administration.service_accounts.authentication import sees, units_of
 from workflows.administration.service_accounts.policy import is_statutory
@@ -52,10 +52,7 @@ def activate_jobs() -> Response:
     activation, deadline = _Activation(body), deadline_after(wait)
     jobs = activation.attempt()
     if not jobs and wait >= 0:
-        with waiting_place() as place:
-            while not jobs and place.wait(activation.wanted, deadline):
-                reauthenticate()
-                jobs = activation.attempt()
+        jobs = poll(activation.wanted, deadline, activation.attempt)
     return json_response({"jobs": jobs})
 
 

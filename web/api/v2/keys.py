@@ -8,13 +8,12 @@ import secrets
 from enum import IntEnum
 from typing import Final
 
-from engine import InvalidArgument, NotFound
+from engine import InvalidArgument, NotFound, element_instance_id
 
 _KIND_BITS: Final = 4
 _NAME_BITS: Final = 27  # leaves 32 bits for the owner of a derived key
 _ID_BITS: Final = 59
 _HASHED: Final = 1 << (_NAME_BITS - 1)
-_SHORT_TOKEN: Final = re.compile(r"t([1-9][0-9.]{0,6})")  # as a number in base 11, it stays below `_HASHED`
 _DIGITS: Final = re.compile(r"-?[0-9]{1,25}")
 
 
@@ -71,9 +70,9 @@ def derived_key(kind: Kind, owner_id: int | str, name: str) -> str:
 
 def element_key(instance_id: int | str, token_id: str | None) -> str:
     """Return the element instance key of a token. Without a token, the element is the process instance."""
-    if short := _SHORT_TOKEN.fullmatch(token_id or ""):  # hashes could collide among thousands of parallel tokens
-        return key_of(Kind.ELEMENT, int(instance_id) << _NAME_BITS | int(short[1].replace(".", "a"), 11))
-    return derived_key(Kind.ELEMENT, instance_id, token_id) if token_id else key_of(Kind.INSTANCE, instance_id)
+    if not token_id:
+        return key_of(Kind.INSTANCE, instance_id)
+    return key_of(Kind.ELEMENT, element_instance_id(instance_id, token_id))
 
 
 def instance_of_element(key: object) -> int:

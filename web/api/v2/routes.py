@@ -11,7 +11,9 @@ from web.api.v2.blueprint import blueprint
 
 _MODULES = (
     "decisions",
+    "definitions",
     "deployments",
+    "elements",
     "incidents",
     "instances",
     "jobs",

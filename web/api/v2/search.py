@@ -11,16 +11,17 @@ from typing import Any, Final, TypeVar
 import orjson
 from flask import Response
 
-from engine import Hit, ProcessDefinition, Query, QueryResult, UnitOfWork
+from engine import Condition, Hit, ProcessDefinition, Query, QueryResult, UnitOfWork
 from web.api.v2.aliases import alias_of
 from web.api.v2.bodies import Body, invalid, read_body
 from web.api.v2.filters import Field, read_filter
 from web.api.v2.keys import Kind, key_of
 from web.api.v2.responses import json_response
 from web.api.v2.visibility import DEFAULT_TENANT, visible
+from web.core.composition import composition
 
 T = TypeVar("T")
-_MAX_PAGE: Final = 1_000
+_MAX_PAGE: Final = 10_000
 _MAX_SORT_FIELDS: Final = 5
 
 
@@ -28,7 +29,7 @@ def read_query(fields: Mapping[str, Field], *parameters: str) -> Query:
     """Read a search request, whose URL may have the `parameters`."""
     body = read_body("filter", "sort", "page", parameters=parameters)
     page = body.part("page", "limit", "after", "from")
-    order = [_sort_term(term, fields) for term in body.array("sort", _MAX_SORT_FIELDS)]
+    order = [name for term in body.array("sort", _MAX_SORT_FIELDS) if (name := _sort_term(term, fields))]
     cursor, offset = page.text("after"), page.integer("from", 0)
     if cursor and offset:
         raise invalid("Send either `page.after` or `page.from`.")
@@ -41,12 +42,19 @@ def search_response(
     search: Callable[[Query], QueryResult[T]],
     fields: Mapping[str, Field],
     describe: Callable[[Hit[T]], object],
+    limits: Callable[[UnitOfWork], list[Condition]] = visible,
 ) -> Response:
     """Answer a search request with the records that the account can see."""
     query = read_query(fields)
-    found = search(replace(query, conditions=[*query.conditions, *visible(uow)]))
-    items = [(describe(hit), hit.position) for hit in found.hits]
-    return page_response(query, items, found.total, exceeds_total=found.exceeds_total)
+    query = replace(query, conditions=[*query.conditions, *limits(uow)])
+    result = search(query)
+    hits = list(result.hits)
+    batch_size = composition().engine.config.page_limit
+    while len(result.hits) == batch_size and len(hits) < query.limit:
+        result = search(replace(query, limit=query.limit - len(hits), offset=0, after=hits[-1].position))
+        hits += result.hits
+    items = [(describe(hit), hit.position) for hit in hits]
+    return page_response(query, items, result.total, exceeds_total=result.exceeds_total)
 
 
 def page_response(
@@ -86,6 +94,8 @@ def _sort_term(sent: object, fields: Mapping[str, Field]) -> str:
     sortable = [known for known, field in fields.items() if field.sortable]
     if name not in sortable or direction not in ("ASC", "DESC"):
         raise invalid(f"`sort` takes the order ASC or DESC, and the fields {', '.join(sortable)}.")
+    if fields[name].matches is not None:
+        return ""  # All records have the same value.
     return ("-" if direction == "DESC" else "") + fields[name].name
 
 

@@ -32,6 +32,7 @@ _FIELDS: Final = {
         "state", _STATES, ("CREATING", "ASSIGNING", "UPDATING", "COMPLETING", "CANCELING", "FAILED")
     ),
     "elementId": filters.text("element_id"),
+    "elementInstanceKey": filters.ELEMENT_KEY,
     "name": filters.text("name"),
     "assignee": filters.text("assignee"),
     "candidateGroup": filters.member("candidate_group"),

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
+from functools import cmp_to_key, partial
 from typing import Any, Final
 
 from flask import Response, request
@@ -21,12 +21,13 @@ from web.core.composition import reading
 _TRUNCATED_LENGTH: Final = 8_191
 _FIELDS: Final = {
     "name": filters.text("name"),
-    "value": replace(filters.text("value"), sortable=False),
-    "variableKey": replace(filters.text("variableKey"), sortable=False),
-    "processInstanceKey": replace(filters.key("instance_id", Kind.INSTANCE), sortable=False),
-    "scopeKey": replace(filters.key("id", Kind.INSTANCE), sortable=False),
-    "tenantId": replace(filters.PROCESS_FIELDS["tenantId"], sortable=False),
+    "value": filters.text("value"),
+    "variableKey": filters.text("variableKey"),
+    "processInstanceKey": filters.key("instance_id", Kind.INSTANCE),
+    "scopeKey": filters.key("id", Kind.INSTANCE),
+    "tenantId": filters.PROCESS_FIELDS["tenantId"],
 }
+_SORTED_LENGTH: Final = 255  # A cursor repeats the values that it sorts by.
 _OF_INSTANCE: Final = frozenset({"instance_id", "id", "tenant"})
 
 
@@ -44,16 +45,18 @@ def search_variables() -> Response:
         for item in _variables([test for test in query.conditions if test.field in _OF_INSTANCE])
         if all((item[test.field] in test.values) == (test.operator == "in") for test in tests)
     ]
-    total, descends = len(items), "-name" in query.order[:1]
-    items.sort(key=lambda item: item["name"], reverse=descends)
+    total = len(items)
+    order = [term for term in (*query.order, "name") if term.removeprefix("-") not in _OF_INSTANCE]
+    rank = cmp_to_key(partial(_compare, order))
+    items.sort(key=lambda item: rank(_position(item, order)))
     if query.after:
-        last = str(query.after[0])
-        items = [item for item in items if (item["name"] < last if descends else item["name"] > last)]
+        last = rank([str(value) for value in query.after])
+        items = [item for item in items if rank(_position(item, order)) > last]
     items = items[query.offset :][: query.limit]
     for item in items:
         if truncates == "true" and len(item["value"]) > _TRUNCATED_LENGTH:
             item.update(value=item["value"][:_TRUNCATED_LENGTH], isTruncated=True)
-    return page_response(query, [(item, [item["name"]]) for item in items], total)
+    return page_response(query, [(item, _position(item, order)) for item in items], total)
 
 
 @blueprint.put("/element-instances/<key>/variables")
@@ -75,6 +78,18 @@ def set_variables(key: str) -> Response:
 
     command(update)
     return no_content()
+
+
+def _position(item: dict[str, Any], order: list[str]) -> list[str]:
+    values = {**item, "value": item["value"][:_SORTED_LENGTH], "variableKey": item["variableKey"].zfill(20)}
+    return [values[term.removeprefix("-")] for term in order]
+
+
+def _compare(order: list[str], first: list[str], second: list[str]) -> int:
+    for term, left, right in zip(order, first, second, strict=False):
+        if left != right:
+            return 1 if (left > right) != term.startswith("-") else -1
+    return 0
 
 
 def _variables(conditions: list[Condition]) -> list[dict[str, Any]]:

@@ -5,28 +5,42 @@ from __future__ import annotations
 import threading
 import time
 from collections.abc import Callable, Collection, Iterator
-from contextlib import contextmanager, nullcontext
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import dataclass, field
 from http import HTTPStatus
-from typing import Final
+from typing import Final, TypeVar
 
 import structlog
 from flask import current_app, request
 
 from engine import ProcessEngine
-from web.api.common.authentication import caller
+from web.api.common.authentication import caller, reauthenticate
 from web.api.common.problems import ApiProblem
 from web.core.composition import composition
 from web.core.runtime.cpu_slots import ABANDONED, WAITING
 
+T = TypeVar("T")
 DEFAULT_WAIT_MS: Final = 10_000
 MAX_WAIT_MS: Final = 60_000
-MAX_WAITERS: Final = 64
-MAX_PER_ACCOUNT: Final = 16
+SURPLUS_PAUSE: Final = 0.5
 INTERVAL: Final = 0.25
 EXTENSION: Final = "saanphaen_watcher"
 
 log = structlog.get_logger("web.api.v2.waiting")
+
+
+@dataclass(frozen=True, eq=False, slots=True)
+class Quota:
+    """How many requests of one kind can wait in a server process. Each of them keeps an idle thread."""
+
+    per_account: int
+    total: int
+
+
+# The Python SDK opens at most 100 connections, and polls must leave some of them for its other calls.
+POLLS: Final = Quota(per_account=64, total=256)
+SURPLUS_POLLS: Final = Quota(per_account=16, total=64)
+RESULTS: Final = Quota(per_account=64, total=128)
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,6 +71,7 @@ class Waiter:
     """A request that waits for jobs, or for the end of the instance with an ID."""
 
     account: int
+    quota: Quota
     is_abandoned: Callable[[], bool]
     wanted: WantedJobs | str | None = None
     woken: threading.Event = field(default_factory=threading.Event)
@@ -83,27 +98,27 @@ class Watcher:
         self._running = False
 
     @contextmanager
-    def watching(self, waiter: Waiter) -> Iterator[None]:
-        """Register a waiter for the block, or answer 503 if there are too many."""
+    def watching(self, waiter: Waiter) -> Iterator[Waiter | None]:
+        """Register a waiter for the block. Yield None instead if its quota is used up."""
+        if not self._admit(waiter):
+            yield None
+            return
+        try:
+            yield waiter
+        finally:
+            with self._lock:
+                self.waiters.remove(waiter)
+
+    def _admit(self, waiter: Waiter) -> bool:
         with self._lock:
-            own = sum(one.account == waiter.account for one in self.waiters)
-            if len(self.waiters) >= MAX_WAITERS or own >= MAX_PER_ACCOUNT:
-                raise ApiProblem(
-                    HTTPStatus.SERVICE_UNAVAILABLE,
-                    "too_many_waiting",
-                    f"At most {MAX_PER_ACCOUNT} requests per account and {MAX_WAITERS} in all can wait. Retry later.",
-                    title="RESOURCE_EXHAUSTED",
-                    headers={"Retry-After": "1"},
-                )
+            accounts = [other.account for other in self.waiters if other.quota is waiter.quota]
+            if len(accounts) >= waiter.quota.total or accounts.count(waiter.account) >= waiter.quota.per_account:
+                return False
             if not self._running:
                 threading.Thread(target=self._run, name="api-watcher", daemon=True).start()
                 self._running = True
             self.waiters.append(waiter)
-        try:
-            yield
-        finally:
-            with self._lock:
-                self.waiters.remove(waiter)
+            return True
 
     def _run(self) -> None:
         while True:
@@ -133,12 +148,40 @@ class Watcher:
 
 
 @contextmanager
-def waiting_place() -> Iterator[Waiter]:
-    """Reserve a place to wait. Enter this before changing anything, because clients repeat a request after a 503."""
-    watcher: Watcher = current_app.extensions.setdefault(EXTENSION, Watcher(composition().engine))
-    waiter = Waiter(caller().id, abandonment_check())
-    with watcher.watching(waiter):
+def result_place() -> Iterator[Waiter]:
+    """Reserve a place to wait for an instance. Enter this before the start, because clients repeat it after a 503."""
+    with _place(RESULTS) as waiter:
+        if waiter is None:
+            raise ApiProblem(
+                HTTPStatus.SERVICE_UNAVAILABLE,
+                "too_many_waiting",
+                f"At most {RESULTS.per_account} starts per account and {RESULTS.total} in all can wait. Retry later.",
+                title="RESOURCE_EXHAUSTED",
+                headers={"Retry-After": "1"},
+            )
         yield waiter
+
+
+def poll(wanted: WantedJobs, deadline: float, lease: Callable[[], list[T]]) -> list[T]:
+    """Wait until `lease` returns jobs, or until the deadline.
+
+    A surplus poll waits briefly or not at all. It is never refused, because a 503 makes an SDK throttle all its calls.
+    """
+    for quota, until in ((POLLS, deadline), (SURPLUS_POLLS, min(deadline, time.monotonic() + SURPLUS_PAUSE))):
+        with _place(quota) as waiter:
+            if waiter is None:
+                continue
+            while waiter.wait(wanted, until):
+                reauthenticate()
+                if jobs := lease():
+                    return jobs
+            break
+    return []
+
+
+def _place(quota: Quota) -> AbstractContextManager[Waiter | None]:
+    watcher: Watcher = current_app.extensions.setdefault(EXTENSION, Watcher(composition().engine))
+    return watcher.watching(Waiter(caller().id, quota, abandonment_check()))
 
 
 def abandonment_check() -> Callable[[], bool]:

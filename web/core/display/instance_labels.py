@@ -113,6 +113,7 @@ TROUBLES: Final[dict[str, LazyString]] = {
     "decision_not_found": _l("The required decision is not deployed."),
     "decision_error": _l("A decision cannot be made from the data available."),
     "process_not_found": _l("The process that should be called is not deployed."),
+    "job_type_reserved": _l("A connected system cannot use a built-in job type."),
     "task_outside_tenant": _l("A connected system cannot send this task to an unrelated unit."),
     "unhandled_error": _l("A step reported an error that the diagram does not handle."),
     "error_uncaught": _l("The case reported an error that the diagram does not handle."),

@@ -280,6 +280,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "answer_without_role": _BY_ROW,
     "other_answer_without_role": _field("role-else", "role"),
     "unknown_handler": _field("work-type"),
+    "similar_job_type": _field("work-type"),
     "unknown_due_step": _field("due-step", "due-kind"),
     "buddhist_year": _field("timerEventDefinitionValue", "wait-kind", "due-expression", "due-kind"),
 }  # fmt: skip

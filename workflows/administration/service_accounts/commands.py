@@ -15,10 +15,10 @@ from workflows.administration.service_accounts.authentication import SCOPES, TOK
 from workflows.administration.service_accounts.models import ServiceAccount
 from workflows.administration.service_accounts.queries import OPERATOR_PREFIX, active_named, state_of
 from workflows.core.calendar import day_of, moment_of
+from workflows.core.job_types import is_built_in
 from workflows.organization.approvals import changes
 from workflows.organization.approvals.commands import ChangeCommand, InvalidChange
 from workflows.organization.approvals.differences import Difference, Value, day, text
-from workflows.organization.assignees import OWN_WORK
 from workflows.organization.authority import administers
 from workflows.organization.models import Unit
 from workflows.organization.positions.capacities import Directory
@@ -68,7 +68,7 @@ class AddServiceAccount(ChangeCommand[ServiceAccount]):
             names = getattr(self, field)
             is_valid = len(names) <= MAX_ENTRIES and all(map(_is_line, names))
             _expect(field, is_valid, f"at most {MAX_ENTRIES} names of 1 to {MAX_TEXT} characters")
-        _expect("job_types", all(one.startswith(OWN_WORK) for one in self.job_types), f"types like {OWN_WORK}archive")
+        _expect("job_types", not any(map(is_built_in, self.job_types)), "types that are not built in, like send-letter")
 
     @override
     def differences(self, uow: UnitOfWork) -> Sequence[Difference]:

@@ -28,7 +28,7 @@ from workflows.administration.service_accounts.authentication import (
 )
 from workflows.administration.service_accounts.models import ServiceAccount
 from workflows.administration.service_accounts.statutory_processes import STATUTORY, is_statutory
-from workflows.organization.assignees import OFFICE, OWN_WORK, UNIT, first_positions
+from workflows.organization.assignees import OFFICE, UNIT, first_positions
 from workflows.organization.authority import HEADS, Authority
 from workflows.organization.bodies import Body
 from workflows.organization.geography import NATION, containing_units
@@ -90,6 +90,8 @@ TENANCY: Final = Tenancy(
     restricts_author=is_service,
     call_refusal=statutory_processes.call_refusal,
     task_refusal=task_refusal,
+    handler_refusal=statutory_processes.job_type_refusal,
+    guards_assignments=True,
 )
 
 
@@ -183,10 +185,8 @@ def _unit_variables(variables: Mapping[str, object]) -> list[tuple[str, str]]:
 
 def _check_job(caller: Caller, act: str, target: CommandTarget) -> None:
     """Allow external jobs. In statutory work, only the diagram's output mappings decide what a result changes."""
-    if not target.name.startswith(OWN_WORK):
-        raise NotAuthorized(
-            f"Job types must begin with {OWN_WORK!r}. Use `{OWN_WORK}{target.name}`, also in the diagram."
-        )
+    if refusal := statutory_processes.job_type_refusal(target.name):
+        raise NotAuthorized(refusal)
     _check_listed(caller.job_types, [target.name], "job type")
     if not target.processes:
         _check_listed(caller.processes, ["*"] if target.process_ids is None else target.process_ids, "process")

@@ -10,8 +10,8 @@ from typing import Final
 from lxml import etree
 
 from engine import EventKind, Expression, Process
+from workflows.core.job_types import EXTERNAL_PREFIX, is_built_in, may_become_built_in
 from workflows.core.process_ids import SHIPPED
-from workflows.organization.assignees import OWN_WORK
 from workflows.processes.definitions import bundle
 
 _QUOTED: Final = re.compile(r'"([^"]+)"')
@@ -54,6 +54,13 @@ def key_refusal(key: object) -> str:
     return ""
 
 
+def job_type_refusal(job_type: str) -> str:
+    """Say why a service account may not use a job type. The engine asks again when a computed type resolves."""
+    if is_built_in(job_type):
+        return f"The job type {job_type!r} is reserved. Choose another, such as `{EXTERNAL_PREFIX}{job_type}`."
+    return ""
+
+
 def call_refusal(process: Process, key: str | None) -> str:
     """Check a call when it happens, because its process and business key may be computed (engine.Tenancy)."""
     return process_refusal(process, shipped_events()) or key_refusal(key)
@@ -65,9 +72,12 @@ def process_refusal(process: Process, events: Collection[str], *, isolated: bool
     if is_statutory(process.id):
         return f"{subject} is statutory, so only people may start, deploy or change it, on the pages."
     for work in (one.work.type for one in process.elements.values() if one.work):
-        if not _known_part(work)[0].startswith(OWN_WORK):
-            better = f'="{OWN_WORK}" + ({work.text})' if work.is_feel else OWN_WORK + work.text
-            return f"{subject} has the job type {work.text!r}. Job types must begin with {OWN_WORK!r}: use `{better}`."
+        known, is_whole = _known_part(work)
+        if is_whole and (refusal := job_type_refusal(known)):
+            return f"{subject} uses work that only Saanphaen does. {refusal}"
+        if not (is_whole or isolated) and may_become_built_in(known):
+            better = f'="{EXTERNAL_PREFIX}" + ({work.text})'
+            return f"{subject} can compute a built-in job type. Begin the type with your own text, as in `{better}`."
     for name in events_of(process):
         known, is_whole = _known_part(name)
         if any(one == known if is_whole else one.startswith(known) for one in events):

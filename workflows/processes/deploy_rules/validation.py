@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Final
 
 from engine import DefinitionRule, ElementKind, Problem, Rule, Severity
 from workflows.core.fiscal_years import to_common_year
-from workflows.organization.assignees import OWN_WORK, fixed_to_a_unit, kinds_of, roles_at_values, runs_for_all_units
+from workflows.organization.assignees import fixed_to_a_unit, kinds_of, roles_at_values, runs_for_all_units
 from workflows.organization.bodies import SIGNERS
 from workflows.organization.directory.vacancies import existing
 from workflows.organization.roles import WITHOUT_TASKS, find_role, is_added, role_of, split_group
@@ -33,6 +33,7 @@ from workflows.processes.deploy_rules.form_rules import (
     form_problems,
     read_forms,
 )
+from workflows.processes.deploy_rules.job_types import SIMILAR_JOB_TYPE, UNKNOWN_HANDLER, KnownHandlers
 from workflows.processes.deploy_rules.lost_results import ANSWER_GONE, RESULT_GONE, answers_in
 from workflows.processes.deploy_rules.outcomes import (
     OUTCOME_NOT_RECORDABLE,
@@ -119,11 +120,6 @@ STEP_OF_NOBODY: Final = Rule(
     "Make it a task for somebody, or say what else it is.",
     Severity.WARNING,
 )
-UNKNOWN_HANDLER: Final = Rule(
-    "unknown_handler",
-    "Expected a built-in type of work, but `{handler}` is not one.",
-    "Choose one of the kinds of work from the list; for a worker of your own, call it `external.{handler}`.",
-)
 UNKNOWN_DUE_STEP: Final = Rule(
     "unknown_due_step",
     "Expected a step of the cycle's calendar, but `{step}` is not one.",
@@ -156,6 +152,7 @@ DOMAIN_RULES: Final = {
         FORM_FIELD_KEY,
         FORM_FIELD_TWICE,
         UNKNOWN_HANDLER,
+        SIMILAR_JOB_TYPE,
         UNKNOWN_DUE_STEP,
         BUDDHIST_YEAR,
         *LAW_RULES,
@@ -339,22 +336,6 @@ class KnownForms:
                 for rule, facts in form_problems(forms[form_id])
             ]
         return problems
-
-
-class KnownHandlers:
-    """A service task's type is one that the product does, or says that a worker of the office does it."""
-
-    def __init__(self, handlers: Collection[str]) -> None:
-        self._handlers = frozenset(handlers)
-
-    def __call__(self, definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:  # noqa: ARG002
-        """Return the unknown handlers of a file."""
-        return [
-            _problem(definitions, element, UNKNOWN_HANDLER, handler=element.work.type.text)
-            for element in _elements(definitions)
-            if element.work is not None and not element.work.type.is_feel
-            if element.work.type.text not in self._handlers and not element.work.type.text.startswith(OWN_WORK)
-        ]
 
 
 def steps_of_nobody(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:  # noqa: ARG001

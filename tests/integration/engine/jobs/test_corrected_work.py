@@ -56,8 +56,10 @@ def test_a_repair_that_sets_a_value_reaches_the_inputs_that_read_it_and_offers_t
 
     driver.engine.repair(RepairPlan(run, (RepairStep(RepairAct.SET, variables={"amount": 5}),)), reason="typed wrong")
 
+    outer = {"parts": [1, 2], "numberOfInstances": 2, "numberOfActiveInstances": 2}
+    outer |= {"numberOfCompletedInstances": 0, "numberOfTerminatedInstances": 0}
     assert [job.variables for job in driver.engine.fetch_jobs("pay", limit=5)] == [
-        {"part": part, "loopCounter": part, "amount": 10, "told": "pay 10", "asked": asked} for part in (1, 2)
+        {"part": part, "loopCounter": part, "amount": 10, "told": "pay 10", "asked": asked, **outer} for part in (1, 2)
     ]
     assert driver.engine.incidents() == []
 

@@ -70,6 +70,23 @@ def test_a_queue_that_moves_is_no_incident_and_other_types_do_not_hide_behind_it
     assert told(driver) == [("mail", "no_worker"), ("print", "no_worker")]
 
 
+@pytest.mark.repeats_sql
+def test_a_busy_worker_is_missed_only_a_minute_after_its_last_result(driver: Driver) -> None:
+    """A worker of Camunda's SDK stops polling at `max_concurrent_jobs` (`runtime/job_worker.py`)."""
+    driver.deploy(MAIL)
+    driver.start("p")
+    (job,) = driver.engine.fetch_jobs("send-mail", lock=dt.timedelta(hours=1))
+    driver.start("p")
+
+    driver.pass_time(minutes=30)
+    driver.engine.finish_job(job.id)
+    driver.pass_time(seconds=59)
+    assert told(driver) == []
+
+    driver.pass_time(seconds=1)
+    assert told(driver) == [("mail", "no_worker")]
+
+
 def test_a_type_that_is_worked_out_is_asked_for_again_after_a_correction(memory_driver: Driver) -> None:
     driver = memory_driver
     driver.deploy(process("p").start().service_task("mail", "= way").end())

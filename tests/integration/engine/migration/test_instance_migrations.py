@@ -20,6 +20,7 @@ from tests.integration.engine.versions import (
     state_of,
 )
 from tests.support.engine.driver import Driver
+from tests.support.engine.element_instances import record_element_instances  # noqa: F401
 from tests.support.engine.soundness import look
 from tests.support.speedups.turns import rounds
 

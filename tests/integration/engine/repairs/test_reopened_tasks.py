@@ -10,6 +10,7 @@ from engine import Actor, HandlerContext, NotAuthorized, StateConflict, TaskFoll
 from tests.integration.engine.versions import seen, state_of
 from tests.support.engine.bpmn import Builder, process
 from tests.support.engine.driver import Driver
+from tests.support.engine.element_instances import record_element_instances  # noqa: F401
 from tests.support.engine.soundness import look
 
 DESK, OTHER = Actor("desk", "desk"), Actor("other", "office")

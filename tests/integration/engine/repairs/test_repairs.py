@@ -22,6 +22,7 @@ from tests.integration.engine.repairing import codes, outermost, plan, token
 from tests.integration.engine.versions import CHILD, STATES, bring, finish, old_version, seen, state_of
 from tests.support.engine.bpmn import Builder, process
 from tests.support.engine.driver import Driver
+from tests.support.engine.element_instances import record_element_instances  # noqa: F401
 from tests.support.engine.soundness import look
 
 

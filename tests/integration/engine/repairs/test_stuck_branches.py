@@ -7,6 +7,7 @@ import pytest
 from engine import HandlerContext, Incident
 from tests.support.engine.bpmn import Builder, process
 from tests.support.engine.driver import Driver
+from tests.support.engine.element_instances import record_element_instances  # noqa: F401
 from tests.support.engine.soundness import look
 
 

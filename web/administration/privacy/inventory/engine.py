@@ -46,6 +46,7 @@ TABLES: Final = (
         "plain:element_id,business_key person:candidate,assignee",
         ("who may take a task", OFFICE, PLAN, "until it is done"),
     ),
+    table("bpm_element_instance", Way.NONE, "plain:token,element_id,name,kind,state", NOTHING),
     table("bpm_task_name", Way.NONE, "plain:element_id,words", NOTHING),
     table("bpm_subject", Way.NONE, "plain:key,words", NOTHING),
     table(

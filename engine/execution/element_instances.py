@@ -1,0 +1,93 @@
+"""Records when tokens enter and leave elements, if `EngineConfig.element_instances` is set."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from typing import Final
+
+from sqlalchemy import bindparam, select, update
+from sqlalchemy.dialects import postgresql, sqlite
+
+from engine.element_ids import element_instance_id
+from engine.execution.transaction import Run
+from engine.interpreter.contract import Effect, ElementEntered, ElementLeft
+from engine.store import ElementInstanceRow
+from engine.store.prepared import Prepared
+
+_E: Final = ElementInstanceRow.__table__.c
+_IS_ACTIVE: Final = _E.ended_at.is_(None)
+_ACTIVE_TOKENS: Final = select(_E.token).where(_E.instance_id == bindparam("run"), _IS_ACTIVE)
+_END: Final = update(ElementInstanceRow).where(_IS_ACTIVE).values(state=bindparam("outcome"), ended_at=bindparam("at"))
+_END_ONE: Final = Prepared(_END.where(_E.id == bindparam("key")))
+_END_ALL: Final = Prepared(_END.where(_E.instance_id == bindparam("run")))
+
+
+def _upserts(*columns: str) -> dict[str, Prepared]:
+    statements = {}
+    for dialect, insert in (("sqlite", sqlite.insert), ("postgresql", postgresql.insert)):
+        statement = insert(ElementInstanceRow)
+        changes = {name: statement.excluded[name] for name in columns}
+        statements[dialect] = Prepared(statement.on_conflict_do_update(index_elements=["id"], set_=changes))
+    return statements
+
+
+# A row can already exist: its token was parked, or an undo has freed the token's ID.
+_ENTER: Final = _upserts("element_id", "name", "kind", "state", "ended_at", "started_at")
+_RESUME: Final = _upserts("element_id", "name", "kind", "state", "ended_at")
+
+
+def record(run: Run, effects: Sequence[Effect]) -> None:
+    """Write the visits that began or ended in one step."""
+    tx = run.tx
+    if not tx.config.element_instances:
+        return
+    entered: dict[int, dict[str, object]] = {}
+    for effect in effects:
+        if isinstance(effect, ElementEntered):
+            entered[element_instance_id(run.id, effect.token)] = _row(run, effect)
+        elif isinstance(effect, ElementLeft):
+            state = "cancelled" if effect.cancelled else "completed"
+            row = entered.get(element_instance_id(run.id, effect.token))
+            if row is None:
+                _end(run, effect.token, state)
+            elif row["ended_at"] is None:
+                row.update(state=state, ended_at=tx.now)
+    _ENTER[tx.connection.dialect.name].put(tx.connection, *entered.values())
+
+
+def replace_active(run: Run, active: Sequence[ElementEntered], *, among: Collection[str] | None = None) -> None:
+    """Make these visits active, and cancel the other active ones. `among` limits this to some tokens."""
+    tx = run.tx
+    if not tx.config.element_instances:
+        return
+    tokens = set(tx.connection.scalars(_ACTIVE_TOKENS, {"run": run.id}) if among is None else among)
+    for token in sorted(tokens - {visit.token for visit in active}):
+        _end(run, token, "cancelled")
+    rows = {element_instance_id(run.id, visit.token): _row(run, visit) for visit in active}
+    _RESUME[tx.connection.dialect.name].put(tx.connection, *rows.values())
+
+
+def cancel_active(run: Run) -> None:
+    """Cancel the visits that are still active when their instance ends."""
+    if run.tx.config.element_instances:
+        _END_ALL.put(run.tx.connection, {"run": run.id, "outcome": "cancelled", "at": run.tx.now})
+
+
+def _end(run: Run, token: str, state: str) -> None:
+    _END_ONE.put(run.tx.connection, {"key": element_instance_id(run.id, token), "outcome": state, "at": run.tx.now})
+
+
+def _row(run: Run, visit: ElementEntered) -> dict[str, object]:
+    element = run.deployed.process.elements[visit.element_id]
+    kind = "eventSubProcess" if element.triggered_by_event else str(element.kind)
+    return {
+        "id": element_instance_id(run.id, visit.token),
+        "instance_id": run.id,
+        "token": visit.token,
+        "element_id": element.id,
+        "name": element.name or element.id,
+        "kind": "multiInstanceBody" if element.multi_instance and not visit.is_repetition else kind,
+        "state": "active",
+        "started_at": run.tx.now,
+        "ended_at": None,
+    }

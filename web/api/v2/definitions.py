@@ -1,0 +1,85 @@
+"""Search process definitions, and read their diagrams. All units share them."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask import Response
+
+from engine import Condition, Hit, ProcessDefinition, Query, UnitOfWork, in_utf_8
+from web.api.common.authentication import caller, requires
+from web.api.v2 import filters
+from web.api.v2.aliases import alias_of, original_of
+from web.api.v2.blueprint import blueprint
+from web.api.v2.keys import Kind, id_of, key_of, missing
+from web.api.v2.responses import json_response
+from web.api.v2.search import search_response
+from web.core.composition import reading
+from workflows.administration.service_accounts.authentication import units_of
+
+_FIELDS: Final = {
+    "processDefinitionKey": filters.key("id", Kind.DEFINITION),
+    "processDefinitionId": filters.text("process_id", original_of),
+    "name": filters.text("name"),
+    "resourceName": filters.text("file"),
+    "version": filters.number("version"),
+    "versionTag": filters.text("version_tag"),
+    "isLatestVersion": filters.only_if("is_latest"),
+    "hasStartForm": filters.constant(filters.flag("has_start_form"), lambda value: value is False),
+    "state": filters.constant(filters.choice("state", {"active": "ACTIVE"}, ("DRAINING", "DELETED")), bool),
+}
+
+
+@blueprint.post("/process-definitions/search")
+@requires("read")
+def search_definitions() -> Response:
+    """Search the deployed process versions."""
+    with reading() as read:
+        units = units_of(read.session, caller())
+        tenant = filters.constant(
+            filters.PROCESS_FIELDS["tenantId"], lambda unit: unit is not None and (units is None or unit in units)
+        )
+        return search_response(read, read.queries.definitions, {**_FIELDS, "tenantId": tenant}, _describe, _listed)
+
+
+@blueprint.get("/process-definitions/<key>")
+@requires("read")
+def get_definition(key: str) -> Response:
+    """Return one process version."""
+    with reading() as read:
+        return json_response(_describe(_find(read, key)))
+
+
+@blueprint.get("/process-definitions/<key>/xml")
+@requires("read")
+def get_definition_xml(key: str) -> Response:
+    """Return a version's BPMN file. It is an attachment, so that no browser runs markup that it may contain."""
+    with reading() as read:
+        xml = in_utf_8(read.deployments.xml(_find(read, key).record.id))
+    return Response(xml, mimetype="text/xml", headers={"Content-Disposition": "attachment"})
+
+
+def _listed(_uow: UnitOfWork) -> list[Condition]:
+    return [Condition("process_id", sorted(caller().processes))] if caller().processes else []
+
+
+def _find(uow: UnitOfWork, key: str) -> Hit[ProcessDefinition]:
+    hits = uow.queries.definitions(Query([Condition("id", [id_of(Kind.DEFINITION, key)]), *_listed(uow)])).hits
+    if not hits:
+        raise missing(Kind.DEFINITION)
+    return hits[0]
+
+
+def _describe(hit: Hit[ProcessDefinition]) -> dict[str, object]:
+    definition = hit.record
+    return {
+        "processDefinitionKey": key_of(Kind.DEFINITION, definition.id),
+        "processDefinitionId": alias_of(definition.key),
+        "name": definition.name,
+        "resourceName": definition.file,
+        "version": definition.version,
+        "versionTag": definition.version_tag,
+        "tenantId": caller().unit,
+        "hasStartForm": False,
+        "state": "ACTIVE",
+    }

@@ -1,0 +1,67 @@
+"""Separates the job types of Saanphaen's handlers from those that an office may give its own workers."""
+
+from __future__ import annotations
+
+from typing import Final
+
+EXTERNAL_PREFIX: Final = "external."
+"""The prefix that an office's job types need in a shipped process."""
+RESERVED_PREFIX: Final = "saanphaen."
+"""The prefix of every new built-in job type."""
+
+# Never extend this list: an office may be using any name that is not in it.
+_WITHOUT_PREFIX: Final = frozenset(
+    {
+        "action.ask_agencies",
+        "action.open",
+        "cluster.close_inputs",
+        "cluster.read_cut_off",
+        "cluster.settle_addendum",
+        "cluster.submit_input",
+        "consultation.close",
+        "consultation.close_answers",
+        "consultation.count_opinions",
+        "consultation.invite",
+        "consultation.keep_answers",
+        "consultation.keep_minutes",
+        "consultation.keep_opinions",
+        "consultation.open",
+        "consultation.publish",
+        "cycle.apply_reissue",
+        "cycle.close",
+        "cycle.issue",
+        "cycle.record_decision",
+        "cycle.set_calendar",
+        "plan.announce",
+        "plan.ask_agencies",
+        "plan.end",
+        "plan.keep_return",
+        "plan.keep_unchanged",
+        "plan.note_outcome",
+        "plan.open",
+        "plan.record_decision",
+        "plan.submit",
+        "progress.request",
+        "review.agenda",
+        "review.count_rest",
+        "review.form_bundle",
+        "review.log_arrival",
+        "review.make_bundle",
+        "review.national_item",
+        "review.open_bundle",
+        "review.place",
+        "review.record",
+        "review.record_letter",
+        "review.record_screening",
+    }
+)
+
+
+def is_built_in(job_type: str) -> bool:
+    """Tell whether a job type belongs to a handler of this release, or is reserved for a later one."""
+    return job_type in _WITHOUT_PREFIX or job_type.startswith(RESERVED_PREFIX)
+
+
+def may_become_built_in(start: str) -> bool:
+    """Tell whether a computed job type that begins with this text can be a built-in one."""
+    return is_built_in(start) or any(name.startswith(start) for name in (*_WITHOUT_PREFIX, RESERVED_PREFIX))
