@@ -26,7 +26,6 @@ from engine.clock import SystemClock
 from engine.codec import dumps as write_variables
 from engine.codec import loads as read_variables
 from engine.config import EngineConfig
-from engine.element_ids import element_instance_id
 from engine.errors import (
     ChangeRefused,
     ConcurrentUpdate,
@@ -192,6 +191,7 @@ if TYPE_CHECKING:
     from engine.services.search_parts import in_parts
     from engine.services.targets import CommandTarget, TargetPolicy
     from engine.services.task_lists import TaskFilter
+    from engine.store.element_ids import element_instance_id
     from engine.unit_of_work import UnitOfWork
     from engine.validation import GATE_RULES, GateResult, Limits, is_variable_path, validate, validate_each
     from engine.validation.causes import ProblemGroup, group_by_cause

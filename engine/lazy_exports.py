@@ -53,6 +53,7 @@ MODULES: Final = {
     "ProcessEngine": "engine.process_engine",
     "Condition": "engine.services.query_pages",
     "Query": "engine.services.query_pages",
+    "element_instance_id": "engine.store.element_ids",
     "Hit": "engine.services.queries",
     "QueryResult": "engine.services.queries",
     "TaskList": "engine.services.inbox",

@@ -8,17 +8,17 @@ from typing import Final
 from sqlalchemy import bindparam, select, update
 from sqlalchemy.dialects import postgresql, sqlite
 
-from engine.element_ids import element_instance_id
 from engine.execution.transaction import Run
 from engine.interpreter.contract import Effect, ElementEntered, ElementLeft
 from engine.store import ElementInstanceRow
+from engine.store.element_ids import element_instance_id
 from engine.store.prepared import Prepared
 
 _E: Final = ElementInstanceRow.__table__.c
-_IS_ACTIVE: Final = _E.ended_at.is_(None)
+_IS_ACTIVE: Final = _E.state == "active"
 _ACTIVE_TOKENS: Final = select(_E.token).where(_E.instance_id == bindparam("run"), _IS_ACTIVE)
 _END: Final = update(ElementInstanceRow).where(_IS_ACTIVE).values(state=bindparam("outcome"), ended_at=bindparam("at"))
-_END_ONE: Final = Prepared(_END.where(_E.id == bindparam("key")))
+_END_ONE: Final = Prepared(_END.where(_E.instance_id == bindparam("run"), _E.token == bindparam("key")))
 _END_ALL: Final = Prepared(_END.where(_E.instance_id == bindparam("run")))
 
 
@@ -27,7 +27,9 @@ def _upserts(*columns: str) -> dict[str, Prepared]:
     for dialect, insert in (("sqlite", sqlite.insert), ("postgresql", postgresql.insert)):
         statement = insert(ElementInstanceRow)
         changes = {name: statement.excluded[name] for name in columns}
-        statements[dialect] = Prepared(statement.on_conflict_do_update(index_elements=["id"], set_=changes))
+        statements[dialect] = Prepared(
+            statement.on_conflict_do_update(index_elements=["instance_id", "token"], set_=changes)
+        )
     return statements
 
 
@@ -41,13 +43,13 @@ def record(run: Run, effects: Sequence[Effect]) -> None:
     tx = run.tx
     if not tx.config.element_instances:
         return
-    entered: dict[int, dict[str, object]] = {}
+    entered: dict[str, dict[str, object]] = {}
     for effect in effects:
         if isinstance(effect, ElementEntered):
-            entered[element_instance_id(run.id, effect.token)] = _row(run, effect)
+            entered[effect.token] = _row(run, effect)
         elif isinstance(effect, ElementLeft):
             state = "cancelled" if effect.cancelled else "completed"
-            row = entered.get(element_instance_id(run.id, effect.token))
+            row = entered.get(effect.token)
             if row is None:
                 _end(run, effect.token, state)
             elif row["ended_at"] is None:
@@ -63,8 +65,8 @@ def replace_active(run: Run, active: Sequence[ElementEntered], *, among: Collect
     tokens = set(tx.connection.scalars(_ACTIVE_TOKENS, {"run": run.id}) if among is None else among)
     for token in sorted(tokens - {visit.token for visit in active}):
         _end(run, token, "cancelled")
-    rows = {element_instance_id(run.id, visit.token): _row(run, visit) for visit in active}
-    _RESUME[tx.connection.dialect.name].put(tx.connection, *rows.values())
+    rows = [_row(run, visit) for visit in active]
+    _RESUME[tx.connection.dialect.name].put(tx.connection, *rows)
 
 
 def cancel_active(run: Run) -> None:
@@ -74,7 +76,7 @@ def cancel_active(run: Run) -> None:
 
 
 def _end(run: Run, token: str, state: str) -> None:
-    _END_ONE.put(run.tx.connection, {"key": element_instance_id(run.id, token), "outcome": state, "at": run.tx.now})
+    _END_ONE.put(run.tx.connection, {"run": run.id, "key": token, "outcome": state, "at": run.tx.now})
 
 
 def _row(run: Run, visit: ElementEntered) -> dict[str, object]:

@@ -20,7 +20,7 @@ from engine.execution.tenants import call_refusal, has_restricted_author
 from engine.execution.transaction import Run, Transaction
 from engine.services.parallel_starts import Arrival, gather, part_of
 from engine.services.starting import find_called, start_run
-from engine.services.steering import without_steering
+from engine.services.steering import ignored_variables
 from engine.states import InstanceState, JobKind
 from engine.store import InstanceRow
 
@@ -70,10 +70,11 @@ def _deliver_message(tx: Transaction, run: Run, job: Job, payload: Mapping[str, 
     variables = stepper.read_variables(message.variables)
     if tx.ports.reserved is not None and message.name not in tx.ports.reserved.messages:
         variables = without_decisions(run, [job["element_id"]], variables)
-    if message.tenant:
-        variables = without_steering(run, variables)
+    ignored = ignored_variables(run, [job["element_id"]], variables) if message.tenant else set()
+    variables = {name: value for name, value in variables.items() if name not in ignored}
     tx.delivering.add(number)
     details = {"name": message.name, "key": message.correlation_key, "message": number, "variables": variables}
+    details |= {"ignored": sorted(ignored)} if ignored else {}
     run.record("message_received", job["element_id"], details)
     key = message.correlation_key
     stepper.advance(run, lambda process: process.fire(wait, part, variables, key), part=part, submitted=variables)
@@ -81,11 +82,14 @@ def _deliver_message(tx: Transaction, run: Run, job: Job, payload: Mapping[str, 
 
 
 def _deliver_signal(_tx: Transaction, run: Run, _job: Job, payload: Mapping[str, Any]) -> None:
-    variables = without_decisions(run, [element for *_wait, element in payload["waits"]], payload["variables"])
-    if payload.get("tenant"):
-        variables = without_steering(run, variables)
+    elements = [element for *_wait, element in payload["waits"]]
+    variables = without_decisions(run, elements, payload["variables"])
+    ignored = ignored_variables(run, elements, variables) if payload.get("tenant") else set()
+    variables = {name: value for name, value in variables.items() if name not in ignored}
     waits = [(wait, part) for wait, part, _element in payload["waits"]]
-    run.record("signal_received", payload["waits"][0][2], {"name": payload["signal"], "variables": variables})
+    details = {"name": payload["signal"], "variables": variables}
+    details |= {"ignored": sorted(ignored)} if ignored else {}
+    run.record("signal_received", elements[0], details)
     stepper.advance(run, lambda process: process.signal(waits, variables), part=waits[0][1], submitted=variables)
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from types import SimpleNamespace
 from typing import Any, Final, Generic, TypeVar
@@ -14,9 +14,10 @@ from engine import codec
 from engine.execution.model_cache import definition_view
 from engine.execution.rows import element_instance_view, incident_view, instance_view, task_view
 from engine.execution.transaction import Transaction
-from engine.services.query_pages import MAX_TOTAL, Column, Fields, Query, read_page
+from engine.services.query_pages import MAX_TOTAL, Column, Condition, Fields, Query, read_page
 from engine.states import IncidentState, TaskState
 from engine.store import DefinitionRow, ElementInstanceRow, IncidentRow, InstanceRow, JobRow, MessageRow, TaskRow
+from engine.store.element_ids import instance_id_in
 from engine.views import ElementInstance, Incident, Instance, ProcessDefinition, Task
 
 T = TypeVar("T")
@@ -111,6 +112,8 @@ class Queries:
         fields["has_incident"] = case((incident_id.is_(None), 0), else_=1)
         columns = (_I.c.tenant, _I.c.root_id, _I.c.definition_id, _E.c.token.label("wait_id"))
         source = select(_E, *columns, incident_id.label("incident_id")).join_from(_E, _I, _I.c.id == _E.c.instance_id)
+        if Condition("state", ["active"]) in query.conditions:
+            source = source.where(_E.c.ended_at.is_(None))  # the condition of the partial index
         return self._search(source, fields, query, lambda row, _: element_instance_view(row))
 
     def instances(self, query: Query) -> QueryResult[Instance]:
@@ -120,7 +123,7 @@ class Queries:
         fields["element_instance_id"] = _element_at(_I.c.parent_id, _I.c.parent_wait_id)
         columns = [column for column in _I.c if column.name != "variables"]
         source = select(*columns, _I.c.parent_wait_id.label("wait_id")).select_from(_I)
-        return self._search(source, fields, query, partial(instance_view, variables={}))
+        return self._search(source, fields, _narrowed(query, "parent_id"), partial(instance_view, variables={}))
 
     def tasks(self, query: Query) -> QueryResult[Task]:
         """Search open and ended user tasks.
@@ -136,7 +139,7 @@ class Queries:
             "candidate_user": partial(_contains, _T.c.candidate_users),
         }
         source = select(_T, _I.c.tenant, _I.c.root_id).join_from(_T, _I, _I.c.id == _T.c.instance_id)
-        return self._search(source, fields, query, task_view)
+        return self._search(source, fields, _narrowed(query, "instance_id"), task_view)
 
     def incidents(self, query: Query) -> QueryResult[Incident]:
         """Search the incidents of instances, also by `element_id`, `code`, `job_id` and `created_at`."""
@@ -147,7 +150,7 @@ class Queries:
         )
         fields = _fields(_N, "element_id", "code", "job_id", "created_at")
         fields["element_instance_id"] = _element_at(_N.c.instance_id, _J.c.wait_id)
-        return self._search(source, fields, query, lambda row, _: incident_view(row))
+        return self._search(source, fields, _narrowed(query, "instance_id"), lambda row, _: incident_view(row))
 
     def receiver_of(self, message: int) -> str | None:
         """Return the ID of the instance that received a message or was started by it, if there is one yet."""
@@ -178,7 +181,18 @@ def _fields(table: FromClause, *names: str) -> dict[str, Column]:
 
 def _has_token(wait_id: Column) -> ColumnElement[bool]:
     """Test whether a wait belongs to an element instance. A repeated wait has a colon and a count after the token."""
-    return (wait_id + ":").startswith(_E.c.token + ":")
+    without_count = func.rtrim(func.rtrim(wait_id, "0123456789"), ":")
+    return _E.c.token == case((wait_id.contains(":"), without_count), else_=wait_id)
+
+
+def _narrowed(query: Query, instance_field: str) -> Query:
+    """Add the instances that a filter by element instance implies, so that the database can use an index."""
+    implied = [
+        Condition(instance_field, [instance_id_in(value) for value in test.values if isinstance(value, int)])
+        for test in query.conditions
+        if (test.field, test.operator) == ("element_instance_id", "in") and None not in test.values
+    ]
+    return replace(query, conditions=[*query.conditions, *implied])
 
 
 def _element_at(instance_id: Column, wait_id: Column) -> Column:

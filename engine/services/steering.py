@@ -5,14 +5,20 @@ A *steering variable* is one from which a diagram computes an assignee or candid
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
+from typing import Final
 
+from engine.bpmn.model import ElementKind
 from engine.errors import DecidedByOthers
 from engine.execution import stepper
 from engine.execution.rows import Columns
+from engine.execution.steering_variables import steering_results, steering_variables, unset_sources
 from engine.execution.tenants import isolated_starter
 from engine.execution.transaction import Run
-from engine.services.steering_variables import steering_results, steering_variables
+
+_CATCHES: Final = frozenset(
+    {ElementKind.INTERMEDIATE_CATCH_EVENT, ElementKind.RECEIVE_TASK, ElementKind.BOUNDARY_EVENT}
+)
 
 
 def expect_no_steering(run: Run, variables: Mapping[str, object], wait: Columns | None = None) -> None:
@@ -23,12 +29,21 @@ def expect_no_steering(run: Run, variables: Mapping[str, object], wait: Columns 
         variables: The variables that the actor sends.
         wait: The row of the job or task whose result they are, if any.
     """
-    if not (variables and _is_restricted(run)):
+    if not _is_restricted(run):
+        return
+    element = None if wait is None else run.deployed.process.elements[wait["element_id"]]
+    if element is None or not element.outputs:
+        if variables:
+            _expect_unchanged(run, variables, steering_variables(run, variables), wait)
         return
     names = steering_variables(run, variables)
-    if wait is not None:
-        names = steering_results(run.deployed.process.elements[wait["element_id"]], names)
-    _expect_unchanged(run, variables, names, wait)
+    if names and (missing := unset_sources(element, names, _current(run, wait))):
+        raise DecidedByOthers(
+            f"An output mapping uses {missing[0]!r} to choose who does a step of this instance. "
+            "An administrator must set that variable first, or change the diagram.",
+            names=missing,
+        )
+    _expect_unchanged(run, variables, steering_results(element, names), wait)
 
 
 def expect_no_steering_error(run: Run, variables: Mapping[str, object], job: Columns, code: str, message: str) -> None:
@@ -43,10 +58,15 @@ def expect_no_steering_error(run: Run, variables: Mapping[str, object], job: Col
     _expect_unchanged(run, written, steering_variables(run, written), job)
 
 
-def without_steering(run: Run, variables: Mapping[str, object]) -> dict[str, object]:
-    """Remove steering variables from a tenant's message or signal. Its sender can no longer get an error."""
-    names = steering_variables(run, variables) if variables and _is_guarded(run) else set()
-    return {name: value for name, value in variables.items() if name not in names}
+def ignored_variables(run: Run, element_ids: Collection[str], variables: Mapping[str, object]) -> set[str]:
+    """Return the variables to remove from a tenant's message or signal. Its sender can no longer get an error."""
+    if not (variables and _is_guarded(run)):
+        return set()
+    names = steering_variables(run, variables)
+    ignored: set[str] = set()
+    for element in map(run.deployed.process.elements.get, element_ids):
+        ignored |= steering_results(element, names) if element and element.kind in _CATCHES else names
+    return ignored.intersection(variables)
 
 
 def _is_guarded(run: Run) -> bool:
@@ -63,11 +83,26 @@ def _expect_unchanged(run: Run, variables: Mapping[str, object], names: set[str]
     """Accept values that are already set, because many workers return all variables that they received."""
     if names.isdisjoint(variables):
         return
-    wait_id, part = (None, "") if wait is None else (wait["wait_id"], wait["part"])
-    current = stepper.visible_variables(run.tx, run.id, wait_id, part, definition_id=run.definition_id)
-    if changed := sorted(name for name in names.intersection(variables) if variables[name] != current.get(name)):
+    current = _current(run, wait)
+    if changed := sorted(
+        name for name in names.intersection(variables) if _differs(variables[name], current.get(name))
+    ):
         raise DecidedByOthers(
             f"The variable {changed[0]!r} chooses who does a step of this instance, so only a person may change it. "
             "Leave it out.",
             names=changed,
         )
+
+
+def _current(run: Run, wait: Columns | None) -> Mapping[str, object]:
+    wait_id, part = (None, "") if wait is None else (wait["wait_id"], wait["part"])
+    return stepper.visible_variables(run.tx, run.id, wait_id, part, definition_id=run.definition_id)
+
+
+def _differs(sent: object, stored: object) -> bool:
+    """Compare as FEEL does, in which 1 is not true."""
+    if isinstance(sent, dict) and isinstance(stored, dict):
+        return sent.keys() != stored.keys() or any(_differs(sent[name], stored[name]) for name in sent)
+    if isinstance(sent, list) and isinstance(stored, list):
+        return len(sent) != len(stored) or any(map(_differs, sent, stored))
+    return sent != stored or isinstance(sent, bool) != isinstance(stored, bool)

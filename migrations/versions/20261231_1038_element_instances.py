@@ -12,6 +12,7 @@ depends_on = None
 tables = "engine"
 
 _BIG = sa.BigInteger().with_variant(sa.Integer(), "sqlite")
+_ACTIVE = sa.text("ended_at IS NULL")
 _LEASED = sa.text("state = 'locked'")
 
 
@@ -24,7 +25,7 @@ def upgrade() -> None:
     )
     op.create_table(
         "bpm_element_instance",
-        sa.Column("id", _BIG, nullable=False, autoincrement=False),
+        sa.Column("id", _BIG, nullable=False),
         sa.Column("instance_id", _BIG, nullable=False),
         *(sa.Column(name, sa.Text(), nullable=False) for name in ("token", "element_id", "name", "kind", "state")),
         sa.Column("started_at", sa.DateTime(timezone=True), nullable=False),
@@ -32,9 +33,13 @@ def upgrade() -> None:
         sa.ForeignKeyConstraint(
             ["instance_id"], ["bpm_process_instance.id"], name="fk_bpm_element_instance_instance_id"
         ),
-        sa.PrimaryKeyConstraint("id", name="pk_bpm_element_instance"),
+        sa.PrimaryKeyConstraint("instance_id", "token", name="pk_bpm_element_instance"),
+        sqlite_with_rowid=False,
     )
-    op.create_index("ix_bpm_element_instance_instance_id", "bpm_element_instance", ["instance_id"])
+    op.create_index("ix_bpm_element_instance_id", "bpm_element_instance", ["id"])
+    op.create_index(
+        "ix_bpm_element_instance_active", "bpm_element_instance", ["id"], sqlite_where=_ACTIVE, postgresql_where=_ACTIVE
+    )
 
 
 def downgrade() -> None:

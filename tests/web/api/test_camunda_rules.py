@@ -47,7 +47,7 @@ def test_the_id_of_a_discarded_message_is_free_again(api):
 def test_a_job_type_is_any_text_or_expression_but_never_a_built_in_one(api):
     """BPMN, "Service tasks", "Task definition": the type is a static value or an expression."""
     client = api.client()
-    (warning,) = upload(client, bundle(own().service_task("work", "plan.sumbit").end())).json["warnings"][-1:]
+    (warning,) = upload(client, bundle(own().service_task("work", "plan_submit").end())).json["warnings"][-1:]
     assert warning["code"] == "similar_job_type"
     assert "`plan.submit`" in warning["detail"]
     deploy(client, own().service_task("work", "=kind").end())

@@ -9,7 +9,7 @@ from tests.web.api.test_statutory import ANSWER, FORM, deploy, own
 __all__ = ["api"]
 
 GOVERNOR = f"governor@{OWN}"
-INITIAL = {"unit": OWN, "who": GOVERNOR}
+INITIAL = {"unit": OWN, "who": GOVERNOR, "amount": True}  # The number 1 must not pass for this amount.
 CHOICE = {"who": DESK}
 
 
@@ -40,6 +40,8 @@ def test_no_command_changes_the_variable_that_names_the_signer(api):
     (task,) = search(client, "user-tasks", elementId="sign")
     assert task["candidateGroups"] == [GOVERNOR]
     assert api.engine.variables(instance.id).items() >= {"n": 1, "number": 7}.items()
+    received = [entry for entry in api.engine.history(instance.id) if entry.kind.endswith("_received")]
+    assert [entry.details["ignored"] for entry in received] == [["who"]] * 3
 
     start(client, "own", variables=INITIAL)
     assert report(client, activate(client)[0], "completion", variables=CHOICE) == 204
@@ -53,10 +55,14 @@ def test_a_variable_that_leads_to_the_signer_is_protected_too(api):
     api.engine.deploy(signed(own("signing")))
     api.engine.deploy(signed(process("listening").start(signal="filed")))
     api.engine.deploy(bundle(filing("child").end()))
+    api.engine.deploy(bundle(own("receiver").catch("hear", signal="sent").end()))
+    api.engine.deploy(signed(own("caller").call("call", "receiver", outputs={"who": "=amount"})))
     by_size = f'=if size = "large" then "{GOVERNOR}" else "{DESK}"'
     for resources in (
         signed(filing(outputs={"who": "=amount"})),
         signed(filing().script("copy", "=amount", "case.signer"), "=case.signer"),
+        bundle(filing().throw("tell", signal="sent").end()),
+        signed(filing(), "=signers[loopCounter]", each="=amount"),
         signed(filing(), each="=amount", item="who"),
         signed(filing().decide("weigh", "size", "size"), by_size) | {"size.dmn": files()["size.dmn"]},
         signed(own().call("call", "child", outputs={"who": "=amount"})),
@@ -68,3 +74,14 @@ def test_a_variable_that_leads_to_the_signer_is_protected_too(api):
         (job,) = activate(client)
         assert "'amount'" in post(client, f"jobs/{job['jobKey']}/completion", 403, variables={"amount": 1})["detail"]
         assert report(client, job, "completion", variables={"number": 7}) == 204
+
+
+def test_a_result_that_would_erase_the_signer_waits_for_an_administrator(api):
+    client = api.client(OWN)
+    api.engine.deploy(signed(own().service_task("file", "external.file", outputs={"who": "=approver"})))
+    instance = api.engine.start("own", INITIAL)
+    (job,) = activate(client)
+    assert "administrator must set" in post(client, f"jobs/{job['jobKey']}/completion", 403)["detail"]
+    api.engine.set_variables(instance.id, {"approver": DESK})
+    assert report(client, job, "completion", variables={"approver": DESK}) == 204
+    assert search(client, "user-tasks")[0]["candidateGroups"] == [DESK]

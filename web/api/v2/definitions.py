@@ -15,6 +15,7 @@ from web.api.v2.keys import Kind, id_of, key_of, missing
 from web.api.v2.responses import json_response
 from web.api.v2.search import search_response
 from web.core.composition import reading
+from web.core.http.downloads import download
 from workflows.administration.service_accounts.authentication import units_of
 
 _FIELDS: Final = {
@@ -55,8 +56,9 @@ def get_definition(key: str) -> Response:
 def get_definition_xml(key: str) -> Response:
     """Return a version's BPMN file. It is an attachment, so that no browser runs markup that it may contain."""
     with reading() as read:
-        xml = in_utf_8(read.deployments.xml(_find(read, key).record.id))
-    return Response(xml, mimetype="text/xml", headers={"Content-Disposition": "attachment"})
+        definition = _find(read, key).record
+        xml = in_utf_8(read.deployments.xml(definition.id))
+    return download(xml, definition.file, "text/xml")
 
 
 def _listed(_uow: UnitOfWork) -> list[Condition]:

@@ -160,7 +160,8 @@ class Office(RuleBasedStateMachine):
         number = f"m-{next(self.numbers)}"
         lasts = None if lives is None else dt.timedelta(minutes=lives)
         first = self.engine.correlate(name, key, {"key": key}, message_id=number, time_to_live=lasts)
-        assert self.engine.correlate(name, key, {"key": key}, message_id=number, time_to_live=lasts).id == first.id
+        second = self.engine.correlate(name, key, {"key": key}, message_id=number, time_to_live=lasts)
+        assert (second.id == first.id) == (first.state != "expired")
 
     @rule()
     def broadcast(self) -> None:

@@ -18,3 +18,8 @@ def element_instance_id(instance_id: int | str, token_id: str) -> int:
     else:
         number = _HASHED | int.from_bytes(hashlib.sha256(token_id.encode()).digest()) % _HASHED
     return int(instance_id) << _TOKEN_BITS | number
+
+
+def instance_id_in(element_id: int) -> int:
+    """Return the ID of the process instance that an element instance ID belongs to."""
+    return element_id >> _TOKEN_BITS

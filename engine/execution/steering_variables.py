@@ -7,7 +7,8 @@ steps, so it can find more variables than really matter. It does not follow the 
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping
+from functools import cache
 from typing import Final
 
 from sqlalchemy import select
@@ -15,9 +16,10 @@ from sqlalchemy import select
 from engine import codec
 from engine.bpmn.hardened_xml import parse_any
 from engine.bpmn.limits import Limits
-from engine.bpmn.model import Element, ElementKind, EventKind, Expression, Process
+from engine.bpmn.model import Element, ElementKind, EventDefinition, EventKind, Expression, Process
 from engine.execution.tenants import calling_processes, protected
 from engine.execution.transaction import Run, Transaction
+from engine.feel import compile_expression
 from engine.interpreter.expressions import names_in
 from engine.store import DecisionRow, DefinitionRow, ResourceRow
 
@@ -30,6 +32,8 @@ def steering_variables(run: Run, written: Collection[str]) -> set[str]:
     processes = _related_processes(run)
     elements = [element for process in processes for element in process.elements.values()]
     names = {name for element in elements for choice in _choices(run.tx, element) for name in names_in(choice)}
+    if names:
+        names |= {name for process in processes for control in _repetitions(process) for name in names_in(control)}
     assignments = [assignment for process in processes for assignment in _assignments(process)]
     decisions = {element.decision for element in elements if element.decision}
     candidates = {*written, *(_root(target) for target, _source in assignments if target)}
@@ -48,9 +52,37 @@ def steering_variables(run: Run, written: Collection[str]) -> set[str]:
 
 def steering_results(element: Element, steering: set[str]) -> set[str]:
     """Return the names in a task's result that reach a steering variable. Output mappings discard the others."""
-    if not element.outputs or element.brings_all or element.multi_instance:
+    if not element.outputs or element.brings_all or element.multi_instance or element.keeps:
         return steering
     return {name for output in element.outputs if _may_set(output.target, steering) for name in names_in(output.source)}
+
+
+def unset_sources(element: Element, steering: set[str], variables: Mapping[str, object]) -> list[str]:
+    """Return the missing variables from which a task's output mappings would compute a steering variable."""
+    known = set(variables)
+    missing = []
+    for output in element.outputs:
+        if output.source.is_feel and _may_set(output.target, steering):
+            unset = compile_expression(output.source.text).without_value(variables)
+            missing += [name for name, _position in unset if _root(name) not in known]
+        known.add(_root(output.target))
+    return missing
+
+
+def _repetitions(process: Process) -> Iterator[Expression | None]:
+    """Yield the expressions that say how often a call, or a task with computed people, takes place."""
+    for element in process.elements.values():
+        task = element.user_task
+        people = (task.assignee, task.candidate_groups, task.candidate_users) if task else ()
+        enclosing = element if element.call or any(map(names_in, people)) else None
+        while enclosing is not None:
+            if loop := enclosing.multi_instance:
+                yield from (loop.input_collection, loop.cardinality, loop.completion_condition)
+            if enclosing.standard_loop:
+                yield enclosing.standard_loop.condition
+            if enclosing.ad_hoc:
+                yield from (enclosing.ad_hoc.active_elements, enclosing.ad_hoc.completion_condition)
+            enclosing = process.elements.get(enclosing.scope)
 
 
 def _choices(tx: Transaction, element: Element) -> Iterator[Expression | None]:
@@ -79,35 +111,46 @@ def _assignments(process: Process) -> Iterator[tuple[str | None, Expression | No
 def _related_processes(run: Run) -> list[Process]:
     """Return the instance's process, its callers, and every version to which these can pass variables."""
     tx = run.tx
-    pending = [run.deployed.process, *calling_processes(tx, run.parent_id)]
-    related = []
-    versions: dict[int, str] | None = None
+    related = [run.deployed.process, *calling_processes(tx, run.parent_id)]
+    # The callers of a process that a message reaches are unknown, so all versions that can call it count.
+    pending = [(process, False) for process in related]
+    seen: set[tuple[int, bool]] = set()
+    versions = cache(lambda: tx.connection.execute(select(DefinitionRow.id, DefinitionRow.key)).all())
+    protected_ids = set(protected(tx))
     while pending:
-        process = pending.pop()
-        related.append(process)
-        calls = [element.call.process_id for element in process.elements.values() if element.call]
+        process, has_unknown_callers = pending.pop()
+        calls = _calls(process)
         sent = list(_event_names(process, sends=True))
-        if not calls and not sent:
-            continue
-        if versions is None:
-            versions = {row.id: row.key for row in tx.connection.execute(select(DefinitionRow.id, DefinitionRow.key))}
-        for definition_id, process_id in list(versions.items()):
-            is_reachable = process_id not in protected(tx) or process.id in protected(tx)
+        for definition_id, process_id in versions() if calls or sent or has_unknown_callers else ():
+            is_reachable = process_id not in protected_ids or process.id in protected_ids
             is_called = any(_may_be(call, process_id) for call in calls if is_reachable or not call.is_feel)
-            if is_called or (sent and is_reachable):
-                other = tx.models.get(tx.connection, definition_id).process
-                if is_called or _receives(other, sent):
-                    del versions[definition_id]
-                    pending.append(other)
+            if not (is_called or (is_reachable and (sent or has_unknown_callers))):
+                continue
+            other = tx.models.get(tx.connection, definition_id).process
+            is_caller = has_unknown_callers and any(_may_be(call, process.id) for call in _calls(other))
+            is_separate = is_caller or _receives(other, sent)
+            if (is_called or is_separate) and (definition_id, is_separate) not in seen:
+                seen.add((definition_id, is_separate))
+                related.append(other)
+                pending.append((other, is_separate))
     return related
+
+
+def _calls(process: Process) -> list[Expression]:
+    return [element.call.process_id for element in process.elements.values() if element.call]
 
 
 def _event_names(process: Process, *, sends: bool) -> Iterator[Expression]:
     for element in process.elements.values():
+        events: list[EventDefinition] = []
         if (element.kind in _SENDERS) == sends:
-            messages = (element.message, *(event.message for event in element.events))
-            yield from (message.name for message in messages if message)
-            yield from (event.name for event in element.events if event.kind is EventKind.SIGNAL and event.name)
+            events += element.events
+            if element.message:
+                yield element.message.name
+        if sends and (loop := element.multi_instance):
+            events += filter(None, (loop.none_event, loop.one_event, *(event for _when, event in loop.complex_events)))
+        yield from (event.message.name for event in events if event.message)
+        yield from (event.name for event in events if event.kind is EventKind.SIGNAL and event.name)
 
 
 def _receives(process: Process, sent: Collection[Expression]) -> bool:
