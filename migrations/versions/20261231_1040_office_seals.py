@@ -6,7 +6,7 @@ import sqlalchemy as sa
 from alembic import op
 
 revision = "20261231_1040"
-down_revision = "20261231_1037"
+down_revision = "20261231_1038"
 branch_labels = None
 depends_on = None
 
