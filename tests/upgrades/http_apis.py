@@ -171,6 +171,11 @@ def _call_v2(client, product):
     review = start("review", tenantId=OWN)
     client.call("POST", "process-instances/search")
     client.call("GET", f"process-instances/{review}")
+    definition = client.call("POST", "process-definitions/search")["items"][0]["processDefinitionKey"]
+    client.call("GET", f"process-definitions/{definition}")
+    client.call("GET", f"process-definitions/{definition}/xml")
+    element = client.call("POST", "element-instances/search")["items"][0]["elementInstanceKey"]
+    client.call("GET", f"element-instances/{element}")
     client.call("PUT", f"element-instances/{review}/variables", variables={"note": "x"})
     client.call("POST", "variables/search", filter={"processInstanceKey": review})
     task = client.call("POST", "user-tasks/search")["items"][0]["userTaskKey"]
