@@ -79,7 +79,7 @@ def _describe(document: SealedDocument | None, refusal: SealRefused | None) -> N
         return
     statement = document.statement
     certificate = document.certificate
-    say(f"Plan: {statement.title} ({statement.unit}), edition {statement.edition or '-'}")
+    say(f"Document: {statement.title} ({statement.unit}), edition {statement.edition or '-'}")
     label = "Signed by" if statement.is_signed else "Issued without a signature by"
     say(f"{label}: {statement.signer}, {statement.capacity}, at {statement.signed_at:%Y-%m-%d %H:%M} UTC")
     say(f"Key: {document.key_state}, valid from {certificate.valid_from.date()} to {certificate.valid_until.date()}")

@@ -11,7 +11,9 @@ MESSAGES: Final = {
     "document_too_large": _l("The file or its embedded data is too large. Ask the sender for a smaller document."),
     "document_unreadable": _l("The file is not a PDF, or it is damaged. Ask the sender for the original file."),
     "document_encrypted": _l("The PDF is encrypted. Ask the sender for the original file, which has no password."),
-    "document_unsealed": _l("The PDF has no office seal. Ask the sender for the sealed file, not a scan or a copy."),
+    "document_unsealed": _l(
+        "The PDF has no office seal. Scans and enclosures never have one, so use the sealed letter or plan itself."
+    ),
     "document_altered": _l("The PDF was changed after it was sealed. Ask the sender for the original file."),
     "document_later_addition": _l(
         "A visible or broken signature was added after the seal. Ask the sender for the file without it."

@@ -104,4 +104,6 @@ class OfficeSeal:
                 raise KeyRefused(f"Expected a certificate that is valid today, but this one is {state}.")
             if operator:
                 record_key_change(uow, key.fingerprint, state, operator)
+            # The file is replaced last. If the commit then fails, `sealer` records the new key when it is first used.
+            uow.session.flush()
             key.write(self.key_file)

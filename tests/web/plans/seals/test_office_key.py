@@ -182,3 +182,15 @@ def test_auditors_see_the_operators_key_changes(product, command, seal):
 
     for text in ("Office key installed", "Key withdrawn", grouped(fingerprint), operator_name()):
         assert text in page
+
+
+def test_a_rotation_that_the_database_refuses_keeps_the_old_key(sqlite_url, tmp_path):
+    command = Command(sqlite_url, tmp_path)
+    command("documents", "key", "create")
+    key_file = Settings(data_dir=tmp_path).office_key_file
+    old_key = key_file.read_bytes()
+    with closing(open_engine(sqlite_url)) as engine, engine.unit_of_work() as uow:
+        uow.session.connection().exec_driver_sql("DROP TABLE seal_key_change")
+
+    assert command("documents", "key", "create", "--replace").exit_code != 0
+    assert key_file.read_bytes() == old_key

@@ -222,7 +222,8 @@ def _statement(read: UnitOfWork, letter: Occasion) -> Statement | None:
         return None
     number = edition_of(read, letter)
     edition = find_edition(read.session, letter.document, number) if number else None
-    return statement_of(read.session, letter.document, edition, letter.by, letter.at)
+    statement = statement_of(read.session, letter.document, edition, letter.by, letter.at)
+    return replace(statement, title=f"{SORTS[letter.kind].name} {statement.title}")
 
 
 def wording_of(read: UnitOfWork, it: Occasion) -> tuple[Said, list[Block]]:
