@@ -7,7 +7,7 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 MESSAGES: Final = {
-    "findings_block": _l("The content has findings that block this step. They are listed above the form."),
+    "findings_block": _l("The content has findings that block this step. Fix or answer them in the plan's findings."),
     "fix_refused": _l("Some values are invalid. Correct them and save again."),
     "finding_gone": _l("This finding was fixed, changed or answered in the meantime. Check the current list."),
     "node_refused": _l("This target cannot be chosen for the plan. Choose one from the list."),

@@ -345,6 +345,7 @@ def test_no_column_of_bytes_but_state_and_hashes_is_searched_in_vain(product: Pr
         "paper_earlier_book.pdf",
         "paper_earlier_book.docx",
         "paper_public_book.pdf",
+        "plan_issued_file.pdf",  # a print of its `data` column, which is searched
         "paper_letter.pdf",  # stays by law, like minutes that were uploaded
         "paper_letter.docx",
         "paper_letterhead.emblem",

@@ -79,7 +79,8 @@ def test_signing_seals_the_letter_and_the_book(drafting, papers, typeset_letters
     statement = statement_in(drafting, letter)
     assert (statement.unit, statement.edition, statement.signed_at) == ("TH-52", 1, signed_at)
     assert statement.capacity == "ผู้ว่าราชการจังหวัดลำปาง"
-    assert statement_in(drafting, download(planner, f"{papers}/book-pdf")) == statement
+    of_book = statement_in(drafting, download(planner, f"{papers}/book-pdf"))
+    assert replace(of_book, title=f"หนังสือนำส่งแผน {of_book.title}") == statement
     for text in (typeset_letters[0], said_in(download(planner, f"{papers}/book-docx"))):
         assert [part for part in (statement.signer, statement.capacity, SEALED) if part not in text] == []
     assert UNSEALED in said_in(download(planner, f"{LETTERS}/submission.docx"))

@@ -12,6 +12,8 @@ ROUTES = {
     "v1.withdraw_submission": CHANGES_STATE,
     "v2.evaluate_decision": READS,
     "v2.deploy": NoOverwrite("It adds versions of definitions, and the earlier versions stay."),
+    "v2.search_definitions": READS,
+    "v2.search_elements": READS,
     "v2.search_incidents": READS,
     "v2.resolve_incident": CHANGES_STATE,
     "v2.start_instance": ADDS,
