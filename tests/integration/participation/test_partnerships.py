@@ -93,7 +93,7 @@ def test_the_owner_is_reminded_and_a_withdrawn_delivery_reopens_its_task(office)
     following = office.task("follow_commitment")
     assert list(following.candidate_groups) == ["agency@TH-55-A1"]
     assert day_of(following.due_at) == made.commitments[0].due_on
-    for days in (12, 10):
+    for days in (12, 11):  # to a working day, because no reminder is sent on a holiday
         office.clock.advance(days=days)
         office.engine.run_due()
     with office.engine.reading() as read:

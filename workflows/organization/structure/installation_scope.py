@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 
 from engine import Actor, Prepared
 from workflows.core.calendar import day_of
+from workflows.core.database.read_cache import once_per_reading
 from workflows.core.errors import DomainError
 from workflows.organization.geography import NATION, clusters, province_of, provinces, provinces_around
 from workflows.organization.models import Adoption, Holding, Position, ScopeChange, covers
@@ -31,6 +32,7 @@ class UnknownScope(DomainError):
     code = "unknown_scope"
 
 
+@once_per_reading
 def served(session: Session) -> str:
     """Return the code of the province or cluster that the installation serves, or `NATION`."""
     return _SERVED.scalar(session.connection(), {}) or NATION

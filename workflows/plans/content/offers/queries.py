@@ -18,10 +18,10 @@ from workflows.plans.content.objects.rows import read_file
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.storage.sealing import sealed_bytes
 from workflows.plans.data_requests.inputs import external_cluster, find_cluster
-from workflows.plans.editions.lifecycle import find_edition, last_number
+from workflows.plans.editions.lifecycle import find_edition, last_edition
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import ClusterInput, Document, Edition
-from workflows.plans.states import FINAL_STATES, InputState, Level
+from workflows.plans.states import FINAL_STATES, EditionState, InputState, Level
 
 
 class State(StrEnum):
@@ -164,8 +164,10 @@ def answered_otherwise(offers: Sequence[Offered], content: Content, item: Item[B
 
 def sealed_last(session: Session, cluster: Document) -> Edition | None:
     """Return the newest edition that no answer changes any more."""
-    last, is_draft = last_number(session, cluster)
-    return find_edition(session, cluster, last - is_draft) if last - is_draft else None
+    last = last_edition(session, cluster)
+    if last is None or last.state != EditionState.DRAFT:
+        return last
+    return find_edition(session, cluster, last.number - 1) if last.number > 1 else None
 
 
 def held_in(session: Session, cluster: Document, items: Iterable[Item[Body]]) -> list[Offered]:
