@@ -16,6 +16,7 @@ _LINES: Final = (Path(__file__).parents[1] / "extended.txt").read_text("utf-8").
 RULES: Final = tuple(line for line in _LINES if line and not line.startswith("#"))
 _EXTENDED: Final = tuple(rule for rule in RULES if not rule.startswith("!"))
 _CORE: Final = tuple(rule[1:] for rule in RULES if rule.startswith("!"))
+_SCENARIOS: Final = ("tests/acceptance/", "tests/upgrades/", "tests/web/")
 _OTHER_COMMAND: Final = {"core": "make test-extended", "extended": "make test"}
 _collected: Final[Counter[str]] = Counter()  # the same in every worker, so it is not added up
 
@@ -38,11 +39,30 @@ def is_listed(test: str) -> bool:
     return test.startswith(_EXTENDED) and not test.startswith(_CORE)
 
 
+def unsampled_scenarios(tests: set[str]) -> set[str]:
+    """Return the PostgreSQL runs of scenarios that this run leaves out. Each also runs on SQLite.
+
+    Every module keeps a quarter of them, and at least one. Both suites then fit into the time limit of CI.
+    """
+    modules: dict[str, list[str]] = {}
+    for test in sorted(tests):
+        name, _, case = test.partition("[")
+        on_sqlite = f"{name}[{case.replace('postgresql', 'sqlite')}"
+        if test.startswith(_SCENARIOS) and "postgresql" in case and on_sqlite in tests:
+            modules.setdefault(name.partition("::")[0], []).append(test)
+    left_out = set()
+    for module, repeats in modules.items():
+        left_out |= set(repeats) - set(turns.in_turn(repeats, module, every=4))
+    return left_out
+
+
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     """Keep the chosen suite. Long modules come first, so that no worker is left alone with one at the end."""
     _collected["sampled"] = turns.counts["cases"]
     repeats = set() if turns.IN_FULL else set(_repeating_sql(items))
+    scenarios = unsampled_scenarios({item.nodeid for item in items if item not in repeats})
+    repeats |= {item for item in items if item.nodeid in scenarios}
     turns.counts.clear()
     suite = config.getoption("suite")
     other = {item for item in items if suite not in {None, _suite_of(item)}} - repeats
