@@ -63,7 +63,10 @@ def test_a_full_run_leaves_nothing_out(monkeypatch):
 
 def test_only_scenarios_that_also_run_on_sqlite_are_sampled_on_postgresql(monkeypatch):
     repeats = {f"tests/web/test_a.py::test_{number}[postgresql]" for number in range(8)}
-    kept = {"tests/web/test_b.py::test_alone[postgresql]", *(test.replace("web", "integration") for test in repeats)}
+    kept = {
+        "tests/web/test_b.py::test_alone[postgresql]",
+        *(test.replace("web", "integration/engine") for test in repeats),
+    }
     on_sqlite = {test.replace("postgresql", "sqlite") for test in repeats | kept}
     tests = repeats | kept | on_sqlite | {"tests/web/test_a.py::test_only_there[postgresql]"}
 

@@ -16,7 +16,8 @@ _LINES: Final = (Path(__file__).parents[1] / "extended.txt").read_text("utf-8").
 RULES: Final = tuple(line for line in _LINES if line and not line.startswith("#"))
 _EXTENDED: Final = tuple(rule for rule in RULES if not rule.startswith("!"))
 _CORE: Final = tuple(rule[1:] for rule in RULES if rule.startswith("!"))
-_SCENARIOS: Final = ("tests/acceptance/", "tests/upgrades/", "tests/web/")
+_SCENARIOS: Final = ("tests/acceptance/", "tests/integration/", "tests/upgrades/", "tests/web/")
+_STORAGE: Final = ("tests/integration/core/", "tests/integration/engine/")
 _OTHER_COMMAND: Final = {"core": "make test-extended", "extended": "make test"}
 _collected: Final[Counter[str]] = Counter()  # the same in every worker, so it is not added up
 
@@ -48,7 +49,12 @@ def unsampled_scenarios(tests: set[str]) -> set[str]:
     for test in sorted(tests):
         name, _, case = test.partition("[")
         on_sqlite = f"{name}[{case.replace('postgresql', 'sqlite')}"
-        if test.startswith(_SCENARIOS) and "postgresql" in case and on_sqlite in tests:
+        if (
+            test.startswith(_SCENARIOS)
+            and not test.startswith(_STORAGE)
+            and "postgresql" in case
+            and on_sqlite in tests
+        ):
             modules.setdefault(name.partition("::")[0], []).append(test)
     left_out = set()
     for module, repeats in modules.items():
