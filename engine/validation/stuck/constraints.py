@@ -33,7 +33,9 @@ class Solution:
 
 def related(constraints: Collection[Node], to: Iterable[Node]) -> frozenset[Node]:
     """Return the constraints that share a symbol with these expressions, directly or through each other."""
-    symbols = {symbol for node in to for symbol in symbols_in(node)} if constraints else set()
+    if not constraints:
+        return frozenset()
+    symbols = {symbol for node in to for symbol in symbols_in(node)}
     found = {one for one in constraints if reads_clock(one)}
     while more := [one for one in constraints if one not in found and not symbols.isdisjoint(symbols_in(one))]:
         found.update(more)

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import lru_cache
 
 from engine.feel.tree import Conjunction, Literal, Name, Node
 from engine.validation.stuck.constraints import related, solve
-from engine.validation.stuck.symbols import Origin, Symbol, negated, substituted, symbols_in, variables_in
+from engine.validation.stuck.symbols import Origin, Symbol, external, negated, substituted, symbols_in, variables_in
 
 Answer = tuple[Symbol, object]
 
@@ -24,20 +25,20 @@ class Data:
     def value(self, expression: Node) -> Node:
         """Evaluate an expression as far as possible. A variable that nothing has set is external data."""
         known = dict(self.variables)
-        values = tuple((Name(name), known.get(name) or Symbol(name)) for name in sorted(variables_in(expression)))
+        values = tuple((Name(name), known.get(name) or external(name)) for name in sorted(variables_in(expression)))
         return substituted(expression, values)
 
     def updated(self, values: Mapping[str, Node]) -> Data:
         """Return the data with these variables set."""
-        return replace(self, variables=tuple(sorted({**dict(self.variables), **values}.items()))) if values else self
+        return self._with_variables(tuple(sorted({**dict(self.variables), **values}.items()))) if values else self
 
     def only(self, keep: Callable[[str], bool]) -> Data:
         """Return the data without the other variables."""
-        return replace(self, variables=tuple(item for item in self.variables if keep(item[0])))
+        return self._with_variables(tuple(item for item in self.variables if keep(item[0])))
 
     def constrained(self, *constraints: Node) -> Data:
         """Return the data with further constraints."""
-        return replace(self, constraints=self.constraints.union(constraints))
+        return Data(self.variables, self.constraints.union(constraints), self.certain, self.answers)
 
     def uncertain(self) -> Data:
         """Return the data of a path that may be impossible."""
@@ -56,7 +57,10 @@ class Data:
             (name, substituted(node, ((symbol, value),)) if symbol in symbols_in(node) else node)
             for name, node in self.variables
         )
-        return replace(self, variables=variables)
+        return self._with_variables(variables)
+
+    def _with_variables(self, variables: tuple[tuple[str, Node], ...]) -> Data:
+        return Data(variables, self.constraints, self.certain, self.answers)
 
 
 @dataclass(frozen=True, slots=True)
@@ -111,19 +115,34 @@ def _results(branch: Branch, position: int, value: Node) -> Iterator[Branch]:
     if isinstance(value, Literal):
         yield holds if value.value is True else replace(branch, failed=value.value is not False)
         return
-    context = related(branch.data.constraints.union(branch.assumed), [value])
-    both = ((branch, negated(value)), (holds, value))
-    possible = [(result, constraint) for result, constraint in both if solve(context | {constraint}) is not None]
-    for result, constraint in possible:
+    possible = _possible(value, branch.data.constraints, branch.assumed)
+    for is_true, constraint in possible:
+        result = holds if is_true else branch
         is_implied = len(possible) == 1
         yield replace(result, assumed=(*branch.assumed, constraint), narrows=branch.narrows or not is_implied)
 
 
+@lru_cache(maxsize=1024)
+def _possible(test: Node, constraints: frozenset[Node], assumed: tuple[Node, ...]) -> tuple[tuple[bool, Node], ...]:
+    """Return the results that a test can still have, each with the constraint that it adds."""
+    context = related(constraints.union(assumed), [test])
+    both = ((False, negated(test)), (True, test))
+    return tuple((result, constraint) for result, constraint in both if solve(context | {constraint}) is not None)
+
+
+@lru_cache(maxsize=1024)
+def _grouped(assumptions: tuple[Node, ...]) -> tuple[Node, ...]:
+    """Return one conjunction for each group of assumptions that share symbols."""
+    groups = dict.fromkeys(related(assumptions, [assumption]) | {assumption} for assumption in assumptions)
+    return tuple(Conjunction(tuple(node for node in assumptions if node in group)) for group in groups)
+
+
 def _concluded(branch: Branch, *, first_only: bool) -> Branch:
     """Add a branch's assumptions to its data, as one constraint for each group that shares symbols."""
+    if not branch.narrows:
+        return branch
     data = branch.data
-    for group in {related(branch.assumed, [one]) | {one} for one in branch.assumed if branch.narrows}:
-        constraint = Conjunction(tuple(one for one in branch.assumed if one in group))
+    for constraint in _grouped(branch.assumed):
         earlier = related(data.constraints, [constraint])
         solution = solve(earlier | {constraint})
         # An alternative that somebody has drawn can be taken, unless the path so far says something about its data.

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Sequence
+from functools import lru_cache
 from itertools import islice
 from typing import Final
 
@@ -13,7 +14,18 @@ from engine.validation.reachability import entries_of
 from engine.validation.stuck.constraints import related
 from engine.validation.stuck.data import Data, branches
 from engine.validation.stuck.steps import Assignment, Graph, Step, root_of
-from engine.validation.stuck.symbols import NULL, REST, TESTS, UNKNOWN, Origin, Symbol, parsed, symbols_in, variables_in
+from engine.validation.stuck.symbols import (
+    NULL,
+    REST,
+    TESTS,
+    UNKNOWN,
+    Origin,
+    Symbol,
+    external,
+    parsed,
+    symbols_in,
+    variables_in,
+)
 
 MAX_BRANCHES: Final = 256
 _MAX_VALUES: Final = 24  # of one assignment that reads its own target, such as a counter
@@ -30,8 +42,15 @@ def trimmed(data: Data, live: Collection[str]) -> Data:
         outcomes = (item for item in data.variables if any(symbol.is_outcome for symbol in symbols_in(item[1])))
         data = Data(tuple(outcomes), certain=False)
     variables = tuple(item for item in data.variables if item[0] in live or _SAVED in item[0])
-    constraints = data.constraints and related(data.constraints, [*dict(variables).values(), *map(Symbol, live)])
+    constraints = data.constraints and _live_constraints(data.constraints, variables, frozenset(live))
     return Data(variables, constraints, data.certain)
+
+
+@lru_cache(maxsize=1024)
+def _live_constraints(
+    constraints: frozenset[Node], variables: tuple[Assignment, ...], live: frozenset[str]
+) -> frozenset[Node]:
+    return related(constraints, [*dict(variables).values(), *map(external, live)])
 
 
 def without_saved(data: Data) -> Data:
@@ -68,6 +87,8 @@ class Effects:
 
     def enter(self, step: Step, data: Data) -> list[Data]:
         """Open the step's own scope and apply its input mappings."""
+        if step.keeps_data:
+            return [data]
         saved = {f"{step.key}{_SAVED}{name}": value for name, value in data.variables if _is_local(step, name)}
         found = self._assign_all(step, [data.updated(saved)], step.inputs)
         if step.called is None or step.element.call is None:
@@ -79,6 +100,8 @@ class Effects:
 
     def leave(self, step: Step, data: Data, *, completed: bool = True) -> list[Data]:
         """Apply the step's results and output mappings, and close its scope."""
+        if step.keeps_data:
+            return [data]
         if step.called:
             unset, own = self.initial(step.called), dict(data.variables)
             data = data.updated({n: v for n, v in _saved(step, data).items() if own.get(n) in (None, unset.get(n))})

@@ -26,7 +26,7 @@ def departures(step: Step, state: State) -> Iterator[Move]:
     if element.kind is ElementKind.EVENT_BASED_GATEWAY and element.event_gateway_type != "Parallel":
         data = data.uncertain() if step.delay > 1 and state.tokens else data
         yield from (_along(step, [flow], state, data) for flow in element.outgoing)
-    elif element.kind is ElementKind.PARALLEL_GATEWAY or not step.flows:
+    elif element.kind is ElementKind.PARALLEL_GATEWAY or step.is_unconditional:
         yield _along(step, element.outgoing, state, data)
     else:
         default = [flow for flow in element.outgoing if flow == element.default_flow]

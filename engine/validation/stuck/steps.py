@@ -17,7 +17,7 @@ from engine.validation.dead_joins import check_dead_joins
 from engine.validation.reachability import entries_of
 from engine.validation.report import Report
 from engine.validation.stuck.fields import Field, fields_of
-from engine.validation.stuck.symbols import Symbol, parsed, parsed_condition, variables_in
+from engine.validation.stuck.symbols import TRUE, Symbol, parsed, parsed_condition, variables_in
 
 Assignment = tuple[str, Node]
 THROWN: Final = frozenset({EventKind.ERROR, EventKind.ESCALATION, EventKind.CANCEL})
@@ -103,6 +103,7 @@ class Step:
         self.is_join = element.kind in _JOINS and len(element.incoming) > 1
         self.flows = [flow for flow in element.outgoing if flow != element.default_flow]
         self.conditions = [parsed_condition(graph.process.flows[flow].condition) for flow in self.flows]
+        self.is_unconditional = not self.flows or (len(element.outgoing) == 1 and self.conditions == [TRUE])
         self.inputs = list(self._inputs())
         self.results = list(self._results())
         self.outputs = [(one.target, parsed(one.source)) for one in element.outputs]
@@ -133,6 +134,8 @@ class Step:
 
     def fields_for(self, variables: frozenset[str]) -> list[Field]:
         """Return the form fields that can affect these variables."""
+        if not self.fields:
+            return []
         keys = set(variables if self.exports_results else ())
         keys.update(*(variables_in(value) for target, value in self.outputs if root_of(target) in variables))
         keys.update(*(variables_in(test) for one in self.fields for test in one.hidden_if))
@@ -255,6 +258,13 @@ class Step:
             or any(one and one.result_as == "variables" for one in (element.script, element.decision))
             or any(event.kind in _SENT | THROWN for event in self.catches)
         )
+
+    @cached_property
+    def keeps_data(self) -> bool:
+        """Whether the step leaves all variables as they are, as most gateways and events do."""
+        element = self.element
+        assigns = self.inputs or self.fields or self.results or self.outputs or self.has_undeclared_results
+        return not (assigns or element.call or element.multi_instance or element.standard_loop or element.ad_hoc)
 
     @cached_property
     def collection(self) -> str:

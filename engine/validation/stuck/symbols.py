@@ -9,6 +9,8 @@ from enum import Enum, auto
 from functools import lru_cache
 from typing import Any, Final
 
+from typing_extensions import override
+
 from engine.bpmn.model import Expression
 from engine.feel import FeelError, compile_expression, tree
 from engine.feel.builtins import BUILTINS
@@ -58,6 +60,11 @@ class Symbol(Name):
     required: bool = False
     is_outcome: bool = False
 
+    @override
+    def __hash__(self) -> int:
+        """Hash only the fields that usually differ, because the search hashes symbols at every move."""
+        return hash((self.name, self.writer, self.visit))
+
 
 UNKNOWN: Final = Symbol("", Origin.UNKNOWN)
 
@@ -80,6 +87,12 @@ def parsed_condition(expression: Expression | None) -> Node:
     if expression is None:
         return TRUE
     return parsed(expression) if expression.is_feel else Literal(expression.text.strip() == "true")
+
+
+@lru_cache(maxsize=4096)
+def external(name: str) -> Symbol:
+    """Return the value of a variable that no step has set."""
+    return Symbol(name)
 
 
 def negated(node: Node) -> Node:

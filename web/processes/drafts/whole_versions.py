@@ -13,10 +13,12 @@ from flask_babel import lazy_gettext as _l
 from engine import Draft, DraftChanged, DraftNotEditable, DraftOvertaken, DraftState, UnitOfWork
 from web.core.composition import composition, reading, transact
 from web.core.permissions.approvals import approve_draft
+from web.core.permissions.visibility import sight
 from web.processes.deadline_impact.page import impact_view
 from web.processes.deadline_impact.verdicts import Level
 from web.processes.drafts.approvers import approves_alone
 from web.processes.test_runs.scenarios import ScenariosChanged, require_scenarios
+from workflows.deadlines.impact.impact import meets_all_milestones
 
 _FOR_ANOTHER: Final = _l("Proposed. It is locked until a second person has reviewed it.")
 _FOR_ONESELF: Final = _l("Proposed. Check it, and approve it yourself at the end of this page.")
@@ -58,7 +60,10 @@ def _needs_review(draft: Draft) -> bool:
     with reading() as read:
         if read.proposals.grounds(draft.id):
             return True
-        return impact_view(read, read.drafts.bundles(draft.id)).summary.level is Level.MISSED
+        bundles = read.drafts.bundles(draft.id)
+        if meets_all_milestones(read, bundles, sight()):
+            return False
+        return impact_view(read, bundles).summary.level is Level.MISSED
 
 
 def _approve_alone(draft: Draft) -> Draft:

@@ -9,7 +9,7 @@ from flask_babel import gettext as _
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import DeploymentRejected, Draft, ProcessDefinition, UnitOfWork
+from engine import DeploymentRejected, Draft, ProcessDefinition, Severity, UnitOfWork
 from web.core.composition import Reading, composition, directory, reading
 from web.core.http.double_submit import key_of
 from web.core.http.request_limits import takes_files
@@ -24,6 +24,7 @@ from web.processes.drafts.whole_versions import hand_in
 from web.processes.text.findings import ToldProblem, told_all
 from web.processes.versions.page import author_of
 from workflows.organization.roles import ADMINISTRATOR
+from workflows.processes.deploy_rules.required_steps import NEED_GROUNDS
 from workflows.simulation.test_runs.scenarios import take_over_scenarios
 
 _OTHERS_TOLD = 20
@@ -45,11 +46,13 @@ def deploy_submit() -> tuple[str, int] | Response:
     seen = request.form.get("seen", type=int)
     upload = read_upload(request.files.getlist("files"), seen=seen or 0, config=composition().engine.config)
     with reading() as read:
-        found = told_all(read.deployments.check_proposed(upload.files), upload.files) if not upload.errors else []
-        grounds = any(problem.needs_grounds for problem in found) or bool(upload.errors and request.form.get("grounds"))
+        problems = [] if upload.errors else read.deployments.check_proposed(upload.files)
+        needs_grounds = any(problem.rule in NEED_GROUNDS for problem in problems)
+        grounds = needs_grounds or bool(upload.errors and request.form.get("grounds"))
         form = proposal_form(read, request.form.to_dict(flat=False), grounds=grounds)
         if upload.errors or form.errors:
-            return _page(read, upload, form, found if any(problem.refuses for problem in found) else ()), 422
+            is_refused = any(problem.severity is Severity.ERROR for problem in problems)
+            return _page(read, upload, form, told_all(problems, upload.files) if is_refused else ()), 422
     said = said_in(form)
     key = key_of("upload", current_user.person_id, seen, said, upload.hashes) if seen is not None else None
 

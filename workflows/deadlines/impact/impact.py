@@ -16,7 +16,7 @@ from workflows.core.calendar import day_of, read_calendar
 from workflows.core.form_values import day
 from workflows.core.process_ids import ORDER
 from workflows.deadlines.impact.context import Context, CycleCalendars
-from workflows.deadlines.impact.critical_path import Timing
+from workflows.deadlines.impact.critical_path import Observed, Timing
 from workflows.deadlines.impact.diagrams import Library, definitions, shipped
 from workflows.deadlines.impact.expected_path import Diagram
 from workflows.deadlines.impact.history import History
@@ -75,6 +75,21 @@ def bundles_impact(read: UnitOfWork, bundles: Iterable[Bundle], sight: Sight | N
         return DraftImpact(reason=error.reason, reason_element=error.element)
 
 
+def meets_all_milestones(read: UnitOfWork, bundles: Iterable[Bundle], sight: Sight | None = None) -> bool:
+    """Return whether the drafted processes are known to miss no milestone on any basis.
+
+    This is quicker than `bundles_impact`, because it needs no slack, critical path or schedule of the version in force.
+    """
+    drafted = {bundle.process.id: bundle.process for bundle in bundles}
+    try:
+        for process in drafted.values():
+            Diagram(process).check()
+        calculation = _Calculation(read, drafted, sight)
+        return all(map(calculation.is_on_time, calculation.roots()))
+    except NotCalculable:
+        return False
+
+
 class _Calculation:
     def __init__(self, read: UnitOfWork, drafted: Mapping[str, Process], sight: Sight | None) -> None:
         self._read, self._drafted = read, drafted
@@ -87,16 +102,30 @@ class _Calculation:
         self._own = sorted({*drafted, *(one.key for one in definitions(read))} - set(ORDER))
 
     def impact(self) -> DraftImpact:
+        impacts = tuple(map(self._compare, self.roots()))
+        in_cycle = any(impact.process_id in ORDER for impact in impacts)
+        return DraftImpact(impacts, self._cycle.name if self._cycle and in_cycle else "")
+
+    def roots(self) -> Iterator[str]:
+        """Yield the processes whose schedules the draft affects."""
         plans = [PROVINCE] if self._unit in provinces() else [PROVINCE, CLUSTER]
-        found = []
         covered: set[str] = set()
         for root in [*plans, *self._own]:
             if used := self._drafted.keys() & self._used([root, *self._partners(root, self._after)]):
-                found.append(self._compare(root))
+                yield root
                 covered |= used
-        found += [self._compare(root) for root in self._drafted if root not in covered]
-        in_cycle = any(one.process_id in ORDER for one in found)
-        return DraftImpact(tuple(found), self._cycle.name if self._cycle and in_cycle else "")
+        yield from (root for root in self._drafted if root not in covered)
+
+    def is_on_time(self, root: str) -> bool:
+        """Return whether a process meets its milestones with the draft, on every basis."""
+        context = self._context(root)
+        targets = self._targets(root, context)
+        nodes, _last = self._network(root, self._after, context)
+        for basis in Basis:
+            observed = self._still_valid(self._history.durations(nodes, basis))
+            if (basis is Basis.DUE or observed) and _missed(Timing(nodes, context, targets, observed)):
+                return False
+        return True
 
     def _used(self, roots: Collection[str]) -> set[str]:
         """Return some processes and all that they call, directly or indirectly."""
@@ -180,8 +209,7 @@ class _Calculation:
             before = None
             with suppress(NotCalculable):
                 before = schedule_of(Timing(old, context, targets, observed), old_end) if old_end else None
-            unchanged = {key: days for key, days in observed.items() if self._keeps_due_date(*key)}
-            after = schedule_of(Timing(new, context, targets, unchanged), new_end)
+            after = schedule_of(Timing(new, context, targets, self._still_valid(observed)), new_end)
             cases = self._history.fewest_cases(observed)
             comparisons.append(Comparison(basis, before, after, _changes(before, after), cases))
         process = self._after.get(root)
@@ -189,6 +217,9 @@ class _Calculation:
         provisional = context.calendar.not_announced(context.start, max(one.after.end for one in comparisons))
         calls_draft = any(key != root and key in self._drafted for key in self._used([root]))
         return ProcessImpact(root, name, context.unit, context.start, tuple(comparisons), provisional, calls_draft)
+
+    def _still_valid(self, observed: Observed) -> Observed:
+        return {key: days for key, days in observed.items() if self._keeps_due_date(*key)}
 
     def _keeps_due_date(self, process_id: str, element_id: str) -> bool:
         """Return whether a task's history still applies. It says nothing about a due date that the draft changes."""
@@ -241,9 +272,14 @@ def _steps(timing: Timing) -> Iterator[tuple[Node, StepDates]]:
         yield node, StepDates(*node.key, node.name, source, start, end, between(start, end), due, latest, slack)
 
 
+def _missed(timing: Timing) -> set[Node]:
+    deadlines = timing.context.deadlines
+    return {node for node in timing.nodes if timing.end[node] > deadlines.get(node.milestone, dt.date.max)}
+
+
 def _milestones(timing: Timing, steps: Mapping[Node, StepDates]) -> Iterator[Milestone]:
     context = timing.context
-    missed = {node for node in timing.nodes if timing.end[node] > context.deadlines.get(node.milestone, dt.date.max)}
+    missed = _missed(timing)
     for code, name in CALENDAR_NAMES.items():
         nodes = [node for node in timing.nodes if node.milestone == code]
         if not nodes or code not in context.deadlines:

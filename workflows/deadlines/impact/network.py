@@ -43,10 +43,11 @@ class Network:
         self._library, self._context = library, context
         self._nodes: list[Node] = []
         self._listeners: list[tuple[str, _Scope]] = []
+        self._diagrams: dict[int, Diagram] = {}  # by the identity of the process, which the diagram keeps alive
 
     def add(self, process: Process, position: Position = ()) -> Node:
         """Add a process from its start or from a position, and return the node at which it ends."""
-        scope = _Scope(Diagram(process), process.id, self._context.variables, position)
+        scope = _Scope(self._diagram(process), process.id, self._context.variables, position)
         return self._unfold(scope, self._node(scope, None, {}))
 
     def keep_senders(self, message: str) -> None:
@@ -66,6 +67,11 @@ class Network:
                 if sender.sends == receiver.receives and receiver not in sender.ancestors():
                     receiver.after[sender], receiver.source = "", None
         return list(TopologicalSorter({node: node.after for node in self._nodes}).static_order())
+
+    def _diagram(self, process: Process) -> Diagram:
+        if id(process) not in self._diagrams:
+            self._diagrams[id(process)] = Diagram(process)
+        return self._diagrams[id(process)]
 
     def _node(self, scope: _Scope, element: Element | None, after: dict[Node, str]) -> Node:
         if len(self._nodes) >= MAX_NODES or len(scope.outer) > MAX_DEPTH:
@@ -198,7 +204,7 @@ class Network:
             called = position[0][0] if position else self._library.called(element, str(name))
             if called is None or here in scope.outer:
                 raise NotCalculable(Reason.UNKNOWN_CALL, element.name or element.id)
-            diagram, key = Diagram(called), called.id
+            diagram, key = self._diagram(called), called.id
         elif not diagram.children(element.id):
             return None
         variables = self._assign(scope.variables, {one.target: one.source for one in element.inputs}, diagram.ambiguous)

@@ -48,6 +48,8 @@ def lost_results(file: str, new: Version, in_force: Version) -> list[Problem]:
     gone = before.everywhere.keys() - now.everywhere.keys()
     unasked = {step: was - now.everywhere.keys() - now.own.get(step, set()) for step, was in before.own.items()}
     givers = {name: before.everywhere[name] for name in gone} | dict(_left_empty(new[0], before, now))
+    if not givers and not any(unasked.values()):
+        return []
     found: dict[tuple[str, str], Problem] = {}
     for element_id, line, place, text in expressions_read(*new):
         own, names = now.own.get(element_id, set()), names_read(text) if givers or unasked.get(element_id) else set()

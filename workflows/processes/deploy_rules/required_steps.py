@@ -17,6 +17,7 @@ from workflows.processes.definitions import flows_of, required_by
 from workflows.processes.deploy_rules.exemptions import Exemptions, shipped_ways
 from workflows.processes.deploy_rules.moved_steps import moved_steps
 from workflows.processes.deploy_rules.paths import Line, Ways
+from workflows.processes.deploy_rules.recent_findings import RecentFindings
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
@@ -81,12 +82,17 @@ MARK: Final = "saanphaen:requiredBy"
 _BASIS: Final = "saanphaen:legalBasis"
 _UNIT: Final = re.compile(r'@([\w-]*)"?((?:\s*\+\s*[^\s,\])]+)*)')
 _ROLE: Final = re.compile(r"(\w+)@")
+_RECENT: Final = RecentFindings()
 
 
 def required_steps(_session: Session | None, file: str, process: Process, in_force: Process | None) -> list[Problem]:
     """Return the steps that the law asks for, or that rest on one, and a new version goes without (ChangeRule)."""
     if in_force is None:
         return []
+    return _RECENT.get_or_check([process, in_force], file, lambda: _compare(file, process, in_force))
+
+
+def _compare(file: str, process: Process, in_force: Process) -> list[Problem]:
     laws = laws_of(in_force)
 
     def finding(rule: Rule, step: str, law: str, facts: Mapping[str, str]) -> Problem:

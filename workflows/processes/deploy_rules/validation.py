@@ -41,6 +41,7 @@ from workflows.processes.deploy_rules.outcomes import (
     OUTCOMES_ALIKE,
     Outcomes,
 )
+from workflows.processes.deploy_rules.recent_findings import checked_once
 from workflows.processes.deploy_rules.required_steps import LAW_RULES
 from workflows.processes.deploy_rules.shared_results import (
     ANSWERS_NOT_COLLECTED,
@@ -189,7 +190,7 @@ def definition_rules(
     """Return the domain's rules over these roles, handler types and contracts of shipped processes."""
     known = (KnownRoles(roles), KnownForms(), KnownHandlers(handlers), table_contracts, DeclaredSteps(contracts or {}))
     authority = (roles_that_are_there, decision_roles, fixed_units, outcomes_told_apart)
-    return (
+    rules: tuple[DefinitionRule, ...] = (
         *known,
         *authority,
         results_kept_apart,
@@ -198,6 +199,7 @@ def definition_rules(
         known_due_steps,
         common_era,
     )
+    return tuple(map(checked_once, rules))
 
 
 class KnownRoles:
