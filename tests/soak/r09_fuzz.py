@@ -64,6 +64,7 @@ class Senders:
         self._lock = threading.Lock()
         self.answers: Counter[int] = Counter()
         self.times: list[float] = []
+        self.slow_mutants: dict[int, float] = {}
 
     def send(self, number: int) -> None:
         """Send one mutant."""
@@ -78,6 +79,8 @@ class Senders:
         with self._lock:
             self.answers[answer.status] += 1
             self.times.append(took)
+            if took > _LONGEST:
+                self.slow_mutants[number] = round(took, 2)
             self._judge(number, answer)
 
     def _judge(self, number: int, answer: Answer) -> None:
@@ -103,8 +106,7 @@ def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:
                 tell(done, size.mutants)
         outcome.note(site.complaints())
     if size.judges_time:
-        slow = sum(took > _LONGEST for took in senders.times)
-        outcome.expect(slow == 0, f"{slow} answers took longer than {_LONGEST} s")
+        outcome.expect(not senders.slow_mutants, f"These mutants took longer than {_LONGEST} s: {senders.slow_mutants}")
     started, told = _start_what_was_taken(url, outcome)
     outcome.expect(len(senders.answers) > 1, f"all were answered alike: {dict(senders.answers)}")
     outcome.figure = (
