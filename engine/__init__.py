@@ -199,12 +199,13 @@ if TYPE_CHECKING:
 
 
 def __getattr__(name: str) -> Any:
+    """Import a lazily exported name on first use, and cache it in the module's globals."""
     if name not in _LATE:
         raise AttributeError(f"module 'engine' has no attribute {name!r}")
     import importlib
 
-    found = globals()[name] = getattr(importlib.import_module(_LATE[name].removeprefix("engine"), __name__), name)
-    return found
+    exported = globals()[name] = getattr(importlib.import_module(_LATE[name].removeprefix("engine"), __name__), name)
+    return exported
 
 
 __all__ = [

@@ -1,4 +1,4 @@
-"""Arguments of a wrong kind, which programs without types hand in, are told as such before anything is done."""
+"""Checks the argument types of public methods, so that untyped callers get an error before anything runs."""
 
 from __future__ import annotations
 
@@ -16,54 +16,58 @@ from engine.errors import InvalidArgument
 C = TypeVar("C", bound=type)
 
 _PLAIN: Final = (str, int, Path, dt.timedelta, dt.datetime, Iterable, NoneType)
-_TEXT_OR_NUMBER: Final = ("_id", "key", "after", "code")  # how the names of such arguments end
-_ANYTHING: Final = frozenset({"error"})  # is made a text, also an exception
+# Arguments with these suffixes accept `str` and `int`.
+_TEXT_OR_NUMBER: Final = ("_id", "key", "after", "code")
+_ANYTHING: Final = frozenset({"error"})  # `error` is converted to a string, so it may be an exception.
 
 
-def expect(name: str, value: object, kinds: tuple[type, ...]) -> None:
-    """Let a value pass that is of one of these kinds.
+def expect(name: str, value: object, allowed_types: tuple[type, ...]) -> None:
+    """Check that an argument has one of the allowed types.
 
     Raises:
-        InvalidArgument: It is not; the message names kinds, never the value.
+        InvalidArgument: The value has another type. The message names the types, but never the value.
     """
-    if isinstance(value, kinds):
+    if isinstance(value, allowed_types):
         return
-    wanted = " or ".join(kind.__name__ for kind in kinds if kind is not NoneType)
-    wanted = f"{'an' if wanted[0].lower() in 'aeiou' else 'a'} {wanted}"
+    expected = " or ".join(kind.__name__ for kind in allowed_types if kind is not NoneType)
+    expected = f"{'an' if expected[0].lower() in 'aeiou' else 'a'} {expected}"
     advice = "; hand in its `.id`" if name.endswith(("id", "after")) and hasattr(value, "id") else ""
-    raise InvalidArgument(f"Expected `{name}` as {wanted}, but got {type(value).__name__}{advice}.", argument=name)
+    raise InvalidArgument(f"Expected `{name}` as {expected}, but got {type(value).__name__}{advice}.", argument=name)
 
 
-def checks_arguments(verbs: C) -> C:
-    """Let the public methods of a class hold what they are given against their annotations."""
-    for name, verb in list(vars(verbs).items()):
-        if inspect.isfunction(verb) and not name.startswith("_"):
-            setattr(verbs, name, _checked(verb))
-    return verbs
+def checks_arguments(cls: C) -> C:
+    """Decorate a class so that its public methods check their arguments against their annotations."""
+    for name, method in list(vars(cls).items()):
+        if inspect.isfunction(method) and not name.startswith("_"):
+            setattr(cls, name, _checked(method))
+    return cls
 
 
-def _checked(verb: Callable[..., Any]) -> Callable[..., Any]:
-    parameters = inspect.signature(verb).parameters
+def _checked(method: Callable[..., Any]) -> Callable[..., Any]:
+    parameters = inspect.signature(method).parameters
 
     @cache
-    def kinds() -> dict[str, tuple[type, ...]]:
-        hints = get_type_hints(verb)
+    def resolve_types() -> dict[str, tuple[type, ...]]:
+        hints = get_type_hints(method)
         return {name: _kinds(parameters[name], hints[name]) for name in parameters.keys() & hints.keys() - _ANYTHING}
 
-    @wraps(verb)
-    def checked(*given: object, **named: object) -> object:
-        known = kinds()
-        for name, value in (*zip(parameters, given, strict=False), *named.items()):
-            if (wanted := known.get(name)) and not isinstance(value, wanted):
-                expect(name, value, wanted)
-        return verb(*given, **named)
+    @wraps(method)
+    def checked(*args: object, **kwargs: object) -> object:
+        types_by_name = resolve_types()
+        for name, value in (*zip(parameters, args, strict=False), *kwargs.items()):
+            if (allowed_types := types_by_name.get(name)) and not isinstance(value, allowed_types):
+                expect(name, value, allowed_types)
+        return method(*args, **kwargs)
 
     return checked
 
 
 def _kinds(parameter: inspect.Parameter, hint: object) -> tuple[type, ...]:
-    """Return the kinds that an annotation allows; none where it is left to the verb, as variables are."""
-    found: list[type] = []
+    """Return the types that an annotation allows.
+
+    The result is empty if the method has to check the argument itself, as it does for process variables.
+    """
+    allowed_types: list[type] = []
     for part in get_args(hint) if isinstance(hint, UnionType) else (hint,):
         kind = get_origin(part) or part
         if not isinstance(kind, type):
@@ -71,9 +75,9 @@ def _kinds(parameter: inspect.Parameter, hint: object) -> tuple[type, ...]:
         kind = str if issubclass(kind, str) else Iterable if kind is Sequence else kind
         if kind not in _PLAIN and not is_dataclass(kind):
             return ()
-        found.append(kind)
+        allowed_types.append(kind)
     if parameter.name.endswith(_TEXT_OR_NUMBER):
-        found += [str, int]
+        allowed_types += [str, int]
     if isinstance(parameter.default, str):
-        found.append(NoneType)
-    return tuple(dict.fromkeys(found))
+        allowed_types.append(NoneType)
+    return tuple(dict.fromkeys(allowed_types))

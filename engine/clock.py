@@ -1,4 +1,4 @@
-"""The clock of the machine: the one place below the host where the time is read."""
+"""The system clock. This is the only place in the engine that reads the system time."""
 
 from __future__ import annotations
 

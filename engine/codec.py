@@ -1,8 +1,8 @@
-"""Variables as bytes and back, exactly: JSON, with a tag for what JSON has no word for.
+"""Serialises process variables without loss, as JSON with tags for the types that JSON lacks.
 
-A tagged value is an object with one key that starts with `$`, e.g. `{"$decimal":"1.50"}`. An object of the user whose
-keys start with `$` is escaped, so that no form field can pose as a tag. Numbers keep their type: 0 is not False, 1 is
-not 1.0, Decimal("1.50") keeps its zero. Anything else is refused, never cut.
+A tagged value is an object with one key that starts with `$`, e.g. `{"$decimal":"1.50"}`. A user's object with a key
+that starts with `$` is escaped, so that no form field can be mistaken for a tag. Numbers keep their type: 0 is not
+False, 1 is not 1.0, and Decimal("1.50") keeps its trailing zero. Unsupported values are rejected, never truncated.
 """
 
 from __future__ import annotations
@@ -50,7 +50,7 @@ _DECODERS: dict[str, Decoder] = {}
 
 
 def register(kind: type, tag: str, encode: Encoder, decode: Decoder) -> None:
-    """Teach the codec one more value type: `encode` gives JSON (str, int, list), `decode` takes it back."""
+    """Register a value type. `encode` converts a value to JSON (str, int or list), and `decode` converts it back."""
     _ENCODERS[kind] = (tag, encode)
     _DECODERS[tag] = decode
 
@@ -84,7 +84,7 @@ def dumps_variables(variables: Mapping[str, object]) -> bytes:
     """Encode variables by name.
 
     Raises:
-        InvalidVariables: A name is not a text, or a value cannot be stored exactly.
+        InvalidVariables: A name is not a string, or a value cannot be stored exactly.
     """
     for name in variables:
         if not isinstance(name, str):
@@ -93,7 +93,9 @@ def dumps_variables(variables: Mapping[str, object]) -> bytes:
 
 
 def dumps_record(record: Any) -> bytes:
-    """Encode a data class of the engine as `dumps` encodes its fields; those that can only be plain are not looked at.
+    """Encode the fields of one of the engine's dataclasses as `dumps` would.
+
+    Fields that are annotated with a plain JSON type are not inspected.
 
     Raises:
         InvalidVariables: A value cannot be stored exactly.
@@ -112,7 +114,7 @@ def _open_fields(kind: Any) -> tuple[str, ...]:
 
 
 def fields_of(record: Any) -> dict[str, Any]:
-    """Return the fields of a data class by name, their values as they are: to be encoded, not to be changed."""
+    """Return a dataclass's fields by name. The values are not copied, so the caller must not modify them."""
     kind: Any = type(record)
     names = _field_names(kind)
     return dict(zip(names, map(getattr, repeat(record), names), strict=True))
@@ -124,7 +126,7 @@ def _field_names(kind: Any) -> tuple[str, ...]:
 
 
 def to_json(value: object) -> object:
-    """Turn a value into what JSON can say: the tagged form."""
+    """Convert a value to its tagged form, which contains only JSON types."""
     return orjson.loads(dumps(value))
 
 
@@ -138,7 +140,7 @@ def from_json(value: object) -> Any:
         return {key: item if type(item) in _SCALARS else from_json(item) for key, item in value.items()}
     if isinstance(value, list):
         if len(value) >= _LONG:
-            with suppress(KeyError, TypeError):  # Some item is no decimal. Only a tag has this key.
+            with suppress(KeyError, TypeError):  # Raised if an item is not a decimal. Only a tag has this key.
                 return list(map(Decimal, map(itemgetter(_DECIMAL), value)))
         return [item if type(item) in _SCALARS else from_json(item) for item in value]
     return value
@@ -182,7 +184,10 @@ def _to_json(value: Any, path: str, depth: int, *, bulk: bool = True) -> object:
 
 
 def _is_plain(values: Sequence[Any]) -> bool:
-    """Tell whether JSON says these items as they are; lists of hundreds of texts are written with every step."""
+    """Return whether all items are plain JSON values.
+
+    This is a fast path, because lists of hundreds of strings are written at every step.
+    """
     kinds = set(map(type, values))
     if not kinds <= _PLAIN:
         return False
@@ -190,10 +195,11 @@ def _is_plain(values: Sequence[Any]) -> bool:
 
 
 def _needs_no_conversion(values: Sequence[Any], depth: int) -> bool:
-    """Tell whether `_pack` can write these items as they are.
+    """Return whether `_pack` can write these items without conversion.
 
-    It checks one level of nesting at a time with built-in functions, because a call for each of a million items would
-    hold the write lock for seconds. If it says no, the items are converted one by one, which also words any error.
+    The check handles one level of nesting at a time with built-in functions, because a call for each of a million items
+    would hold the write lock for seconds. If it fails, the caller converts the items one by one, which also produces
+    any error message.
     """
     seen: set[int] = set()
     while values:
@@ -227,9 +233,9 @@ def _of_type(kind: type, values: Sequence[Any], kinds: set[type]) -> Sequence[An
 
 def _list(values: Sequence[object], path: str, depth: int, *, bulk: bool) -> list[object]:
     packed = list(values)
-    for at, item in enumerate(values):
+    for index, item in enumerate(values):
         if type(item) not in _AS_THEY_ARE:
-            packed[at] = _to_json(item, f"{path}[{at}]", depth + 1, bulk=bulk)
+            packed[index] = _to_json(item, f"{path}[{index}]", depth + 1, bulk=bulk)
     return packed
 
 
@@ -241,14 +247,14 @@ def _object(value: Mapping[str, object], path: str, depth: int, *, bulk: bool = 
         value = {str(name): item for name, item in value.items()}
     packed = dict(value)
     for key, item in value.items():
-        if type(item) not in _AS_THEY_ARE:  # most are
+        if type(item) not in _AS_THEY_ARE:  # Most items need no conversion.
             packed[key] = _to_json(item, f"{path}.{key}", depth + 1, bulk=bulk)
     escape = "$" in "".join(packed) and any(key.startswith("$") for key in packed)
     return {_MAP: list(packed.items())} if escape else packed
 
 
 def _rare(value: object, path: str, depth: int) -> object:
-    """Subclasses (StrEnum, IntEnum, defaultdict, namedtuple) are stored as the plain value they are."""
+    """Convert a subclass (StrEnum, IntEnum, defaultdict, namedtuple) like its base type, and reject other values."""
     if isinstance(value, str):
         return str.__str__(value)
     if isinstance(value, int):
@@ -259,13 +265,13 @@ def _rare(value: object, path: str, depth: int) -> object:
         return _object(value, path, depth)
     if isinstance(value, list | tuple):
         return _to_json(list(value), path, depth)
-    for known, (tag, encode) in _ENCODERS.items():
-        if isinstance(value, known):
+    for registered_type, (tag, encode) in _ENCODERS.items():
+        if isinstance(value, registered_type):
             return {tag: encode(value)}
-    where = path.lstrip(".")
+    location = path.lstrip(".")
     raise InvalidVariables(
-        f"Expected variables that can be stored exactly, but {where or 'the value'} is a {type(value).__name__}.",
-        path=where,
+        f"Expected variables that can be stored exactly, but {location or 'the value'} is a {type(value).__name__}.",
+        path=location,
     )
 
 
@@ -307,7 +313,8 @@ def _decode_moment(value: Any) -> dt.datetime:
 
 def _encode_time(value: dt.time) -> object:
     zone = value.tzinfo
-    if isinstance(zone, ZoneInfo):  # a time alone has no offset in a zone, so that the text would lose it
+    # Without a date the zone has no offset, so the ISO text would lose the zone.
+    if isinstance(zone, ZoneInfo):
         return [value.replace(tzinfo=None).isoformat(), zone.key]
     return value.isoformat()
 
@@ -329,7 +336,7 @@ def _decode_duration(value: Any) -> dt.timedelta:
 
 
 register(Decimal, _DECIMAL, _encode_decimal, Decimal)
-register(dt.datetime, _MOMENT, _encode_moment, _decode_moment)  # before date: a datetime is a date, too
+register(dt.datetime, _MOMENT, _encode_moment, _decode_moment)  # Must precede `date`, its base class.
 register(dt.date, _DATE, dt.date.isoformat, dt.date.fromisoformat)
 register(dt.time, _TIME, _encode_time, _decode_time)
 register(dt.timedelta, _DURATION, _encode_duration, _decode_duration)

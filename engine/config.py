@@ -1,4 +1,4 @@
-"""The engine's settings, checked when they are made; every default works without a host."""
+"""The engine's settings, which are validated on creation. The defaults work without a host application."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ class EngineConfig:
     path_events: bool = True  #: Whether listeners receive an `ElementEntered` event for every element.
     element_instances: bool = False  #: Whether to record each visit to an element for `queries.element_instances`.
     outbox: frozenset[str] = frozenset()  #: The events, such as `TaskCreated`, that are also stored in the outbox.
-    # limits of the deploy gate
+    # Limits that are checked when a process is deployed.
     max_file_bytes: int = 25_000_000
     max_elements: int = 20_000
     max_depth: int = 200
@@ -65,10 +65,10 @@ class EngineConfig:
     max_variables_bytes: int = 5_000_000  #: The maximum size of the variables passed to one command.
 
     def __post_init__(self) -> None:
-        wrong = [name for name in _POSITIVE if getattr(self, name) <= 0]
+        invalid_names = [name for name in _POSITIVE if getattr(self, name) <= 0]
         if self.unserved_after is not None and self.unserved_after <= dt.timedelta():
-            wrong.append("unserved_after")
+            invalid_names.append("unserved_after")
         if self.lapsed_leases is not None and self.lapsed_leases <= 0:
-            wrong.append("lapsed_leases")
-        if wrong:
-            raise ValueError(f"Expected positive settings, but {', '.join(wrong)} are not.")
+            invalid_names.append("lapsed_leases")
+        if invalid_names:
+            raise ValueError(f"Expected positive settings, but {', '.join(invalid_names)} are not.")

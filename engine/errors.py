@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, ClassVar
 if TYPE_CHECKING:
     from engine.problems import Problem
 
-_LISTED = 10  # problems in one message
+_LISTED = 10  # The limit for one error message.
 
 
 class EngineError(Exception):
@@ -293,18 +293,18 @@ class DeploymentRejected(EngineError):
 
     def __init__(self, problems: Sequence[Problem]) -> None:
         self.problems = tuple(problems)
-        refusing = [one for one in problems if one.severity == "error"] or problems
-        told = [one.summary for one in refusing[:_LISTED]]
-        if len(refusing) > _LISTED:
-            told.append(f"and {len(refusing) - _LISTED} more")
+        blocking = [problem for problem in problems if problem.severity == "error"] or problems
+        summaries = [problem.summary for problem in blocking[:_LISTED]]
+        if len(blocking) > _LISTED:
+            summaries.append(f"and {len(blocking) - _LISTED} more")
         super().__init__(
-            f"Expected files that the engine executes exactly, but found {self.counted}: {'; '.join(told)}"
+            f"Expected files that the engine executes exactly, but found {self.counted}: {'; '.join(summaries)}"
         )
 
     @property
     def counted(self) -> str:
         """The number of problems as text, such as `1 error (and 2 warnings)`."""
-        errors = sum(one.severity == "error" for one in self.problems)
+        errors = sum(problem.severity == "error" for problem in self.problems)
         counts = {"error": errors, "warning": len(self.problems) - errors}
         first, *rest = [f"{n} {word}{'' if n == 1 else 's'}" for word, n in counts.items() if n] or ["a problem"]
         return f"{first} (and {rest[0]})" if rest else first

@@ -1,1 +1,1 @@
-"""What makes the history provable: hash chains, signed anchors, keys; their verbs stand in `services`."""
+"""Hash chains, signed anchors and keys that make the audit log verifiable. Their commands are in `services`."""

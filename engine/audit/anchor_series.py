@@ -1,4 +1,4 @@
-"""Reads anchors that were kept elsewhere: are they signed, is the series whole, what do they say of the chains."""
+"""Reads audit anchors that were stored outside the database, and checks their signatures and their sequence."""
 
 from __future__ import annotations
 
@@ -17,7 +17,10 @@ from engine.store.sqlite import sqlite3
 from engine.views import AnchorFinding
 
 GRACE: Final = dt.timedelta(days=1)
-"""How much older than an anchor a line may be that the anchor does not hold: long transactions, clocks set right."""
+"""How much older than an anchor an audit entry may be without being covered by that anchor.
+
+The margin allows for long transactions and for corrections of the system clock.
+"""
 
 _MADE: Final = (
     "CREATE TABLE mark (instance_id INTEGER, lines INTEGER, head BLOB, anchor INTEGER,"
@@ -76,9 +79,9 @@ class AnchorSeries:
 
     def compare(self, own: Iterable[SignedAnchor]) -> None:
         """Record a finding for each added anchor that differs from, or is missing in, the database's `own` anchors."""
-        kept = {signed.anchor.sequence: signed.hash for signed in own}
-        for sequence, hashed in self._hashes.items():
-            if kept.get(sequence) != hashed:
+        stored_hashes = {signed.anchor.sequence: signed.hash for signed in own}
+        for sequence, anchor_hash in self._hashes.items():
+            if stored_hashes.get(sequence) != anchor_hash:
                 self._note(sequence, f"Expected anchor {sequence} in the database as it was sent, but it is not there.")
 
     @property
@@ -103,9 +106,9 @@ class AnchorSeries:
         number = anchor.sequence
         if (reason := self._unsigned(signed, anchor)) is not None:
             self._note(number, reason)
-            return  # what nobody vouches for proves nothing
+            return  # An anchor without a valid signature proves nothing.
         if self._last is not None and signed.content == self._last.content:
-            return  # the same file twice
+            return  # The same file was added twice.
         self.count += 1
         if (reason := self._out_of_series(anchor)) is not None:
             self._note(number, reason)
@@ -119,7 +122,7 @@ class AnchorSeries:
 
     def _unsigned(self, signed: SignedAnchor, anchor: Anchor) -> str | None:
         if not self._keys:
-            return None  # the caller has no key and says so
+            return None  # By passing no keys, the caller has chosen to skip this check.
         key = self._keys.get(anchor.key)
         if key is None:
             return f"Expected anchor {anchor.sequence} under a key that was given, but it names {anchor.key}."

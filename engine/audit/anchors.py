@@ -1,6 +1,9 @@
-"""Anchors of the audit trail: the heads of the chains that changed since the last one, hashed onto it and signed.
+"""Audit anchors, which are signed checkpoints of the audit log.
 
-An anchor in a file is two lines: the signed bytes, canonical JSON in ASCII, and their Ed25519 signature in base64.
+An anchor contains the hash of the previous anchor and the last hash of every chain that has changed since then.
+
+An anchor file has two lines. The first is the signed content, which is canonical JSON in ASCII. The second is its
+Ed25519 signature in Base64.
 """
 
 from __future__ import annotations
@@ -19,7 +22,7 @@ from engine.errors import InvalidArgument
 
 FORMAT: Final = "saanphaen-audit-anchor/1"
 FIRST_FOLLOWS: Final = "0" * 64
-"""What the first anchor follows."""
+"""The value of `previous` in the first anchor."""
 
 _HASH: Final = re.compile(r"[0-9a-f]{64}\Z")
 _LARGEST: Final = 2**63 - 1
@@ -71,18 +74,19 @@ class Anchor:
             InvalidArgument: The bytes are not a valid anchor.
         """
         try:
-            found = json.loads(content)
-            if not isinstance(found, dict) or found.keys() != _FIELDS or found["format"] != FORMAT:
+            fields = json.loads(content)
+            if not isinstance(fields, dict) or fields.keys() != _FIELDS or fields["format"] != FORMAT:
                 raise InvalidArgument(f"Expected an anchor in the form {FORMAT}, but it is something else.")
             anchor = cls(
-                sequence=_number(found["sequence"]),
-                at=dt.datetime.fromisoformat(found["at"]),
-                previous=_hash(found["previous"]).hex(),
-                key=str(found["key"]),
+                sequence=_number(fields["sequence"]),
+                at=dt.datetime.fromisoformat(fields["at"]),
+                previous=_hash(fields["previous"]).hex(),
+                key=str(fields["key"]),
                 chains=tuple(
-                    ChainHead(_number(run), _number(lines), _hash(head)) for run, lines, head in found["chains"]
+                    ChainHead(_number(instance_id), _number(entry_count), _hash(head))
+                    for instance_id, entry_count, head in fields["chains"]
                 ),
-                complete=bool(found["complete"]),
+                complete=bool(fields["complete"]),
             )
             if anchor.at.tzinfo is None or anchor.encode() != content:
                 raise InvalidArgument("Expected an anchor in its canonical form, but it is written otherwise.")
@@ -147,7 +151,7 @@ class SignedAnchor:
 
 
 def moment_text(moment: dt.datetime) -> str:
-    """Write a moment as chains and anchors do."""
+    """Format a timestamp as it appears in audit chains and anchors."""
     return moment.astimezone(dt.UTC).isoformat(timespec="microseconds")
 
 

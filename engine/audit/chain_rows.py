@@ -1,4 +1,4 @@
-"""Reads heads and lines of all chains out of a database, raw and in one state, for their verification."""
+"""Reads the raw rows of all audit chains from one consistent database snapshot, to verify or export them."""
 
 from __future__ import annotations
 
@@ -17,7 +17,8 @@ _AT_ONCE: Final = 2_000
 _COUNT: Final = text("SELECT count(*) FROM bpm_process_instance")
 _COUNT_LINES: Final = text("SELECT count(*) FROM bpm_history")
 _HEADS: Final = text("SELECT id, history_count, history_head FROM bpm_process_instance ORDER BY id")
-# The moment as it is hashed; what we did not write so becomes NULL, which no hash covers.
+# These expressions format the timestamp as it is hashed. In SQLite, a value in a format that the engine does not write
+# becomes NULL, which matches no hash.
 _SQLITE_MOMENT: Final = (
     "CASE WHEN typeof(at) = 'text' AND length(CAST(at AS BLOB)) = 26 AND substr(at, 11, 1) = ' '"
     " THEN substr(at, 1, 10) || 'T' || substr(at, 12) || '+00:00' END"
@@ -64,22 +65,24 @@ def verify_chains_of(
 
 
 def write_history(connection: Connection, file: BinaryIO, progress: Progress | None = None) -> int:
-    """Write all lines of a database in one state: the hash of each, a blank, and what was hashed; return how many.
+    """Export all audit entries from one consistent snapshot, and return their number.
+
+    Each line of the file has an entry's hash, a space and the JSON that was hashed.
 
     Args:
-        connection: In a transaction that has read nothing yet.
-        file: Open for writing bytes.
-        progress: Told how many lines of how many are written.
+        connection: A connection whose transaction has not read anything yet.
+        file: A file that is open for writing bytes.
+        progress: Called periodically with the number of written entries and the total.
     """
     if connection.dialect.name == "postgresql":
         connection.execute(text("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ONLY"))
-    total, done = connection.execute(_COUNT_LINES).scalar_one(), 0
+    total, written_count = connection.execute(_COUNT_LINES).scalar_one(), 0
     for row in _lines(connection):
         file.write(row[8].hex().encode() + b" " + orjson.dumps(row[:8]) + b"\n")
-        done += 1
-        if progress is not None and done % _AT_ONCE == 0:
-            progress(done, total)
-    return done
+        written_count += 1
+        if progress is not None and written_count % _AT_ONCE == 0:
+            progress(written_count, total)
+    return written_count
 
 
 def _heads(connection: Connection) -> Iterator[Head]:
@@ -95,16 +98,16 @@ def _lines(connection: Connection) -> Iterator[LineRow]:
 
 @contextmanager
 def _any_text(connection: Connection) -> Iterator[None]:
-    """Let SQLite hand out texts that are no UTF-8, as a forger may leave them: they count as altered."""
-    raw: Any = connection.connection.dbapi_connection
-    if not isinstance(raw, sqlite3.Connection):
+    """Let SQLite return text that is not valid UTF-8, so that such a forged entry is reported as altered."""
+    dbapi_connection: Any = connection.connection.dbapi_connection
+    if not isinstance(dbapi_connection, sqlite3.Connection):
         yield
         return
-    raw.text_factory = _decode
+    dbapi_connection.text_factory = _decode
     try:
         yield
     finally:
-        raw.text_factory = str
+        dbapi_connection.text_factory = str
 
 
 def _decode(content: bytes) -> str:

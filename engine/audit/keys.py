@@ -1,4 +1,4 @@
-"""Ed25519 keys: one signs the anchors of the audit trail and stays outside the database, the other one may be shown."""
+"""Ed25519 keys for audit anchors. The private key stays outside the database, and the public key may be shared."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Self
 
 from engine.errors import InvalidArgument
 
-if TYPE_CHECKING:  # cryptography weighs megabytes: it is imported by who has a key in hand
+if TYPE_CHECKING:  # `cryptography` takes megabytes of memory, so it is imported only when a key is used.
     from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey, Ed25519PublicKey
 
 _OWNER_ONLY = 0o600

@@ -1,4 +1,4 @@
-"""The audit chain: how one line of history is hashed over the line before."""
+"""Computes the hashes of an audit chain, in which each entry's hash also covers the previous entry's hash."""
 
 from __future__ import annotations
 
@@ -10,11 +10,11 @@ from typing import Final, NamedTuple
 import orjson
 
 GENESIS: Final = b"\0" * 32
-"""What the first line of a chain follows."""
+"""The value that the first entry of a chain uses as its previous hash."""
 
 
 class Line(NamedTuple):
-    """One line of history as it is hashed; `details` is canonical JSON."""
+    """The fields of an audit entry that are hashed. `details` is canonical JSON."""
 
     instance_id: int
     seq: int
@@ -26,12 +26,12 @@ class Line(NamedTuple):
     details: str
 
 
-def digest(previous: bytes, line: Line) -> bytes:
-    """Hash a line over the hash of the line before."""
-    instance_id, seq, at, *rest = line
-    return hashlib.sha256(previous + orjson.dumps([instance_id, seq, _spelled(at), *rest])).digest()
+def digest(previous_hash: bytes, entry: Line) -> bytes:
+    """Hash an audit entry together with the hash of the previous entry."""
+    instance_id, seq, at, *rest = entry
+    return hashlib.sha256(previous_hash + orjson.dumps([instance_id, seq, _spelled(at), *rest])).digest()
 
 
-@lru_cache(maxsize=64)  # all lines of a command bear the same moment
+@lru_cache(maxsize=64)  # All audit entries of a command have the same timestamp.
 def _spelled(moment: dt.datetime) -> str:
     return moment.astimezone(dt.UTC).isoformat(timespec="microseconds")

@@ -1,4 +1,4 @@
-"""Verifies audit chains from plain rows, streamed: of the database, of a dump, of an exported history."""
+"""Verifies audit chains from a stream of raw rows, which can come from the database, a dump or an export."""
 
 from __future__ import annotations
 
@@ -14,18 +14,22 @@ from engine.audit.trail import GENESIS
 from engine.views import AuditFinding
 
 LineRow = tuple[Any, ...]
-"""instance, seq, moment as it is hashed, actor, capacity, kind, element, details, hash; a forger leaves any types."""
+"""A raw audit entry, whose values can have any type if the row was forged.
+
+The columns are the instance ID, sequence number, timestamp as hashed, actor, capacity, kind, element ID, details and
+hash.
+"""
 
 Progress = Callable[[int, int], None]
-"""Told how many chains of how many are verified."""
+"""A callback that receives the number of verified chains and the total."""
 
 _TOLD_EVERY: Final = 500
 ERASED: Final = "values_erased"
-"""The kind of the line that attests what was taken out of earlier ones: the name of a person who asked for it."""
+"""The kind of audit entry that attests that a person's name was erased from earlier entries at their request."""
 
 
 class Head(NamedTuple):
-    """How long an instance says that its chain is, and in which hash it ends."""
+    """The number of audit entries (`lines`) and the last hash (`head`) that are stored in an instance's row."""
 
     instance_id: int
     lines: Any
@@ -33,7 +37,7 @@ class Head(NamedTuple):
 
 
 class Mark(NamedTuple):
-    """What an anchor says of a chain: its hash after so many lines."""
+    """An anchor's record that an instance's chain had the hash `head` after `lines` entries."""
 
     instance_id: int
     lines: int
@@ -42,18 +46,20 @@ class Mark(NamedTuple):
 
 
 class Seen(NamedTuple):
-    """What was looked at."""
+    """The totals of a verification. `lines` is the number of audit entries."""
 
     chains: int
     lines: int
-    erased: int  # lines from which something was taken, as later lines of their chains attest
-    heads: str  # SHA-256 over "instance:lines:head" and a line feed of every instance in order: all chains in one hash
+    erased: int  # The number of entries with erased values that later entries of their chain attest.
+    heads: str  # One SHA-256 hash for all chains, over an "instance:lines:head" line per instance, in order.
 
 
 class Marks(NamedTuple):
-    """What anchors know: of chains, by instance and lines; and how old a line may be that an anchor is first to hold.
+    """The records of all anchors, against which the audit chains are compared.
 
-    `since` has the key None for lines that no anchor holds yet.
+    `marks` is sorted by instance and number of entries. `since` maps an anchor's sequence number to the earliest
+    allowed timestamp of the entries that this anchor is the first to cover. Its key None applies to entries that no
+    anchor covers yet.
     """
 
     marks: Iterable[Mark] = ()
@@ -62,78 +68,78 @@ class Marks(NamedTuple):
 
 def verify_chains(
     heads: Iterable[Head],
-    lines: Iterable[LineRow],
+    entries: Iterable[LineRow],
     *,
     found: Callable[[AuditFinding], None],
     anchored: Marks | None = None,
     total: int = 0,
     progress: Progress | None = None,
 ) -> Seen:
-    """Recompute every chain and report the first line of each that does not hold.
+    """Recompute every audit chain, and report the first invalid entry of each.
 
     Args:
-        heads: Of all instances, by id.
-        lines: Of all instances, by instance and number.
-        found: Told of every chain that does not hold.
-        anchored: What anchors say.
+        heads: The chain heads of all instances, sorted by instance ID.
+        entries: The audit entries of all instances, sorted by instance ID and sequence number.
+        on_finding: Called with a finding for each chain that fails verification.
+        anchored: The anchors' records to compare the chains with.
         total: How many chains are expected, for `progress`.
-        progress: Told now and then.
+        progress: Called periodically with the number of verified chains and the total.
     """
-    known = anchored or Marks()
-    check = _Check(_Merged(known.marks), known.since, found)
-    expected = _Merged(heads)
-    for instance_id, chain in groupby(lines, itemgetter(0)):
+    anchor_marks = anchored or Marks()
+    verifier = _Check(_Merged(anchor_marks.marks), anchor_marks.since, found)
+    stored_heads = _Merged(heads)
+    for instance_id, chain in groupby(entries, itemgetter(0)):
         if type(instance_id) is not int:
             found(AuditFinding(str(instance_id), 1, "Expected lines of an instance, but these name none."))
             continue
-        for head in expected.before(instance_id):
-            check.chain(head, ())
-        own = next(expected.at(instance_id), None)
-        if own is not None:
-            check.chain(own, chain)
+        for head in stored_heads.before(instance_id):
+            verifier.chain(head, ())
+        instance_head = next(stored_heads.at(instance_id), None)
+        if instance_head is not None:
+            verifier.chain(instance_head, chain)
         else:
-            check.orphans(instance_id, chain)
-        if progress is not None and check.chains % _TOLD_EVERY == 0:
-            progress(check.chains, max(total, check.chains))
-    for head in expected.rest():
-        check.chain(head, ())
-    check.lost(check.marks.rest())
+            verifier.orphans(instance_id, chain)
+        if progress is not None and verifier.chains % _TOLD_EVERY == 0:
+            progress(verifier.chains, max(total, verifier.chains))
+    for head in stored_heads.rest():
+        verifier.chain(head, ())
+    verifier.lost(verifier.marks.rest())
     if progress is not None:
-        progress(check.chains, check.chains)
-    return Seen(check.chains, check.lines, check.erased, check.state.hexdigest())
+        progress(verifier.chains, verifier.chains)
+    return Seen(verifier.chains, verifier.lines, verifier.erased, verifier.state.hexdigest())
 
 
 _Row = TypeVar("_Row", bound=tuple[Any, ...])
 
 
 class _Merged(Generic[_Row]):
-    """Rows in order of their instance, handed out as far as the merge has come."""
+    """A forward-only cursor over rows sorted by instance ID, for merging them with another sorted stream."""
 
     def __init__(self, rows: Iterable[_Row]) -> None:
         self._rows = iter(rows)
         self._next: _Row | None = next(self._rows, None)
 
     def before(self, instance_id: int) -> Iterator[_Row]:
-        """Hand out the rows of earlier instances."""
+        """Yield the remaining rows of instances with a lower ID."""
         while (row := self._next) is not None and row[0] < instance_id:
             self._next = next(self._rows, None)
             yield row
 
     def at(self, instance_id: int) -> Iterator[_Row]:
-        """Hand out the rows of an instance."""
+        """Yield the rows of the given instance."""
         while (row := self._next) is not None and row[0] == instance_id:
             self._next = next(self._rows, None)
             yield row
 
     def rest(self) -> Iterator[_Row]:
-        """Hand out all that is left."""
+        """Yield all remaining rows."""
         while (row := self._next) is not None:
             self._next = next(self._rows, None)
             yield row
 
 
 class _Check:
-    """Counts what it has seen and tells what does not hold."""
+    """Verifies one chain after another, reports the findings and keeps the totals."""
 
     def __init__(
         self, marks: _Merged[Mark], since: Mapping[int | None, str], found: Callable[[AuditFinding], None]
@@ -156,15 +162,15 @@ class _Check:
         self.erased += walk.erased
 
     def orphans(self, instance_id: int, rows: Iterable[LineRow]) -> None:
-        """Tell of lines whose instance is gone."""
+        """Report audit entries whose instance no longer exists."""
         self.lost(self.marks.before(instance_id))
         self.lines += sum(1 for _row in rows)
         self._found(AuditFinding(str(instance_id), 1, "Expected the instance of these lines, but it was removed."))
         for _mark in self.marks.at(instance_id):
-            pass  # the same finding
+            pass  # Skip the instance's marks, which would only repeat the finding.
 
     def lost(self, marks: Iterable[Mark]) -> None:
-        """Tell of instances that anchors hold and the history does not."""
+        """Report instances that are listed in an anchor but missing from the audit log."""
         for instance_id, group in groupby(marks, itemgetter(0)):
             first = next(group)
             self._found(
@@ -175,78 +181,85 @@ class _Check:
 
 
 class _Walk:
-    """One chain from its first line to its head; `at` is the line where it stands."""
+    """Verifies one chain from its first entry to its head. `at` is the sequence number of the current entry."""
 
     def __init__(self, marks: list[Mark], since: Mapping[int | None, str]) -> None:
         self.seen = 0
         self.at = 0
         self._head = GENESIS
         self._marks = marks
-        self._changed: dict[int, str] = {}  # lines that do not read as they were hashed, by what they would hash to
-        self._attested: dict[int, str] = {}  # what lines from which something was taken must hash to
+        # The recomputed hash of each entry that differs from its stored hash.
+        self._changed: dict[int, str] = {}
+        self._attested: dict[int, str] = {}  # The hash that each entry must have after an attested erasure.
         self._since = since
 
     @property
     def erased(self) -> int:
-        """How many lines do not read as they were hashed, but as a later line attests."""
-        return sum(self._attested.get(changed) == now for changed, now in self._changed.items())
+        """The number of entries that differ from their stored hash but match the hash that a later entry attests."""
+        return sum(self._attested.get(seq) == recomputed_hash for seq, recomputed_hash in self._changed.items())
 
     def along(self, rows: Iterable[LineRow]) -> str | None:
-        """Recompute the lines; the reason why one does not hold, or None."""
+        """Verify the chain's entries, and return the reason why one is invalid, or None."""
         reason = self._along(rows)
-        for changed, now in self._changed.items():
-            if self._attested.get(changed) != now:
-                self.at = changed
-                return _altered(changed)
+        for seq, recomputed_hash in self._changed.items():
+            if self._attested.get(seq) != recomputed_hash:
+                self.at = seq
+                return _altered(seq)
         return reason
 
     def _along(self, rows: Iterable[LineRow]) -> str | None:  # noqa: C901 (one loop over millions of lines)
+        """Check each entry's number, hash and anchors, and return the reason for the first failure, or None.
+
+        A hash mismatch is only recorded in `_changed`, because a later entry may attest it as an erasure.
+        """
         marks = iter(self._marks)
         mark = next(marks, None)
-        later = self._since.get(mark.anchor if mark is not None else None, "")
-        at, head = 0, GENESIS
+        earliest_allowed = self._since.get(mark.anchor if mark is not None else None, "")
+        seq, head = 0, GENESIS
         dumps, sha256 = orjson.dumps, hashlib.sha256
         for row in rows:
-            at += 1
-            self.at = self.seen = at
-            if row[1] != at:
-                return f"Expected line {at}, but it was removed."
+            seq += 1
+            self.at = self.seen = seq
+            if row[1] != seq:
+                return f"Expected line {seq}, but it was removed."
             try:
                 head = sha256(head + dumps(row[:8])).digest()
-            except (TypeError, ValueError):  # of a kind that we never write
+            except (TypeError, ValueError):  # The row has a value of a type that the engine never writes.
                 head = b""
             if head != row[8]:
                 if type(row[8]) is not bytes or not head:
-                    return _altered(at)
-                self._changed[at] = head.hex()
+                    return _altered(seq)
+                self._changed[seq] = head.hex()
                 head = row[8]
             elif row[5] == ERASED:
-                self._attest(at, row[7])
-            if later:
-                if str(row[2]) < later:
-                    return f"Expected line {at} in the anchors of its day, but it was written later than it says."
-                later = ""
-            while mark is not None and mark.lines == at:
+                self._attest(seq, row[7])
+            if earliest_allowed:
+                if str(row[2]) < earliest_allowed:
+                    return f"Expected line {seq} in the anchors of its day, but it was written later than it says."
+                earliest_allowed = ""
+            while mark is not None and mark.lines == seq:
                 if mark.head != head:
-                    return f"Expected line {at} as anchor {mark.anchor} holds it, but the chain was rewritten."
+                    return f"Expected line {seq} as anchor {mark.anchor} holds it, but the chain was rewritten."
                 mark = next(marks, None)
-                later = self._since.get(mark.anchor if mark is not None else None, "")
+                earliest_allowed = self._since.get(mark.anchor if mark is not None else None, "")
         self._head = head
         if mark is not None:
-            self.at = at + 1
-            return f"Expected {mark.lines} lines as anchor {mark.anchor} holds them, but the chain has {at}."
+            self.at = seq + 1
+            return f"Expected {mark.lines} lines as anchor {mark.anchor} holds them, but the chain has {seq}."
         return None
 
-    def _attest(self, at: int, details: Any) -> None:
-        """Take note of the lines from which something was taken, as this one says (engine/services/erasure.py)."""
+    def _attest(self, erasure_seq: int, details: Any) -> None:
+        """Record the hashes that an erasure entry attests for earlier entries (see engine/services/erasure.py)."""
         try:
-            lines = orjson.loads(details)["lines"]
-            self._attested |= {int(seq): str(hashed) for seq, hashed in lines.items() if int(seq) < at}
+            hashes = orjson.loads(details)["lines"]
+            self._attested |= {
+                int(seq): str(entry_hash) for seq, entry_hash in hashes.items() if int(seq) < erasure_seq
+            }
         except (ValueError, TypeError, KeyError, AttributeError):
-            return  # a forger's: it attests nothing
+            return  # Malformed details are forged, so they attest nothing.
 
     def to_its_end(self, head: Head) -> str | None:
-        """Compare with what the instance says of its chain; the reason why it does not hold, or None."""
+        """Compare the chain with the length and hash stored in its instance, and describe any mismatch."""
         if head.lines != self.at:
             reason = f"Expected {head.lines} lines, but the chain has {self.at}."
             self.at = min(self.at, head.lines) + 1 if isinstance(head.lines, int) else 1
@@ -256,8 +269,8 @@ class _Walk:
         return None
 
 
-def _altered(at: int) -> str:
-    return f"Expected line {at} as it was written, but it was altered or moved."
+def _altered(seq: int) -> str:
+    return f"Expected line {seq} as it was written, but it was altered or moved."
 
 
 def _as_hex(head: Any) -> str:

@@ -1,10 +1,10 @@
-"""DMN 1.5: decision files read, checked and made; the expressions in them are `engine.feel`.
+"""Reads, validates and evaluates DMN 1.5 decision files. `engine.feel` evaluates the expressions in them.
 
     files = read_decisions({"risk.dmn": data}, limits)
     outcome = decide(files.files["risk.dmn"].decidable("risk"), files.files.values(), inputs, now=now, zone=zone)
 
-`outcome.value` is a value of FEEL; `outcome.tables` tell which rules matched on which inputs; `outcome.failures` why
-something is null that should not be: a hit policy that does not hold, a value of another type or not allowed.
+`outcome.value` is a FEEL value. `outcome.tables` records which rules matched which inputs. `outcome.failures` explains
+unexpected nulls, which come from a violated hit policy or from a value that has the wrong type or is not allowed.
 """
 
 from engine.decisions.display import WrittenDecision, WrittenTable, written_decisions

@@ -39,27 +39,27 @@ def with_paths(node: Node, text: str, vocabulary: Vocabulary) -> Node:
 
 def with_paths_and_calculations(node: Node, text: str, vocabulary: Vocabulary) -> Node:
     """Do what `with_paths` does, and parse an expression again if a name with operators is missing at evaluation."""
-    first = with_paths(node, text, vocabulary)
+    node_with_paths = with_paths(node, text, vocabulary)
     declared = {name for spelling, name in vocabulary.names if not _OPERATORS.isdisjoint(spelling)}
     parts = list(parts_of(node)) if declared else []
     used = declared & {part.name for part in parts if isinstance(part, Name)}
     if not used or any(isinstance(part, _DECLARING) for part in parts):  # the expression may supply the name itself
-        return first
+        return node_with_paths
 
     def make(build: Build) -> Closure:
-        as_parsed, paths = build(first), {name: build(_name_or_path(name)) for name in used}
+        as_parsed, paths = build(node_with_paths), {name: build(_name_or_path(name)) for name in used}
 
         @lru_cache(maxsize=16)
-        def without(missing: frozenset[str]) -> Closure:
-            fewer = replace(vocabulary, names=frozenset(pair for pair in vocabulary.names if pair[1] not in missing))
+        def compile_without(missing: frozenset[str]) -> Closure:
+            reduced = replace(vocabulary, names=frozenset(pair for pair in vocabulary.names if pair[1] not in missing))
             try:
-                return build(with_paths(parse(text, tokenize(text), fewer), text, fewer))
+                return build(with_paths(parse(text, tokenize(text), reduced), text, reduced))
             except FeelSyntaxError:
                 return as_parsed
 
         def run(scope: Scope) -> Value:
             missing = frozenset(name for name in used if not _has(scope, name) and paths[name](scope) is None)
-            return (without(missing) if missing else as_parsed)(scope)
+            return (compile_without(missing) if missing else as_parsed)(scope)
 
         return run
 
@@ -69,7 +69,7 @@ def with_paths_and_calculations(node: Node, text: str, vocabulary: Vocabulary) -
 def _rewritten(part: Any, dotted: set[str]) -> Any:
     match part:
         case tuple():
-            return tuple(_rewritten(one, dotted) for one in part)
+            return tuple(_rewritten(child, dotted) for child in part)
         case Name(name) if name in dotted:
             return _name_or_path(name)
         case Path(base, name) if name in dotted:
@@ -82,17 +82,17 @@ def _rewritten(part: Any, dotted: set[str]) -> Any:
 
 
 def _name_or_path(name: str) -> Node:
-    """Read a path from the longest beginning of `name` that is in scope."""
+    """Return a node that looks up the longest prefix of `name` that is in scope, and follows the rest as a path."""
     steps = name.split(".")
 
     def make(build: Build) -> Closure:
         @cache
-        def reading(length: int) -> Closure:
+        def compile_path(length: int) -> Closure:
             return build(_path(Name(".".join(steps[:length])), steps[length:]))
 
         def run(scope: Scope) -> Value:
-            known = (length for length in range(len(steps), 1, -1) if _has(scope, ".".join(steps[:length])))
-            return reading(next(known, 1))(scope)
+            prefix_lengths = (length for length in range(len(steps), 1, -1) if _has(scope, ".".join(steps[:length])))
+            return compile_path(next(prefix_lengths, 1))(scope)
 
         return run
 
@@ -100,6 +100,8 @@ def _name_or_path(name: str) -> Node:
 
 
 def _member_or_path(base: Node, name: str) -> Node:
+    """Return a node that reads the member `name` of `base`, or follows `name` as a path if that member is null."""
+
     def make(build: Build) -> Closure:
         owner, member, path = build(base), build(Path(_BASE, name)), build(_path(_BASE, name.split(".")))
 
@@ -108,8 +110,8 @@ def _member_or_path(base: Node, name: str) -> Node:
                 scope.run.spend(len(value))
                 return [read(item, scope) for item in value]
             inner = scope.inner({_BASE.name: value})
-            found = member(inner)
-            return path(inner) if found is None else found
+            member_value = member(inner)
+            return path(inner) if member_value is None else member_value
 
         return lambda scope: read(owner(scope), scope)
 

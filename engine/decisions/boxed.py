@@ -1,4 +1,4 @@
-"""Boxed expressions (DMN 1.5, 10.2.1) as trees of FEEL: each is what its FEEL text would be."""
+"""Converts boxed expressions (DMN 1.5, 10.2.1) to the syntax trees of the equivalent FEEL expressions."""
 
 from __future__ import annotations
 
@@ -23,59 +23,64 @@ from engine.feel.signatures import coerce_to_type
 from engine.feel.tree import Node
 from engine.feel.values import FeelType, Kind, Value
 
-_RESULT: Final = "result of the boxed context"  # no name of FEEL looks so: a context without a name for its result
+# The key of a context's unnamed result. No FEEL name looks like it.
+_RESULT: Final = "result of the boxed context"
 _FEEL: Final = "FEEL"
 
 
 class Boxed:
-    """Reads the expressions of one element; `names` are those in scope that hold signs or keywords."""
+    """Reads the boxed expressions of one DMN element.
+
+    `names` are the names in scope, which the parser must know if they contain operator characters or keywords.
+    """
 
     def __init__(self, owner: str, names: frozenset[str], types: ItemTypes, parse_context: ParseContext) -> None:
         self.owner = owner
         self.types = types
         self.parse_context = parse_context
-        self.texts: list[tuple[str, FeelType]] = []  # names that columns of tables ask for, and their types
+        # The name and declared type of each variable that a table column reads.
+        self.texts: list[tuple[str, FeelType]] = []
         self.origins: dict[int, Origin] = {}
         self._vocabulary = vocabulary_of(names, types.feel_types())
 
     def expression(self, text: str, xml: etree._Element, place: str) -> Node:
-        """Read a text as FEEL."""
+        """Parse text as a FEEL expression."""
         node = self.parse_context.expression(text, xml, place, self._vocabulary)
         return self._located(with_paths_and_calculations(node, text, self._vocabulary), xml, place)
 
     def tests(self, text: str, xml: etree._Element, place: str) -> Node:
-        """Read a text as unary tests."""
+        """Parse text as FEEL unary tests."""
         node = self.parse_context.tests(text, xml, place, self._vocabulary)
         return self._located(with_paths(node, text, self._vocabulary), xml, place)
 
     def within(self, xml: etree._Element | None, place: str) -> Node:
-        """Read the one expression inside an element; that there is none is reported."""
-        found = None if xml is None else child(xml, *BOXED)
-        if found is None:
+        """Read the expression inside an XML element, and report a problem if the element has none."""
+        expression_xml = None if xml is None else child(xml, *BOXED)
+        if expression_xml is None:
             if xml is not None:
                 self.parse_context.report(rules.DECISION_EXPRESSION, xml, place=place)
             return tree.Literal(None)
-        return self.read(found)
+        return self.read(expression_xml)
 
     def read(self, xml: etree._Element) -> Node:
-        """Read an expression; its value is fitted to the type that it declares."""
+        """Read an expression, and coerce its value to the type that it declares."""
         self._check_known(xml)
         return self._as_declared(_READERS[local(xml)](self, xml), xml)
 
     def function(self, xml: etree._Element) -> Node:
-        """Read a function definition, also that of a knowledge model; one in another language than FEEL is null."""
+        """Read a function definition or a knowledge model's logic. A function not written in FEEL evaluates to null."""
         parameters = []
         for parameter in children(xml, "formalParameter"):
             reference = parameter.get("typeRef")
             kind = None if reference is None else self.types.type_of(reference, parameter).feel
             parameters.append((parameter.get("name", ""), kind))
-        kind_of_code = xml.get("kind") or _FEEL
-        if kind_of_code != _FEEL:
-            self.parse_context.report(rules.DECISION_EXTERNAL, xml, kind=kind_of_code)
+        language = xml.get("kind") or _FEEL
+        if language != _FEEL:
+            self.parse_context.report(rules.DECISION_EXTERNAL, xml, kind=language)
             return tree.FunctionOf(tuple(parameters), None)
         return tree.FunctionOf(tuple(parameters), self.within(xml, "the function"))
 
-    # -- one kind each ------------------------------------------------------------------------------------------------
+    # One reader for each kind of boxed expression
 
     def _literal(self, xml: etree._Element) -> Node:
         text = text_of(xml)
@@ -86,16 +91,16 @@ class Boxed:
 
     def _context(self, xml: etree._Element) -> Node:
         entries: list[tuple[str, Node]] = []
-        result = False
+        has_result = False
         for entry in children(xml, "contextEntry"):
             value, variable = self.within(entry, "a context entry"), child(entry, "variable")
             if variable is None:
                 entries.append((_RESULT, value))
-                result = True
+                has_result = True
             else:
                 entries.append((variable.get("name", ""), self._typed(value, variable)))
         node = tree.Context(tuple(entries))
-        return tree.Path(node, _RESULT) if result else node
+        return tree.Path(node, _RESULT) if has_result else node
 
     def _list(self, xml: etree._Element) -> Node:
         return tree.ListOf(tuple(self.read(item) for item in children(xml, *BOXED)))
@@ -103,10 +108,10 @@ class Boxed:
     def _relation(self, xml: etree._Element) -> Node:
         columns = list(children(xml, "column"))
         rows = []
-        for place, row in enumerate(children(xml, "row"), start=1):
+        for row_number, row in enumerate(children(xml, "row"), start=1):
             cells = list(children(row, *BOXED))
             if len(cells) != len(columns):
-                facts = {"kind": "column", "expected": len(columns), "rule": place, "size": len(cells)}
+                facts = {"kind": "column", "expected": len(columns), "rule": row_number, "size": len(cells)}
                 self.parse_context.report(rules.DECISION_ENTRIES, row, **facts)
             pairs = zip(columns, cells, strict=False)
             rows.append(tree.Context(tuple((c.get("name", ""), self._typed(self.read(cell), c)) for c, cell in pairs)))
@@ -154,16 +159,17 @@ class Boxed:
         return node if part is None else self._as_declared(node, part)
 
     def _typed(self, node: Node, variable: etree._Element) -> Node:
-        """Make a value fit the type that its variable declares; what does not fit is null."""
+        """Coerce a node's value to the type that its variable declares. A value of another type becomes null."""
         reference = variable.get("typeRef")
         if reference is None:
             return node
         return self._fitted(node, self.types.type_of(reference, variable).feel, variable)
 
     def _as_declared(self, node: Node, xml: etree._Element) -> Node:
-        """Make a value fit the type that its expression declares (DMN 1.5, 7.3.1); an unknown one says nothing.
+        """Coerce a node's value to the type that its expression declares (DMN 1.5, 7.3.1), if that type is known.
 
-        At a function tools also write the type of its result, and at a table that makes a list that of one item.
+        Some modelling tools declare a function with the type of its result, and a table that returns a list with the
+        type of one item. Both forms are accepted.
         """
         kind = self.types.type_of(xml.get("typeRef"), None).feel
         if local(xml) == "functionDefinition" and kind.name != Kind.FUNCTION.value:
@@ -183,25 +189,27 @@ class Boxed:
         return node
 
     def _check_known(self, xml: etree._Element) -> None:
-        known = _INSIDE[local(xml)] | SILENT
+        allowed_tags = _INSIDE[local(xml)] | SILENT
         for part in children(xml):
-            if local(part) not in known:
+            if local(part) not in allowed_tags:
                 self.parse_context.report(rules.DECISION_UNREAD, part, name=local(part), place=f"`{local(xml)}`")
 
 
 def _coercing(
     node: Node, kind: FeelType, element_id: str, place: str
 ) -> Callable[[Callable[[Node], Closure]], Closure]:
+    """Return a builder for a closure that coerces a node's value, and records a failure if the type is wrong."""
+
     def make(build: Callable[[Node], Closure]) -> Closure:
-        value = build(node)
+        evaluate = build(node)
 
         def run(scope: Scope) -> Value:
-            made = value(scope)
-            fits, found = coerce_to_type(made, kind)
+            result = evaluate(scope)
+            fits, coerced = coerce_to_type(result, kind)
             if not fits:
-                told = f"Expected {kind.name} from an expression of {place}, but got {shown(made)}."
-                cast("DecisionRun", scope.run).fail("result_type", element_id, told)
-            return found
+                message = f"Expected {kind.name} from an expression of {place}, but got {shown(result)}."
+                cast("DecisionRun", scope.run).fail("result_type", element_id, message)
+            return coerced
 
         return run
 
@@ -245,9 +253,9 @@ _INSIDE: Final[dict[str, frozenset[str]]] = {
 
 
 def named_within(xml: etree._Element | Sequence[etree._Element]) -> frozenset[str]:
-    """Return every name that expressions inside give: entries, parameters, iterators, columns."""
-    found = set()
+    """Return the names of all entries, parameters, iterators and columns that are declared inside the XML."""
+    names = set()
     for root in xml if isinstance(xml, Sequence) and not isinstance(xml, etree._Element) else [xml]:  # noqa: SLF001
         for part in root.iter("*"):
-            found |= {name for name in (part.get("name"), part.get("iteratorVariable")) if name}
-    return frozenset(found)
+            names |= {name for name in (part.get("name"), part.get("iteratorVariable")) if name}
+    return frozenset(names)

@@ -1,4 +1,4 @@
-"""Decisions as they are written, for people to read: tables with their columns and rules, other logic as text."""
+"""Prepares DMN decisions for display. Tables become columns and rules, and other logic becomes text."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from engine.decisions.vocabulary import DECISION, KNOWLEDGE, child, children, te
 
 @dataclass(frozen=True, slots=True)
 class WrittenRule:
-    """A row of a table; an input that is empty or `-` fits anything."""
+    """A row of a decision table. An input cell that is empty or `-` matches any value."""
 
     inputs: tuple[str, ...]
     outputs: tuple[str, ...]
@@ -25,15 +25,18 @@ class WrittenRule:
 
 @dataclass(frozen=True, slots=True)
 class WrittenTable:
-    """A decision table; of an input the label and, where it says something else, the expression."""
+    """A decision table prepared for display.
+
+    Each of `inputs` is a label and an expression. The expression is empty if it equals the label.
+    """
 
     hit_policy: str
     aggregation: str
     inputs: tuple[tuple[str, str], ...]
     outputs: tuple[str, ...]
     rules: tuple[WrittenRule, ...]
-    output_names: tuple[str, ...] = ()  # as results have them
-    otherwise: tuple[str, ...] = ()  # of each output: what it is when no rule fits
+    output_names: tuple[str, ...] = ()  # The keys under which the outputs appear in a result.
+    otherwise: tuple[str, ...] = ()  # The default value of each output, used when no rule matches.
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,13 +60,13 @@ def written_decisions(data: bytes, limits: Limits) -> tuple[WrittenDecision, ...
 
 def _decision(xml: etree._Element) -> WrittenDecision:
     logic = child(xml, "encapsulatedLogic")
-    around = xml if logic is None else logic
-    table = child(around, "decisionTable")
+    container = xml if logic is None else logic
+    table = child(container, "decisionTable")
     return WrittenDecision(
         id=str(xml.get("id") or xml.get("name", "")),
         name=xml.get("name", ""),
         table=None if table is None else _table(table),
-        text=text_of(child(around, "literalExpression")),
+        text=text_of(child(container, "literalExpression")),
     )
 
 
@@ -71,8 +74,8 @@ def _table(xml: etree._Element) -> WrittenTable:
     return WrittenTable(
         hit_policy=(xml.get("hitPolicy") or "UNIQUE").strip(),
         aggregation=(xml.get("aggregation") or "").strip(),
-        inputs=tuple(_input(each) for each in children(xml, "input")),
-        outputs=tuple(each.get("label") or each.get("name") or "" for each in children(xml, "output")),
+        inputs=tuple(_input(column) for column in children(xml, "input")),
+        outputs=tuple(column.get("label") or column.get("name") or "" for column in children(xml, "output")),
         rules=tuple(
             WrittenRule(
                 inputs=tuple(text_of(cell) for cell in children(rule, "inputEntry")),
@@ -81,8 +84,8 @@ def _table(xml: etree._Element) -> WrittenTable:
             )
             for rule in children(xml, "rule")
         ),
-        output_names=tuple(each.get("name") or "" for each in children(xml, "output")),
-        otherwise=tuple(text_of(child(each, "defaultOutputEntry")) for each in children(xml, "output")),
+        output_names=tuple(column.get("name") or "" for column in children(xml, "output")),
+        otherwise=tuple(text_of(child(column, "defaultOutputEntry")) for column in children(xml, "output")),
     )
 
 
@@ -93,7 +96,7 @@ def _input(xml: etree._Element) -> tuple[str, str]:
 
 
 def _annotations(rule: etree._Element) -> Iterator[str]:
-    """Yield what is remarked of a rule, which older versions of the standard write as its description."""
+    """Yield a rule's annotations, including its description, which older DMN versions use for that purpose."""
     description = child(rule, "description")
     texts = ["".join(description.itertext()).strip()] if description is not None else []
-    yield from filter(None, [*texts, *(text_of(each) for each in children(rule, "annotationEntry"))])
+    yield from filter(None, [*texts, *(text_of(entry) for entry in children(rule, "annotationEntry"))])

@@ -1,4 +1,4 @@
-"""Making a decision: what it requires is evaluated first, each once, in one run with one budget."""
+"""Evaluates a DMN decision after its requirements. Each is evaluated once, and all share one budget."""
 
 from __future__ import annotations
 
@@ -52,12 +52,12 @@ def decide(
         FeelError: An expression exceeds a limit, or an `assert` fails.
     """
     defined = {part.variable for file in files for part in file.elements}
-    free = {name: value for name, value in inputs.items() if name not in defined}
-    run = DecisionRun(free, now, zone, functions)
+    undeclared_inputs = {name: value for name, value in inputs.items() if name not in defined}
+    run = DecisionRun(undeclared_inputs, now, zone, functions)
     try:
         if isinstance(element, Service):
-            given = {id(part): _given(part, inputs, run) for part in element.parameters}
-            value = _served(element, given, run)
+            arguments = {id(part): _given(part, inputs, run) for part in element.parameters}
+            value = _served(element, arguments, run)
         else:
             value = _Frame(run, inputs, {}).value_of(element)
     except RecursionError as error:
@@ -67,28 +67,28 @@ def decide(
 
 
 class _Frame:
-    """The values of one evaluation: of the whole graph, or of what a service encapsulates."""
+    """Computes and caches the element values of one evaluation of the decision graph or of a decision service."""
 
     def __init__(self, run: DecisionRun, inputs: Mapping[str, Value], values: dict[int, Value]) -> None:
         self._run = run
         self._inputs = inputs
         self._values = values
 
-    def value_of(self, wanted: Element) -> Value:
-        """Return the value of an element; what it requires comes first, however long the chain is."""
-        waiting: list[Element] = [wanted]
-        while waiting:
-            element = waiting[-1]
+    def value_of(self, target: Element) -> Value:
+        """Return an element's value, evaluating its requirements first. A stack allows chains of any length."""
+        stack: list[Element] = [target]
+        while stack:
+            element = stack[-1]
             if id(element) in self._values:
-                waiting.pop()
+                stack.pop()
                 continue
             missing = [part.element for part in element.requires if id(part.element) not in self._values]
             if missing and not isinstance(element, InputData | Service):
-                waiting.extend(missing)
+                stack.extend(missing)
                 continue
             self._values[id(element)] = self._make(element)
-            waiting.pop()
-        return self._values[id(wanted)]
+            stack.pop()
+        return self._values[id(target)]
 
     def _make(self, element: Element) -> Value:
         if isinstance(element, InputData):
@@ -98,9 +98,10 @@ class _Frame:
         names = self._required(element)
         scope = Scope(names, self._run if isinstance(element, Decision) else None, self._run)
         if isinstance(element, Knowledge):
-            made = None if element.logic is None else _typed_function(element.logic(scope), element)
-            names.setdefault(element.variable, made)  # it may call itself, without a requirement
-            return made
+            function = None if element.logic is None else _typed_function(element.logic(scope), element)
+            # A knowledge model may call itself without declaring a requirement.
+            names.setdefault(element.variable, function)
+            return function
         assert isinstance(element, Decision)
         return (
             None if element.logic is None else _fitted(element.logic(_with_texts(element, scope)), element, self._run)
@@ -121,58 +122,60 @@ class _Frame:
         return names
 
     def _under(self, alias: str, decision: Decision) -> Value:
-        """Return what a decision is under another name: that output of several, else the whole."""
+        """Return the decision's output named `alias`, or its whole value if it has no such output."""
         value = self._values[id(decision)]
         return value[alias] if isinstance(value, dict) and alias in value else value
 
 
 def _with_texts(decision: Decision, scope: Scope) -> Scope:
-    """Read given texts as the types that columns of the decision's tables declare: they have no input data.
+    """Return a scope in which string inputs are converted to the types of the table columns that read them.
 
-    What is not given is null, though a function of the language may be called so.
+    These inputs have no input data element that could declare a type. A missing input is null, even if a built-in
+    function has the same name.
     """
-    given = scope.run.names
-    read = {name: as_declared(given[name], kind) for name, kind in decision.texts if name in given}
+    inputs = scope.run.names
+    converted = {name: as_declared(inputs[name], kind) for name, kind in decision.texts if name in inputs}
     for name, _ in decision.texts:
-        if name in BUILTINS and name not in given and name not in scope.names:
-            read[name] = None
-    return scope.inner(read) if read else scope
+        if name in BUILTINS and name not in inputs and name not in scope.names:
+            converted[name] = None
+    return scope.inner(converted) if converted else scope
 
 
 def _given(element: InputData | Decision, inputs: Mapping[str, Value], run: DecisionRun) -> Value:
-    """Return an input as its type takes it; null, with a word, if it does not fit."""
+    """Return an input converted to its declared type. If it is invalid, record a failure and return null."""
     value = _looked_up(element, inputs)
-    read = as_declared(value, element.type.feel)
-    return _as_typed(read, element, run, code="input", place=f"for input {element.name!r}", told=shown(value))
+    converted = as_declared(value, element.type.feel)
+    return _as_typed(converted, element, run, code="input", place=f"for input {element.name!r}", told=shown(value))
 
 
 def _looked_up(element: Element, inputs: Mapping[str, Value]) -> Value:
     for name in (element.variable, element.name):
         if name in inputs:
             return inputs[name]
-    for inner in inputs.values():  # under the name of the import
+    for inner in inputs.values():  # The input may be nested under the name of an import.
         if isinstance(inner, Mapping) and element.variable in inner:
             return inner[element.variable]
     return None
 
 
 def _fitted(value: Value, element: Element, run: DecisionRun) -> Value:
-    """Return a result as its type takes it; null, with a word, if it does not fit."""
+    """Return a result coerced to the element's type. If it is invalid, record a failure and return null."""
     return _as_typed(value, element, run, code="result", place=f"from {element.name!r}", told=shown(value))
 
 
 def _as_typed(value: Value, element: Element, run: DecisionRun, *, code: str, place: str, told: str) -> Value:
-    fits, found = coerce_to_type(value, element.type.feel)
+    fits, coerced = coerce_to_type(value, element.type.feel)
     if not fits:
         run.fail(f"{code}_type", element.id, f"Expected {element.type.feel.name} {place}, but got {told}.")
         return None
-    if element.type.holds is not None and not element.type.holds(found, run):
+    if element.type.holds is not None and not element.type.holds(coerced, run):
         run.fail(f"{code}_value", element.id, f"Expected one of the allowed values {place}, but got {told}.")
         return None
-    return found
+    return coerced
 
 
 def _typed_function(value: Value, element: Knowledge) -> Value:
+    """Wrap a knowledge model's function so that its result is coerced to the declared type."""
     if type(value) is not Function or element.type.feel is SIMPLE["Any"]:
         return value
     inner = value
@@ -185,22 +188,24 @@ def _typed_function(value: Value, element: Knowledge) -> Value:
 
 def _as_function(service: Service) -> Function:
     def call(run: Run, values: list[Value]) -> Value:
-        given: dict[int, Value] = {}
+        arguments: dict[int, Value] = {}
         for part, value in zip(service.parameters, values, strict=True):
-            fits, found = coerce_to_type(value, part.type.feel)
+            fits, coerced = coerce_to_type(value, part.type.feel)
             if not fits:
-                told = f"Expected {part.type.feel.name} for {part.name!r} of {service.name!r}, but got {shown(value)}."
-                cast("DecisionRun", run).fail("input_type", service.id, told)
+                message = (
+                    f"Expected {part.type.feel.name} for {part.name!r} of {service.name!r}, but got {shown(value)}."
+                )
+                cast("DecisionRun", run).fail("input_type", service.id, message)
                 return None
-            given[id(part)] = found
-        return _served(service, given, cast("DecisionRun", run))
+            arguments[id(part)] = coerced
+        return _served(service, arguments, cast("DecisionRun", run))
 
     return Function([part.variable for part in service.parameters], call)
 
 
-def _served(service: Service, given: dict[int, Value], run: DecisionRun) -> Value:
-    """Evaluate a service's outputs with its inputs: one is the value itself, several are a context."""
-    frame = _Frame(run, {}, given)
-    made = {output.variable: frame.value_of(output) for output in service.outputs}
-    value = next(iter(made.values())) if len(made) == 1 else made
+def _served(service: Service, arguments: dict[int, Value], run: DecisionRun) -> Value:
+    """Evaluate a decision service. A single output is returned directly, and several are returned as a context."""
+    frame = _Frame(run, {}, arguments)
+    outputs = {output.variable: frame.value_of(output) for output in service.outputs}
+    value = next(iter(outputs.values())) if len(outputs) == 1 else outputs
     return _fitted(value, service, run)

@@ -1,6 +1,6 @@
-"""Decision tables as grids, for people who write no XML: read, and written back into their file in place.
+"""Reads decision tables as editable grids and writes the edits back, so that users need not write XML.
 
-What a grid does not show stays as it is: requirements, drawings, other decisions, comments.
+Anything that a grid does not show is preserved, such as requirements, diagrams, other decisions and comments.
 """
 
 from __future__ import annotations
@@ -20,14 +20,14 @@ from engine.decisions import rules
 from engine.decisions.reader import DEPTH
 from engine.decisions.vocabulary import DECISION, DRG, VERSIONS, child, children, local, namespace, text_of
 
-NEWEST: Final = next(address for address, version in VERSIONS.items() if version == "1.5")
+NEWEST: Final = next(uri for uri, version in VERSIONS.items() if version == "1.5")
 _DEFAULT_LIMITS: Final = Limits()
 _FIRST: Final = ("description", "extensionElements")
 _TABLE: Final = (*_FIRST, "input", "output", "annotation", "rule")
 _RULE: Final = (*_FIRST, "inputEntry", "outputEntry", "annotationEntry")
-"""What a table and a rule hold, in the order of the standard."""
+"""The child elements of a table and of a rule, in the order that the DMN standard requires."""
 _NAMED: Final = frozenset({"input", "output", "rule", "inputEntry", "outputEntry"})
-"""What gets an id, so that it can be found again and problems are told at it."""
+"""The elements that are given an ID, so that edits and reported problems can refer to them."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -78,8 +78,8 @@ class DecisionGrids:
         self._root = parse_any(data, file, limits, whole=True)
         self._space = namespace(self._root)
         if local(self._root) != "definitions" or self._space not in VERSIONS:
-            space = self._space or "no namespace"
-            raise UnreadableXml([rules.NOT_DMN.problem(file=file, tag=local(self._root), namespace=space)])
+            namespace_label = self._space or "no namespace"
+            raise UnreadableXml([rules.NOT_DMN.problem(file=file, tag=local(self._root), namespace=namespace_label)])
         self._seed = hashlib.sha256(data).hexdigest()[:8]
         self._taken = {str(xml.get("id")) for xml in self._root.iter("*") if xml.get("id")}
         for table in self._tables().values():
@@ -99,13 +99,15 @@ class DecisionGrids:
     def others(self) -> tuple[str, ...]:
         """Return the names of what `grids` omits: expressions, knowledge models, services and extra annotations."""
         decisions = [str(decision.get("name")) for decision, table in self._decisions() if table is None]
-        more = children(self._root, *(DRG - {DECISION, "inputData"}))
-        remarks = (each for table in self._tables().values() for each in list(children(table, "annotation"))[1:])
-        return (*decisions, *(str(each.get("name")) for each in (*more, *remarks)))
+        other_elements = children(self._root, *(DRG - {DECISION, "inputData"}))
+        extra_annotations = (
+            annotation for table in self._tables().values() for annotation in list(children(table, "annotation"))[1:]
+        )
+        return (*decisions, *(str(element.get("name")) for element in (*other_elements, *extra_annotations)))
 
     def place_of(self, element_id: str) -> tuple[str, str]:
         """Return the IDs of the rule and the column that contain an XML element. Either can be empty."""
-        xml = next((each for each in self._root.iter("*") if each.get("id") == element_id), None)
+        xml = next((element for element in self._root.iter("*") if element.get("id") == element_id), None)
         if xml is None or local(xml) not in _NAMED:
             return "", ""
         if local(xml) == "rule":
@@ -114,8 +116,8 @@ class DecisionGrids:
         if row is None or tag == local(xml):
             return "", element_id
         columns = [str(column.get("id")) for column in children(row.getparent(), tag)]  # type: ignore[arg-type]
-        place = list(children(row, f"{tag}Entry")).index(xml)
-        return str(row.get("id")), columns[place] if place < len(columns) else ""
+        column_index = list(children(row, f"{tag}Entry")).index(xml)
+        return str(row.get("id")), columns[column_index] if column_index < len(columns) else ""
 
     def write(self, grid: Grid) -> None:
         """Replace a decision table with the content of `grid`. An unknown decision ID is ignored."""
@@ -129,14 +131,19 @@ class DecisionGrids:
             table.set("hitPolicy", grid.hit_policy)
         _set(table, "aggregation", grid.aggregation)
         before = self._grid(decision, table)
-        for tag, now, was in (("input", grid.inputs, before.inputs), ("output", grid.outputs, before.outputs)):
-            self._write_columns(table, tag, now)
+        for tag, new_columns, old_columns in (
+            ("input", grid.inputs, before.inputs),
+            ("output", grid.outputs, before.outputs),
+        ):
+            self._write_columns(table, tag, new_columns)
             for row in children(table, "rule"):
-                self._sort_cells(row, f"{tag}Entry", [one.id for one in now], [one.id for one in was])
-        known = {str(xml.get("id")): xml for xml in children(table, "rule")}
-        made = [known[rule.id] if rule.id in known else self._new_rule(grid) for rule in grid.rules]
-        self._arrange(table, "rule", made)
-        for row, rule in zip(made, grid.rules, strict=True):
+                self._sort_cells(
+                    row, f"{tag}Entry", [column.id for column in new_columns], [column.id for column in old_columns]
+                )
+        rows_by_id = {str(xml.get("id")): xml for xml in children(table, "rule")}
+        rows = [rows_by_id[rule.id] if rule.id in rows_by_id else self._new_rule(grid) for rule in grid.rules]
+        self._arrange(table, "rule", rows)
+        for row, rule in zip(rows, grid.rules, strict=True):
             for tag, cells in (("inputEntry", rule.inputs), ("outputEntry", rule.outputs)):
                 for cell, text in zip(children(row, tag), cells, strict=True):
                     self._say(cell, text or ("-" if tag == "inputEntry" else ""))
@@ -164,10 +171,12 @@ class DecisionGrids:
     # -- writing ------------------------------------------------------------------------------------------------------
 
     def _write_columns(self, table: etree._Element, tag: str, columns: Sequence[GridColumn]) -> None:
-        known = {str(xml.get("id")): xml for xml in children(table, tag)}
-        written = [known[column.id] if column.id in known else self._new(tag) for column in columns]
-        self._arrange(table, tag, written)
-        for xml, column in zip(written, columns, strict=True):
+        columns_by_id = {str(xml.get("id")): xml for xml in children(table, tag)}
+        column_elements = [
+            columns_by_id[column.id] if column.id in columns_by_id else self._new(tag) for column in columns
+        ]
+        self._arrange(table, tag, column_elements)
+        for xml, column in zip(column_elements, columns, strict=True):
             typed = xml
             if tag == "input":
                 typed = self._inner(xml, "inputExpression", _FIRST)
@@ -179,10 +188,12 @@ class DecisionGrids:
             self._say_or_take(xml, f"{tag}Values", column.values, (*_FIRST, "inputExpression"))
             self._say_or_take(xml, "defaultOutputEntry", column.otherwise, (*_FIRST, "outputValues"))
 
-    def _sort_cells(self, row: etree._Element, tag: str, now: Sequence[str], was: Sequence[str]) -> None:
-        """Let a rule have one cell for each column, in their order."""
-        cells = dict(zip(was, children(row, tag), strict=False))
-        self._arrange(row, tag, [cells[column] if column in cells else self._cell(tag) for column in now])
+    def _sort_cells(
+        self, row: etree._Element, tag: str, new_column_ids: Sequence[str], old_column_ids: Sequence[str]
+    ) -> None:
+        """Give a rule exactly one cell for each column, in column order."""
+        cells = dict(zip(old_column_ids, children(row, tag), strict=False))
+        self._arrange(row, tag, [cells[column] if column in cells else self._cell(tag) for column in new_column_ids])
 
     def _new_rule(self, grid: Grid) -> etree._Element:
         row = self._new("rule")
@@ -197,50 +208,50 @@ class DecisionGrids:
         return cell
 
     def _remark(self, row: etree._Element, text: str) -> None:
-        """Write a remark where the rule has one; a new one as its description, as most tools do."""
+        """Write a rule's annotation to its annotation entry, or else to its description, as most DMN editors do."""
         entry = child(row, "annotationEntry")
         if entry is not None:
             self._say(entry, text)
             return
-        described = child(row, "description")
+        description = child(row, "description")
         if text:
             self._inner(row, "description", ()).text = text
-        elif described is not None:
-            take(described)
+        elif description is not None:
+            take(description)
 
     def _say(self, xml: etree._Element, text: str) -> None:
         if text_of(xml) != text:
             self._inner(xml, "text", _FIRST).text = text
 
-    def _say_or_take(self, xml: etree._Element, tag: str, text: str, earlier: tuple[str, ...]) -> None:
-        """Let a child of an element say a text; an empty one takes it out."""
+    def _say_or_take(self, xml: etree._Element, tag: str, text: str, preceding_tags: tuple[str, ...]) -> None:
+        """Set the text of a child element, or remove the child if the text is empty."""
         if text:
-            self._say(self._inner(xml, tag, earlier), text)
+            self._say(self._inner(xml, tag, preceding_tags), text)
         elif (old := child(xml, tag)) is not None:
             take(old)
 
-    def _inner(self, xml: etree._Element, tag: str, earlier: tuple[str, ...]) -> etree._Element:
-        """Return a child of an element; a new one stands behind those that come earlier."""
-        found = child(xml, tag)
-        return found if found is not None else put(xml, self._new(tag), _behind(xml, earlier))
+    def _inner(self, xml: etree._Element, tag: str, preceding_tags: tuple[str, ...]) -> etree._Element:
+        """Return a child element. If it is missing, insert it after the children with `preceding_tags`."""
+        existing = child(xml, tag)
+        return existing if existing is not None else put(xml, self._new(tag), _behind(xml, preceding_tags))
 
-    def _arrange(self, parent: etree._Element, tag: str, wanted: Sequence[etree._Element]) -> None:
-        """Let an element have just these children of a kind, in this order; nothing moves that stands right."""
-        present = list(children(parent, tag))
-        if present == list(wanted):
+    def _arrange(self, parent: etree._Element, tag: str, new_children: Sequence[etree._Element]) -> None:
+        """Replace the children that have the given tag. The XML is untouched if they are the same and in order."""
+        old_children = list(children(parent, tag))
+        if old_children == list(new_children):
             return
-        for xml in present:
+        for xml in old_children:
             take(xml)
         order = _TABLE if local(parent) == "decisionTable" else _RULE
-        place = _behind(parent, order[: order.index(tag)])
-        for number, xml in enumerate(wanted):
-            put(parent, xml, place + number)
+        start = _behind(parent, order[: order.index(tag)])
+        for offset, xml in enumerate(new_children):
+            put(parent, xml, start + offset)
 
     def _new(self, tag: str) -> etree._Element:
-        made = etree.Element(self._name(tag))
+        element = etree.Element(self._name(tag))
         if tag in _NAMED:
-            made.set("id", self._fresh(tag))
-        return made
+            element.set("id", self._fresh(tag))
+        return element
 
     def _name(self, tag: str) -> str:
         return f"{{{self._space}}}{tag}"
@@ -263,9 +274,9 @@ def new_decision(decision_id: str, name: str) -> bytes:
     return etree.tostring(file, encoding="utf-8", xml_declaration=False) + b"\n"
 
 
-def _behind(parent: etree._Element, earlier: tuple[str, ...]) -> int:
-    """Return the place behind the children that come earlier."""
-    last = next((xml for xml in reversed(list(children(parent))) if local(xml) in earlier), None)
+def _behind(parent: etree._Element, preceding_tags: tuple[str, ...]) -> int:
+    """Return the index after the last child with one of the given tags, or 0 if there is none."""
+    last = next((xml for xml in reversed(list(children(parent))) if local(xml) in preceding_tags), None)
     return 0 if last is None else parent.index(last) + 1
 
 
@@ -274,10 +285,10 @@ def _key(decision: etree._Element) -> str:
 
 
 def _input(xml: etree._Element) -> GridColumn:
-    asked = child(xml, "inputExpression")
-    kind = "" if asked is None else asked.get("typeRef") or ""
+    expression = child(xml, "inputExpression")
+    kind = "" if expression is None else expression.get("typeRef") or ""
     return GridColumn(
-        str(xml.get("id")), xml.get("label") or "", text_of(asked), kind, text_of(child(xml, "inputValues"))
+        str(xml.get("id")), xml.get("label") or "", text_of(expression), kind, text_of(child(xml, "inputValues"))
     )
 
 
@@ -288,14 +299,14 @@ def _output(xml: etree._Element) -> GridColumn:
 
 
 def _rule(xml: etree._Element) -> GridRule:
-    entry, described = child(xml, "annotationEntry"), child(xml, "description")
-    remark = text_of(entry) if entry is not None else "".join(described.itertext()) if described is not None else ""
+    entry, description = child(xml, "annotationEntry"), child(xml, "description")
+    remark = text_of(entry) if entry is not None else "".join(description.itertext()) if description is not None else ""
     inputs, outputs = (tuple(map(text_of, children(xml, tag))) for tag in ("inputEntry", "outputEntry"))
     return GridRule(str(xml.get("id")), inputs, outputs, remark.strip())
 
 
 def _set(xml: etree._Element, name: str, value: str) -> None:
-    """Write an attribute; an empty one is taken out."""
+    """Set an attribute, or remove it if the value is empty."""
     if value and xml.get(name) != value:
         xml.set(name, value)
     elif not value and name in xml.attrib:

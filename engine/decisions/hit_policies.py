@@ -1,4 +1,4 @@
-"""What a decision table makes of the rules that match (DMN 1.5, 8.2.10 and 8.2.11)."""
+"""Hit policies, which turn the matching rules of a decision table into its result (DMN 1.5, 8.2.10 and 8.2.11)."""
 
 from __future__ import annotations
 
@@ -26,7 +26,8 @@ class HitPolicy(StrEnum):
     OUTPUT_ORDER = "OUTPUT ORDER"
 
 
-ORDERED: Final = frozenset({HitPolicy.PRIORITY, HitPolicy.OUTPUT_ORDER})  # by the order of the output values
+# These sort by the order of the output values.
+ORDERED: Final = frozenset({HitPolicy.PRIORITY, HitPolicy.OUTPUT_ORDER})
 LISTING: Final = frozenset({HitPolicy.COLLECT, HitPolicy.RULE_ORDER, HitPolicy.OUTPUT_ORDER})
 AGGREGATIONS: Final = {"SUM": "sum", "MIN": "min", "MAX": "max", "COUNT": "count"}
 
@@ -35,7 +36,7 @@ Rank = Callable[[Value, Run], int]
 
 @dataclass(frozen=True, slots=True)
 class Policy:
-    """A table's hit policy with its aggregation; `ranks` are the orders of its outputs' values."""
+    """A table's hit policy and aggregation. `ranks` has a function per output column that ranks its values."""
 
     hit: HitPolicy
     aggregation: str | None = None
@@ -43,32 +44,37 @@ class Policy:
 
     @property
     def stops_at_first(self) -> bool:
-        """Tell whether the rules after the first that matches say nothing."""
+        """Whether evaluation can stop at the first matching rule."""
         return self.hit is HitPolicy.FIRST
 
-    def choose(self, hits: Sequence[tuple[Value, ...]], whole: Sequence[Value], run: DecisionRun, table: str) -> Value:
-        """Return the result of the rules that matched: their outputs one by one, and each rule's as one value."""
+    def choose(
+        self, hits: Sequence[tuple[Value, ...]], results: Sequence[Value], run: DecisionRun, table: str
+    ) -> Value:
+        """Return the table's result for the matching rules.
+
+        For each such rule, `hits` has the outputs by column, and `results` has them combined into one value.
+        """
         if self.hit in ORDERED:
-            whole = [whole[place] for place in self._by_priority(hits, run)]
+            results = [results[index] for index in self._by_priority(hits, run)]
         if self.hit in LISTING:
-            value = self._collected(list(whole), run)
+            value = self._collected(list(results), run)
             if value is None:
-                told = f"Expected outputs with a {self.aggregation}, but got {shown(list(whole))}."
-                run.fail("hit_policy", table, told)
+                message = f"Expected outputs with a {self.aggregation}, but got {shown(list(results))}."
+                run.fail("hit_policy", table, message)
             return value
-        if self.hit is HitPolicy.UNIQUE and len(whole) > 1:
-            run.fail("hit_policy", table, f"Expected one rule to match (UNIQUE), but {len(whole)} did.")
+        if self.hit is HitPolicy.UNIQUE and len(results) > 1:
+            run.fail("hit_policy", table, f"Expected one rule to match (UNIQUE), but {len(results)} did.")
             return None
         if self.hit is HitPolicy.ANY:
-            for other in whole[1:]:
-                if equal(whole[0], other, run) is not True:
-                    told = f"{shown(whole[0])} and {shown(other)}"
-                    run.fail("hit_policy", table, f"Expected all rules that match to agree (ANY), but got {told}.")
+            for other in results[1:]:
+                if equal(results[0], other, run) is not True:
+                    message = f"{shown(results[0])} and {shown(other)}"
+                    run.fail("hit_policy", table, f"Expected all rules that match to agree (ANY), but got {message}.")
                     return None
-        return whole[0]
+        return results[0]
 
     def nothing(self, run: DecisionRun) -> Value:
-        """Return the result of a table without default output of which no rule matches."""
+        """Return the result when no rule matches and the table has no default output."""
         return self._collected([], run) if self.hit in LISTING else None
 
     def _collected(self, values: list[Value], run: Run) -> Value:
@@ -77,21 +83,21 @@ class Policy:
         return BUILTINS[AGGREGATIONS[self.aggregation]].call(run, [values])
 
     def _by_priority(self, hits: Sequence[tuple[Value, ...]], run: Run) -> list[int]:
-        """Return the places of the hits, the highest priority first; the first output column counts most."""
+        """Return the indexes of the hits, highest priority first. Earlier output columns take precedence."""
 
-        def order(place: int) -> tuple[int, ...]:
-            ranked = zip(hits[place], self.ranks, strict=True)
+        def order(index: int) -> tuple[int, ...]:
+            ranked = zip(hits[index], self.ranks, strict=True)
             return tuple(0 if rank is None else rank(value, run) for value, rank in ranked)
 
         return sorted(range(len(hits)), key=order)
 
 
 def rank_by(tests: Sequence[Closure]) -> Rank:
-    """Return how high a value stands among the tests of its output values; what none of them knows stands last."""
+    """Return a function that ranks a value by the first of `tests` that it passes. Other values rank last."""
 
     def rank(value: Value, run: Run) -> int:
         scope = Scope({"?": value}, None, run)
         run.spend(len(tests))
-        return next((place for place, test in enumerate(tests) if test(scope) is True), len(tests))
+        return next((index for index, test in enumerate(tests) if test(scope) is True), len(tests))
 
     return rank

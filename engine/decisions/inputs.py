@@ -1,4 +1,4 @@
-"""Values from outside (JSON, forms) as declared types ask for them: ISO texts are dates where a date is declared."""
+"""Converts ISO strings from JSON or forms to the dates, times and durations that a decision declares."""
 
 from __future__ import annotations
 
@@ -10,13 +10,13 @@ from engine.feel.values import FeelType, Kind, Value, YearsMonthsDuration
 
 
 def _months(text: str) -> Value:
-    found = read_duration(text)
-    return found if isinstance(found, YearsMonthsDuration) else None
+    duration = read_duration(text)
+    return duration if isinstance(duration, YearsMonthsDuration) else None
 
 
 def _days(text: str) -> Value:
-    found = read_duration(text)
-    return None if isinstance(found, YearsMonthsDuration) else found
+    duration = read_duration(text)
+    return None if isinstance(duration, YearsMonthsDuration) else duration
 
 
 _READERS: Final[Mapping[str, Callable[[str], Value]]] = {
@@ -29,14 +29,14 @@ _READERS: Final[Mapping[str, Callable[[str], Value]]] = {
 
 
 def as_declared(value: Value, kind: FeelType) -> Value:
-    """Return a value with its texts read as the dates, times and durations that a type declares.
+    """Convert the strings in a value to the dates, times and durations that its type declares.
 
-    What cannot be read stays as it is, so that whoever checks the type can tell what it was.
+    A string that cannot be parsed is left unchanged, so that the later type check can report it.
     """
     if isinstance(value, str):
         reader = _READERS.get(kind.name)
-        found = None if reader is None else reader(value)
-        return value if found is None else found
+        parsed = None if reader is None else reader(value)
+        return value if parsed is None else parsed
     if isinstance(value, list) and kind.name == Kind.LIST.value and kind.inner:
         return [as_declared(item, kind.inner[0]) for item in value]
     if isinstance(value, Mapping) and kind.name == Kind.CONTEXT.value and kind.members:

@@ -20,7 +20,7 @@ from engine.feel.tree import Node
 from engine.feel.types import SIMPLE
 from engine.feel.values import FeelType, Kind, Value, kind_of
 
-# As other tools and older files name the types.
+# The type names that other modelling tools and older files use.
 _OTHER_NAMES: Final = {
     "integer": "number",
     "long": "number",
@@ -36,7 +36,7 @@ _GENERIC: Final = ("list", "context", "range", "function")
 
 
 class ItemTypes:
-    """The types that one file knows: those of FEEL, its item definitions, and those of its imports by prefix."""
+    """The types available in one DMN file: FEEL's types, its item definitions and the prefixed types of its imports."""
 
     def __init__(self, root: etree._Element, parse_context: ParseContext) -> None:
         self._parse_context = parse_context
@@ -58,10 +58,12 @@ class ItemTypes:
 
     def feel_types(self) -> Mapping[str, FeelType]:
         """Return the types by the names that expressions of the file use."""
-        found = {name: kind.feel for name, kind in self._known.items()}
+        types_by_name = {name: kind.feel for name, kind in self._known.items()}
         for prefix, types in self.imported.items():
-            found |= {f"{prefix}.{name}" if prefix else name: types.type_of(name, None).feel for name in types.defined}
-        return found
+            types_by_name |= {
+                f"{prefix}.{name}" if prefix else name: types.type_of(name, None).feel for name in types.defined
+            }
+        return types_by_name
 
     @property
     def defined(self) -> Iterable[str]:
@@ -69,30 +71,31 @@ class ItemTypes:
         return self._written
 
     def type_of(self, reference: str | None, xml: etree._Element | None) -> ItemType:
-        """Return a type by how it is referred to; an unknown one is reported, and anything fits it."""
+        """Resolve a type reference. An unknown type accepts any value, and is reported at `xml` if that is given."""
         if reference is None or not reference.strip():
             return ANY
         name = reference.strip()
-        found = self._find(name) or self._find(name.rpartition(":")[2])
-        if found is None:
-            found = self._written_out(name)
-        if found is None:
+        item_type = self._find(name) or self._find(name.rpartition(":")[2])
+        if item_type is None:
+            item_type = self._written_out(name)
+        if item_type is None:
             if xml is not None:
                 self._parse_context.report(rules.DECISION_TYPE, xml, type=name)
             return ANY
-        return found
+        return item_type
 
     def allowed_values(self, reference: str | None) -> Node | None:
-        """Return the allowed values of a type as they are written, in their order; those of its base if it has none."""
-        found = self._allowed_xml(reference)
-        return None if found is None else found[0]._tests_tree(found[1])  # noqa: SLF001 - of its own kind
+        """Return the syntax tree of a type's allowed values, or of its base type's if it declares none."""
+        source = self._allowed_xml(reference)
+        return None if source is None else source[0]._tests_tree(source[1])  # noqa: SLF001 - of its own kind
 
     def allowed_text(self, reference: str | None) -> str:
         """Return the text from which `allowed_values` is read."""
-        found = self._allowed_xml(reference)
-        return "" if found is None else text_of(found[1])
+        source = self._allowed_xml(reference)
+        return "" if source is None else text_of(source[1])
 
     def _allowed_xml(self, reference: str | None) -> tuple[ItemTypes, etree._Element] | None:
+        """Return a type's `allowedValues` element, with the types of the file that contains it."""
         seen: set[str] = set()
         name = (reference or "").strip().rpartition(":")[2]
         while name in self._written and name not in seen:
@@ -112,21 +115,21 @@ class ItemTypes:
         if name in self._known:
             return self._known[name]
         if name in self._written:
-            self._known[name] = ANY  # while it is read: a type may hold itself
+            self._known[name] = ANY  # A placeholder during reading, because a type may contain itself.
             self._known[name] = self._read(self._written[name])
             return self._known[name]
         if name in _OTHER_NAMES:
             return self._known[_OTHER_NAMES[name]]
         prefix, dot, rest = name.rpartition(".")
-        for known, types in self.imported.items():
-            if known == prefix and (bool(dot) or known == ""):
-                found = types._find(rest if dot else name)  # noqa: SLF001 - of its own kind
-                if found is not None:
-                    return found
+        for import_prefix, types in self.imported.items():
+            if import_prefix == prefix and (bool(dot) or import_prefix == ""):
+                item_type = types._find(rest if dot else name)  # noqa: SLF001 - of its own kind
+                if item_type is not None:
+                    return item_type
         return None
 
     def _written_out(self, name: str) -> ItemType | None:
-        """Return a type that is written as FEEL writes it: `list<number>`."""
+        """Parse a type in FEEL syntax, such as `list<number>`, or return None."""
         if not name.startswith(_GENERIC):
             return None
         try:
@@ -156,22 +159,22 @@ class ItemTypes:
     def _context(self, components: list[etree._Element]) -> ItemType:
         members = [(part.get("name", ""), self._read(part)) for part in components]
         kind = FeelType(Kind.CONTEXT.value, members=tuple((name, member.feel) for name, member in members))
-        limited = [(name, member.holds) for name, member in members if member.holds is not None]
-        if not limited:
+        constraints = [(name, member.holds) for name, member in members if member.holds is not None]
+        if not constraints:
             return ItemType(kind)
 
         def holds(value: Value, run: Run) -> bool:
             if kind_of(value) is not Kind.CONTEXT:
                 return True
-            return all(test(value[name], run) for name, test in limited if name in value)
+            return all(test(value[name], run) for name, test in constraints if name in value)
 
         return ItemType(kind, holds)
 
     def _test(self, xml: etree._Element, tag: str) -> Holds | None:
-        found = child(xml, tag)
-        if found is None or not text_of(found):
+        constraint_xml = child(xml, tag)
+        if constraint_xml is None or not text_of(constraint_xml):
             return None
-        return allowed(compile_tree(self._tests_tree(found)))
+        return allowed(compile_tree(self._tests_tree(constraint_xml)))
 
     def _tests_tree(self, xml: etree._Element) -> Node:
         if xml not in self._trees:
@@ -181,7 +184,7 @@ class ItemTypes:
 
 
 def allowed(test: Closure) -> Holds:
-    """Return unary tests as a check of one value; null is left to whoever asks for a value."""
+    """Turn compiled unary tests into a check of one value. Null always passes."""
 
     def holds(value: Value, run: Run) -> bool:
         return value is None or test(Scope({"?": value}, None, run)) is True
@@ -192,10 +195,10 @@ def allowed(test: Closure) -> Holds:
 def _narrowed(base: ItemType, test: Holds | None) -> ItemType:
     if test is None:
         return base
-    before = base.holds
-    if before is None:
+    base_test = base.holds
+    if base_test is None:
         return ItemType(base.feel, test)
-    return ItemType(base.feel, lambda value, run: before(value, run) and test(value, run))
+    return ItemType(base.feel, lambda value, run: base_test(value, run) and test(value, run))
 
 
 def _each(test: Holds | None) -> Callable[[Value, Run], bool] | None:

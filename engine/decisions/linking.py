@@ -1,4 +1,4 @@
-"""The requirement graph: elements of all files joined to what they require; rings are found, nothing recurses."""
+"""Builds the decision requirements graph across all DMN files, and detects cycles without recursion."""
 
 from __future__ import annotations
 
@@ -62,7 +62,7 @@ _KNOWN: Final[dict[str, frozenset[str]]] = {
 
 @dataclass(frozen=True, slots=True)
 class _Entry:
-    """An element and where it is written."""
+    """A DMN element with the XML and the file that it was read from."""
 
     element: Element
     xml: etree._Element
@@ -79,38 +79,38 @@ class _Place:
 
 
 class Linker:
-    """Takes the files of a bundle one by one, then joins their elements."""
+    """Collects the DMN files of a bundle, and then links their elements to what they require."""
 
     def __init__(self) -> None:
         self._entries: list[_Entry] = []
-        self._by_id: dict[tuple[str, str], Element] = {}  # file, id
+        self._by_id: dict[tuple[str, str], Element] = {}  # The key is the file name and the element ID.
         self._logic: dict[Element, Logic] = {}
 
     def add(self, file: DecisionFile, root: etree._Element, parse_context: ParseContext, types: ItemTypes) -> None:
-        """Take a file's elements."""
+        """Create the elements of a file, and report missing names, duplicates and unknown child elements."""
         place = _Place(file, parse_context, types)
         names: set[str] = set()
         for xml in children(root, *_MAKERS):
             name = xml.get("name", "").strip()
             if not name:
                 parse_context.report(rules.DECISION_NAME, xml, tag=local(xml))
-            written = xml.get("id") or name
-            if name in names or (file.file, written) in self._by_id:
-                parse_context.report(rules.DUPLICATE_DECISION, xml, name=name if name in names else written)
+            element_id = xml.get("id") or name
+            if name in names or (file.file, element_id) in self._by_id:
+                parse_context.report(rules.DUPLICATE_DECISION, xml, name=name if name in names else element_id)
             names.add(name)
             for part in children(xml):
                 if local(part) not in _KNOWN[local(xml)] | SILENT:
                     parse_context.report(rules.DECISION_UNREAD, part, name=local(part), place=f"`{local(xml)}`")
-            element = _MAKERS[local(xml)](written, name, _variable(xml), file.file, _type(xml, types))
+            element = _MAKERS[local(xml)](element_id, name, _variable(xml), file.file, _type(xml, types))
             element.version_tag = _version_tag(xml)
             if isinstance(element, Decision) and child(xml, "variable") is None:
-                element.aliases = tuple(_aliases(xml, written))
+                element.aliases = tuple(_aliases(xml, element_id))
             file.elements.append(element)
-            self._by_id[file.file, written] = element
+            self._by_id[file.file, element_id] = element
             self._entries.append(_Entry(element, xml, place))
 
     def link(self) -> None:
-        """Join all elements, and read their expressions."""
+        """Resolve the requirements of all elements, compile their expressions and report cycles."""
         for entry in self._entries:
             entry.element.requires = tuple(self._requirements(entry))
             if isinstance(entry.element, Service):
@@ -124,18 +124,18 @@ class Linker:
     # -- requirements -------------------------------------------------------------------------------------------------
 
     def _requirements(self, entry: _Entry) -> Iterator[Requirement]:
-        for around in children(entry.xml, *_REQUIREMENTS):
-            for reference in children(around, *_REQUIRED):
-                found = self._referred(reference, entry, _REQUIRED[local(reference)])
-                if found is not None:
-                    yield found
+        for requirement_xml in children(entry.xml, *_REQUIREMENTS):
+            for reference in children(requirement_xml, *_REQUIRED):
+                requirement = self._referred(reference, entry, _REQUIRED[local(reference)])
+                if requirement is not None:
+                    yield requirement
 
     def _referred(
         self, reference: etree._Element, entry: _Entry, kinds: tuple[type[Element], ...]
     ) -> Requirement | None:
         file = entry.place.file
-        written = (reference.get("href") or "").strip()
-        namespace, _, target = written.rpartition("#")
+        href = (reference.get("href") or "").strip()
+        namespace, _, target = href.rpartition("#")
         candidates: list[tuple[str, DecisionFile]] = []
         if namespace in ("", file.namespace):
             candidates.append(("", file))
@@ -146,19 +146,20 @@ class Linker:
             if isinstance(element, kinds):
                 return Requirement(prefix, element)
         expected = " or ".join(_TOLD[kind] for kind in kinds)
-        entry.place.parse_context.report(rules.DECISION_REFERENCE, reference, reference=written, expected=expected)
+        entry.place.parse_context.report(rules.DECISION_REFERENCE, reference, reference=href, expected=expected)
         return None
 
     def _link_service(self, entry: _Entry, service: Service) -> None:
-        def referred(tag: str, kind: type[Element]) -> list[Element]:
-            found = (self._referred(reference, entry, (kind,)) for reference in children(entry.xml, tag))
-            return [requirement.element for requirement in found if requirement is not None]
+        def resolve_all(tag: str, kind: type[Element]) -> list[Element]:
+            requirements = (self._referred(reference, entry, (kind,)) for reference in children(entry.xml, tag))
+            return [requirement.element for requirement in requirements if requirement is not None]
 
-        outputs = referred("outputDecision", Decision)
-        referred("encapsulatedDecision", Decision)  # they are found by what the outputs require
-        given = [*referred("inputData", InputData), *referred("inputDecision", Decision)]
+        outputs = resolve_all("outputDecision", Decision)
+        # Only validated. Evaluation reaches them through the outputs.
+        resolve_all("encapsulatedDecision", Decision)
+        inputs = [*resolve_all("inputData", InputData), *resolve_all("inputDecision", Decision)]
         service.outputs = tuple(element for element in outputs if isinstance(element, Decision))
-        service.parameters = tuple(element for element in given if isinstance(element, InputData | Decision))
+        service.parameters = tuple(element for element in inputs if isinstance(element, InputData | Decision))
         if not service.outputs:
             entry.place.parse_context.report(rules.DECISION_SERVICE, entry.xml)
 
@@ -207,13 +208,13 @@ class Linker:
             element = entry.element
             if element not in self._logic:
                 continue
-            surroundings = Surroundings(
+            visible_names = Surroundings(
                 required=_required_shapes(element, shapes),
                 model_names=model_names,
                 reads_variables=isinstance(element, Decision),
                 declares_inputs=any(requirement.element in declared_inputs for requirement in element.requires),
             )
-            check_references(self._logic[element], surroundings, entry.place.parse_context)
+            check_references(self._logic[element], visible_names, entry.place.parse_context)
 
     def _shape(self, element: Element) -> Shape:
         if isinstance(element, Service):
@@ -232,19 +233,19 @@ class Linker:
             )
             return compile_tree(Literal(None))
 
-    # -- rings --------------------------------------------------------------------------------------------------------
+    # Cycles
 
     def _report_rings(self) -> None:
-        every = [entry.element for entry in self._entries]
-        ring = _ring(every, lambda element: [requirement.element for requirement in element.requires])
-        services = [element for element in every if isinstance(element, Service)]
-        if not ring:
-            ring = _ring(services, _services_within)
-        if not ring:
+        elements = [entry.element for entry in self._entries]
+        cycle = _ring(elements, lambda element: [requirement.element for requirement in element.requires])
+        services = [element for element in elements if isinstance(element, Service)]
+        if not cycle:
+            cycle = _ring(services, _services_within)
+        if not cycle:
             return
-        entry = next(entry for entry in self._entries if entry.element is ring[0])
-        told = ", ".join(sorted(element.name for element in ring))
-        entry.place.parse_context.report(rules.DECISION_CYCLE, entry.xml, elements=told)
+        entry = next(entry for entry in self._entries if entry.element is cycle[0])
+        names = ", ".join(sorted(element.name for element in cycle))
+        entry.place.parse_context.report(rules.DECISION_CYCLE, entry.xml, elements=names)
 
 
 def _required_shapes(element: Element, shapes: Mapping[Element, Shape]) -> dict[str, Shape]:
@@ -264,17 +265,17 @@ def _required_shapes(element: Element, shapes: Mapping[Element, Shape]) -> dict[
 
 
 def within_service(service: Service) -> list[Element]:
-    """Return what a service evaluates: its outputs and what they require, up to its inputs."""
-    found: list[Element] = []
-    waiting: list[Element] = list(service.outputs)
+    """Return the elements that a service evaluates: its outputs and their requirements, excluding its inputs."""
+    elements: list[Element] = []
+    stack: list[Element] = list(service.outputs)
     seen: set[int] = {id(element) for element in service.parameters}
-    while waiting:
-        element = waiting.pop()
+    while stack:
+        element = stack.pop()
         if id(element) not in seen:
             seen.add(id(element))
-            found.append(element)
-            waiting.extend(requirement.element for requirement in element.requires)
-    return found
+            elements.append(element)
+            stack.extend(requirement.element for requirement in element.requires)
+    return elements
 
 
 def _services_within(service: Element) -> list[Element]:
@@ -283,24 +284,29 @@ def _services_within(service: Element) -> list[Element]:
 
 
 def _ring(elements: Iterable[Element], needs: Callable[[Element], list[Element]]) -> list[Element]:
-    """Take away what needs nothing that is left, until only rings and what leads into them remain."""
-    left = {id(element): element for element in elements}
-    open_: dict[int, set[int]] = {key: {id(other) for other in needs(element)} for key, element in left.items()}
+    """Return the elements that are in a cycle or depend on one.
+
+    They are left over after repeatedly removing every element that has no remaining requirement.
+    """
+    remaining = {id(element): element for element in elements}
+    unresolved: dict[int, set[int]] = {
+        key: {id(other) for other in needs(element)} for key, element in remaining.items()
+    }
     needed_by: dict[int, list[int]] = {}
-    for key, others in open_.items():
+    for key, others in unresolved.items():
         for other in others:
             needed_by.setdefault(other, []).append(key)
-    free = [key for key, others in open_.items() if not others & left.keys()]
-    for key in open_:
-        open_[key] &= left.keys()
-    while free:
-        key = free.pop()
-        del left[key]
+    ready = [key for key, others in unresolved.items() if not others & remaining.keys()]
+    for key in unresolved:
+        unresolved[key] &= remaining.keys()
+    while ready:
+        key = ready.pop()
+        del remaining[key]
         for other in needed_by.get(key, ()):
-            open_[other].discard(key)
-            if not open_[other] and other in left and other not in free:
-                free.append(other)
-    return list(left.values())
+            unresolved[other].discard(key)
+            if not unresolved[other] and other in remaining and other not in ready:
+                ready.append(other)
+    return list(remaining.values())
 
 
 _TOLD: Final = {
@@ -313,32 +319,32 @@ _TOLD: Final = {
 
 def _version_tag(xml: etree._Element) -> str | None:
     """Return the version tag that modelers write: zeebe:versionTag inside, or camunda:versionTag on it."""
-    for around in children(xml, "extensionElements"):
-        for setting in around.iterchildren("{http://camunda.org/schema/zeebe/1.0}versionTag"):
+    for extensions in children(xml, "extensionElements"):
+        for setting in extensions.iterchildren("{http://camunda.org/schema/zeebe/1.0}versionTag"):
             return str(setting.get("value") or "") or None
     return xml.get("{http://camunda.org/schema/1.0/dmn}versionTag")
 
 
-def _aliases(xml: etree._Element, written: str) -> Iterator[str]:
-    """Yield by which names tools that write no variable read a decision's result."""
-    yield written
+def _aliases(xml: etree._Element, element_id: str) -> Iterator[str]:
+    """Yield the names for the result of a decision that declares no variable: its ID and its output names."""
+    yield element_id
     for table in children(xml, "decisionTable"):
         yield from (name for output in children(table, "output") if (name := output.get("name")))
 
 
 def _variable(xml: etree._Element) -> str:
     variable = child(xml, "variable")
-    own = None if variable is None else variable.get("name")
-    return str(own or xml.get("name", ""))
+    declared_name = None if variable is None else variable.get("name")
+    return str(declared_name or xml.get("name", ""))
 
 
 def _type(xml: etree._Element, types: ItemTypes) -> ItemType:
-    """Return the type of an element's value; of what is called, that of its result."""
+    """Return the type of an element's value. For a knowledge model or service, return the type of its result."""
     variable = child(xml, "variable")
-    found = types.type_of(None if variable is None else variable.get("typeRef"), variable)
-    if local(xml) in (KNOWLEDGE, SERVICE) and found.feel.name == Kind.FUNCTION.value:
-        return ItemType(found.feel.inner[-1]) if found.feel.inner else types.type_of(None, None)
-    return found
+    declared = types.type_of(None if variable is None else variable.get("typeRef"), variable)
+    if local(xml) in (KNOWLEDGE, SERVICE) and declared.feel.name == Kind.FUNCTION.value:
+        return ItemType(declared.feel.inner[-1]) if declared.feel.inner else types.type_of(None, None)
+    return declared
 
 
 def _inner(entry: _Entry) -> set[str]:

@@ -1,4 +1,4 @@
-"""Decisions ready to be made: what a file defines, joined to what it requires."""
+"""The parsed form of DMN files, in which each element is linked to its requirements and ready to evaluate."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ Holds = Callable[[Value, Run], bool]
 
 @dataclass(frozen=True, slots=True)
 class ItemType:
-    """A type of FEEL, and the allowed values of the item definitions in it (None: all)."""
+    """A FEEL type with the constraints of its item definitions. `holds` is None if every value is allowed."""
 
     feel: FeelType
     holds: Holds | None = None
@@ -39,21 +39,22 @@ class Element:
 
 @dataclass(eq=False, slots=True)
 class InputData(Element):
-    """What is given from outside."""
+    """An input whose value the caller supplies."""
 
 
 @dataclass(eq=False, slots=True)
 class Decision(Element):
-    """A decision: its expression is evaluated with what it requires; None is a decision without an expression."""
+    """A DMN decision. `logic` is its compiled expression, or None if it has no expression."""
 
     logic: Closure | None = None
-    aliases: tuple[str, ...] = ()  # other names of a decision without a variable: its id, its table's outputs
-    texts: tuple[tuple[str, FeelType], ...] = ()  # names that table columns read, with the types they are declared as
+    aliases: tuple[str, ...] = ()  # If the decision declares no variable, its ID and its table's output names.
+    # The name and declared type of each variable that a column reads.
+    texts: tuple[tuple[str, FeelType], ...] = ()
 
 
 @dataclass(eq=False, slots=True)
 class Knowledge(Element):
-    """A business knowledge model: `logic` makes a function; `type` is that of the function's result."""
+    """A business knowledge model. `logic` evaluates to a function, and `type` is that function's result type."""
 
     logic: Closure | None = None
 
@@ -68,7 +69,7 @@ class Service(Element):
 
 @dataclass(frozen=True, slots=True)
 class Requirement:
-    """What an element reads of another one: by its variable, under the import's name where it has one."""
+    """A dependency on another element. `prefix` is the name of the import that provides it, or empty."""
 
     prefix: str
     element: Element
@@ -76,7 +77,7 @@ class Requirement:
 
 @dataclass(eq=False, slots=True)
 class DecisionFile:
-    """One file's elements in its order; `imports` are the files under the names by which this one knows them."""
+    """A DMN file with its elements in document order. `imports` pairs each imported file with its prefix."""
 
     file: str
     name: str
@@ -86,7 +87,7 @@ class DecisionFile:
     imports: list[tuple[str, DecisionFile]] = field(default_factory=list)
 
     def decidable(self, wanted: str) -> Decision | Service | None:
-        """Return a decision or service by its id, else by its name; those of the file before those it imports."""
+        """Find a decision or service by ID, or else by name. This file is searched before its imports."""
         for file in (self, *self.imported()):
             for key in ("id", "name"):
                 for element in file.own():
@@ -96,14 +97,14 @@ class DecisionFile:
 
     def imported(self) -> list[DecisionFile]:
         """Return the files that this one imports, directly or not."""
-        found: list[DecisionFile] = []
-        waiting = [file for _, file in self.imports]
-        while waiting:
-            file = waiting.pop()
-            if file is not self and file not in found:
-                found.append(file)
-                waiting.extend(other for _, other in file.imports)
-        return found
+        files: list[DecisionFile] = []
+        stack = [file for _, file in self.imports]
+        while stack:
+            file = stack.pop()
+            if file is not self and file not in files:
+                files.append(file)
+                stack.extend(other for _, other in file.imports)
+        return files
 
     def own(self) -> list[Decision | Service]:
         """Return the file's own decisions and services."""

@@ -29,25 +29,25 @@ _NO_TIME: Final = dt.datetime(1970, 1, 1, tzinfo=dt.UTC)
 def check_output_values(
     column: etree._Element, tests: Node | None, cells: Sequence[Cell], types: ItemTypes, parse_context: ParseContext
 ) -> None:
-    """Report constants outside `tests`, the column's own allowed values, or else outside those of its type."""
-    written = text_of(child(column, "outputValues"))
+    """Report constant outputs that fail `tests`, the column's allowed values. Its type's are used if it has none."""
+    allowed_text = text_of(child(column, "outputValues"))
     if tests is None:
         reference = column.get("typeRef") or _single_result_type(column)
         tests = types.allowed_values(reference)
-        written = types.allowed_text(reference)
+        allowed_text = types.allowed_text(reference)
     if not isinstance(tests, Tests) or free_names(tests) - {"?"}:
         return
-    written = written.replace('","', '", "')  # so that a long list can wrap
-    holds = allowed(compile_tree(tests))
+    allowed_text = allowed_text.replace('","', '", "')  # so that a long list can wrap
+    is_allowed = allowed(compile_tree(tests))
     run = Run({}, _NO_TIME, dt.UTC, None)
     for node, xml, place in cells:
         try:
-            refused = [value for value in _constants(node, run) if not holds(value, run)]
+            refused = [value for value in _constants(node, run) if not is_allowed(value, run)]
         except FeelError:
             return
         for value in refused:
             text = str(value).lower() if isinstance(value, bool) else value
-            parse_context.report(rules.DECISION_OUTPUT_VALUE, xml, place=place, text=text, allowed=written)
+            parse_context.report(rules.DECISION_OUTPUT_VALUE, xml, place=place, text=text, allowed=allowed_text)
 
 
 def check_output_names(table: etree._Element, types: ItemTypes, parse_context: ParseContext) -> None:
@@ -76,12 +76,13 @@ def _single_result_type(column: etree._Element) -> str | None:
 
 
 def _constants(node: Node, run: Run) -> Iterator[Value]:
-    waiting = [node]
-    while waiting:
-        match waiting.pop():
+    """Yield the constant results that an output cell can have, including the branches of conditionals."""
+    stack = [node]
+    while stack:
+        match stack.pop():
             case Literal(value):
                 yield value
             case Negation(Literal()) as negative:
                 yield compile_tree(negative)(run)
             case If(branches, otherwise):
-                waiting += [otherwise, *(result for _, result in reversed(branches))]
+                stack += [otherwise, *(result for _, result in reversed(branches))]

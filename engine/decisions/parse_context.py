@@ -1,4 +1,4 @@
-"""What is noted while one decision file is read: what is wrong in it, and its texts as FEEL."""
+"""Parses the FEEL expressions of one DMN file, and collects the problems found in that file."""
 
 from __future__ import annotations
 
@@ -25,18 +25,18 @@ class ParseContext:
     def __init__(self, file: str, language: str | None = None) -> None:
         self.file = file
         self.problems: list[Problem] = []
-        self._language = language  # of expressions that do not say it themselves
+        self._language = language  # The default for expressions that declare no language.
 
     def report(self, rule: Rule, xml: etree._Element, /, **facts: object) -> None:
-        """Note a finding at an XML element: by its id, else by that of the element around it that has one."""
+        """Record a problem under the ID of an XML element, or of its nearest ancestor that has an ID."""
         self.problems.append(rule.problem(element_id=identified(xml), file=self.file, line=xml.sourceline, **facts))
 
     def expression(self, text: str, xml: etree._Element, place: str, vocabulary: Vocabulary) -> Node:
-        """Read an expression; one that is none is reported, and null with a word each time it is asked."""
+        """Parse an expression. An invalid one is reported, and evaluates to null with a recorded failure."""
         return self._read(parse, text, xml, place, vocabulary)
 
     def tests(self, text: str, xml: etree._Element, place: str, vocabulary: Vocabulary) -> Node:
-        """Read unary tests; what is none is reported, and never holds."""
+        """Parse unary tests. Invalid tests are reported and never match."""
         return self._read(parse_tests, text, xml, place, vocabulary)
 
     def _read(self, parse_: Parse, text: str, xml: etree._Element, place: str, vocabulary: Vocabulary) -> Node:
@@ -52,7 +52,7 @@ class ParseContext:
 
 
 def _unreadable(element_id: str, message: str) -> Node:
-    """Return what stands for an expression that cannot be read: whoever evaluates it all the same learns why."""
+    """Return a placeholder for an invalid expression, which records a failure and gives null when evaluated."""
 
     def run(scope: Scope) -> Value:
         cast("DecisionRun", scope.run).fail("unreadable", element_id, message)
@@ -62,12 +62,12 @@ def _unreadable(element_id: str, message: str) -> Node:
 
 
 def identified(xml: etree._Element) -> str | None:
-    """Return the id of an XML element, or of the nearest one around it; in the end of the decision it is in."""
-    around: etree._Element | None = xml
-    while around is not None:
-        if around.get("id"):
-            return around.get("id")
-        if local(around) in DRG:
-            return around.get("name")
-        around = around.getparent()
+    """Return the ID of an XML element or of its nearest ancestor with one, or else the enclosing decision's name."""
+    ancestor: etree._Element | None = xml
+    while ancestor is not None:
+        if ancestor.get("id"):
+            return ancestor.get("id")
+        if local(ancestor) in DRG:
+            return ancestor.get("name")
+        ancestor = ancestor.getparent()
     return None

@@ -1,4 +1,4 @@
-"""Decision files → decisions ready to be made, and every problem of the files at once."""
+"""Parses DMN files into decisions that are ready to evaluate, and collects all of their problems."""
 
 from __future__ import annotations
 
@@ -20,12 +20,12 @@ from engine.decisions.vocabulary import DRG, SILENT, VERSIONS, children, is_feel
 from engine.problems import Problem
 
 _AT_TOP: Final = DRG | SILENT | {"import", "itemDefinition"}
-DEPTH: Final = 200  # of XML: boxed expressions stand within each other
+DEPTH: Final = 200  # The XML depth that is always allowed, because boxed expressions nest deeply.
 
 
 @dataclass(frozen=True, slots=True)
 class DecisionFiles:
-    """What could be read of a bundle's decision files, by file name; and what is wrong with any of them."""
+    """The readable DMN files of a bundle by file name, and the problems found in all of its DMN files."""
 
     files: Mapping[str, DecisionFile]
     problems: tuple[Problem, ...]
@@ -36,7 +36,7 @@ NO_DECISIONS: Final = DecisionFiles({}, ())
 
 @dataclass(slots=True)
 class _Source:
-    """A file on its way: its XML, its parse context and its types."""
+    """A DMN file that is being read, with its XML, parse context and types."""
 
     root: etree._Element
     parse_context: ParseContext
@@ -72,8 +72,8 @@ def read_decisions(files: Mapping[str, bytes], limits: Limits) -> DecisionFiles:
 def _source(data: bytes, name: str, limits: Limits) -> _Source:
     root = parse_any(data, name, replace(limits, max_depth=max(limits.max_depth, DEPTH)))
     if local(root) != "definitions" or namespace(root) not in VERSIONS:
-        found = namespace(root) or "no namespace"
-        raise UnreadableXml([rules.NOT_DMN.problem(file=name, tag=local(root), namespace=found)])
+        root_namespace = namespace(root) or "no namespace"
+        raise UnreadableXml([rules.NOT_DMN.problem(file=name, tag=local(root), namespace=root_namespace)])
     language = root.get("expressionLanguage")
     parse_context = ParseContext(name, None if is_feel(language) else language)
     for part in children(root):
@@ -85,33 +85,33 @@ def _source(data: bytes, name: str, limits: Limits) -> _Source:
 
 def _import(source: _Source, sources: list[_Source]) -> None:
     for xml in children(source.root, "import"):
-        kind, wanted = xml.get("importType", ""), xml.get("namespace", "")
+        kind, import_namespace = xml.get("importType", ""), xml.get("namespace", "")
         if kind not in VERSIONS:
             source.parse_context.report(rules.DECISION_IMPORT_KIND, xml, kind=kind)
             continue
-        found = [other for other in sources if other.file.namespace == wanted and other is not source]
-        if len(found) != 1:
-            source.parse_context.report(rules.DECISION_IMPORT, xml, namespace=wanted, size=len(found))
+        matches = [other for other in sources if other.file.namespace == import_namespace and other is not source]
+        if len(matches) != 1:
+            source.parse_context.report(rules.DECISION_IMPORT, xml, namespace=import_namespace, size=len(matches))
             continue
         prefix = xml.get("name", "")
-        source.file.imports.append((prefix, found[0].file))
-        source.types.imported[prefix] = found[0].types
+        source.file.imports.append((prefix, matches[0].file))
+        source.types.imported[prefix] = matches[0].types
 
 
 def needed_with(name: str, files: Mapping[str, bytes], limits: Limits) -> dict[str, bytes]:
     """Return the DMN file `name` and all files that it imports, directly or indirectly."""
-    needed, waiting = {name: files[name]}, [name]
+    needed, stack = {name: files[name]}, [name]
     roots: dict[str, etree._Element] = {}
     for file, data in files.items():
         try:
             roots[file] = parse_any(data, file, limits)
         except UnreadableXml:
             continue
-    while waiting:
-        root = roots.get(waiting.pop())
-        wanted = set() if root is None else {xml.get("namespace") for xml in children(root, "import")}
+    while stack:
+        root = roots.get(stack.pop())
+        import_namespaces = set() if root is None else {xml.get("namespace") for xml in children(root, "import")}
         for file, other in roots.items():
-            if file not in needed and other.get("namespace") in wanted:
+            if file not in needed and other.get("namespace") in import_namespaces:
                 needed[file] = files[file]
-                waiting.append(file)
+                stack.append(file)
     return needed

@@ -24,7 +24,7 @@ from engine.feel.values import FeelType, Kind
 from engine.problems import Rule
 
 _MOST_LISTED: Final = 100
-_MOST_UNKNOWN: Final = 200  # per decision, which bounds the search for similar names
+_MOST_UNKNOWN: Final = 200  # The limit per decision, which bounds the search for similar names.
 _SIMILARITY: Final = 0.8
 _ARGUMENT_RULES: Final = {
     Mismatch.UNKNOWN: rules.DECISION_UNKNOWN_ARGUMENT,
@@ -35,7 +35,7 @@ _ARGUMENT_RULES: Final = {
 
 @dataclass(frozen=True, slots=True)
 class Shape:
-    """What is known about a value before evaluation: the parameters of a function, or the members of a context."""
+    """The structure of a value as known before evaluation: a function's parameters or a context's members."""
 
     overloads: tuple[Parameters, ...] = ()
     members: Mapping[str, Shape] = field(default_factory=dict)
@@ -47,7 +47,7 @@ UNKNOWN: Final = Shape()
 
 @dataclass(frozen=True, slots=True)
 class Origin:
-    """Where a node is written. It holds the node so that the node's `id` stays unique."""
+    """The place in the XML that a node was read from. It keeps the node alive so that its `id` stays unique."""
 
     node: Node
     xml: etree._Element
@@ -69,7 +69,7 @@ class Surroundings:
     """The names that a decision or knowledge model can read."""
 
     required: Mapping[str, Shape]
-    model_names: frozenset[str]  # of all elements; one that is not required is hidden
+    model_names: frozenset[str]  # The names of all elements. An element is readable only if it is required.
     reads_variables: bool  # a decision also sees its caller's variables, but a knowledge model does not
     declares_inputs: bool
 
@@ -78,7 +78,7 @@ class Surroundings:
 class _Scope:
     names: ChainMap[str, Shape]
     origin: Origin
-    is_in_filter: bool = False  # there, any name may be a member of the item
+    is_in_filter: bool = False  # Inside a filter, any name may be a member of the item.
 
     def inner(self, names: dict[str, Shape]) -> _Scope:
         return replace(self, names=self.names.new_child(names))
@@ -96,16 +96,16 @@ def type_shape(kind: FeelType) -> Shape:
 
 
 def result_shape(logic: Logic) -> Shape:
-    """Return what is known about the value of a decision or knowledge model."""
+    """Return the shape of the value of a decision or knowledge model."""
     with suppress(RecursionError):
         return _shape(logic.node, {}, logic.origins)
     return UNKNOWN
 
 
-def check_references(logic: Logic, surroundings: Surroundings, parse_context: ParseContext) -> None:
+def check_references(logic: Logic, visible_names: Surroundings, parse_context: ParseContext) -> None:
     """Report unknown names and functions, and calls whose arguments do not match the parameters."""
     with suppress(RecursionError):  # compiling the expression reports that it is too deep
-        _Checker(logic, surroundings, parse_context).run()
+        _Checker(logic, visible_names, parse_context).run()
 
 
 def _shape(node: Node, names: Mapping[str, Shape], origins: Mapping[int, Origin]) -> Shape:
@@ -130,6 +130,8 @@ def _shape(node: Node, names: Mapping[str, Shape], origins: Mapping[int, Origin]
 
 
 class _Checker:
+    """Walks one expression, tracks the names in scope and reports invalid references."""
+
     def __init__(self, logic: Logic, surroundings: Surroundings, parse_context: ParseContext) -> None:
         self._logic = logic
         self._surroundings = surroundings
@@ -187,11 +189,11 @@ class _Checker:
     def _check_name(self, name: str, scope: _Scope) -> None:
         if name == "?" or name in BUILTIN_PARAMETERS or not self._is_new_unknown(name, scope):
             return
-        surroundings = self._surroundings
+        visible_names = self._surroundings
         available = _listed(scope.names)
-        if not surroundings.reads_variables or name in surroundings.model_names:
+        if not visible_names.reads_variables or name in visible_names.model_names:
             self._report(rules.DECISION_UNKNOWN_NAME, scope, text=name, allowed=", ".join(available))
-        elif surroundings.declares_inputs or _is_misspelling(name, available):
+        elif visible_names.declares_inputs or _is_misspelling(name, available):
             self._report(rules.DECISION_UNDECLARED_NAME, scope, text=name, allowed=", ".join(available))
 
     def _check_member(self, node: tree.Path, scope: _Scope) -> None:
@@ -244,7 +246,10 @@ def _is_plain(name: str) -> bool:
 
 
 def _is_misspelling(name: str, available: list[str]) -> bool:
-    """Ignore differences of case: some tools label an input `Season` and read the variable `season`."""
+    """Return whether a name resembles an available name and differs in more than case, spaces and underscores.
+
+    Some modelling tools label an input `Season` and read the variable `season`, which is not a mistake.
+    """
     similar = get_close_matches(name, available, cutoff=_SIMILARITY)
     return bool(similar) and all(_letters(other) != _letters(name) for other in similar)
 

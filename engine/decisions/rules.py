@@ -1,4 +1,4 @@
-"""What can be wrong with a decision file, each rule with its remedy."""
+"""The validation rules for DMN files, each with its message and a suggested fix."""
 
 from __future__ import annotations
 

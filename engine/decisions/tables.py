@@ -1,4 +1,4 @@
-"""Decision tables: from XML to a part of an expression, and how one is evaluated."""
+"""Reads decision tables from XML into nodes of a FEEL syntax tree, and evaluates them."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ _WITHOUT_TEXTS: Final = frozenset({Kind.NUMBER.value, Kind.BOOLEAN.value, Kind.D
 
 @dataclass(frozen=True, slots=True)
 class _Column:
-    """An input: what it asks, as it is written, and what its values may be."""
+    """An input column with its label, expression and type. `holds` checks its allowed values."""
 
     label: str
     node: Node
@@ -41,7 +41,7 @@ class _Column:
 
 @dataclass(frozen=True, slots=True)
 class _Output:
-    """An output: its name, type, allowed values, and what it is when no rule matches."""
+    """An output column with its name, type, allowed values and the default for when no rule matches."""
 
     name: str
     type: FeelType
@@ -55,7 +55,7 @@ class _Output:
 class _Rule:
     id: str | None
     tests: tuple[Node | None, ...]  # None matches anything
-    written: tuple[str, ...]  # the same as texts
+    written: tuple[str, ...]  # The source text of each test.
     outputs: tuple[Node, ...]
     annotations: tuple[str, ...]
 
@@ -70,14 +70,14 @@ class _Table:
     rules: tuple[_Rule, ...]
 
     def parts(self) -> tuple[Node, ...]:
-        """Return the expressions in it."""
+        """Return all expressions in the table."""
         cells = [cell for rule in self.rules for cell in (*rule.tests, *rule.outputs) if cell is not None]
         defaults = [output.default for output in self.outputs if output.default is not None]
         return (*(column.node for column in self.columns), *cells, *defaults)
 
 
 class CellReader(Protocol):
-    """What a table asks of whoever reads the expressions of its decision."""
+    """The interface through which `read_table` parses the expressions in a table."""
 
     owner: str
     types: ItemTypes
@@ -85,25 +85,25 @@ class CellReader(Protocol):
     texts: list[tuple[str, FeelType]]
 
     def expression(self, text: str, xml: etree._Element, place: str) -> Node:
-        """Read a text as FEEL."""
+        """Parse text as a FEEL expression."""
 
     def tests(self, text: str, xml: etree._Element, place: str) -> Node:
-        """Read a text as unary tests."""
+        """Parse text as FEEL unary tests."""
 
 
 def read_table(xml: etree._Element, reader: CellReader) -> Node:
     """Read a `decisionTable`."""
-    written = list(children(xml, "output"))
-    called = [column.get(_CAMUNDA_NAME) or "cellInput" for column in children(xml, "input")]
+    output_columns = list(children(xml, "output"))
+    input_variables = [column.get(_CAMUNDA_NAME) or "cellInput" for column in children(xml, "input")]
     table = _Table(
         element_id=identified(xml) or "",
         name=reader.owner,
-        policy=_policy(xml, reader, written),
+        policy=_policy(xml, reader, output_columns),
         columns=tuple(_column(column, reader) for column in children(xml, "input")),
-        outputs=(outputs := _outputs(xml, written, reader)),
+        outputs=(outputs := _outputs(xml, output_columns, reader)),
         rules=tuple(
-            _rule(rule, place, reader, called, len(outputs))
-            for place, rule in enumerate(children(xml, "rule"), start=1)
+            _rule(rule, rule_number, reader, input_variables, len(outputs))
+            for rule_number, rule in enumerate(children(xml, "rule"), start=1)
         ),
     )
     table = _ranked(table, xml, reader)
@@ -116,27 +116,30 @@ def read_table(xml: etree._Element, reader: CellReader) -> Node:
 
 
 def _policy(xml: etree._Element, reader: CellReader, outputs: Sequence[etree._Element]) -> Policy:
-    written, aggregation = (xml.get("hitPolicy") or "UNIQUE").strip(), (xml.get("aggregation") or "").strip() or None
-    known = written in HitPolicy.__members__.values()
-    hit = HitPolicy(written) if known else HitPolicy.UNIQUE
-    if hit is not HitPolicy.COLLECT and known:
-        # The schema lets an aggregation stand at any policy; it means something at COLLECT alone.
+    policy_name, aggregation = (
+        (xml.get("hitPolicy") or "UNIQUE").strip(),
+        (xml.get("aggregation") or "").strip() or None,
+    )
+    is_known = policy_name in HitPolicy.__members__.values()
+    hit = HitPolicy(policy_name) if is_known else HitPolicy.UNIQUE
+    if hit is not HitPolicy.COLLECT and is_known:
+        # The schema allows an aggregation with any hit policy, but it has a meaning only with COLLECT.
         aggregation = None
-    if not known or (aggregation is not None and (aggregation not in AGGREGATIONS or len(outputs) > 1)):
-        told = f"{written} {aggregation}" if aggregation else written
-        reader.parse_context.report(rules.DECISION_HIT_POLICY, xml, policy=told, outputs=len(outputs))
+    if not is_known or (aggregation is not None and (aggregation not in AGGREGATIONS or len(outputs) > 1)):
+        description = f"{policy_name} {aggregation}" if aggregation else policy_name
+        reader.parse_context.report(rules.DECISION_HIT_POLICY, xml, policy=description, outputs=len(outputs))
         aggregation = None
     return Policy(hit, aggregation)
 
 
 def _column(xml: etree._Element, reader: CellReader) -> _Column:
-    asked = child(xml, "inputExpression")
-    text = text_of(asked)
-    if asked is None or not text:
+    expression_xml = child(xml, "inputExpression")
+    text = text_of(expression_xml)
+    if expression_xml is None or not text:
         reader.parse_context.report(rules.DECISION_EXPRESSION, xml, place="an input of the table")
         return _Column("", Literal(None), FeelType("Any"), None)
-    node = reader.expression(text, asked, "an input of the table")
-    kind = reader.types.type_of(asked.get("typeRef"), asked)
+    node = reader.expression(text, expression_xml, "an input of the table")
+    kind = reader.types.type_of(expression_xml.get("typeRef"), expression_xml)
     match node:
         case Name(name) | Foreign((Name(name),)):  # the second is a name with dots or operators
             reader.texts.append((name, kind.feel))
@@ -144,17 +147,17 @@ def _column(xml: etree._Element, reader: CellReader) -> _Column:
     return _Column(xml.get("label") or text, node, kind.feel, None if test is None else allowed(compile_tree(test)))
 
 
-def _outputs(table: etree._Element, written: Sequence[etree._Element], reader: CellReader) -> tuple[_Output, ...]:
-    if not written:
+def _outputs(table: etree._Element, columns: Sequence[etree._Element], reader: CellReader) -> tuple[_Output, ...]:
+    if not columns:
         reader.parse_context.report(rules.DECISION_EXPRESSION, table, place="the outputs of the table")
-    names = [xml.get("name") or "" for xml in written]
-    found = []
-    for place, (xml, name) in enumerate(zip(written, names, strict=True), start=1):
-        if len(written) > 1 and (not name or names.count(name) > 1):
-            reader.parse_context.report(rules.DECISION_OUTPUT_NAME, xml, output=place, name=name)
+    names = [xml.get("name") or "" for xml in columns]
+    outputs = []
+    for column_number, (xml, name) in enumerate(zip(columns, names, strict=True), start=1):
+        if len(columns) > 1 and (not name or names.count(name) > 1):
+            reader.parse_context.report(rules.DECISION_OUTPUT_NAME, xml, output=column_number, name=name)
         test = _values(xml, "outputValues", reader)
         default, text = child(xml, "defaultOutputEntry"), text_of(child(xml, "defaultOutputEntry"))
-        found.append(
+        outputs.append(
             _Output(
                 name=name,
                 type=_each(reader.types.type_of(xml.get("typeRef"), xml).feel, table),
@@ -164,21 +167,21 @@ def _outputs(table: etree._Element, written: Sequence[etree._Element], reader: C
                 default=reader.expression(text, default, "a default output") if default is not None and text else None,
             )
         )
-    return tuple(found)
+    return tuple(outputs)
 
 
 def _each(kind: FeelType, table: etree._Element) -> FeelType:
-    """Return the type of one rule's output where tools write that of the whole list."""
-    lists = kind.name == Kind.LIST.value and kind.inner and table.get("hitPolicy") in LISTING
-    return kind.inner[0] if lists else kind
+    """Return the type of one rule's output. Some tools declare the type of the whole result list instead."""
+    describes_whole_list = kind.name == Kind.LIST.value and kind.inner and table.get("hitPolicy") in LISTING
+    return kind.inner[0] if describes_whole_list else kind
 
 
 def _values(xml: etree._Element, tag: str, reader: CellReader) -> Node | None:
-    found = child(xml, tag)
-    text = text_of(found)
-    if found is None or text in _ANYTHING:
+    values_xml = child(xml, tag)
+    text = text_of(values_xml)
+    if values_xml is None or text in _ANYTHING:
         return None
-    return reader.tests(text, found, "the allowed values of a column")
+    return reader.tests(text, values_xml, "the allowed values of a column")
 
 
 def _rank(tests: Node | None) -> Rank | None:
@@ -188,14 +191,17 @@ def _rank(tests: Node | None) -> Rank | None:
 
 
 def _ranked(table: _Table, xml: etree._Element, reader: CellReader) -> _Table:
-    """Give the hit policy the orders that it asks for: of the output values, else of the types' allowed values."""
+    """Add the output priorities that the hit policies PRIORITY and OUTPUT ORDER need.
+
+    They follow the order of a column's output values, or else of its type's allowed values.
+    """
     if table.policy.hit not in ORDERED:
         return table
-    result = None if len(table.outputs) > 1 or (owner := xml.getparent()) is None else child(owner, "variable")
-    whole = None if result is None else result.get("typeRef")
+    variable = None if len(table.outputs) > 1 or (owner := xml.getparent()) is None else child(owner, "variable")
+    result_type = None if variable is None else variable.get("typeRef")
     ranks = [
-        output.rank or _rank(reader.types.allowed_values(written.get("typeRef") or xml.get("typeRef") or whole))
-        for output, written in zip(table.outputs, children(xml, "output"), strict=True)
+        output.rank or _rank(reader.types.allowed_values(column.get("typeRef") or xml.get("typeRef") or result_type))
+        for output, column in zip(table.outputs, children(xml, "output"), strict=True)
     ]
     if not any(ranks):
         reader.parse_context.report(rules.DECISION_OUTPUT_VALUES, xml, policy=table.policy.hit)
@@ -227,23 +233,23 @@ def _rule(xml: etree._Element, place: int, reader: CellReader, called: Sequence[
 
 
 def _asking(cell: str, name: str) -> str:
-    """Return a cell with `?` where it calls its input by the name that Camunda 7 gives it."""
+    """Replace Camunda 7's input variable `name` with `?` in a cell's text, except inside string literals."""
     if not name or name not in cell:
         return cell
-    texts_or_name = rf'("(?:\\.|[^"\\])*")|(?<!\w)(?<![^.]\.){re.escape(name)}(?!\w|\s*:)'
-    return re.sub(texts_or_name, lambda found: found[1] or "?", cell)
+    string_or_name = rf'("(?:\\.|[^"\\])*")|(?<!\w)(?<![^.]\.){re.escape(name)}(?!\w|\s*:)'
+    return re.sub(string_or_name, lambda match: match[1] or "?", cell)
 
 
 def _check_texts(table: _Table, xml: etree._Element, reader: CellReader) -> None:
-    """Report texts in columns of numbers, dates or truth values: such a cell never matches, or gives nothing."""
+    """Report strings in number, date or Boolean columns. Such a cell never matches, or its output is null."""
     types = [*(column.type for column in table.columns), *(output.type for output in table.outputs)]
-    for place, (rule, written) in enumerate(zip(table.rules, children(xml, "rule"), strict=True), start=1):
-        entries = (*children(written, "inputEntry"), *children(written, "outputEntry"))
+    for rule_number, (rule, row) in enumerate(zip(table.rules, children(xml, "rule"), strict=True), start=1):
+        entries = (*children(row, "inputEntry"), *children(row, "outputEntry"))
         for cell, kind, entry in zip((*rule.tests, *rule.outputs), types, entries, strict=False):
             values = cell.tests if isinstance(cell, Tests) else (cell,)
             texts = [value.value for value in values if isinstance(value, Literal) and isinstance(value.value, str)]
             if texts and kind.name in _WITHOUT_TEXTS:
-                reader.parse_context.report(rules.DECISION_CELL, entry, type=kind.name, rule=place, text=texts[0])
+                reader.parse_context.report(rules.DECISION_CELL, entry, type=kind.name, rule=rule_number, text=texts[0])
 
 
 def _check_outputs(table: _Table, xml: etree._Element, reader: CellReader) -> None:
@@ -263,43 +269,46 @@ def _check_outputs(table: _Table, xml: etree._Element, reader: CellReader) -> No
 
 def _closure(table: _Table, build: Callable[[Node], Closure]) -> Closure:
     columns = [build(column.node) for column in table.columns]
-    tests, cells_of = _distinct_tests(table, build)
+    tests, tests_by_rule = _distinct_tests(table, build)
     results = [tuple(build(output) for output in rule.outputs) for rule in table.rules]
     defaults = [None if output.default is None else build(output.default) for output in table.outputs]
     has_default = any(default is not None for default in defaults)
 
     def run(scope: Scope) -> Value:
-        now = cast("DecisionRun", scope.run)
-        asked = [column(scope) for column in columns]
-        values = _accepted(table, asked, now)
+        evaluation = cast("DecisionRun", scope.run)
+        raw_inputs = [column(scope) for column in columns]
+        values = _accepted(table, raw_inputs, evaluation)
         if values is None:
-            return _told(table, asked, [], None, now)
-        inside = [scope.inner({"?": value}) for value in values]
+            return _told(table, raw_inputs, [], None, evaluation)
+        column_scopes = [scope.inner({"?": value}) for value in values]
         matched = []
-        now.spend(1 + len(cells_of))
-        passed: list[bool | None] = [None] * len(tests)  # what is asked in many rules is worked out once
-        for place, cells in enumerate(cells_of):
-            for number in cells:
-                passes = passed[number]
+        evaluation.spend(1 + len(tests_by_rule))
+        # A test that several rules share is evaluated only once.
+        passed: list[bool | None] = [None] * len(tests)
+        for rule_index, cells in enumerate(tests_by_rule):
+            for test_index in cells:
+                passes = passed[test_index]
                 if passes is None:
-                    column, test = tests[number]
-                    passes = passed[number] = test(inside[column]) is True
+                    column, test = tests[test_index]
+                    passes = passed[test_index] = test(column_scopes[column]) is True
                 if not passes:
                     break
             else:
-                matched.append(place)
+                matched.append(rule_index)
                 if table.policy.stops_at_first:
                     break
-        hits = [_checked(table, [output(scope) for output in results[place]], now) for place in matched]
+        hits = [
+            _checked(table, [output(scope) for output in results[rule_index]], evaluation) for rule_index in matched
+        ]
         if hits:
-            whole = [_whole(table, hit) for hit in hits]
-            value = table.policy.choose(hits, whole, now, table.element_id)
+            rule_results = [_whole(table, hit) for hit in hits]
+            value = table.policy.choose(hits, rule_results, evaluation, table.element_id)
         elif has_default:
-            made = [None if default is None else default(scope) for default in defaults]
-            value = _whole(table, _checked(table, made, now))
+            default_values = [None if default is None else default(scope) for default in defaults]
+            value = _whole(table, _checked(table, default_values, evaluation))
         else:
-            value = table.policy.nothing(now)
-        return _told(table, values, list(zip(matched, hits, strict=True)), value, now)
+            value = table.policy.nothing(evaluation)
+        return _told(table, values, list(zip(matched, hits, strict=True)), value, evaluation)
 
     return run
 
@@ -307,10 +316,10 @@ def _closure(table: _Table, build: Callable[[Node], Closure]) -> Closure:
 def _distinct_tests(
     table: _Table, build: Callable[[Node], Closure]
 ) -> tuple[list[tuple[int, Closure]], list[tuple[int, ...]]]:
-    """Return the tests of the columns, each once however many rules have it, and their numbers for each rule."""
+    """Compile each distinct test once, and return the (column, test) pairs and each rule's indexes into them."""
     tests: list[tuple[int, Closure]] = []
     numbers: dict[tuple[int, str], int] = {}
-    cells_of: list[tuple[int, ...]] = []
+    tests_by_rule: list[tuple[int, ...]] = []
     for rule in table.rules:
         cells = []
         for column, (test, text) in enumerate(zip(rule.tests, rule.written, strict=True)):
@@ -320,38 +329,38 @@ def _distinct_tests(
                 numbers[column, text] = len(tests)
                 tests.append((column, build(test)))
             cells.append(numbers[column, text])
-        cells_of.append(tuple(cells))
-    return tests, cells_of
+        tests_by_rule.append(tuple(cells))
+    return tests, tests_by_rule
 
 
-def _accepted(table: _Table, asked: Sequence[Value], now: DecisionRun) -> list[Value] | None:
-    """Return the inputs as their columns take them, or None if one is of another type or not allowed."""
+def _accepted(table: _Table, raw_inputs: Sequence[Value], evaluation: DecisionRun) -> list[Value] | None:
+    """Coerce the inputs to their columns' types. Return None if one has the wrong type or is not allowed."""
     values = []
-    for column, value in zip(table.columns, asked, strict=True):
-        fits, found = coerce_to_type(value, column.type)
+    for column, value in zip(table.columns, raw_inputs, strict=True):
+        fits, coerced = coerce_to_type(value, column.type)
         if not fits:
-            told = f"Expected {column.type.name} from `{column.label}`, but got {shown(value)}."
-            now.fail("table_input", table.element_id, told)
+            message = f"Expected {column.type.name} from `{column.label}`, but got {shown(value)}."
+            evaluation.fail("table_input", table.element_id, message)
             return None
-        if column.holds is not None and not column.holds(found, now):
-            told = f"Expected `{column.label}` to be one of the column's input values, but got {shown(value)}."
-            now.fail("table_input", table.element_id, told)
+        if column.holds is not None and not column.holds(coerced, evaluation):
+            message = f"Expected `{column.label}` to be one of the column's input values, but got {shown(value)}."
+            evaluation.fail("table_input", table.element_id, message)
             return None
-        values.append(found)
+        values.append(coerced)
     return values
 
 
-def _checked(table: _Table, made: Sequence[Value], now: DecisionRun) -> tuple[Value, ...]:
-    """Return outputs as their columns take them; null where one is of another type or not allowed."""
+def _checked(table: _Table, raw_outputs: Sequence[Value], evaluation: DecisionRun) -> tuple[Value, ...]:
+    """Coerce the outputs to their columns' types. An output of the wrong type or a disallowed one becomes null."""
     checked = []
-    for output, value in zip(table.outputs, made, strict=True):
-        fits, found = coerce_to_type(value, output.type)
-        if fits and (output.holds is None or output.holds(found, now)):
-            checked.append(found)
+    for output, value in zip(table.outputs, raw_outputs, strict=True):
+        fits, coerced = coerce_to_type(value, output.type)
+        if fits and (output.holds is None or output.holds(coerced, evaluation)):
+            checked.append(coerced)
             continue
-        wanted = "one of its output values" if fits else output.type.name
-        told = f"Expected output {output.name or table.name!r} to be {wanted}, but a rule makes {shown(value)}."
-        now.fail("table_output", table.element_id, told)
+        expected = "one of its output values" if fits else output.type.name
+        message = f"Expected output {output.name or table.name!r} to be {expected}, but a rule makes {shown(value)}."
+        evaluation.fail("table_output", table.element_id, message)
         checked.append(None)
     return tuple(checked)
 
@@ -367,18 +376,19 @@ def _told(
     values: Sequence[Value],
     hits: Sequence[tuple[int, tuple[Value, ...]]],
     value: Value,
-    now: DecisionRun,
+    evaluation: DecisionRun,
 ) -> Value:
+    """Add the table's inputs, matching rules and result to the trace, and return the result."""
     names = [output.name or table.name for output in table.outputs]
     matched = tuple(
         MatchedRule(
-            place + 1, table.rules[place].id, dict(zip(names, hit, strict=True)), table.rules[place].annotations
+            index + 1, table.rules[index].id, dict(zip(names, hit, strict=True)), table.rules[index].annotations
         )
-        for place, hit in hits
+        for index, hit in hits
     )
     labels = [column.label for column in table.columns]
     record = TableRecord(
         table.element_id, table.name, table.policy.hit, tuple(zip(labels, values, strict=True)), matched, value
     )
-    now.record(record)
+    evaluation.record(record)
     return value

@@ -1,4 +1,4 @@
-"""What an evaluation tells besides its value: which rules matched on which inputs, and what went wrong."""
+"""The trace of a decision's evaluation, which records the rules that matched, their inputs and any failures."""
 
 from __future__ import annotations
 
@@ -12,14 +12,14 @@ from engine.feel.environment import HostFunctions, Run
 from engine.feel.errors import FeelError
 from engine.feel.values import Value, kind_of
 
-MAX_RECORDS: Final = 1_000  # of one evaluation: a table may stand in a loop
-_SHOWN: Final = 200  # characters
+MAX_RECORDS: Final = 1_000  # The limit per evaluation, because a table may be inside a loop.
+_SHOWN: Final = 200
 _NEVER: Final = dt.datetime(1970, 1, 1, tzinfo=dt.UTC)
 
 
 @dataclass(frozen=True, slots=True)
 class MatchedRule:
-    """A rule whose conditions held: its place from 1, its id, what it brings by output, its annotations."""
+    """A rule that matched, with its number (from 1), ID, values by output name and annotations."""
 
     rule: int
     id: str | None
@@ -41,7 +41,7 @@ class TableRecord:
 
 @dataclass(frozen=True, slots=True)
 class Failure:
-    """Why a value is null that should not be: a stable code, the element, and the story."""
+    """The reason for an unexpected null, with a stable code, the element's ID and a message."""
 
     code: str  # input_type, input_value, result_type, result_value, table_input, table_output, hit_policy
     element_id: str
@@ -49,7 +49,7 @@ class Failure:
 
 
 class DecisionRun(Run):
-    """One evaluation of decisions: its limits, and what it tells."""
+    """The state of one decision evaluation, including its limits and its trace."""
 
     __slots__ = ("failures", "tables")
 
@@ -61,23 +61,23 @@ class DecisionRun(Run):
         self.failures: list[Failure] = []
 
     def fail(self, code: str, element_id: str, message: str) -> None:
-        """Note why a value is null."""
+        """Record why a value is null."""
         if len(self.failures) < MAX_RECORDS:
             self.failures.append(Failure(code, element_id, message))
 
     def record(self, table: TableRecord) -> None:
-        """Note what a table did."""
+        """Record the evaluation of a table."""
         if len(self.tables) < MAX_RECORDS:
             self.tables.append(table)
 
     def told_values(self) -> list[Value]:
-        """Return every value that the records hold."""
+        """Return the inputs and results of all recorded tables."""
         inputs = [value for table in self.tables for _, value in table.inputs]
         return [*inputs, *(table.result for table in self.tables)]
 
 
 def shown(value: Value) -> str:
-    """Write a value as FEEL for a message, cut where it is long."""
+    """Format a value as FEEL for a message, truncating it if it is long."""
     if value is None:
         return "null"
     if isinstance(value, str):

@@ -1,4 +1,4 @@
-"""The XML names of DMN that the reader knows; versions 1.1 to 1.6 differ in their namespace and little else."""
+"""DMN's XML names, and helpers for reading them. Versions 1.1 to 1.6 differ in little but their namespace."""
 
 from __future__ import annotations
 
@@ -20,12 +20,13 @@ INPUT: Final = "inputData"
 DECISION: Final = "decision"
 KNOWLEDGE: Final = "businessKnowledgeModel"
 SERVICE: Final = "decisionService"
+# The elements of a decision requirements graph (DRG).
 DRG: Final = frozenset({INPUT, DECISION, KNOWLEDGE, SERVICE})
 BOXED: Final = frozenset(
     {"literalExpression", "decisionTable", "context", "list", "relation", "invocation", "functionDefinition"}
     | {"conditional", "for", "every", "some", "filter"}
 )
-# What is drawn, told or organised around decisions, and never evaluated.
+# Elements for diagrams, documentation and business context, which are never evaluated.
 SILENT: Final = frozenset(
     {"description", "extensionElements", "question", "allowedAnswers", "authorityRequirement", "DMNDI"}
     | {"knowledgeSource", "textAnnotation", "association", "group", "elementCollection"}
@@ -47,7 +48,7 @@ def namespace(xml: etree._Element) -> str:
 
 
 def children(xml: etree._Element, *names: str) -> Iterator[etree._Element]:
-    """Yield child elements of DMN by their local names, in order; all of them where no name is given."""
+    """Yield the DMN child elements with the given local names in document order, or all if no name is given."""
     for child in xml.iterchildren("*"):
         if namespace(child) in VERSIONS and (not names or local(child) in names):
             yield child
@@ -59,11 +60,11 @@ def child(xml: etree._Element, *names: str) -> etree._Element | None:
 
 
 def text_of(xml: etree._Element | None) -> str:
-    """Return what the `text` child of an expression holds, without blanks around it."""
-    found = None if xml is None else child(xml, "text")
-    return "" if found is None else "".join(found.itertext()).strip()
+    """Return the content of an expression's `text` child, without surrounding whitespace."""
+    text_element = None if xml is None else child(xml, "text")
+    return "" if text_element is None else "".join(text_element.itertext()).strip()
 
 
 def is_feel(language: str | None) -> bool:
-    """Tell whether an expression language is FEEL: by its address of any version, or by its name as tools write it."""
+    """Return whether an expression language is FEEL, given by name or by any version's URI. FEEL is the default."""
     return language is None or not language.strip() or "feel" in language.lower()

@@ -1,1 +1,1 @@
-"""Turning the crank: load a run's state, act, run to the next wait states, turn what happened into rows."""
+"""Executes commands: loads an instance's state, runs it to its next wait states and stores the effects as rows."""

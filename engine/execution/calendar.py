@@ -1,4 +1,4 @@
-"""Due dates without a host's calendar: ISO dates, moments and durations."""
+"""Calculates due dates from ISO dates, timestamps and durations when the application supplies no calendar."""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Who may take an open task, as rows to be searched: written when it opens, moved with it, dropped when it ends."""
+"""Maintains the search rows that record who may claim each open task.
+
+The rows are inserted when a task opens, replaced when it changes and deleted when it ends.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +20,7 @@ from engine.store.prepared import Prepared
 from engine.store.task import ANYBODY, NEVER, NOBODY
 
 _C: Final = TaskCandidateRow.__table__.c
-_ABOUT: Final = ("definition_id", "element_id", "business_key")  # what lists are narrowed by
+_ABOUT: Final = ("definition_id", "element_id", "business_key")  # Task lists can be filtered by these.
 _NAMED_IN: Final = itemgetter("candidate_groups", "candidate_users", "handed_by")
 _ADD: Final = Prepared(insert(TaskCandidateRow))
 _DROP: Final = Prepared(
@@ -31,31 +34,31 @@ _DROP: Final = Prepared(
 
 
 def candidate_names(groups: Iterable[str], users: Iterable[str], handed_by: Iterable[str] = ()) -> list[str]:
-    """Return the names under which a task is found."""
-    found = sorted({f"g:{group}" for group in groups} | {f"u:{user}" for user in users}) or [ANYBODY]
-    return [*found, *sorted({f"h:{person}" for person in handed_by})]
+    """Return a task's search keys: `g:` for a group, `u:` for a user and `h:` for a person who handed it over."""
+    names = sorted({f"g:{group}" for group in groups} | {f"u:{user}" for user in users}) or [ANYBODY]
+    return [*names, *sorted({f"h:{person}" for person in handed_by})]
 
 
 def add_candidates(tx: Transaction, *tasks: Columns) -> None:
-    """Let tasks be found by their candidates."""
+    """Insert the candidate rows of the given tasks."""
     _ADD.put(tx.connection, *(row for task in tasks for row in _rows(task)))
 
 
 def move_candidates(tx: Transaction, *tasks: tuple[Columns, Columns]) -> None:
-    """Let tasks, each as it was and as it is, be found where they belong now that these differ."""
+    """Replace the candidate rows of tasks whose indexed values changed. Each task is an (old, new) pair of rows."""
     moved = [(task, changed) for task, changed in tasks if _found_by(task) != _found_by(changed)]
     drop_candidates(tx, *(task for task, _changed in moved))
     add_candidates(tx, *(changed for _task, changed in moved))
 
 
 def drop_candidates(tx: Transaction, *tasks: Columns) -> None:
-    """Let tasks that are over be found by nobody; they are given as they were when they were open."""
+    """Delete the candidate rows of tasks. Each task must have the values that it had while it was open."""
     _DROP.put(tx.connection, *(key for task in tasks for key in _keys(task)))
 
 
 def _rows(task: Columns) -> list[dict[str, Any]]:
-    about = {name: task[name] for name in _ABOUT}
-    return [key | about for key in _keys(task)]
+    filter_values = {name: task[name] for name in _ABOUT}
+    return [key | filter_values for key in _keys(task)]
 
 
 def _keys(task: Columns) -> list[dict[str, Any]]:

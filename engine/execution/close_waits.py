@@ -1,4 +1,4 @@
-"""Wait states that are over, and whole runs that are: rows are closed, what they caused elsewhere is called off."""
+"""Closes finished wait states and instances, and cancels their tasks, jobs, subscriptions and child instances."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ _RUNNING_CHILD: Final = and_(
 )
 _CHILDREN: Final = select(_I.id, _I.definition_id).where(_RUNNING_CHILD)
 _CHILDREN_OF_WAITS: Final = _CHILDREN.where(_I.parent_wait_id.in_(bindparam("waits", expanding=True)))
-# A job that cancels this very run is done by the transaction that ends it.
+# If a job is cancelling this instance, the transaction that ends the instance also finishes that job.
 _CANCEL_ALL_JOBS: Final = Prepared(
     update(JobRow)
     .where(_J.instance_id == bindparam("run"), OPEN_JOB)
@@ -47,7 +47,7 @@ _CANCEL_ALL_JOBS: Final = Prepared(
 )
 _ALL_SUBSCRIBED: Final = select(_S.wait_id).where(_S.instance_id == bindparam("run"))
 _DROP_STATE: Final = Prepared(delete(StatePartRow).where(_P.instance_id == bindparam("run")))
-# Most runs end with nothing left: one look instead of four.
+# Most instances end with nothing open, so one query checks all four tables.
 _LEFT: Final = Prepared(
     select(
         select(_T.id).where(_T.instance_id == bindparam("run"), OPEN_TASK).exists().label("tasks"),
@@ -58,8 +58,8 @@ _LEFT: Final = Prepared(
 )
 
 
-def close_waits(tx: Transaction, run: Run, closed: Iterable[WaitClosed], *, handled: frozenset[str]) -> None:
-    """Close the rows of waits that are over; those of `handled` waits were closed by the command itself."""
+def close_waits(tx: Transaction, instance: Run, closed: Iterable[WaitClosed], *, handled: frozenset[str]) -> None:
+    """Close the rows of finished waits. The command itself has already closed the tasks of the `handled` waits."""
     by_kind: dict[WaitKind, list[WaitClosed]] = {}
     for effect in closed:
         by_kind.setdefault(effect.kind, []).append(effect)
@@ -68,67 +68,70 @@ def close_waits(tx: Transaction, run: Run, closed: Iterable[WaitClosed], *, hand
         if kind is WaitKind.CONDITION:
             continue
         if kind is WaitKind.USER_TASK:
-            _cancel_tasks_of(tx, run, [wait for wait in waits if wait not in handled])
+            _cancel_tasks_of(tx, instance, [wait for wait in waits if wait not in handled])
         elif kind is WaitKind.CHILD:
-            _close_children(tx, run, effects)
+            _close_children(tx, instance, effects)
         elif kind in (WaitKind.MESSAGE, WaitKind.SIGNAL):
-            # In this order: who is just handing a message over has committed by the end of the first, and is seen.
-            correlation.unsubscribe(tx, run.id, waits)
-            close_jobs(tx, run.id, waits, JobState.CANCELLED)
+            # Unsubscribe first. That blocks until a concurrent message delivery has committed, so that its job is
+            # visible to `close_jobs`.
+            correlation.unsubscribe(tx, instance.id, waits)
+            close_jobs(tx, instance.id, waits, JobState.CANCELLED)
         else:
             for reason, state in ((CloseReason.COMPLETED, JobState.DONE), (CloseReason.CANCELLED, JobState.CANCELLED)):
-                close_jobs(tx, run.id, [effect.wait_id for effect in effects if effect.reason is reason], state)
+                close_jobs(tx, instance.id, [effect.wait_id for effect in effects if effect.reason is reason], state)
 
 
 def close_run(
-    tx: Transaction, run: Run, state: InstanceState, reason: str | None, *, waits_for_nothing: bool = False
+    tx: Transaction, instance: Run, state: InstanceState, reason: str | None, *, waits_for_nothing: bool = False
 ) -> None:
-    """End an instance: nothing of it waits any more, its state goes, its history stays.
+    """End an instance by closing all of its waits and deleting its state. Its history is kept.
 
     Args:
-        tx: Where.
-        run: Which.
-        state: How it ends.
-        reason: Why, where there is more to say.
-        waits_for_nothing: Its state tells that no task, event or child of it is left, so that nobody has to look.
+        tx: The current transaction.
+        instance: The instance to end.
+        state: The instance's final state.
+        reason: An optional explanation for the audit log.
+        waits_for_nothing: Whether the instance's state shows that no task, event or child is open, which saves a query.
     """
     if waits_for_nothing:
-        _CANCEL_ALL_JOBS.put(tx.connection, {"run": run.id})  # of the engine's own: what was to carry it on
+        # Only the engine's continuation jobs can remain.
+        _CANCEL_ALL_JOBS.put(tx.connection, {"run": instance.id})
     else:
-        _close_what_is_left(tx, run)
-    _DROP_STATE.put(tx.connection, {"run": run.id})
-    element_instances.cancel_active(run)
-    run.state = state
-    run.ended_at = tx.now
-    run.end_reason = reason
-    resolve_settled(tx, run)
-    run.record(f"instance_{state}", None, {"reason": reason} if reason else None, by=tx.actor)
-    tx.emit(InstanceEnded(**run_facts(tx, run), state=str(state), reason=reason))
-    if run.message_name is not None and run.message_key:
-        correlation.start_next_by_message(tx, run.message_name, run.message_key, besides=run.id)
+        _close_what_is_left(tx, instance)
+    _DROP_STATE.put(tx.connection, {"run": instance.id})
+    element_instances.cancel_active(instance)
+    instance.state = state
+    instance.ended_at = tx.now
+    instance.end_reason = reason
+    resolve_settled(tx, instance)
+    instance.record(f"instance_{state}", None, {"reason": reason} if reason else None, by=tx.actor)
+    tx.emit(InstanceEnded(**run_facts(tx, instance), state=str(state), reason=reason))
+    if instance.message_name is not None and instance.message_key:
+        correlation.start_next_by_message(tx, instance.message_name, instance.message_key, besides=instance.id)
 
 
-def _close_what_is_left(tx: Transaction, run: Run) -> None:
-    left = _LEFT.row(tx.connection, {"run": run.id}) or {}
-    if left["tasks"]:
-        _cancel_tasks(tx, run, tx.connection.execute(_TASKS, {"run": run.id}).mappings().all())
-    if left["subscriptions"]:
-        waits = list(tx.connection.execute(_ALL_SUBSCRIBED, {"run": run.id}).scalars())
-        correlation.unsubscribe(tx, run.id, waits)
-    if left["subscriptions"] or left["jobs"]:
-        _CANCEL_ALL_JOBS.put(tx.connection, {"run": run.id})  # after it, as in `close_waits`
-    if any(left.values()):  # looked up anew: a job that was just starting a child has committed by now
-        for child in tx.connection.execute(_CHILDREN, {"run": run.id}).all():
+def _close_what_is_left(tx: Transaction, instance: Run) -> None:
+    open_work = _LEFT.row(tx.connection, {"run": instance.id}) or {}
+    if open_work["tasks"]:
+        _cancel_tasks(tx, instance, tx.connection.execute(_TASKS, {"run": instance.id}).mappings().all())
+    if open_work["subscriptions"]:
+        waits = list(tx.connection.execute(_ALL_SUBSCRIBED, {"run": instance.id}).scalars())
+        correlation.unsubscribe(tx, instance.id, waits)
+    if open_work["subscriptions"] or open_work["jobs"]:
+        # Must follow `unsubscribe`; see `close_waits`.
+        _CANCEL_ALL_JOBS.put(tx.connection, {"run": instance.id})
+    if any(open_work.values()):  # Query again, because a job that was starting a child has committed by now.
+        for child in tx.connection.execute(_CHILDREN, {"run": instance.id}).all():
             insert_immediate(tx, JobKind.CANCEL_CHILD, instance_id=child.id, definition_id=child.definition_id)
 
 
-def _cancel_tasks_of(tx: Transaction, run: Run, waits: list[str]) -> None:
+def _cancel_tasks_of(tx: Transaction, instance: Run, waits: list[str]) -> None:
     if waits:
-        rows = tx.connection.execute(_TASKS_OF_WAITS, {"run": run.id, "waits": waits}).mappings().all()
-        _cancel_tasks(tx, run, rows)
+        rows = tx.connection.execute(_TASKS_OF_WAITS, {"run": instance.id, "waits": waits}).mappings().all()
+        _cancel_tasks(tx, instance, rows)
 
 
-def _cancel_tasks(tx: Transaction, run: Run, rows: Iterable[object]) -> None:
+def _cancel_tasks(tx: Transaction, instance: Run, rows: Iterable[object]) -> None:
     tasks = [dict(row) for row in rows]  # type: ignore[call-overload]
     if not tasks:
         return
@@ -136,17 +139,19 @@ def _cancel_tasks(tx: Transaction, run: Run, rows: Iterable[object]) -> None:
     tx.connection.execute(_CANCEL_TASKS, {"tasks": ids, "at": tx.now})
     for row in tasks:
         drop_candidates(tx, row)
-        task, why = str(row["id"]), run.ends_because
-        run.record("task_cancelled", row["element_id"], {"task": task, "reason": why} if why else {"task": task})
-        facts = {**run_facts(tx, run), **task_facts(row)}
-        tx.emit(TaskCancelled(**facts, reason=why, handed_on=task in run.handed_on))
+        task_id, reason = str(row["id"]), instance.ends_because
+        instance.record(
+            "task_cancelled", row["element_id"], {"task": task_id, "reason": reason} if reason else {"task": task_id}
+        )
+        facts = {**run_facts(tx, instance), **task_facts(row)}
+        tx.emit(TaskCancelled(**facts, reason=reason, handed_on=task_id in instance.handed_on))
 
 
-def _close_children(tx: Transaction, run: Run, effects: list[WaitClosed]) -> None:
-    close_jobs(tx, run.id, [effect.wait_id for effect in effects], JobState.CANCELLED)
-    left = [effect.wait_id for effect in effects if effect.reason is CloseReason.CANCELLED]
-    if not left:
+def _close_children(tx: Transaction, instance: Run, effects: list[WaitClosed]) -> None:
+    close_jobs(tx, instance.id, [effect.wait_id for effect in effects], JobState.CANCELLED)
+    cancelled_waits = [effect.wait_id for effect in effects if effect.reason is CloseReason.CANCELLED]
+    if not cancelled_waits:
         return
-    # After the jobs: one that is just starting a child has committed by now, and its child is seen here.
-    for child in tx.connection.execute(_CHILDREN_OF_WAITS, {"run": run.id, "waits": left}).all():
+    # This must follow `close_jobs`. A job that was starting a child has committed by now, so the child is visible.
+    for child in tx.connection.execute(_CHILDREN_OF_WAITS, {"run": instance.id, "waits": cancelled_waits}).all():
         insert_immediate(tx, JobKind.CANCEL_CHILD, instance_id=child.id, definition_id=child.definition_id)

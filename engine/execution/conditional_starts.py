@@ -1,4 +1,4 @@
-"""Conditional start events: which processes begin when somebody tells what is the case."""
+"""Finds the conditional start events that a given set of variables triggers."""
 
 from __future__ import annotations
 
@@ -24,18 +24,18 @@ _STARTS: Final = (
 
 
 def starts_that_hold(tx: Transaction, variables: Mapping[str, object]) -> list[tuple[int, Element]]:
-    """Return the start events of newest versions whose condition holds for the variables, with their versions.
+    """Return the definition ID and start event for each condition that is true, in the newest process versions.
 
     Raises:
         StepFailed: A condition cannot be evaluated.
     """
-    lent = lent_functions(tx.ports, lambda: tx.session)
-    context = StepContext(tx.now, lambda _type: False, lambda *_call: None, zone=tx.config.zone, functions=lent)
-    found = []
+    functions = lent_functions(tx.ports, lambda: tx.session)
+    context = StepContext(tx.now, lambda _type: False, lambda *_call: None, zone=tx.config.zone, functions=functions)
+    starts = []
     for row in tx.connection.execute(_STARTS).all():
         process = tx.models.get(tx.connection, row.definition_id).process
         scope = Scope(process.id, process.id, dict(variables))
         conditions = [event.condition for event in process.elements[row.element_id].events if event.condition]
         if any(evaluate(condition, scope, context, row.element_id) is True for condition in conditions):
-            found.append((row.definition_id, process.elements[row.element_id]))
-    return found
+            starts.append((row.definition_id, process.elements[row.element_id]))
+    return starts

@@ -1,9 +1,11 @@
-"""Messages find their one receiver, signals all of theirs; each delivery is a job in its own transaction.
+"""Routes a message to one receiver and a signal to all. Each delivery is a job with its own transaction.
 
-A message goes to the oldest wait with its name and key, else to the oldest that takes any key, else to the newest
-version of a process that it starts, else it stays buffered until its time is over. Publishing and waiting take the same
-lock on (name, key), so that a message and a wait that come at the same moment cannot miss each other; who takes any key
-locks the name, which those who name a key share.
+A message goes to the oldest wait with its name and key, or else to the oldest wait that accepts any key, or else to the
+newest version of a process that it starts. Otherwise it is buffered until it expires.
+
+Publishing and subscribing take the same lock on (name, key), so that a message and a wait that arrive together cannot
+miss each other. A transaction without a key locks the name exclusively, and one with a key takes a shared lock on the
+name.
 """
 
 from __future__ import annotations
@@ -64,7 +66,7 @@ _WAITING_FOR_NAME: Final = (
     .limit(1)
 )
 _WAITING: Final = _WAITING_FOR_NAME.where(_S.correlation_key == bindparam("key"))
-_WAITING_FOR_ANY: Final = (  # or by name alone, in a run that bears this key or none
+_WAITING_FOR_ANY: Final = (  # Also matches waits by name alone, if their instance has this key or no key.
     _WAITING_FOR_NAME.join(InstanceRow.__table__, _I.id == _S.instance_id)
     .where(
         or_(
@@ -119,19 +121,20 @@ _LISTENERS: Final = (
 
 
 def lock_correlation(tx: Transaction, pairs: Iterable[tuple[str, str | None]]) -> None:
-    """Keep others from publishing or waiting under these names and keys until the transaction ends; None is any key."""
+    """Lock (name, key) pairs against publishing and subscribing until the transaction ends. None means any key."""
     if not tx.locks_rows:
         return  # SQLite has one writer at a time
-    whole, keyed = set[int](), set[tuple[int, int]]()
+    name_locks, key_locks = set[int](), set[tuple[int, int]]()
     for name, key in pairs:
         if not key:
-            whole.add(_advisory_key(f"{len(name)}/{name}"))
+            name_locks.add(_advisory_key(f"{len(name)}/{name}"))
         else:
-            keyed.add((_advisory_key(f"{len(name)}/{name}"), _advisory_key(f"{len(name)}:{name}{key}")))
-    for number in sorted(whole):  # before others of the name are shared: two who share one cannot both have it alone
-        tx.connection.execute(_ANY_KEY, {"name": number})
-    for number, key_number in sorted(keyed):
-        tx.connection.execute(_ONE_KEY, {"name": number, "key": key_number})
+            key_locks.add((_advisory_key(f"{len(name)}/{name}"), _advisory_key(f"{len(name)}:{name}{key}")))
+    # Exclusive locks come first, because two holders of a shared lock cannot both upgrade it.
+    for name_lock in sorted(name_locks):
+        tx.connection.execute(_ANY_KEY, {"name": name_lock})
+    for name_lock, key_lock in sorted(key_locks):
+        tx.connection.execute(_ONE_KEY, {"name": name_lock, "key": key_lock})
 
 
 def publish(
@@ -151,14 +154,14 @@ def publish(
     """
     lock_correlation(tx, [(name, key)])
     if message_id is not None:
-        wanted = {"name": name, "key": key, "message_id": message_id, "tenant": tenant}
-        same = tx.connection.execute(_SAME, wanted).first()
-        if same is not None:
-            if same.state == "delivered" or (same.state == "buffered" and same.expires_at > tx.now):
-                return same
-            tx.connection.execute(_RELEASE_ID, {"message": same.id})
-    lives = tx.config.message_time_to_live if time_to_live is None else time_to_live
-    number: int = tx.connection.execute(
+        parameters = {"name": name, "key": key, "message_id": message_id, "tenant": tenant}
+        duplicate = tx.connection.execute(_SAME, parameters).first()
+        if duplicate is not None:
+            if duplicate.state == "delivered" or (duplicate.state == "buffered" and duplicate.expires_at > tx.now):
+                return duplicate
+            tx.connection.execute(_RELEASE_ID, {"message": duplicate.id})
+    lifetime = tx.config.message_time_to_live if time_to_live is None else time_to_live
+    row_id: int = tx.connection.execute(
         _PUBLISH,
         {
             "name": name,
@@ -167,74 +170,81 @@ def publish(
             "variables": codec.dumps(variables).decode(),
             "state": "buffered",
             "published_at": tx.now,
-            "expires_at": tx.now + lives,
+            "expires_at": tx.now + lifetime,
             "instance_id": None,
             "tenant": tenant,
         },
     ).scalar_one()
-    receiver = _match(tx, number, name, key, tenant)
-    if receiver is None and lives <= dt.timedelta(0):
-        _move(tx, number, "expired", None)
+    receiver = _match(tx, row_id, name, key, tenant)
+    if receiver is None and lifetime <= dt.timedelta(0):
+        _move(tx, row_id, "expired", None)
     tx.emit(
         MessagePublished(
-            at=tx.now, actor=tx.actor.id, capacity=tx.actor.capacity,
-            message_id=number, name=name, correlation_key=key, receiver=receiver or None,
+            at=tx.now,
+            actor=tx.actor.id,
+            capacity=tx.actor.capacity,
+            message_id=row_id,
+            name=name,
+            correlation_key=key,
+            receiver=receiver or None,
         )
-    )  # fmt: skip
-    return tx.connection.execute(_ONE, {"message": number}).one()
+    )
+    return tx.connection.execute(_ONE, {"message": row_id}).one()
 
 
 def subscribe(tx: Transaction, rows: list[dict[str, Any]]) -> None:
-    """Add waits of running instances; a message that is already there is handed over."""
+    """Insert subscriptions of running instances, and deliver any matching message that is already buffered."""
     for row in rows:
-        number: int = tx.connection.execute(_SUBSCRIBE, {"message_id": None, "created_at": tx.now, **row}).scalar_one()
+        subscription_id: int = tx.connection.execute(
+            _SUBSCRIBE, {"message_id": None, "created_at": tx.now, **row}
+        ).scalar_one()
         if row["kind"] == "message":
-            hand_over_buffered(tx, row["name"], row["correlation_key"], number, row)
+            hand_over_buffered(tx, row["name"], row["correlation_key"], subscription_id, row)
 
 
 def hand_over_buffered(tx: Transaction, name: str, key: str | None, subscription: int, wait: Columns) -> None:
-    """Give the oldest buffered message to a wait that is free."""
-    wanted = {"name": name, "now": tx.now, "key": key, "run": wait["instance_id"], "protected": protected(tx)}
-    buffer = _BUFFER_OF_NAME if key is None else _BUFFER if key else _BUFFER_OF_RUN
-    message = tx.connection.execute(buffer, wanted).first()
+    """Deliver the oldest matching buffered message to a subscription that has no pending message."""
+    parameters = {"name": name, "now": tx.now, "key": key, "run": wait["instance_id"], "protected": protected(tx)}
+    query = _BUFFER_OF_NAME if key is None else _BUFFER if key else _BUFFER_OF_RUN
+    message = tx.connection.execute(query, parameters).first()
     if message is not None:
         _deliver(tx, message.id, subscription, wait)
 
 
-def unsubscribe(tx: Transaction, run_id: int, wait_ids: list[str]) -> None:
-    """Remove waits that are over; a message on its way to one of them looks for another receiver."""
-    for row in tx.connection.execute(_UNSUBSCRIBE, {"run": run_id, "waits": wait_ids}).all():
+def unsubscribe(tx: Transaction, instance_id: int, wait_ids: list[str]) -> None:
+    """Delete the subscriptions of finished waits, and reroute any message that was about to be delivered to them."""
+    for row in tx.connection.execute(_UNSUBSCRIBE, {"run": instance_id, "waits": wait_ids}).all():
         if row.message_id is not None and row.message_id not in tx.delivering:
             return_message(tx, row.message_id)
 
 
 def return_message(tx: Transaction, message: int) -> None:
-    """Put a message whose receiver is gone back, and look for another."""
+    """Return a message to the buffer because its receiver is gone, and look for another receiver."""
     row = tx.connection.execute(_ONE, {"message": message}).one()
     _move(tx, message, "buffered", None)
     lock_correlation(tx, [(row.name, row.correlation_key)])
     _match(tx, message, row.name, row.correlation_key, row.tenant)
 
 
-def release_subscription(tx: Transaction, run_id: int, wait_id: str, message: int) -> None:
-    """Let a wait that stays open after a delivery (a non-interrupting one) take the next message."""
-    for row in tx.connection.execute(_OF_WAITS, {"run": run_id, "waits": [wait_id]}).mappings().all():
+def release_subscription(tx: Transaction, instance_id: int, wait_id: str, message: int) -> None:
+    """Free the subscription of a non-interrupting wait after a delivery, so that it can receive the next message."""
+    for row in tx.connection.execute(_OF_WAITS, {"run": instance_id, "waits": [wait_id]}).mappings().all():
         lock_correlation(tx, [(row["name"], row["correlation_key"])])
         tx.connection.execute(_FREE, {"key_id": row["id"], "message": message})
         hand_over_buffered(tx, row["name"], row["correlation_key"], row["id"], row)
 
 
 def start_next_by_message(tx: Transaction, name: str, key: str, *, besides: int) -> None:
-    """When a run that a message started is over, let the next buffered message of that key start one."""
+    """Route the next buffered message with this name and key, after the instance that the last one started ends."""
     lock_correlation(tx, [(name, key)])
-    wanted = {"name": name, "key": key, "now": tx.now, "run": besides, "protected": protected(tx)}
-    message = tx.connection.execute(_BUFFER, wanted).first()
+    parameters = {"name": name, "key": key, "now": tx.now, "run": besides, "protected": protected(tx)}
+    message = tx.connection.execute(_BUFFER, parameters).first()
     if message is not None:
         _match(tx, message.id, name, key, message.tenant, besides=besides)
 
 
 def is_running_for(tx: Transaction, name: str, key: str, *, besides: int = 0, tenant: str = "") -> bool:
-    """Tell whether a run (but `besides`) that was started by this message name and key is still going."""
+    """Return whether an instance other than `besides` was started by this message name and key and has not ended."""
     values = {"name": name, "key": key, "besides": besides, "tenant": tenant}
     return bool(key) and tx.connection.execute(_RUNNING, values).first() is not None
 
@@ -242,15 +252,15 @@ def is_running_for(tx: Transaction, name: str, key: str, *, besides: int = 0, te
 def broadcast(
     tx: Transaction, name: str, variables: Mapping[str, object], *, besides: int | None = None, tenant: str = ""
 ) -> int:
-    """Send a signal to every instance that listens now (but `besides`) and to the start events of its name.
+    """Send a signal to all subscribed instances except `besides`, and to the start events with its name.
 
     Returns:
-        How many receivers it has.
+        The number of receivers.
     """
     payload = {"signal": name, "variables": dict(variables), **({"tenant": tenant} if tenant else {})}
-    wanted = {"name": name, "tenant": tenant, "protected": protected(tx)}
+    parameters = {"name": name, "tenant": tenant, "protected": protected(tx)}
     waits: dict[int, list[AnyRow]] = {}
-    for row in tx.connection.execute(_LISTENERS, wanted):
+    for row in tx.connection.execute(_LISTENERS, parameters):
         if row.instance_id != besides:
             waits.setdefault(row.instance_id, []).append(row)
     for instance_id, rows in waits.items():
@@ -261,7 +271,7 @@ def broadcast(
             instance_id=instance_id,
             payload={**payload, "waits": [[row.wait_id, row.part, row.element_id] for row in rows]},
         )
-    starts = tx.connection.execute(_STARTS, {"kind": "signal", **wanted}).all()
+    starts = tx.connection.execute(_STARTS, {"kind": "signal", **parameters}).all()
     for row in starts:
         insert_immediate(
             tx, JobKind.SIGNAL, definition_id=row.definition_id, element_id=row.element_id, payload=payload
@@ -270,13 +280,16 @@ def broadcast(
 
 
 def _match(tx: Transaction, message: int, name: str, key: str, tenant: str, *, besides: int = 0) -> str | None:
-    """Find the receiver of a buffered message: the instance's id, "" for one to be started, None for nobody."""
-    wanted = {"name": name, "key": key, "tenant": tenant, "protected": protected(tx)}
-    for waiting in (_WAITING, _WAITING_FOR_ANY):
-        while (wait := tx.connection.execute(waiting, wanted).mappings().first()) is not None:
+    """Find a receiver for a buffered message and schedule the delivery.
+
+    The result is the receiving instance's ID, "" if a new instance will be started, or None if there is no receiver.
+    """
+    parameters = {"name": name, "key": key, "tenant": tenant, "protected": protected(tx)}
+    for query in (_WAITING, _WAITING_FOR_ANY):
+        while (wait := tx.connection.execute(query, parameters).mappings().first()) is not None:
             if _deliver(tx, message, wait["id"], wait):
                 return str(wait["instance_id"])
-    start = tx.connection.execute(_STARTS, {"kind": "message", **wanted}).first()
+    start = tx.connection.execute(_STARTS, {"kind": "message", **parameters}).first()
     if start is None or is_running_for(tx, name, key, besides=besides, tenant=tenant):
         return None
     _move(tx, message, "delivered", None)
@@ -291,9 +304,9 @@ def _match(tx: Transaction, message: int, name: str, key: str, tenant: str, *, b
 
 
 def _deliver(tx: Transaction, message: int, subscription: int, wait: Columns) -> bool:
-    """Hand a message over; False when the wait is over meanwhile.
+    """Schedule the delivery of a message to a wait. Return False if the wait has ended in the meantime.
 
-    Whether the receiver is suspended is asked when its job runs, for only then it is locked.
+    The delivery job checks whether the receiver is suspended, because the receiver is not locked until then.
     """
     if tx.connection.execute(_TAKE, {"key_id": subscription, "message": message}).rowcount != 1:
         return False
@@ -311,9 +324,11 @@ def _deliver(tx: Transaction, message: int, subscription: int, wait: Columns) ->
     return True
 
 
-def expects(tx: Transaction, run_id: int, wait_id: str, message: int) -> bool:
-    """Tell whether the wait that a message was handed to is still there."""
-    return tx.connection.execute(_EXPECTS, {"run": run_id, "wait": wait_id, "message": message}).first() is not None
+def expects(tx: Transaction, instance_id: int, wait_id: str, message: int) -> bool:
+    """Return whether the wait that a message was routed to still exists."""
+    return (
+        tx.connection.execute(_EXPECTS, {"run": instance_id, "wait": wait_id, "message": message}).first() is not None
+    )
 
 
 def read_message(tx: Transaction, message: int) -> AnyRow:
@@ -322,12 +337,12 @@ def read_message(tx: Transaction, message: int) -> AnyRow:
 
 
 def set_receiver(tx: Transaction, message: int, instance_id: int) -> None:
-    """Note which instance got a message."""
+    """Record which instance received a message."""
     _move(tx, message, "delivered", instance_id)
 
 
 def put_back(tx: Transaction, message: int) -> None:
-    """Leave a message in the buffer until it can start a run."""
+    """Keep a message in the buffer until it can start an instance."""
     _move(tx, message, "buffered", None)
 
 
@@ -335,5 +350,6 @@ def _move(tx: Transaction, message: int, state: str, receiver: int | None) -> No
     tx.connection.execute(_MOVE, {"message": message, "becomes": state, "receiver": receiver})
 
 
-def _advisory_key(what: str) -> int:
-    return int.from_bytes(hashlib.sha256(what.encode()).digest()[:8], "big", signed=True)
+def _advisory_key(lock_name: str) -> int:
+    """Hash a name to the signed 64-bit integer that identifies a PostgreSQL advisory lock."""
+    return int.from_bytes(hashlib.sha256(lock_name.encode()).digest()[:8], "big", signed=True)

@@ -1,4 +1,4 @@
-"""Decision files kept ready: read once, by content, shared by all threads; they never change."""
+"""A cache of parsed DMN files, which all threads share. Deployed files never change."""
 
 from __future__ import annotations
 
@@ -19,24 +19,24 @@ _R: Final = ResourceRow.__table__.c
 _CONTENT: Final = select(_R.sha256, _R.content).where(_R.sha256.in_(bindparam("hashes", expanding=True)))
 
 Hashes = Mapping[str, str]
-"""Names of files -> sha256 of their contents."""
+"""The SHA-256 hash of each file's content, by file name."""
 
 
 class DecisionCache:
-    """The most recently made decisions' files, read once; by content, so that nothing in it is ever outdated."""
+    """Caches the most recently used DMN files. The keys are content hashes, so an entry is never outdated."""
 
     def __init__(self, size: int, limits: Limits) -> None:
         self._limits = limits
         self._known: Cache[tuple[tuple[str, str], ...], DecisionFiles] = Cache(size)
 
     def get(self, connection: Connection, hashes: Hashes) -> DecisionFiles:
-        """Return files as read, from the database when they are not at hand."""
+        """Return the parsed files, and load them from the database if they are not cached."""
         key = tuple(sorted(hashes.items()))
-        if (known := self._known.get(key)) is not None:
-            return known
+        if (cached := self._known.get(key)) is not None:
+            return cached
         contents = {
             row.sha256: bytes(row.content) for row in connection.execute(_CONTENT, {"hashes": [*hashes.values()]})
         }
-        found = read_decisions({name: contents[sha] for name, sha in key}, self._limits)
-        self._known.put(key, found)
-        return found
+        files = read_decisions({name: contents[sha] for name, sha in key}, self._limits)
+        self._known.put(key, files)
+        return files

@@ -1,4 +1,4 @@
-"""Results of decisions as the Java engines hand them out: a row for each rule that matched, an entry for an output."""
+"""Converts decision results to the formats of the Java engines: a row per matching rule, an entry per output."""
 
 from __future__ import annotations
 
@@ -20,11 +20,11 @@ class TooManyRows(ValueError):
 
 
 def in_rows(outcome: Outcome, name: str, shape: str) -> object:
-    """Return the value of a decision in one of these shapes.
+    """Return a decision's value in the requested shape.
 
     Args:
-        outcome: What the decision came to.
-        name: The variable of the decision, which names the only entry where no table does.
+        outcome: The result of evaluating the decision.
+        name: The decision's variable, which names the single entry if no table supplies a name.
         shape: One of the constants above.
 
     Raises:
@@ -55,5 +55,5 @@ def _rows(outcome: Outcome, name: str) -> list[dict[str, object]]:
     if not table.matched and value in (None, []):
         return []
     names = list(table.matched[0].outputs) if table.matched else [name]
-    found = value if isinstance(value, list) and str(table.hit_policy) in _LISTS else [value]
-    return [row if len(names) > 1 and isinstance(row, dict) else {names[0]: row} for row in found]
+    results = value if isinstance(value, list) and str(table.hit_policy) in _LISTS else [value]
+    return [row if len(names) > 1 and isinstance(row, dict) else {names[0]: row} for row in results]

@@ -1,4 +1,7 @@
-"""Decisions that business rule tasks make: found by their binding, kept ready, told in the history."""
+"""Evaluates the decisions of business rule tasks.
+
+This module finds a decision's version by the task's binding, and prepares the trace for the audit log.
+"""
 
 from __future__ import annotations
 
@@ -30,22 +33,22 @@ _TAGGED: Final = (
 )
 _VERSIONS: Final = select(_D.version, _D.file, _D.files).where(_D.key == bindparam("key")).order_by(_D.version.desc())
 _BUNDLED: Final = select(_B.name, _B.sha256).where(_B.definition_id == bindparam("definition"), _B.kind == "other")
-_MOST_TABLES: Final = 100  # of one decision in one line of history
-_MOST_TOLD: Final = 2_000  # bytes of one value there
+_MOST_TABLES: Final = 100  # The limit for one decision's audit entry.
+_MOST_TOLD: Final = 2_000  # The limit for one value in that entry.
 
 
 class DecisionCalls:
-    """Makes decisions for one step of a run of a version."""
+    """Evaluates decisions during one step of an instance of the given process version."""
 
     def __init__(self, tx: Transaction, definition_id: int) -> None:
         self._tx = tx
         self._definition_id = definition_id
 
     def call(self, call: DecisionCall) -> tuple[object, Mapping[str, object]]:
-        """Make a decision; return its result, and what history keeps.
+        """Evaluate a decision, and return its result and the details for the audit entry.
 
         Raises:
-            StepFailed: There is no such decision, or it cannot be made.
+            StepFailed: The decision does not exist or cannot be evaluated.
         """
         version, file, hashes = self._find(call)
         files = self._tx.models.decisions.get(self._tx.connection, hashes)
@@ -68,6 +71,7 @@ class DecisionCalls:
         return _result(call, element.variable, outcome), _details(call, version, outcome)
 
     def _find(self, call: DecisionCall) -> tuple[int | None, str, Hashes]:
+        """Return the version, file name and file hashes of the decision that the call's binding selects."""
         connection, key = self._tx.connection, call.decision_id
         if call.binding == "deployment":
             return self._bundled(call)
@@ -80,7 +84,7 @@ class DecisionCalls:
         return row.version, row.file, codec.loads(row.files)
 
     def _bundled(self, call: DecisionCall) -> tuple[int | None, str, Hashes]:
-        """Find a decision among the files of the caller's own version, and which version of it they hold."""
+        """Find the version of a decision that was deployed together with the calling process version."""
         rows = self._tx.connection.execute(_BUNDLED, {"definition": self._definition_id})
         bundled = {row.name: row.sha256 for row in rows}
         for row in self._tx.connection.execute(_VERSIONS, {"key": call.decision_id}):
@@ -100,10 +104,10 @@ def _result(call: DecisionCall, name: str, outcome: Outcome) -> object:
 
 
 def _missing(call: DecisionCall) -> StepFailed:
-    bound = f" with version tag {call.version_tag!r}" if call.binding == "versionTag" else ""
-    bound = " in the deployment of the process" if call.binding == "deployment" else bound
-    told = f"Expected a deployed decision {call.decision_id!r}{bound}, but there is none; deploy it first."
-    return StepFailed(call.element_id, "decision_not_found", told)
+    binding = f" with version tag {call.version_tag!r}" if call.binding == "versionTag" else ""
+    binding = " in the deployment of the process" if call.binding == "deployment" else binding
+    message = f"Expected a deployed decision {call.decision_id!r}{binding}, but there is none; deploy it first."
+    return StepFailed(call.element_id, "decision_not_found", message)
 
 
 def _failed(call: DecisionCall, reason: str) -> StepFailed:
@@ -116,13 +120,13 @@ def _story(failures: tuple[Failure, ...]) -> str:
 
 
 def _details(call: DecisionCall, version: int | None, outcome: Outcome) -> dict[str, object]:
-    left = len(outcome.tables) - _MOST_TABLES
+    omitted_count = len(outcome.tables) - _MOST_TABLES
     return {
         "decision": call.decision_id,
         "version": version,
         "result": _told(outcome.value),
         "tables": [_table(table) for table in outcome.tables[:_MOST_TABLES]],
-        **({"more_tables": left} if left > 0 else {}),
+        **({"more_tables": omitted_count} if omitted_count > 0 else {}),
     }
 
 
@@ -145,8 +149,8 @@ def _table(table: TableRecord) -> dict[str, object]:
 
 
 def _told(value: Any) -> object:
-    """Return a value as history keeps it; a large one as the beginning of its text."""
-    told: object = as_json(value)
-    if isinstance(told, dict | list | str) and len(codec.dumps(told)) > _MOST_TOLD:
+    """Convert a value to JSON for the audit log. A large value is replaced by the start of its text."""
+    json_value: object = as_json(value)
+    if isinstance(json_value, dict | list | str) and len(codec.dumps(json_value)) > _MOST_TOLD:
         return shown(value)
-    return told
+    return json_value

@@ -1,4 +1,4 @@
-"""What the interpreter did in one step, turned into rows, lines of history and events of one instance."""
+"""Turns the effects of one interpreter step into an instance's database rows, audit entries and events."""
 
 from __future__ import annotations
 
@@ -26,21 +26,22 @@ _PATH: Final = frozenset({contract.ElementEntered, contract.ElementLeft, contrac
 
 
 class Sync:
-    """One step's effects; `prepare` may still refuse, `write` then writes them all."""
+    """Stores the effects of one step. Call `prepare`, which can still reject the step, and then `write`."""
 
     def __init__(self, tx: Transaction, run: Run, effects: Sequence[contract.Effect]) -> None:
         self._tx = tx
         self._run = run
         self._effects = effects
-        self._acts = [effect for effect in effects if type(effect) not in _PATH]  # few, where a path may be long
+        # Filtered once, because a step can have very many path effects but has few others.
+        self._acts = [effect for effect in effects if type(effect) not in _PATH]
         self._opened: dict[str, contract.Wait] = {}
         self._closed: dict[str, contract.WaitClosed] = {}
         self._ended: contract.InstanceEnded | None = None
-        self._result = ""  # its variables, as they are stored
+        self._result = ""  # The serialised final variables, if the instance has ended.
         self._due: dict[str, tuple[dt.datetime | None, dt.datetime | None]] = {}
 
     def prepare(self, visible: VisibleVariables) -> None:
-        """Sort the effects and work out due dates; writes nothing, so that a failure costs nothing.
+        """Classify the effects and calculate due dates. Nothing is written, so a failure needs no rollback.
 
         Raises:
             StepFailed: A task's due date or candidates are refused, or a final variable cannot be stored exactly.
@@ -60,10 +61,10 @@ class Sync:
             if wait.resumed is not None and wait.resumed.moments is not None:
                 self._run.handed_on.add(wait.resumed.task)
             if not (wait.due_date is None and wait.follow_up_date is None and wait.resumed is None):
-                seen = visible(wait.id, wait.part)
-                spelled = replace(wait, due_date=spelled_due_date(self._tx, wait, seen, self._tx.now))
-                self._due[wait.id] = due_moments(self._tx, spelled, seen, self._tx.now)
-                self._opened[wait.id] = spelled
+                variables = visible(wait.id, wait.part)
+                dated_wait = replace(wait, due_date=spelled_due_date(self._tx, wait, variables, self._tx.now))
+                self._due[wait.id] = due_moments(self._tx, dated_wait, variables, self._tx.now)
+                self._opened[wait.id] = dated_wait
 
     def _as_text(self, variables: Mapping[str, object]) -> str:
         try:
@@ -73,46 +74,46 @@ class Sync:
 
     @property
     def ended(self) -> bool:
-        """Whether the instance is over with this step."""
+        """Whether this step ends the instance."""
         return self._ended is not None
 
     def write(self, *, submitted: Mapping[str, object], handled: frozenset[str], was_all: bool = False) -> None:
-        """Write it all.
+        """Write the rows and audit entries of all effects, and emit their events.
 
         Args:
-            submitted: Variables that the command's own line of history holds already.
+            submitted: The variables that the command's own audit entry already contains.
             handled: Waits whose rows the command itself has closed.
-            was_all: Whether the run had nothing but the one token that was acted on.
+            had_one_token: Whether the token that the command acted on was the instance's only token.
         """
-        tx, run = self._tx, self._run
+        tx, instance = self._tx, self._run
         thrown = [effect for effect in self._acts if isinstance(effect, contract.MessageThrown)]
         pairs: list[tuple[str, str | None]] = [(message.name, message.correlation_key) for message in thrown]
         pairs += [pair for wait in self._opened.values() if (pair := correlation_pair(wait))]
         if pairs:
-            correlation.lock_correlation(tx, pairs)  # before any row, so that locks have one order
+            correlation.lock_correlation(tx, pairs)  # Lock before writing any row, to keep one lock order.
         self._record(submitted)
-        element_instances.record(run, self._effects)
-        close_waits(tx, run, self._closed.values(), handled=handled)
+        element_instances.record(instance, self._effects)
+        close_waits(tx, instance, self._closed.values(), handled=handled)
         if self._opened:
-            open_waits(tx, run, self._opened.values(), self._due)
+            open_waits(tx, instance, self._opened.values(), self._due)
         self._throw(thrown)
         if self._ended is not None:
             self._end(self._ended, waits_for_nothing=was_all and self._closed.keys() == handled)
         else:
-            resolve_settled(tx, run)
-        if run.parent_id is not None:
+            resolve_settled(tx, instance)
+        if instance.parent_id is not None:
             self._tell_parent()
 
     def _record(self, submitted: Mapping[str, object]) -> None:
-        run, tells = self._run, bool(self._tx.ports.listeners) and self._tx.config.path_events
+        instance, emits_path_events = self._run, bool(self._tx.ports.listeners) and self._tx.config.path_events
         changed: list[list[object]] = []
         flows: list[str] = []
         for effect in self._effects:
             if isinstance(effect, contract.ElementEntered):
-                run.record_entry(effect.element_id, flows)
+                instance.record_entry(effect.element_id, flows)
                 flows = []
-                if tells:
-                    facts = run_facts(self._tx, run)
+                if emits_path_events:
+                    facts = run_facts(self._tx, instance)
                     self._tx.emit(events.ElementEntered(**facts, element_id=effect.element_id))
             elif isinstance(effect, contract.FlowTaken):
                 flows.append(effect.flow_id)
@@ -121,26 +122,27 @@ class Sync:
                     changed.append([effect.scope_element_id, effect.name, effect.value])
             elif isinstance(effect, contract.ElementLeft):
                 if effect.cancelled:
-                    run.record("element_cancelled", effect.element_id)
+                    instance.record("element_cancelled", effect.element_id)
             else:
                 self._record_rare(effect)
         if changed:
-            run.record("variables_changed", None, {"changes": changed})
+            instance.record("variables_changed", None, {"changes": changed})
 
     def _record_rare(self, effect: contract.Effect) -> None:
-        run = self._run
+        instance = self._run
         if isinstance(effect, contract.MessageThrown):
-            run.record("message_thrown", effect.element_id, {"name": effect.name, "key": effect.correlation_key})
+            instance.record("message_thrown", effect.element_id, {"name": effect.name, "key": effect.correlation_key})
         elif isinstance(effect, contract.SignalThrown):
-            run.record("signal_thrown", effect.element_id, {"name": effect.name})
+            instance.record("signal_thrown", effect.element_id, {"name": effect.name})
         elif isinstance(effect, contract.DecisionMade):
-            run.record("decision_made", effect.element_id, effect.details)
+            instance.record("decision_made", effect.element_id, effect.details)
         elif isinstance(effect, contract.ErrorUncaught):
-            run.record("error_uncaught", effect.element_id, {"code": effect.code, "message": effect.message})
+            instance.record("error_uncaught", effect.element_id, {"code": effect.code, "message": effect.message})
         elif isinstance(effect, contract.EscalationUncaught):
-            run.record("escalation_uncaught", effect.element_id, {"code": effect.code})
+            instance.record("escalation_uncaught", effect.element_id, {"code": effect.code})
 
     def _throw(self, thrown: Sequence[contract.MessageThrown]) -> None:
+        """Publish the step's messages, broadcast its signals and report its uncaught errors."""
         for message in thrown:
             correlation.publish(
                 self._tx,
@@ -159,7 +161,7 @@ class Sync:
                 self._mark(effect)
 
     def _mark(self, error: contract.ErrorUncaught) -> None:
-        """The run goes on, or ends, without this token; administrators must know."""
+        """Open an incident for administrators, because the instance continues or ends without the failed token."""
         self._run.end_reason = f"error:{error.code}"
         message = f"Expected an event that catches the error {error.code!r}, but there is none. {error.message}"
         open_incident(
@@ -172,32 +174,36 @@ class Sync:
         )
 
     def _tell_parent(self) -> None:
-        """Tell the caller of escalations and of the end, all at once: in any other order one would be lost."""
-        run, told = self._run, list[dict[str, object]]()
+        """Report escalations and the instance's end to its parent in one job. Out of order, one would be lost."""
+        instance, reports = self._run, list[dict[str, object]]()
         for effect in self._acts:
             if isinstance(effect, contract.EscalationUncaught):
-                told.append({"variables": effect.outputs, "escalation": effect.code, "handed": effect.variables})
+                reports.append({"variables": effect.outputs, "escalation": effect.code, "handed": effect.variables})
         if (ended := self._ended) is not None:
-            told.append({"variables": ended.variables})
+            reports.append({"variables": ended.variables})
             if ended.kind is contract.EndKind.ERROR:
-                told[-1] |= {"error": ended.error_code, "message": ended.error_message, "handed": ended.error_variables}
-        if not told:
+                reports[-1] |= {
+                    "error": ended.error_code,
+                    "message": ended.error_message,
+                    "handed": ended.error_variables,
+                }
+        if not reports:
             return
         insert_immediate(
             self._tx,
             JobKind.CHILD_DONE,
-            instance_id=run.parent_id,
-            wait_id=run.parent_wait_id,
-            part=run.parent_part,
-            element_id=run.parent_element_id,
-            payload={"child": run.id, "told": told},
+            instance_id=instance.parent_id,
+            wait_id=instance.parent_wait_id,
+            part=instance.parent_part,
+            element_id=instance.parent_element_id,
+            payload={"child": instance.id, "told": reports},
         )
 
     def _end(self, ended: contract.InstanceEnded, *, waits_for_nothing: bool) -> None:
-        run = self._run
+        instance = self._run
         failed = ended.kind is contract.EndKind.ERROR
-        reason = f"error:{ended.error_code}" if failed else run.end_reason
+        reason = f"error:{ended.error_code}" if failed else instance.end_reason
         if reason is None and ended.kind is contract.EndKind.TERMINATED:
             reason = "terminated"
-        run.variables = self._result
-        close_run(self._tx, run, InstanceState.COMPLETED, reason, waits_for_nothing=waits_for_nothing)
+        instance.variables = self._result
+        close_run(self._tx, instance, InstanceState.COMPLETED, reason, waits_for_nothing=waits_for_nothing)

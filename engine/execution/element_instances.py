@@ -57,39 +57,39 @@ def record(run: Run, effects: Sequence[Effect]) -> None:
     _ENTER[tx.connection.dialect.name].put(tx.connection, *entered.values())
 
 
-def replace_active(run: Run, active: Sequence[ElementEntered], *, among: Collection[str] | None = None) -> None:
+def replace_active(instance: Run, active: Sequence[ElementEntered], *, among: Collection[str] | None = None) -> None:
     """Make these visits active, and cancel the other active ones. `among` limits this to some tokens."""
-    tx = run.tx
+    tx = instance.tx
     if not tx.config.element_instances:
         return
-    tokens = set(tx.connection.scalars(_ACTIVE_TOKENS, {"run": run.id}) if among is None else among)
+    tokens = set(tx.connection.scalars(_ACTIVE_TOKENS, {"run": instance.id}) if among is None else among)
     for token in sorted(tokens - {visit.token for visit in active}):
-        _end(run, token, "cancelled")
-    rows = [_row(run, visit) for visit in active]
+        _end(instance, token, "cancelled")
+    rows = [_row(instance, visit) for visit in active]
     _RESUME[tx.connection.dialect.name].put(tx.connection, *rows)
 
 
-def cancel_active(run: Run) -> None:
+def cancel_active(instance: Run) -> None:
     """Cancel the visits that are still active when their instance ends."""
-    if run.tx.config.element_instances:
-        _END_ALL.put(run.tx.connection, {"run": run.id, "outcome": "cancelled", "at": run.tx.now})
+    if instance.tx.config.element_instances:
+        _END_ALL.put(instance.tx.connection, {"run": instance.id, "outcome": "cancelled", "at": instance.tx.now})
 
 
-def _end(run: Run, token: str, state: str) -> None:
-    _END_ONE.put(run.tx.connection, {"run": run.id, "key": token, "outcome": state, "at": run.tx.now})
+def _end(instance: Run, token: str, state: str) -> None:
+    _END_ONE.put(instance.tx.connection, {"run": instance.id, "key": token, "outcome": state, "at": instance.tx.now})
 
 
-def _row(run: Run, visit: ElementEntered) -> dict[str, object]:
-    element = run.deployed.process.elements[visit.element_id]
+def _row(instance: Run, visit: ElementEntered) -> dict[str, object]:
+    element = instance.deployed.process.elements[visit.element_id]
     kind = "eventSubProcess" if element.triggered_by_event else str(element.kind)
     return {
-        "id": element_instance_id(run.id, visit.token),
-        "instance_id": run.id,
+        "id": element_instance_id(instance.id, visit.token),
+        "instance_id": instance.id,
         "token": visit.token,
         "element_id": element.id,
         "name": element.name or element.id,
         "kind": "multiInstanceBody" if element.multi_instance and not visit.is_repetition else kind,
         "state": "active",
-        "started_at": run.tx.now,
+        "started_at": instance.tx.now,
         "ended_at": None,
     }

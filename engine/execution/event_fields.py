@@ -1,4 +1,4 @@
-"""The fields that events of one run and of one task have in common."""
+"""Builds the fields that all instance events and all task events have in common."""
 
 from __future__ import annotations
 
@@ -10,23 +10,23 @@ from engine.execution.transaction import Run, Transaction
 from engine.ports import Actor
 
 
-def run_facts(tx: Transaction, run: Run, by: Actor | None = None) -> dict[str, Any]:
-    """Return what every event of a run says."""
-    definition = run.deployed.definition
+def run_facts(tx: Transaction, instance: Run, by: Actor | None = None) -> dict[str, Any]:
+    """Return the common fields of an `InstanceEvent`."""
+    definition = instance.deployed.definition
     actor = by or tx.actor
     return {
         "at": tx.now,
         "actor": actor.id,
         "capacity": actor.capacity,
-        "instance_id": str(run.id),
+        "instance_id": str(instance.id),
         "process_id": definition.key,
         "version": definition.version,
-        "business_key": run.business_key,
+        "business_key": instance.business_key,
     }
 
 
 def task_facts(row: Mapping[str, Any]) -> dict[str, Any]:
-    """Return what every event of a task says, from its row."""
+    """Return the common fields of a `TaskEvent` from the task's row."""
     return {
         "task_id": str(row["id"]),
         "element_id": row["element_id"],

@@ -1,4 +1,4 @@
-"""External work as workers see it: with the variables as they are now, not as they were when its job was made."""
+"""Builds the views of external jobs for workers, with the current variables instead of those at job creation."""
 
 from __future__ import annotations
 
@@ -16,25 +16,25 @@ from engine.views import Job
 
 
 def as_they_are(tx: Transaction, rows: Sequence[Columns]) -> list[Job]:
-    """Show rows of jobs; open external work has the variables that its step sees now. Each run is read once.
+    """Convert job rows to views, giving open external jobs their current variables. Each instance is read once.
 
     Raises:
-        ConcurrentUpdate: A run was changed while it was read; nobody locks it for this.
+        ConcurrentUpdate: An instance changed while it was being read, which happens without a lock.
     """
-    of_run = cache(lambda run_id: stepper.handed_to_workers(tx, run_id))
+    load_instance = cache(lambda instance_id: stepper.handed_to_workers(tx, instance_id))
 
-    def shown(row: Columns) -> Job:
+    def to_view(row: Columns) -> Job:
         if row["kind"] != JobKind.EXTERNAL or row["state"] in (JobState.DONE, JobState.CANCELLED):
             return job_view(row)
         try:
-            business_key, handed_at = of_run(row["instance_id"])
-            handed = handed_at(row["wait_id"])
-        except KeyError as gone:  # a part of its state
-            raise ConcurrentUpdate(instance_id=str(row["instance_id"])) from gone
-        job = job_view(row, with_variables=handed is None)
-        variables = job.variables if handed is None else handed
+            business_key, variables_at = load_instance(row["instance_id"])
+            current_variables = variables_at(row["wait_id"])
+        except KeyError as error:  # A part of the instance's state was deleted meanwhile.
+            raise ConcurrentUpdate(instance_id=str(row["instance_id"])) from error
+        job = job_view(row, with_variables=current_variables is None)
+        variables = job.variables if current_variables is None else current_variables
         if row["payload"] and '"local"' in row["payload"]:  # a failed attempt may have left variables
             variables = {**variables, **read_payload(row["payload"]).get("local", {})}
         return replace(job, business_key=business_key, variables=variables)
 
-    return [shown(row) for row in rows]
+    return [to_view(row) for row in rows]

@@ -1,4 +1,4 @@
-"""In-process work of service tasks: the host's handlers, in the engine's transaction, undone with the step."""
+"""Calls the application's service task handlers in the engine's transaction, so they roll back with the step."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ log = EventLog(__name__)
 
 
 class HandlerCalls:
-    """Calls handlers for one step; what they write inside `with` is undone when the step fails."""
+    """Calls the handlers of one step. As a context manager, it rolls back their writes if the step fails."""
 
     def __init__(self, tx: Transaction, facts: Mapping[str, Any], refusal: Callable[[str], str] | None = None) -> None:
         self._refusal = refusal
@@ -46,16 +46,16 @@ class HandlerCalls:
             self._tx.worked += self._called
 
     def has(self, work_type: str) -> bool:
-        """Tell whether the host has a handler for a type of work."""
+        """Return whether the application has a handler for a job type."""
         return work_type in self._tx.ports.handlers
 
     def call(
         self, element_id: str, work_type: str, headers: Mapping[str, str], variables: Variables
     ) -> Variables | None:
-        """Call the handler of a type of work.
+        """Call the handler for a job type and return its variables, or None if there is no handler.
 
         Raises:
-            StepFailed: The handler failed, or its answer is none; what it wrote will be undone.
+            StepFailed: The handler failed or returned an invalid result. Its writes will be rolled back.
             BpmnError: The handler threw a business error.
         """
         handler = self._tx.ports.handlers.get(work_type)
@@ -99,31 +99,31 @@ class HandlerCalls:
             if isinstance(error, SystemExit) and comes_of_signal(error):
                 raise
             raise _failed(element_id, work_type, error) from error
-        answer = _answer(element_id, work_type, result)
-        self._called.append((work_type, replace(context, variables={**variables, **answer})))
-        return answer
+        result_variables = _answer(element_id, work_type, result)
+        self._called.append((work_type, replace(context, variables={**variables, **result_variables})))
+        return result_variables
 
 
 def _answer(element_id: str, work_type: str, result: object) -> Variables:
-    """Return the variables that a handler has answered with."""
+    """Return a handler's result as variables, or raise `StepFailed` if it is not a storable mapping or None."""
     if result is None:
         return {}
     if isinstance(result, Mapping):
-        answer = dict(result)
-        _expect_storable(element_id, work_type, answer)
-        return answer
+        variables = dict(result)
+        _expect_storable(element_id, work_type, variables)
+        return variables
     if isinstance(result, Coroutine):
-        result.close()  # else Python warns that nobody has awaited it
+        result.close()  # Avoids Python's "never awaited" warning.
     if isinstance(result, Awaitable | AsyncIterable):
-        found = "it is async; make it a plain function, or leave the work to a worker"
+        problem = "it is async; make it a plain function, or leave the work to a worker"
     else:
-        found = f"it returned {type(result).__name__}; return the variables by their names"
-    message = f"Expected the handler of {work_type!r} to return a mapping or None, but {found}."
+        problem = f"it returned {type(result).__name__}; return the variables by their names"
+    message = f"Expected the handler of {work_type!r} to return a mapping or None, but {problem}."
     raise StepFailed(element_id, "handler_unfit", message)
 
 
 def _expect_storable(element_id: str, work_type: str, variables: Variables) -> None:
-    """Blame the step for what cannot be stored; later only the whole run could be blamed."""
+    """Fail the element if its variables cannot be stored. A later check could name only the whole instance."""
     try:
         codec.dumps_variables(variables)
     except InvalidVariables as error:
@@ -136,6 +136,9 @@ def _failed(element_id: str, work_type: str, error: BaseException) -> StepFailed
 
 
 def failure_words(error: BaseException) -> str:
-    """Say what failed, for an incident; of the database only what it misses, since its words quote values."""
-    words = what_is_missing(error) if isinstance(error, DBAPIError) else str(error)
-    return type(error).__name__ if words is None else f"{type(error).__name__}: {words}"
+    """Describe an error for an incident.
+
+    For a database error, the text says only what is missing, because the original message may quote stored values.
+    """
+    detail = what_is_missing(error) if isinstance(error, DBAPIError) else str(error)
+    return type(error).__name__ if detail is None else f"{type(error).__name__}: {detail}"

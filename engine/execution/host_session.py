@@ -1,4 +1,4 @@
-"""The session that the host's handlers and listeners get, and what they can ask of the engine through it."""
+"""The database session for the application's handlers and listeners, and the engine functions that take it."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from engine.ports import Actor
 
 @dataclass(frozen=True, slots=True)
 class Place:
-    """The run, and the step of it, for which the host is at work."""
+    """The instance and element for which a handler or listener is running."""
 
     instance_id: int
     element_id: str | None
@@ -28,7 +28,7 @@ class Place:
 
 @dataclass(frozen=True, slots=True)
 class _Attested:
-    """A line of the host's that waits for its place in a chain."""
+    """An audit entry from the application that has not been appended to its chain yet."""
 
     place: Place
     kind: str
@@ -64,7 +64,7 @@ def process_of(session: Session, event: InstanceEvent) -> Process:
 
 
 def before_commit(session: Session, key: Hashable, follow_up: Callable[[Any], None]) -> None:
-    """Let a handler or listener use the engine's operations, which it cannot call while a step is running.
+    """Schedule engine operations from a handler or listener, which cannot call them while a step is running.
 
     The engine calls `follow_up` with a `UnitOfWork` of the same transaction, just before it commits. Requests with the
     same `key` that are waiting together run once.
@@ -83,14 +83,14 @@ def _host_session(session: Session) -> HostSession:
 
 
 class HostSession(Session):
-    """The host's session in a transaction that is not its own, made only as far as it is used.
+    """A lazily initialised session through which the application joins the engine's transaction.
 
-    Most listeners send statements straight to the connection. These need nothing of what a session keeps, whose making
-    and ending costs more than they do: it is made with the first object that is read or written.
+    Most listeners send their statements straight to the connection, and creating and closing an ORM session would cost
+    more than those statements. The session is therefore initialised only when the first ORM object is read or written.
     """
 
-    is_lent = False  # to a handler, whose rollback would take along the act that led to it
-    place: Place | Event | None = None  # where a handler works, or what a listener hears of
+    is_lent = False  # True inside a handler, whose rollback would also undo the action that triggered it.
+    place: Place | Event | None = None  # The running handler's location, or the listener's event.
     attested: tuple[_Attested, ...] = ()
     follow_ups: Mapping[Hashable, Callable[[Any], None]] = MappingProxyType({})
 
@@ -104,10 +104,10 @@ class HostSession(Session):
     ) -> None:
         self._joined = connection
         self.find_process = find_process
-        self.info = {"now": now, "read_only": read_only}  # reading this does not make the session
+        self.info = {"now": now, "read_only": read_only}  # Reading this does not initialise the session.
 
     def __getattr__(self, name: str) -> Any:
-        """Make the session: something that only a whole one has is asked for."""
+        """Initialise the session on the first access to an attribute that `Session.__init__` sets."""
         if self.is_made or name.startswith("__"):
             raise AttributeError(f"Expected an attribute of a session, but {name!r} is none.")
         super().__init__(bind=self._joined, join_transaction_mode="rollback_only", expire_on_commit=False)
@@ -115,7 +115,7 @@ class HostSession(Session):
 
     @property
     def is_made(self) -> bool:
-        """Whether anybody has used more than the connection."""
+        """Whether the ORM session has been initialised, because more than its connection was used."""
         return "identity_map" in self.__dict__
 
     @override
@@ -129,7 +129,7 @@ class HostSession(Session):
 
     @override
     def commit(self) -> None:
-        """Only flush: a step that fails is undone to its savepoint, which a commit would give up."""
+        """Flush without committing. A commit would release the savepoint that a failed step rolls back to."""
         self.flush()
 
     @override

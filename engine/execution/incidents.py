@@ -1,4 +1,4 @@
-"""Opening and closing incidents, with their count on the instance."""
+"""Opens and resolves incidents, and maintains each instance's count of open incidents."""
 
 from __future__ import annotations
 
@@ -28,13 +28,13 @@ _OPEN_OF_RUN: Final = (
 
 
 def open_incident(
-    tx: Transaction, run: Run | None, *, job_id: int | None, element_id: str | None, code: str, message: str
+    tx: Transaction, instance: Run | None, *, job_id: int | None, element_id: str | None, code: str, message: str
 ) -> int:
-    """Note that a run, or a job of none, cannot go on."""
-    number: int = tx.connection.execute(
+    """Create an incident for an instance, or for a job that has no instance, and return its ID."""
+    incident_id: int = tx.connection.execute(
         _INSERT,
         {
-            "instance_id": run.id if run else None,
+            "instance_id": instance.id if instance else None,
             "job_id": job_id,
             "element_id": element_id,
             "code": code,
@@ -45,58 +45,58 @@ def open_incident(
             "resolved_by": None,
         },
     ).scalar_one()
-    if run is not None:
-        run.incidents += 1
-        run.record("incident_created", element_id, {"incident": number, "code": code, "message": message})
+    if instance is not None:
+        instance.incidents += 1
+        instance.record("incident_created", element_id, {"incident": incident_id, "code": code, "message": message})
     tx.emit(
         IncidentCreated(
             at=tx.now,
             actor=tx.actor.id,
             capacity=tx.actor.capacity,
-            incident_id=number,
-            instance_id=str(run.id) if run else None,
+            incident_id=incident_id,
+            instance_id=str(instance.id) if instance else None,
             element_id=element_id,
             code=code,
             message=message,
         )
     )
-    return number
+    return incident_id
 
 
-def resolve_incident(tx: Transaction, run: Run | None, incident: int, element_id: str | None) -> bool:
-    """Close an open incident; False when it is closed already."""
+def resolve_incident(tx: Transaction, instance: Run | None, incident: int, element_id: str | None) -> bool:
+    """Resolve an open incident. Return False if it was already resolved."""
     values = {"key": incident, "at": tx.now, "by": tx.actor.id}
     if tx.connection.execute(_RESOLVE, values).rowcount != 1:
         return False
-    if run is not None:
-        run.incidents -= 1
-        run.record("incident_resolved", element_id, {"incident": incident}, by=tx.actor)
+    if instance is not None:
+        instance.incidents -= 1
+        instance.record("incident_resolved", element_id, {"incident": incident}, by=tx.actor)
     tx.emit(
         IncidentResolved(
             at=tx.now,
             actor=tx.actor.id,
             capacity=tx.actor.capacity,
             incident_id=incident,
-            instance_id=str(run.id) if run else None,
+            instance_id=str(instance.id) if instance else None,
             element_id=element_id,
         )
     )
     return True
 
 
-def resolve_of_job(tx: Transaction, run: Run, job_id: int) -> None:
+def resolve_of_job(tx: Transaction, instance: Run, job_id: int) -> None:
     """Close the incidents of one job."""
-    if run.incidents == 0:
+    if instance.incidents == 0:
         return
-    for row in tx.connection.execute(_OPEN_OF_RUN, {"run": run.id}).all():
+    for row in tx.connection.execute(_OPEN_OF_RUN, {"run": instance.id}).all():
         if row.job_id == job_id:
-            resolve_incident(tx, run, row.id, row.element_id)
+            resolve_incident(tx, instance, row.id, row.element_id)
 
 
-def resolve_settled(tx: Transaction, run: Run) -> None:
-    """Close the incidents of jobs that are over."""
-    if run.incidents == 0:
+def resolve_settled(tx: Transaction, instance: Run) -> None:
+    """Resolve the incidents of an instance's jobs that are done or cancelled."""
+    if instance.incidents == 0:
         return
-    for row in tx.connection.execute(_OPEN_OF_RUN, {"run": run.id}).all():
+    for row in tx.connection.execute(_OPEN_OF_RUN, {"run": instance.id}).all():
         if row.job_id is not None and row.job_state in (JobState.DONE, JobState.CANCELLED):
-            resolve_incident(tx, run, row.id, row.element_id)
+            resolve_incident(tx, instance, row.id, row.element_id)

@@ -1,4 +1,4 @@
-"""Writing job rows: what a step leaves to a moment, to a worker outside, or to the next transaction."""
+"""Writes the job rows for work that a step defers to a timer, an external worker or the next transaction."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ ANOTHER_ROUND: Final = {
     "lock_owner": None,
     "lock_until": None,
 }
-"""What a job becomes when it is tried again after a repair."""
+"""The column values that reset a job so that it is retried after a repair."""
 _FAILED_WORK: Final = select(_J.id, _J.wait_id).where(
     _J.instance_id == bindparam("run"), OPEN, _J.kind == JobKind.EXTERNAL, _J.state == JobState.FAILED
 )
@@ -61,7 +61,7 @@ _CONTINUES: Final = select(_J.id, _J.state).where(
 
 
 def job_values(tx: Transaction, kind: JobKind, due_at: dt.datetime, **values: Any) -> dict[str, Any]:
-    """Make the columns of a new job; `payload` may be a mapping."""
+    """Return the column values of a new job. `payload` may be a mapping, which is serialised."""
     payload = values.pop("payload", None)
     tx.will_be_due(due_at)
     return {
@@ -87,7 +87,7 @@ def job_values(tx: Transaction, kind: JobKind, due_at: dt.datetime, **values: An
 
 
 def insert_immediate(tx: Transaction, kind: JobKind, **values: Any) -> int:
-    """Add a job that is due at once; whoever caused it runs it after the commit."""
+    """Insert a job that is due immediately, and return its ID. The command's caller runs it after the commit."""
     row = job_values(tx, kind, tx.now, **values)
     job_id: int = _INSERT.scalar(tx.connection, row)
     tx.woken.append(job_id)
@@ -95,82 +95,85 @@ def insert_immediate(tx: Transaction, kind: JobKind, **values: Any) -> int:
 
 
 def insert_jobs(tx: Transaction, rows: list[dict[str, Any]]) -> None:
-    """Add jobs that wait for their moment or their worker."""
+    """Insert jobs that wait for their due time or for an external worker."""
     if rows:
         _INSERT_MANY.put(tx.connection, *rows)
 
 
-def close_jobs(tx: Transaction, run_id: int, wait_ids: list[str], state: JobState) -> None:
-    """Close the open jobs of waits that are over."""
+def close_jobs(tx: Transaction, instance_id: int, wait_ids: list[str], state: JobState) -> None:
+    """Set the open jobs of finished waits to the given final state."""
     if wait_ids:
-        tx.connection.execute(_CLOSE, {"run": run_id, "waits": wait_ids, "becomes": str(state)})
+        tx.connection.execute(_CLOSE, {"run": instance_id, "waits": wait_ids, "becomes": str(state)})
 
 
-def hold_jobs(tx: Transaction, run_id: int, *, hold: bool) -> None:
-    """Keep the open jobs of a run from running, or let them run; workers could take nothing until now."""
-    tx.connection.execute(_HOLD, {"run": run_id, "hold": hold})
+def hold_jobs(tx: Transaction, instance_id: int, *, hold: bool) -> None:
+    """Pause or resume an instance's open jobs.
+
+    On resuming, overdue external jobs become due now, because workers could not fetch them during the pause.
+    """
+    tx.connection.execute(_HOLD, {"run": instance_id, "hold": hold})
     if not hold:
-        tx.connection.execute(_OFFERED_NOW, {"run": run_id, "at": tx.now})
+        tx.connection.execute(_OFFERED_NOW, {"run": instance_id, "at": tx.now})
 
 
-def offer_failed_work(run: Run, attempts_at: Callable[[Run, str], int]) -> None:
-    """Offer the external work of a run again that has failed for good; its incident ends when a worker takes it."""
-    tx = run.tx
-    for job in tx.connection.execute(_FAILED_WORK, {"run": run.id}).all():
-        tx.connection.execute(_OFFER_AGAIN, {"key": job.id, "at": tx.now, "left": attempts_at(run, job.wait_id)})
+def offer_failed_work(instance: Run, attempts_at: Callable[[Run, str], int]) -> None:
+    """Retry an instance's failed external jobs. Each job's incident is resolved when a worker fetches it."""
+    tx = instance.tx
+    for job in tx.connection.execute(_FAILED_WORK, {"run": instance.id}).all():
+        tx.connection.execute(_OFFER_AGAIN, {"key": job.id, "at": tx.now, "left": attempts_at(instance, job.wait_id)})
 
 
-def retry_job(run: Run, job_id: int) -> None:
+def retry_job(instance: Run, job_id: int) -> None:
     """Close the incident of a failed job, and run the job again after the commit."""
-    tx = run.tx
+    tx = instance.tx
     tx.connection.execute(_OFFER_AGAIN, {"key": job_id, "at": tx.now, "left": tx.config.job_retries})
-    resolve_of_job(tx, run, job_id)
+    resolve_of_job(tx, instance, job_id)
     tx.will_be_due(tx.now)
     tx.woken.append(job_id)
 
 
 def take_job(tx: Transaction, job_id: int) -> bool:
-    """Mark a waiting job as done by this transaction; False when it is no longer waiting."""
+    """Mark a waiting job as done by this transaction. Return False if it is no longer waiting or is paused."""
     return _TAKE.run(tx.connection, {"key": job_id}) == 1
 
 
-def continue_later(run: Run, steps: int) -> None:
-    """Leave the rest of a step to a job, unless one is there; a failed one waits for its repair."""
-    if run.tx.connection.execute(_CONTINUES, {"run": run.id}).first() is None:
+def continue_later(instance: Run, steps: int) -> None:
+    """Schedule a job to continue a step, unless one exists. An existing job that has failed awaits its repair."""
+    if instance.tx.connection.execute(_CONTINUES, {"run": instance.id}).first() is None:
         insert_immediate(
-            run.tx,
+            instance.tx,
             JobKind.CONTINUE,
-            instance_id=run.id,
-            definition_id=run.definition_id,
+            instance_id=instance.id,
+            definition_id=instance.definition_id,
             payload={"steps": steps},
         )
 
 
-def continue_parked(run: Run, tokens: Mapping[str, int | None]) -> None:
-    """Let each token that was parked try again in a job of its own, which fails for it alone.
+def continue_parked(instance: Run, tokens: Mapping[str, int | None]) -> None:
+    """Schedule a separate retry job for each parked token, so that a failure affects only that token.
 
     Args:
-        run: The run they belong to.
-        tokens: By id, how often the diagram lets their work be tried; None for as often as anything else.
+        instance: The instance that the tokens belong to.
+        tokens: The number of attempts that the diagram allows, by token ID. None means the engine's default.
     """
     for token, attempts in tokens.items():
-        told = {} if attempts is None else {"retries": max(1, attempts)}
-        facts = {"instance_id": run.id, "definition_id": run.definition_id, "wait_id": token, "payload": {}}
-        insert_immediate(run.tx, JobKind.CONTINUE, **facts, **told)
+        overrides = {} if attempts is None else {"retries": max(1, attempts)}
+        columns = {"instance_id": instance.id, "definition_id": instance.definition_id, "wait_id": token, "payload": {}}
+        insert_immediate(instance.tx, JobKind.CONTINUE, **columns, **overrides)
 
 
-def settle_parked(run: Run, tokens: Sequence[str]) -> None:
-    """Close the jobs, and their incidents, of tokens that have gone on or are gone."""
+def settle_parked(instance: Run, tokens: Sequence[str]) -> None:
+    """Close the retry jobs and incidents of parked tokens that have moved on or been removed."""
     if tokens:
-        run.tx.connection.execute(_SETTLE_PARKED, {"run": run.id, "tokens": list(tokens)})
-        resolve_settled(run.tx, run)
+        instance.tx.connection.execute(_SETTLE_PARKED, {"run": instance.id, "tokens": list(tokens)})
+        resolve_settled(instance.tx, instance)
 
 
-def settle_continuation(run: Run) -> None:
-    """Close the job that was to carry on a run which has come to rest without it, and its incident."""
-    for row in run.tx.connection.execute(_CONTINUES, {"run": run.id}).all():
-        run.tx.connection.execute(_SETTLE, {"key": row.id})
-    resolve_settled(run.tx, run)
+def settle_continuation(instance: Run) -> None:
+    """Close the continuation job and its incident, after the instance reached its wait states without that job."""
+    for row in instance.tx.connection.execute(_CONTINUES, {"run": instance.id}).all():
+        instance.tx.connection.execute(_SETTLE, {"key": row.id})
+    resolve_settled(instance.tx, instance)
 
 
 def read_payload(text: str | None) -> Mapping[str, Any]:

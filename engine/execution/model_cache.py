@@ -1,4 +1,4 @@
-"""Process versions kept ready to run: read once, built once, shared by all threads; they never change."""
+"""A cache of parsed and compiled process versions, which all threads share. Deployed versions never change."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ _BY_ID: Final = (
 
 @dataclass(frozen=True, slots=True)
 class Deployed:
-    """One version: what the door shows of it, its diagram as read, the interpreter's model, forms that were read."""
+    """A process version with its public view, parsed diagram, interpreter model and the forms loaded so far."""
 
     definition: ProcessDefinition
     process: Process
@@ -47,7 +47,7 @@ class Deployed:
 
 
 class ModelCache:
-    """The most recently used versions; safe for many threads."""
+    """A thread-safe cache of the most recently used process versions."""
 
     def __init__(self, size: int, limits: Limits) -> None:
         self._limits = limits
@@ -56,7 +56,7 @@ class ModelCache:
         self.drafted: Mapping[int, Deployed] = {}
 
     def get(self, connection: Connection, definition_id: int) -> Deployed:
-        """Return a version, read from the database when it is not at hand.
+        """Return a process version, and load it from the database if it is not cached.
 
         Raises:
             ProcessNotFound: There is no such version.
@@ -66,13 +66,13 @@ class ModelCache:
         return self._known.get_or_load(definition_id, lambda: self._load(connection, definition_id))
 
     def beside(self, definition: ProcessDefinition, process: Process) -> ModelCache:
-        """Return the same versions, and with them one that nobody has deployed: whoever has this finds it by its id."""
-        found = copy.copy(self)
-        found.drafted = {definition.id: Deployed(definition, process, build(process))}
-        return found
+        """Return a copy of this cache in which an undeployed version can also be looked up by its ID."""
+        extended = copy.copy(self)
+        extended.drafted = {definition.id: Deployed(definition, process, build(process))}
+        return extended
 
     def drop(self, definition_ids: Iterable[int]) -> None:
-        """Forget versions whose deployment was rolled back: their numbers will be given again."""
+        """Evict versions whose deployment was rolled back, because their IDs will be reused."""
         for definition_id in definition_ids:
             self._known.discard(definition_id)
 
@@ -82,12 +82,12 @@ class ModelCache:
             raise ProcessNotFound(definition_id=definition_id)
         definition = definition_view(row)
         definitions = read(row.content, row.file, self._limits)
-        process = next(found for found in definitions.processes if found.id == row.key)
+        process = next(candidate for candidate in definitions.processes if candidate.id == row.key)
         return Deployed(definition, process, build(process), bytes(row.content), jobs_see_scope=row.jobs_see_scope)
 
 
 def definition_view(row: AnyRow) -> ProcessDefinition:
-    """Show a row of `bpm_process_definition`."""
+    """Convert a row of `bpm_process_definition` to its public view."""
     return ProcessDefinition(
         id=row.id,
         key=row.key,

@@ -1,4 +1,4 @@
-"""What stands open in rows beside the state of a run: tasks, jobs, subscriptions, incidents, children."""
+"""Reads an instance's open tasks, jobs, subscriptions, incidents and child instances."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ _RESTING: Final = frozenset({JobKind.TIMER, JobKind.EXTERNAL})
 
 @dataclass(frozen=True, slots=True)
 class OpenRows:
-    """What stands in rows of a run that goes on: all of it, as it is now."""
+    """A snapshot of all open rows that belong to one instance."""
 
     tasks: Sequence[Columns]
     jobs: Sequence[Columns]
@@ -46,27 +46,30 @@ class OpenRows:
 
     @classmethod
     def read(cls, tx: Transaction, run_id: int) -> OpenRows:
-        """Read it."""
+        """Read the open rows of an instance."""
         statements = (_TASKS, _JOBS, _SUBSCRIPTIONS, _INCIDENTS, _CHILDREN)
         return cls(
-            *([dict(row) for row in tx.connection.execute(one, {"run": run_id}).mappings()] for one in statements)
+            *(
+                [dict(row) for row in tx.connection.execute(statement, {"run": run_id}).mappings()]
+                for statement in statements
+            )
         )
 
     @property
     def at_rest(self) -> bool:
-        """Whether nothing is on its way to the run: tokens that wait for a repair are."""
+        """Whether no job is about to advance the instance. Timers, external jobs and parked tokens do not count."""
         return all(
             job["kind"] in _RESTING or (job["kind"] == JobKind.CONTINUE and job["wait_id"] is not None)
             for job in self.jobs
         )
 
     def began(self) -> dict[str, dt.datetime]:
-        """Return when each wait began."""
-        found = {child["parent_wait_id"]: child["started_at"] for child in self.children}
+        """Return the start time of each wait, by wait ID."""
+        child_starts = {child["parent_wait_id"]: child["started_at"] for child in self.children}
         rows = (*self.subscriptions, *self.jobs, *self.tasks)
-        return found | {row["wait_id"]: row["created_at"] for row in rows if row["wait_id"] is not None}
+        return child_starts | {row["wait_id"]: row["created_at"] for row in rows if row["wait_id"] is not None}
 
 
-def open_tasks(tx: Transaction, run_id: int) -> dict[int, Columns]:
-    """Return the open tasks of a run by their ids."""
-    return {row["id"]: dict(row) for row in tx.connection.execute(_TASKS, {"run": run_id}).mappings()}
+def open_tasks(tx: Transaction, instance_id: int) -> dict[int, Columns]:
+    """Return an instance's open tasks by ID."""
+    return {row["id"]: dict(row) for row in tx.connection.execute(_TASKS, {"run": instance_id}).mappings()}

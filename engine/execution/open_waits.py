@@ -1,4 +1,4 @@
-"""New wait states as rows: tasks with their candidates, timers, external work, subscriptions, children to start."""
+"""Writes the rows of new wait states: tasks, candidates, timers, external jobs, subscriptions and child starts."""
 
 from __future__ import annotations
 
@@ -27,49 +27,52 @@ _DUE: Final = "due"
 DueMoments = Mapping[str, tuple[dt.datetime | None, dt.datetime | None]]
 
 
-def open_waits(tx: Transaction, run: Run, waits: Iterable[Wait], due: DueMoments) -> None:
-    """Write the rows of new waits; `due` holds due and follow-up moments of tasks by wait."""
+def open_waits(tx: Transaction, instance: Run, waits: Iterable[Wait], due: DueMoments) -> None:
+    """Write the rows of new waits. `due` has the due time and follow-up time of each task, by wait ID."""
     waits = list(waits)
-    tasks = [_task(tx, run, wait, *due.get(wait.id, (None, None))) for wait in waits if wait.kind is WaitKind.USER_TASK]
+    tasks = [
+        _task(tx, instance, wait, *due.get(wait.id, (None, None))) for wait in waits if wait.kind is WaitKind.USER_TASK
+    ]
     insert_tasks(tx, tasks)
     add_candidates(tx, *tasks)
-    opened = iter(tasks)
-    later: list[dict[str, Any]] = []
+    task_rows = iter(tasks)
+    jobs: list[dict[str, Any]] = []
     subscriptions: list[dict[str, Any]] = []
     for wait in waits:
         if wait.kind is WaitKind.USER_TASK:
-            _tell(tx, run, wait, next(opened))
+            _tell(tx, instance, wait, next(task_rows))
         elif wait.kind is WaitKind.JOB:
-            later.append(_external_job(tx, run, wait))
+            jobs.append(_external_job(tx, instance, wait))
         elif wait.kind is WaitKind.TIMER:
             assert wait.due_at is not None
-            due_at = _due_of_host(run, wait, waits, due) or wait.due_at
-            later.append(job_values(tx, JobKind.TIMER, due_at, **_of(run, wait)))
+            due_at = _due_of_host(instance, wait, waits, due) or wait.due_at
+            jobs.append(job_values(tx, JobKind.TIMER, due_at, **_of(instance, wait)))
         elif wait.kind is WaitKind.CHILD:
-            _start_child(tx, run, wait)
-        elif wait.kind is not WaitKind.CONDITION:  # which only changes of its own variables end
-            subscriptions.append(_subscription(run, wait))
-    insert_jobs(tx, later)
+            _start_child(tx, instance, wait)
+        # A condition needs no row, as only its own variables trigger it.
+        elif wait.kind is not WaitKind.CONDITION:
+            subscriptions.append(_subscription(instance, wait))
+    insert_jobs(tx, jobs)
     correlation.subscribe(tx, subscriptions)
 
 
 def correlation_pair(wait: Wait) -> tuple[str, str | None] | None:
-    """Return name and key of a wait for a message; without a key it takes any."""
+    """Return the name and key of a message wait, or None for other waits. A key of None accepts any key."""
     return (wait.message_name or "", wait.correlation_key) if wait.kind is WaitKind.MESSAGE else None
 
 
 def _task(
-    tx: Transaction, run: Run, wait: Wait, due_at: dt.datetime | None, follow_up_at: dt.datetime | None
+    tx: Transaction, instance: Run, wait: Wait, due_at: dt.datetime | None, follow_up_at: dt.datetime | None
 ) -> dict[str, Any]:
     return {
-        "instance_id": run.id,
-        "definition_id": run.definition_id,
-        "business_key": run.business_key,
+        "instance_id": instance.id,
+        "definition_id": instance.definition_id,
+        "business_key": instance.business_key,
         "wait_id": wait.id,
         "part": wait.part,
         "element_id": wait.element_id,
         "name": wait.name or wait.element_id,
-        "words": own_words(wait.name, run.deployed.process.elements[wait.element_id].name),
+        "words": own_words(wait.name, instance.deployed.process.elements[wait.element_id].name),
         "state": str(TaskState.ASSIGNED if wait.assignee else TaskState.CREATED),
         "assignee": wait.assignee or None,
         "candidate_groups": write_names(wait.candidate_groups),
@@ -100,58 +103,58 @@ def _tell(tx: Transaction, run: Run, wait: Wait, row: dict[str, Any]) -> None:
     tx.emit(TaskCreated(**facts, due_date=wait.due_date, properties=properties))
 
 
-def _due_of_host(run: Run, timer: Wait, waits: list[Wait], due: DueMoments) -> dt.datetime | None:
-    """Return when the task is due at whose boundary a timer stands for that; None for any other timer."""
-    element = run.deployed.process.elements[timer.element_id]
+def _due_of_host(instance: Run, timer: Wait, waits: list[Wait], due: DueMoments) -> dt.datetime | None:
+    """Return the task's due time for a boundary timer that follows it, or None for any other timer."""
+    element = instance.deployed.process.elements[timer.element_id]
     if element.attached_to is None or not stands_for_due(element):
         return None
     return next((due[wait.id][0] for wait in waits if wait.element_id == element.attached_to and wait.id in due), None)
 
 
 def stands_for_due(element: Element) -> bool:
-    """Tell whether a timer event comes when the task at whose boundary it is falls due, however that moves."""
+    """Return whether a boundary timer fires at its task's due time, even if that time is changed later."""
     return element.properties.get(_AT) == _DUE
 
 
-def _external_job(tx: Transaction, run: Run, wait: Wait) -> dict[str, Any]:
+def _external_job(tx: Transaction, instance: Run, wait: Wait) -> dict[str, Any]:
     payload = {"variables": wait.variables, "headers": dict(wait.headers)}
-    values = job_values(tx, JobKind.EXTERNAL, tx.now, **_of(run, wait), type=wait.type, payload=payload)
+    values = job_values(tx, JobKind.EXTERNAL, tx.now, **_of(instance, wait), type=wait.type, payload=payload)
     if wait.retries is not None:
         values["retries"] = max(1, wait.retries)
     return values
 
 
-def _subscription(run: Run, wait: Wait) -> dict[str, Any]:
+def _subscription(instance: Run, wait: Wait) -> dict[str, Any]:
     return {
-        **_of(run, wait),
+        **_of(instance, wait),
         "kind": str(wait.kind),
         "name": wait.message_name or "",
         "correlation_key": wait.correlation_key,
     }
 
 
-def _start_child(tx: Transaction, run: Run, wait: Wait) -> None:
-    # The caller may name its child by an input mapping to `business_key`; else the child bears the caller's name.
-    named = wait.variables.get("business_key")
+def _start_child(tx: Transaction, instance: Run, wait: Wait) -> None:
+    # An input mapping to `business_key` sets the child's business key. Otherwise the child inherits the parent's.
+    mapped_key = wait.variables.get("business_key")
     insert_immediate(
         tx,
         JobKind.START_CHILD,
-        **_of(run, wait),
+        **_of(instance, wait),
         payload={
             "process_id": wait.process_id,
             "binding": wait.binding,
             "version_tag": wait.version_tag,
             "version": wait.version,
             "variables": wait.variables,
-            "business_key": named if isinstance(named, str) else run.business_key,
+            "business_key": mapped_key if isinstance(mapped_key, str) else instance.business_key,
         },
     )
 
 
-def _of(run: Run, wait: Wait) -> dict[str, Any]:
+def _of(instance: Run, wait: Wait) -> dict[str, Any]:
     return {
-        "definition_id": run.definition_id,
-        "instance_id": run.id,
+        "definition_id": instance.definition_id,
+        "instance_id": instance.id,
         "element_id": wait.element_id,
         "wait_id": wait.id,
         "part": wait.part,

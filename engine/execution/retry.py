@@ -1,4 +1,4 @@
-"""When a failed job is tried again, and when it is given up."""
+"""The retry policy for failed jobs, which uses exponential backoff with jitter."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from typing import Final
 
 from engine.config import EngineConfig
 
-# Trying again cannot help: only a repair of data or diagram can.
+# Retrying cannot fix these errors. They need a repair of the data or the diagram.
 HOPELESS: Final = frozenset(
     {
         "expression_error",
@@ -34,23 +34,27 @@ HOPELESS: Final = frozenset(
     }
 )
 _GROWTH: Final = 4
-_STEPS: Final = 12  # of growth; many more would be longer than any timedelta
+_STEPS: Final = 12  # A much larger exponent would overflow `timedelta`.
 _jitter = random.SystemRandom()
 
 
 @dataclass(frozen=True, slots=True)
 class RetryDecision:
-    """What happens to a failed job: tried again at `due_at`, or given up (`due_at` is None)."""
+    """The attempts that a failed job has left, and when it is retried. `due_at` is None if it is given up."""
 
     retries: int
     due_at: dt.datetime | None
 
 
 def decide(config: EngineConfig, *, retries: int, code: str, now: dt.datetime, attempt: int = 0) -> RetryDecision:
-    """Decide after a failure; `retries` were left before it, `attempt` counts the failures before this one."""
-    left = 0 if code in HOPELESS else max(0, retries - 1)
-    if left == 0:
+    """Decide whether and when to retry a failed job.
+
+    `retries` is the number of attempts that were left before this failure, and `attempt` is the number of earlier
+    failures.
+    """
+    remaining = 0 if code in HOPELESS else max(0, retries - 1)
+    if remaining == 0:
         return RetryDecision(0, None)
     pause = min(config.retry_base * _GROWTH ** min(attempt, _STEPS), config.retry_longest)
-    # Up to a quarter longer, so that jobs that failed together do not come back together.
-    return RetryDecision(left, now + pause * (1 + _jitter.random() / 4))
+    # Add up to 25% of jitter, so that jobs that failed together are not retried together.
+    return RetryDecision(remaining, now + pause * (1 + _jitter.random() / 4))

@@ -1,4 +1,4 @@
-"""Rows as the values that the door hands out."""
+"""Converts database rows to the views that the engine's public API returns."""
 
 from __future__ import annotations
 
@@ -14,13 +14,13 @@ from engine.states import IncidentState, InstanceState, JobKind, JobState, TaskS
 from engine.views import ElementInstance, Incident, Instance, Job, ProcessDefinition, Task
 
 Columns = Mapping[str, Any] | RowMapping
-AnyRow = Any  # a row whose columns its statement tells, not its type
-_MOST_NAMES: Final = 2_048  # lists of candidates that are at hand: a unit's desks are those of all its tasks
-_TASK_STATES: Final = {str(state): state for state in TaskState}  # to call the class takes ten times as long
+AnyRow = Any  # A result row whose columns depend on the statement.
+_MOST_NAMES: Final = 2_048  # Candidate lists are cached because the tasks of one unit share them.
+_TASK_STATES: Final = {str(state): state for state in TaskState}  # Calling `TaskState` is ten times slower.
 
 
 def task_view(row: Columns, definition: ProcessDefinition, variables: Mapping[str, object] | None = None) -> Task:
-    """Show a row of `bpm_task`."""
+    """Convert a row of `bpm_task` to its public view."""
     return Task(
         id=str(row["id"]),
         instance_id=str(row["instance_id"]),
@@ -49,7 +49,7 @@ def task_view(row: Columns, definition: ProcessDefinition, variables: Mapping[st
 def instance_view(
     row: Columns, definition: ProcessDefinition, variables: Mapping[str, object] | None = None
 ) -> Instance:
-    """Show a row of `bpm_process_instance`."""
+    """Convert a row of `bpm_process_instance` to its public view."""
     if variables is None:
         variables = codec.loads(row["variables"]) if row["variables"] else {}
     return Instance(
@@ -73,7 +73,7 @@ def instance_view(
 
 
 def job_view(row: Columns, *, with_variables: bool = True) -> Job:
-    """Show a row of `bpm_job`."""
+    """Convert a row of `bpm_job` to its public view."""
     payload = orjson.loads(row["payload"]) if row["payload"] else {}
     return Job(
         id=row["id"],
@@ -94,7 +94,7 @@ def job_view(row: Columns, *, with_variables: bool = True) -> Job:
 
 
 def element_instance_view(row: Columns) -> ElementInstance:
-    """Show a row of `bpm_element_instance`, with the ID of its open incident."""
+    """Convert a row of `bpm_element_instance`, with the ID of its open incident, to its public view."""
     return ElementInstance(
         id=row["id"],
         instance_id=str(row["instance_id"]),
@@ -109,7 +109,7 @@ def element_instance_view(row: Columns) -> ElementInstance:
 
 
 def incident_view(row: Columns) -> Incident:
-    """Show a row of `bpm_incident`."""
+    """Convert a row of `bpm_incident` to its public view."""
     return Incident(
         id=row["id"],
         instance_id=str(row["instance_id"]) if row["instance_id"] is not None else None,

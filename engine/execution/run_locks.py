@@ -18,73 +18,73 @@ from engine.store.prepared import Prepared, Question, first_rows
 _I: Final = InstanceRow.__table__.c
 _BY_ID: Final = select(InstanceRow.__table__).where(_I.id == bindparam("key"))
 _SELECT: Final = Prepared(_BY_ID)
-# NO KEY UPDATE: rows of other transactions may still point at the instance (a message on its way to it).
+# FOR NO KEY UPDATE still lets other transactions insert rows that reference the instance, such as a message delivery.
 _LOCK: Final = Prepared(_BY_ID.with_for_update(key_share=True))
 _LOCK_OR_SKIP: Final = Prepared(_BY_ID.with_for_update(key_share=True, skip_locked=True))
 _INSERT: Final = Prepared(insert(InstanceRow).returning(_I.id))
 
 
 def lock_run(tx: Transaction, instance_id: int) -> Run:
-    """Lock an instance until the transaction ends; the same one again is the same object.
+    """Lock an instance until the transaction ends. Locking it again returns the same object.
 
     Raises:
-        InstanceNotFound: There is none with this id.
+        InstanceNotFound: No instance has this ID.
     """
-    known = tx.runs.get(instance_id)
-    if known is not None:
-        return known
+    locked = tx.runs.get(instance_id)
+    if locked is not None:
+        return locked
     row = (_LOCK if tx.locks_rows else _SELECT).row(tx.connection, {"key": instance_id})
     if row is None:
         raise InstanceNotFound(instance_id=str(instance_id))
     return adopt(tx, row)
 
 
-def lock_runs(tx: Transaction, which: Select[tuple[int]], values: Mapping[str, object]) -> dict[int, Run]:
-    """Lock the instances that a query names, always in the same order, and return them by number."""
-    found = select(InstanceRow.__table__).where(_I.id.in_(which)).order_by(_I.id)
-    locking = found.with_for_update(key_share=True) if tx.locks_rows else found
+def lock_runs(tx: Transaction, id_query: Select[tuple[int]], values: Mapping[str, object]) -> dict[int, Run]:
+    """Lock the instances that a query selects, always in ID order, and return them by ID."""
+    query = select(InstanceRow.__table__).where(_I.id.in_(id_query)).order_by(_I.id)
+    locking = query.with_for_update(key_share=True) if tx.locks_rows else query
     rows = tx.connection.execute(locking, values).mappings()
     return {row["id"]: tx.runs.get(row["id"]) or adopt(tx, row) for row in rows}
 
 
 class RunOf:
-    """Finds and locks, in one statement, the instance that a query names."""
+    """Finds and locks, in one statement, the instance whose ID a subquery selects."""
 
     def __init__(self, which: ScalarSelect[int]) -> None:
-        found = select(InstanceRow.__table__).where(_I.id == which)
-        self._plain = Prepared(found)
-        self._locking = Prepared(found.with_for_update(key_share=True))
+        query = select(InstanceRow.__table__).where(_I.id == which)
+        self._plain = Prepared(query)
+        self._locking = Prepared(query.with_for_update(key_share=True))
 
     def find(
-        self, tx: Transaction, values: Mapping[str, object], *beside: Question
+        self, tx: Transaction, values: Mapping[str, object], *extra_queries: Question
     ) -> tuple[Run | None, list[dict[str, Any] | None]]:
-        """Lock the instance; return it, with the first rows of what is asked besides, under its lock."""
+        """Lock the instance, and return it with the first row of each extra query, which runs under that lock."""
         lock = self._locking if tx.locks_rows else self._plain
-        row, *found = first_rows(tx.connection, (lock, values), *beside)
+        row, *extra_rows = first_rows(tx.connection, (lock, values), *extra_queries)
         if row is None:
-            return None, found
-        return tx.runs.get(row["id"]) or adopt(tx, row), found
+            return None, extra_rows
+        return tx.runs.get(row["id"]) or adopt(tx, row), extra_rows
 
 
 def lock_run_or_skip(tx: Transaction, instance_id: int) -> Run | None:
-    """Lock an instance unless another transaction has it: None then."""
-    known = tx.runs.get(instance_id)
-    if known is not None:
-        return known
+    """Lock an instance, or return None if another transaction holds its lock."""
+    locked = tx.runs.get(instance_id)
+    if locked is not None:
+        return locked
     statement = _LOCK_OR_SKIP if tx.locks_rows else _SELECT
     row = statement.row(tx.connection, {"key": instance_id})
     return adopt(tx, row) if row is not None else None
 
 
 def adopt(tx: Transaction, row: Columns) -> Run:
-    """Take a row that was read with its lock."""
-    run = Run(tx, row)
-    tx.runs[run.id] = run
-    return run
+    """Wrap an instance row that is already locked, and register it with the transaction."""
+    instance = Run(tx, row)
+    tx.runs[instance.id] = instance
+    return instance
 
 
 def insert_run(tx: Transaction, **values: object) -> Run:
-    """Make a new instance; `values` are its columns, the rest begins empty."""
+    """Insert a new instance. `values` override the default column values."""
     row: dict[str, Any] = {
         "business_key": None,
         "state": str(InstanceState.ACTIVE),
@@ -108,7 +108,7 @@ def insert_run(tx: Transaction, **values: object) -> Run:
         "isolated": False,
         **values,
     }
-    run = adopt(tx, {**row, "id": _INSERT.scalar(tx.connection, row)})
-    if run.root_id is None:
-        run.root_id = run.id
-    return run
+    instance = adopt(tx, {**row, "id": _INSERT.scalar(tx.connection, row)})
+    if instance.root_id is None:
+        instance.root_id = instance.id
+    return instance

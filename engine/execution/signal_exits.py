@@ -1,4 +1,4 @@
-"""Tells the exit that a signal has asked of the program from one that the code in hand has raised."""
+"""Distinguishes a `SystemExit` that an operating system signal caused from one that the running code raised."""
 
 from __future__ import annotations
 
@@ -10,9 +10,10 @@ from types import FrameType
 
 
 def comes_of_signal(error: SystemExit) -> bool:
-    """Tell whether a signal's handler raised it: Python runs that in the midst of whatever the main thread does.
+    """Return whether a signal handler raised the exception. Handlers can interrupt any code in the main thread.
 
-    It is known by being installed, or by its argument, the frame that it has interrupted.
+    A frame in the traceback belongs to a handler if its function is installed as one, or if it received the interrupted
+    frame as an argument.
     """
     installed = {getattr(signal.getsignal(number), "__code__", None) for number in signal.valid_signals()}
     frames = (frame for frame, _line in walk_tb(error.__traceback__))
@@ -20,6 +21,6 @@ def comes_of_signal(error: SystemExit) -> bool:
 
 
 def _was_given(called: FrameType, caller: FrameType) -> bool:
-    names, rest, _keywords, values = inspect.getargvalues(called)
-    more = values.get(rest or "")
-    return any(value is caller for value in (*map(values.get, names), *(more if isinstance(more, tuple) else ())))
+    names, varargs_name, _keywords, values = inspect.getargvalues(called)
+    varargs = values.get(varargs_name or "")
+    return any(value is caller for value in (*map(values.get, names), *(varargs if isinstance(varargs, tuple) else ())))

@@ -1,4 +1,4 @@
-"""What starts a process by itself: the messages, signals, timers and conditions that its newest version begins with."""
+"""Registers the message, signal, timer and conditional start events of a process's newest version."""
 
 from __future__ import annotations
 
@@ -40,13 +40,14 @@ _STARTING: Final = frozenset({EventKind.TIMER, EventKind.MESSAGE, EventKind.SIGN
 
 
 def replace_start_events(tx: Transaction, definition_id: int, process: Process) -> None:
-    """Let a new version be started by its events, and its older versions no longer."""
+    """Activate the start events of a new process version, and deactivate those of its older versions."""
     tx.connection.execute(_DROP_SUBSCRIPTIONS, {"process": process.id})
     tx.connection.execute(_DROP_TIMERS, {"process": process.id})
     for element, event in _start_events(process):
         if event.kind is EventKind.TIMER:
             timer = _first_timer(tx, definition_id, element, event)
-            if element.parallel_multiple and len(element.events) > 1:  # which of them it is, for when it fires
+            # Record which of the events this timer is.
+            if element.parallel_multiple and len(element.events) > 1:
                 timer["wait_id"] = str(element.events.index(event))
             insert_jobs(tx, [timer])
         else:
@@ -67,7 +68,7 @@ def replace_start_events(tx: Transaction, definition_id: int, process: Process) 
 
 
 def next_start_timer(tx: Transaction, job: Columns, payload: Mapping[str, Any]) -> None:
-    """Add the next firing of a repetition, counted from where it began."""
+    """Schedule the next firing of a repeating start timer, counted from the start of its cycle."""
     if "period" not in payload:
         return
     cycle = Cycle(**payload).following(tx.now, tx.config.zone)
@@ -113,9 +114,9 @@ def _value(tx: Transaction, element: Element, expression: Expression | None) -> 
     if not expression.is_feel:
         return expression.text
     try:
-        lent = lent_functions(tx.ports, lambda: tx.session)
+        functions = lent_functions(tx.ports, lambda: tx.session)
         return compile_expression(expression.text).evaluate(
-            {}, now=tx.now, zone=tx.config.zone, functions=lent, names_are_variables=True
+            {}, now=tx.now, zone=tx.config.zone, functions=functions, names_are_variables=True
         )
     except FeelError as error:
         raise StepFailed(element.id, "expression_error", f"{expression.text!r}: {error}") from error

@@ -1,4 +1,4 @@
-"""Finds the variables from which an instance computes who does a step.
+"""Finds an instance's steering variables, from which it computes who performs a step.
 
 The search follows names through mappings, scripts, decisions, calls and messages. It ignores scopes and the order of
 steps, so it can find more variables than really matter. It does not follow the conditions of gateways.
@@ -27,11 +27,11 @@ _LEADING_TEXT: Final = re.compile(r'\s*"([^"\\]*)"\s*(?:\+|\Z)')
 _SENDERS: Final = frozenset({ElementKind.SEND_TASK, ElementKind.INTERMEDIATE_THROW_EVENT, ElementKind.END_EVENT})
 
 
-def steering_variables(run: Run, written: Collection[str]) -> set[str]:
+def steering_variables(instance: Run, written: Collection[str]) -> set[str]:
     """Return the names of an instance's steering variables. `written` are the names that a command wants to set."""
-    processes = _related_processes(run)
+    processes = _related_processes(instance)
     elements = [element for process in processes for element in process.elements.values()]
-    names = {name for element in elements for choice in _choices(run.tx, element) for name in names_in(choice)}
+    names = {name for element in elements for choice in _choices(instance.tx, element) for name in names_in(choice)}
     if names:
         names |= {name for process in processes for control in _repetitions(process) for name in names_in(control)}
     assignments = [assignment for process in processes for assignment in _assignments(process)]
@@ -46,7 +46,7 @@ def steering_variables(run: Run, written: Collection[str]) -> set[str]:
                 names |= names_in(source)
         for decision in [decision for decision in decisions if _may_set(decision.result_variable, names)]:
             decisions.remove(decision)
-            names |= names_in(decision.decision_id) | _read_by_decision(run.tx, decision.decision_id, candidates)
+            names |= names_in(decision.decision_id) | _read_by_decision(instance.tx, decision.decision_id, candidates)
     return names | {name for name in written if _root(name) in names}
 
 
@@ -70,7 +70,7 @@ def unset_sources(element: Element, steering: set[str], variables: Mapping[str, 
 
 
 def _repetitions(process: Process) -> Iterator[Expression | None]:
-    """Yield the expressions that say how often a call, or a task with computed people, takes place."""
+    """Yield the expressions that control how often a call activity or a task with computed assignees runs."""
     for element in process.elements.values():
         task = element.user_task
         people = (task.assignee, task.candidate_groups, task.candidate_users) if task else ()
@@ -108,10 +108,10 @@ def _assignments(process: Process) -> Iterator[tuple[str | None, Expression | No
                 yield collector.output_collection, collector.output_element
 
 
-def _related_processes(run: Run) -> list[Process]:
+def _related_processes(instance: Run) -> list[Process]:
     """Return the instance's process, its callers, and every version to which these can pass variables."""
-    tx = run.tx
-    related = [run.deployed.process, *calling_processes(tx, run.parent_id)]
+    tx = instance.tx
+    related = [instance.deployed.process, *calling_processes(tx, instance.parent_id)]
     # The callers of a process that a message reaches are unknown, so all versions that can call it count.
     pending = [(process, False) for process in related]
     seen: set[tuple[int, bool]] = set()
@@ -141,6 +141,7 @@ def _calls(process: Process) -> list[Expression]:
 
 
 def _event_names(process: Process, *, sends: bool) -> Iterator[Expression]:
+    """Yield the names of the messages and signals that a process sends, or else of those that it awaits."""
     for element in process.elements.values():
         events: list[EventDefinition] = []
         if (element.kind in _SENDERS) == sends:
@@ -162,7 +163,7 @@ def _receives(process: Process, sent: Collection[Expression]) -> bool:
 
 
 def _read_by_decision(tx: Transaction, decision_id: Expression, candidates: Collection[str]) -> set[str]:
-    """Return those of the names that occur in an expression in the files of any version of a decision."""
+    """Return the candidate names that occur in an expression in the files of any version of a decision."""
     versions = select(DecisionRow.files)
     if not decision_id.is_feel:
         versions = versions.where(DecisionRow.key == decision_id.text.strip())

@@ -1,9 +1,11 @@
-"""The only driver of the interpreter: load a run's state, act, run to the next wait states, write what happened.
+"""Drives the interpreter: loads an instance, applies an action, runs to the next waits and stores the effects.
 
-A step that fails leaves nothing behind: the interpreter is thrown away and what handlers wrote is undone. It is then
-done again without the token that failed, which is parked where it failed and left to a job of its own; that job becomes
-an incident when it fails for good. Where no token is to blame, or too many are, the act alone (a person's, a worker's,
-a timer's) is done again with a budget of nothing, so that it is kept, and all that follows is left to a job.
+No other module drives the interpreter. A failed step leaves no changes, because the interpreter is discarded and the
+handlers' writes are rolled back. The step is then repeated without the token that failed. That token is "parked" at the
+failing element and gets its own retry job, which creates an incident when its attempts run out.
+
+If no single token caused the failure, or too many tokens fail, only the action (of a person, a worker or a timer) is
+repeated, with a step budget of zero. This preserves the action and leaves everything after it to a job.
 """
 
 from __future__ import annotations
@@ -57,8 +59,9 @@ log = EventLog(__name__)
 
 _P: Final = StatePartRow.__table__.c
 _T: Final = TaskRow.__table__.c
+# An instance's state is stored in named parts. This is the name of the head part, which is always loaded.
 _HEAD: Final = ""
-_MOST_PARKED: Final = 10  # by one step, each found by a further attempt
+_MOST_PARKED: Final = 10  # The limit per step. Finding each failing token takes one more attempt.
 _LOAD: Final = select(_P.part, _P.data).where(
     _P.instance_id == bindparam("run"), _P.part.in_(bindparam("parts", expanding=True))
 )
@@ -81,10 +84,10 @@ Act = Callable[[LoadedProcess], None]
 
 
 def begin(run: Run, variables: Mapping[str, object], *, start_element_id: str | None = None, keep: bool = True) -> None:
-    """Start a run that has just been inserted, and run it to its first wait states.
+    """Start a newly inserted instance, and run it to its first wait states.
 
     Raises:
-        StepFailed: Not even its start can be made.
+        StepFailed: The instance cannot be started at all.
     """
     model = run.deployed.model
 
@@ -106,21 +109,21 @@ def advance(
     retried: str | None = None,
     kind: type[LoadedProcess] = LoadedProcess,
 ) -> None:
-    """Do an act in a run and run it to its next wait states.
+    """Apply an action to an instance, and run the instance to its next wait states.
 
     Args:
-        run: The locked instance.
-        act: What happens, told to the interpreter.
+        instance: The locked instance.
+        action: A function that applies the action to the loaded process.
         part: The state part that holds the token acted on.
-        submitted: Variables that the command's own line of history holds.
+        submitted: The variables that the command's own audit entry already contains.
         handled: Waits whose rows the command has closed.
-        keep: Whether the act is kept, and what follows left to a job, when the whole step fails.
-        steps_before: Automatic elements since the last wait state, in the transactions before.
-        retried: The parked token that the act takes up: its failure is that of the step.
-        kind: As what the run is taken up.
+        keep: Whether to preserve the action and leave the rest to a job if the whole step fails.
+        steps_before: The number of automatic elements that earlier transactions ran since the last wait state.
+        retried: The parked token that the action retries. If it fails again, the step fails.
+        kind: The interpreter class that loads the instance.
 
     Raises:
-        StepFailed: The step fails, and with `keep` even the act alone.
+        StepFailed: The step fails. With `keep`, this is raised only if the action alone also fails.
     """
     model = run.deployed.model
 
@@ -132,53 +135,57 @@ def advance(
     _step(_Step(run, make, part, submitted or {}, handled, steps_before, retried), keep=keep)
 
 
-def is_waiting(run: Run, wait_id: str, part: str) -> bool:
-    """Tell whether something still waits under this id; nothing is written."""
-    tx = run.tx
-    state = load_state(tx, run.id, part)
-    run.head = state.parts[_HEAD]
-    return LoadedProcess.load(run.deployed.model, state, context_of(tx, HandlerCalls(tx, {}))).is_waiting(wait_id)
+def is_waiting(instance: Run, wait_id: str, part: str) -> bool:
+    """Return whether the wait with this ID is still open. Nothing is written."""
+    tx = instance.tx
+    state = load_state(tx, instance.id, part)
+    instance.head = state.parts[_HEAD]
+    return LoadedProcess.load(instance.deployed.model, state, context_of(tx, HandlerCalls(tx, {}))).is_waiting(wait_id)
 
 
 def visible_variables(
     tx: Transaction,
-    run_id: int,
+    instance_id: int,
     wait_id: str | None = None,
     part: str = _HEAD,
     *,
     definition_id: int | None = None,
     head: bytes | None = None,
 ) -> dict[str, Any]:
-    """Return what a wait sees, or without one the variables of the process scope; nothing is written.
+    """Return the variables that are visible at a wait, or in the process scope. Nothing is written.
 
     Args:
-        tx: Where.
-        run_id: Which run.
+        tx: The current transaction.
+        instance_id: The instance to read.
         wait_id: The wait, None for the process scope.
-        part: The state part that holds it.
-        definition_id: The run's version, where that is known; else it is asked for.
-        head: The head of the run's state, where that is known; else it is asked for.
+        part: The state part that contains the wait.
+        definition_id: The instance's process version. It is queried if omitted.
+        head: The head part of the instance's state. It is queried if omitted.
     """
-    return dict(_look(tx, run_id, part, definition_id, head).variables(wait_id, part))
+    return dict(_look(tx, instance_id, part, definition_id, head).variables(wait_id, part))
 
 
-def handed_to_workers(tx: Transaction, run_id: int) -> tuple[str | None, Callable[[str], dict[str, Any] | None]]:
-    """Return a run's business key, and what tells, by its wait, which variables a job has now; nothing is written."""
-    row = tx.connection.execute(_FOR_WORKERS, {"run": run_id}).one()
+def handed_to_workers(tx: Transaction, instance_id: int) -> tuple[str | None, Callable[[str], dict[str, Any] | None]]:
+    """Return an instance's business key, and a function from a job's wait ID to its current variables."""
+    row = tx.connection.execute(_FOR_WORKERS, {"run": instance_id}).one()
     whole_scope = jobs_see_scope(tx, row.definition_id, row.parent_id)
-    return row.business_key, partial(_look(tx, run_id, _HEAD, row.definition_id).handed_at, whole_scope=whole_scope)
+    return row.business_key, partial(
+        _look(tx, instance_id, _HEAD, row.definition_id).handed_at, whole_scope=whole_scope
+    )
 
 
-def refresh_element_instances(run: Run) -> None:
+def refresh_element_instances(instance: Run) -> None:
     """Make the active element instances match a state that a migration or an undo has replaced."""
-    if run.tx.config.element_instances:
-        element_instances.replace_active(run, _look(run.tx, run.id, _HEAD, run.definition_id).active_elements())
+    if instance.tx.config.element_instances:
+        element_instances.replace_active(
+            instance, _look(instance.tx, instance.id, _HEAD, instance.definition_id).active_elements()
+        )
 
 
-def attempts_at(run: Run, wait_id: str) -> int:
-    """Return how often the work at a wait or a parked token is tried: as its element says, else as anything else."""
-    said = _look(run.tx, run.id, _HEAD, run.definition_id).attempts_of(wait_id.partition(":")[0])
-    return run.tx.config.job_retries if said is None else max(1, said)
+def attempts_at(instance: Run, wait_id: str) -> int:
+    """Return the number of attempts for a wait or parked token, from its element or else the engine's default."""
+    attempts = _look(instance.tx, instance.id, _HEAD, instance.definition_id).attempts_of(wait_id.partition(":")[0])
+    return instance.tx.config.job_retries if attempts is None else max(1, attempts)
 
 
 def waiting_at(tx: Transaction, definition_id: int, parts: Mapping[str, bytes]) -> list[str]:
@@ -190,9 +197,9 @@ def waiting_at(tx: Transaction, definition_id: int, parts: Mapping[str, bytes]) 
 
 
 def tokens(tx: Transaction, run_id: int, definition_id: int | None = None) -> list[Token]:
-    """Return where a run stands; nothing is written."""
+    """Return the current tokens of an instance. Nothing is written."""
     process = _look(tx, run_id, _HEAD, definition_id)
-    found = process.tokens()
+    positions = process.tokens()
     tasks = {task.wait_id: task for task in tx.connection.execute(_TASKS, {"run": run_id})}
     return [
         Token(
@@ -204,34 +211,36 @@ def tokens(tx: Transaction, run_id: int, definition_id: int | None = None) -> li
             whole=process.is_whole(token),
             task=str(tasks[token].id) if token in tasks else None,
         )
-        for token, element, kind in found
+        for token, element, kind in positions
     ]
 
 
-def choices(tx: Transaction, run_id: int) -> list[tuple[str, str, tuple[str, ...], bool]]:
-    """Return the ad-hoc sub-processes that run, what may be begun in each, and whether somebody may end it."""
-    process = _look(tx, run_id, _HEAD)
+def choices(tx: Transaction, instance_id: int) -> list[tuple[str, str, tuple[str, ...], bool]]:
+    """Return the active ad-hoc sub-processes, each with its startable elements and whether a user may end it."""
+    process = _look(tx, instance_id, _HEAD)
     open_ended = process.may_conclude()
     return [(token, element, elements, token in open_ended) for token, element, elements in process.choices()]
 
 
 def read_variables(text: str) -> dict[str, Any]:
     """Decode variables that a row holds."""
-    found: dict[str, Any] = codec.loads(text)
-    return found
+    variables: dict[str, Any] = codec.loads(text)
+    return variables
 
 
 def _look(
-    tx: Transaction, run_id: int, part: str, definition_id: int | None = None, head: bytes | None = None
+    tx: Transaction, instance_id: int, part: str, definition_id: int | None = None, head: bytes | None = None
 ) -> LoadedProcess:
     if definition_id is None:
-        definition_id = _DEFINITION.scalar(tx.connection, {"run": run_id})
+        definition_id = _DEFINITION.scalar(tx.connection, {"run": instance_id})
     model = tx.models.get(tx.connection, definition_id).model
-    return LoadedProcess.load(model, load_state(tx, run_id, part, head), context_of(tx, HandlerCalls(tx, {})))
+    return LoadedProcess.load(model, load_state(tx, instance_id, part, head), context_of(tx, HandlerCalls(tx, {})))
 
 
 @dataclass(slots=True)
 class _Step:
+    """The arguments of one step (see `advance`). `make` creates the interpreter and applies the action."""
+
     run: Run
     make: Callable[[StepContext, ProcessState], LoadedProcess]
     part: str = _HEAD
@@ -242,6 +251,7 @@ class _Step:
 
 
 def _step(step: _Step, *, keep: bool) -> None:
+    """Attempt a step repeatedly, parking one more failed token each time, as the module docstring describes."""
     config = step.run.tx.config
     if step.steps_before >= config.steps_without_wait:
         raise StepFailed(
@@ -249,15 +259,15 @@ def _step(step: _Step, *, keep: bool) -> None:
             "step_limit",
             f"Expected a wait state within {config.steps_without_wait} elements, but met none: an endless loop.",
         )
-    avoid: set[str] = set()
+    parked_tokens: set[str] = set()
     while True:
         try:
-            _attempt(step, config.step_budget, frozenset(avoid))
+            _attempt(step, config.step_budget, frozenset(parked_tokens))
         except StepFailed as failure:
             facts = {"instance_id": step.run.id, "element_id": failure.element_id, "code": failure.code}
-            if failure.token not in {None, step.retried, *avoid} and len(avoid) < _MOST_PARKED:
+            if failure.token not in {None, step.retried, *parked_tokens} and len(parked_tokens) < _MOST_PARKED:
                 log.info("token_parked", extra=facts)
-                avoid.add(str(failure.token))
+                parked_tokens.add(str(failure.token))
                 continue
             if not keep:
                 raise
@@ -267,84 +277,85 @@ def _step(step: _Step, *, keep: bool) -> None:
 
 
 def _attempt(step: _Step, budget: int, avoid: frozenset[str] = frozenset()) -> None:
-    run, tx = step.run, step.run.tx
-    state = load_state(tx, run.id, step.part, run.head)
+    """Run a step once, for at most `budget` elements, and store the result. Tokens in `avoid` are parked."""
+    instance, tx = step.run, step.run.tx
+    state = load_state(tx, instance.id, step.part, instance.head)
     loaded = note_loads(state)
-    calls = HandlerCalls(tx, handler_facts(run), partial(handler_refusal, run))
+    calls = HandlerCalls(tx, handler_facts(instance), partial(handler_refusal, instance))
     with calls:
-        decisions = DecisionCalls(tx, run.definition_id)
-        process = step.make(context_of(tx, calls, decisions, called=run.parent_id is not None), state)
+        decisions = DecisionCalls(tx, instance.definition_id)
+        process = step.make(context_of(tx, calls, decisions, called=instance.parent_id is not None), state)
         finished = process.run(budget, avoid)
-        sync = Sync(tx, run, process.drain())
-        sync.prepare(process.variables)
-        change = None if sync.ended else process.change()  # the state of a run goes with its end
-    run.head = None
-    sync.write(submitted=step.submitted, handled=step.handled, was_all=process.had_one_token)
+        writer = Sync(tx, instance, process.drain())
+        writer.prepare(process.variables)
+        change = None if writer.ended else process.change()  # An ended instance keeps no state.
+    instance.head = None
+    writer.write(submitted=step.submitted, handled=step.handled, was_all=process.had_one_token)
     if change is not None:
-        save_state(tx, run.id, change, loaded)
+        save_state(tx, instance.id, change, loaded)
         if not finished:
-            continue_later(run, step.steps_before + budget)
-        elif run.incidents:
-            settle_continuation(run)
+            continue_later(instance, step.steps_before + budget)
+        elif instance.incidents:
+            settle_continuation(instance)
         before, after = process.parked_before, process.parked
         if before != after:
             changed = sorted(set(before) ^ set(after))
-            element_instances.replace_active(run, process.active_elements(changed), among=changed)
-            settle_parked(run, [token for token in before if token not in after])
-            continue_parked(run, {token: process.attempts_of(token) for token in after if token not in before})
+            element_instances.replace_active(instance, process.active_elements(changed), among=changed)
+            settle_parked(instance, [token for token in before if token not in after])
+            continue_parked(instance, {token: process.attempts_of(token) for token in after if token not in before})
 
 
-def load_state(tx: Transaction, run_id: int, part: str, head: bytes | None = None) -> ProcessState:
-    """Read the head of a run's state and one part; others are read when they are asked for."""
+def load_state(tx: Transaction, instance_id: int, part: str, head: bytes | None = None) -> ProcessState:
+    """Load the head part of an instance's state and one other part. The remaining parts are loaded on demand."""
 
     def load_parts(names: Sequence[str]) -> dict[str, bytes]:
         if len(names) == 1:
             (name,) = names
-            data = _LOAD_ONE.scalar(tx.connection, {"run": run_id, "name": name})
+            data = _LOAD_ONE.scalar(tx.connection, {"run": instance_id, "name": name})
             return {} if data is None else {name: bytes(data)}
-        rows = tx.connection.execute(_LOAD, {"run": run_id, "parts": list(names)})
+        rows = tx.connection.execute(_LOAD, {"run": instance_id, "parts": list(names)})
         return {row.part: bytes(row.data) for row in rows}
 
     parts = {_HEAD: bytes(head)} if head is not None else {}
-    wanted = [name for name in dict.fromkeys((_HEAD, part)) if name not in parts]
-    if wanted:
-        parts |= load_parts(wanted)
+    missing_names = [name for name in dict.fromkeys((_HEAD, part)) if name not in parts]
+    if missing_names:
+        parts |= load_parts(missing_names)
     return ProcessState(parts, lambda name: load_parts([name])[name], load_parts)
 
 
 def note_loads(state: ProcessState) -> dict[str, bytes]:
-    """Note which parts the interpreter has asked for, as they stand in the store."""
+    """Return a dictionary that collects the stored content of every state part that the interpreter loads."""
     loaded = dict(state.parts)
     fetch = state.load_parts
     assert fetch is not None
 
     def load_parts(names: Sequence[str]) -> Mapping[str, bytes]:
-        found = fetch(names)
-        loaded.update(found)
-        return found
+        parts = fetch(names)
+        loaded.update(parts)
+        return parts
 
     state.load_parts = load_parts
     state.load_part = lambda name: load_parts([name])[name]
     return loaded
 
 
-def save_state(tx: Transaction, run_id: int, change: StateChange, loaded: Container[str]) -> None:
-    """Write what has changed of a run's state; `loaded` are the parts that stand in the store."""
+def save_state(tx: Transaction, instance_id: int, change: StateChange, loaded: Container[str]) -> None:
+    """Write the changed parts of an instance's state. `loaded` names the parts that already have a row."""
     for name in change.removed:
-        _REMOVE.put(tx.connection, {"run": run_id, "name": name})
-    fresh = []
+        _REMOVE.put(tx.connection, {"run": instance_id, "name": name})
+    new_rows = []
     for name, data in change.written.items():
         if name in loaded:
-            _WRITE.put(tx.connection, {"run": run_id, "name": name, "content": data})
+            _WRITE.put(tx.connection, {"run": instance_id, "name": name, "content": data})
         else:
-            fresh.append({"instance_id": run_id, "part": name, "data": data})
-    _ADD.put(tx.connection, *fresh)
+            new_rows.append({"instance_id": instance_id, "part": name, "data": data})
+    _ADD.put(tx.connection, *new_rows)
 
 
 def context_of(
     tx: Transaction, calls: HandlerCalls, decisions: DecisionCalls | None = None, *, called: bool = False
 ) -> StepContext:
-    """Return what a step may use of the outside."""
+    """Return the time, handlers, decisions and settings that the interpreter can use during a step."""
     config = tx.config
     return StepContext(
         now=tx.now,
@@ -358,12 +369,12 @@ def context_of(
     )
 
 
-def handler_facts(run: Run) -> dict[str, Any]:
-    """Return what a handler is told of the run it works in."""
-    deployed = run.deployed
+def handler_facts(instance: Run) -> dict[str, Any]:
+    """Return the details of an instance that its handlers receive."""
+    deployed = instance.deployed
     return {
-        "instance_id": str(run.id),
+        "instance_id": str(instance.id),
         "process_id": deployed.definition.key,
-        "business_key": run.business_key,
+        "business_key": instance.business_key,
         "process": deployed.process,
     }

@@ -1,4 +1,7 @@
-"""Subjects by their words: what business keys name is noted when a run begins, and described by the host."""
+"""Maintains the search text of subjects, which are the things that business keys identify.
+
+A key is indexed when an instance starts, and the application can add a description.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +25,7 @@ _NOTE: Final = {
 
 
 def note_subject(tx: Transaction, key: str | None) -> None:
-    """Let tasks be found by their business key, and by what the host has said of it."""
+    """Make a business key searchable, and keep any description that the application has already set."""
     if key:
         values = {"new_key": key, "new_words": fold(key)}
         _NOTE[tx.connection.dialect.name].put(tx.connection, values)
@@ -38,5 +41,5 @@ def describe_subjects(session: Session, words: Mapping[str, str]) -> None:
         connection = session.connection()
         dialect = postgresql if connection.dialect.name == "postgresql" else sqlite
         insert = dialect.insert(SubjectRow)
-        known = insert.on_conflict_do_update(index_elements=["key"], set_={"words": insert.excluded.words})
-        connection.execute(known, rows)
+        upsert = insert.on_conflict_do_update(index_elements=["key"], set_={"words": insert.excluded.words})
+        connection.execute(upsert, rows)

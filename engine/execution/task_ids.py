@@ -1,4 +1,4 @@
-"""Ids of new tasks, taken before their rows are written: where there is a network, nobody waits for each row."""
+"""Allocates the IDs of new tasks in advance on PostgreSQL, so that inserts need no round trip for each row."""
 
 from __future__ import annotations
 
@@ -18,12 +18,12 @@ _ADD: Final = Prepared(insert(TaskRow))
 
 
 def one_ahead(tx: Transaction) -> tuple[Question, ...]:
-    """Return what to ask, with whatever else is read, so that a task can be written without a further question."""
+    """Return a query for the next task ID, if one is needed. Sending it with other reads saves a round trip."""
     return ((_ONE, {}),) if tx.locks_rows and not tx.task_ids else ()
 
 
 def insert_tasks(tx: Transaction, rows: list[dict[str, Any]]) -> None:
-    """Write new tasks and note in their rows which ids they got."""
+    """Insert new tasks, and set `id` in each of the given rows."""
     if not tx.locks_rows:
         for row in rows:
             row["id"] = _ADD.add(tx.connection, row)

@@ -1,4 +1,4 @@
-"""Words by which a task is found beside its name, such as the number of the letter that it has sent."""
+"""Adds search keywords to a task, such as the number of an official letter that the task sent."""
 
 from __future__ import annotations
 

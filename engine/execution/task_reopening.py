@@ -1,8 +1,11 @@
-"""A finished task opens again, with all that it had ended, while nothing has come of it.
+"""Reopens a completed task, and everything that its completion ended, as long as the process has not advanced.
 
-What stood before is kept beside the run's state, as for a migration: the parts that were written, under `before-step:`
-and their names, and what stood in rows. It goes when the run ends, migrates, or another task is kept in its place.
-A step that ends a called run is kept beside its caller's state, with the called run's under `before-step-called:`.
+As for a migration, a snapshot is stored next to the instance's state. The part `before-step` is a journal of the
+changed rows, and `before-step:<name>` has the old content of each changed part. The snapshot is deleted when the
+instance ends or migrates, or when another task's snapshot replaces it.
+
+If a step ends a called instance, the snapshot is stored with the caller's state, and the called instance's parts get
+the prefix `before-step-called:`.
 """
 
 from __future__ import annotations
@@ -33,7 +36,7 @@ from engine.ports import SYSTEM, HandlerContext
 from engine.states import InstanceState, JobKind, JobState
 from engine.store import HistoryRow, InstanceRow, JobRow, StatePartRow, TaskRow
 
-_BEFORE: Final = "before"  # as what migrations keep begins, too
+_BEFORE: Final = "before"  # Migration snapshots have this prefix too.
 _STEP: Final = "before-step"
 _CALLED: Final = "before-step-called:"
 _P: Final = StatePartRow.__table__.c
@@ -49,14 +52,14 @@ _TASKS: Final = select(_T.id, _T.element_id, _T.assignee, _T.claimed_at).where(
 _SINCE: Final = (
     select(_H.kind, _H.element_id, _H.actor, _H.capacity, _H.at)
     .where(_H.instance_id == bindparam("run"), _H.seq > bindparam("seq"))
-    .order_by(_H.actor == SYSTEM.id, _H.seq)  # first what somebody has done
+    .order_by(_H.actor == SYSTEM.id, _H.seq)  # Prefer a person's action to an automatic one.
     .limit(1)
 )
 _RETURNING: Final = ("state", "assignee", "claimed_at", "ended_at", "completed_by", "due_at", "handed_by")
 _BACK: Final = (
     update(TaskRow).where(_T.id == bindparam("key")).values({name: bindparam(f"old_{name}") for name in _RETURNING})
 )
-# The run will count its waits from where it stood: what is withdrawn leaves its number to them.
+# The restored instance will issue the same wait IDs again, so a suffix frees the IDs of the withdrawn tasks.
 _APART: Final = (
     update(TaskRow)
     .where(_T.id.in_(bindparam("tasks", expanding=True)))
@@ -70,9 +73,9 @@ _JOB_WAITS: Final = {JobKind.TIMER: WaitKind.TIMER, JobKind.EXTERNAL: WaitKind.J
 
 @dataclass(frozen=True, slots=True)
 class Followed:
-    """What is in the way: who has done what since, where somebody has; else only that it was never kept."""
+    """The later action that prevents reopening a task. The fields are empty if none is known, as without a snapshot."""
 
-    kind: str = ""  # as in the history
+    kind: str = ""  # The kind of the action's audit entry.
     element_id: str | None = None
     by: str = ""
     capacity: str = ""
@@ -81,7 +84,7 @@ class Followed:
 
 @dataclass(frozen=True, slots=True)
 class _Stood:
-    """A run before a step, and how much the transaction had heard and worked by then."""
+    """An instance's rows and state before a step, with the transaction's counts of events and handler calls."""
 
     rows: OpenRows
     parts: Mapping[str, bytes]
@@ -95,166 +98,192 @@ class _Stood:
 
 
 @contextmanager
-def keeping(run: Run, task_id: int, *, go_on: Callable[[Run], bool]) -> Iterator[None]:
-    """Keep how a run stands before a task of it is finished inside, if that can be taken back at all.
+def keeping(instance: Run, task_id: int, *, go_on: Callable[[Run], bool]) -> Iterator[None]:
+    """Save a snapshot of an instance whose task is completed inside the block, if the step can be undone.
 
     Args:
-        run: The locked instance.
-        task_id: The task.
-        go_on: Does in this transaction what the step has sent to a run; False where that fails.
+        instance: The locked instance.
+        task_id: The task that is being completed.
+        run_pending_jobs: Runs, in this transaction, the jobs that the step queued for an instance. It returns False if
+            that fails.
     """
-    stood, ended_with = _Stood.read(run), {"end_reason": run.end_reason, "variables": run.variables}
+    snapshot, end_fields = _Stood.read(instance), {"end_reason": instance.end_reason, "variables": instance.variables}
     yield
-    done = _done_since(run, stood) if go_on(run) else None
-    if done is None:
+    changes = _done_since(instance, snapshot) if go_on(instance) else None
+    if changes is None:
         return
-    if run.state is InstanceState.ACTIVE:
-        _keep(run, stood, {"task": task_id, **done}, {})
-    elif run.state is InstanceState.COMPLETED and run.parent_id is not None:
-        caller = lock_run(run.tx, run.parent_id)
-        waited = _Stood.read(caller)
-        # The end of the called run is on its way to it; that does not come again.
-        waiting = [job for job in waited.rows.jobs if not _tells_of(run, job)]
-        waited = replace(waited, rows=replace(waited.rows, jobs=waiting))
-        followed = _done_since(caller, waited) if waited.rows.at_rest and go_on(caller) else None
-        if followed is not None and caller.state is InstanceState.ACTIVE:
-            called = {_CALLED + name: data for name, data in stood.parts.items() if not _is_kept(name)}
-            _keep(caller, waited, {"task": task_id, **followed, "called": done | ended_with}, called)
+    if instance.state is InstanceState.ACTIVE:
+        _keep(instance, snapshot, {"task": task_id, **changes}, {})
+    elif instance.state is InstanceState.COMPLETED and instance.parent_id is not None:
+        caller = lock_run(instance.tx, instance.parent_id)
+        caller_snapshot = _Stood.read(caller)
+        # Leave out the job that reports the called instance's end, because it must not be restored.
+        other_jobs = [job for job in caller_snapshot.rows.jobs if not _tells_of(instance, job)]
+        caller_snapshot = replace(caller_snapshot, rows=replace(caller_snapshot.rows, jobs=other_jobs))
+        caller_changes = (
+            _done_since(caller, caller_snapshot) if caller_snapshot.rows.at_rest and go_on(caller) else None
+        )
+        if caller_changes is not None and caller.state is InstanceState.ACTIVE:
+            called_parts = {_CALLED + name: data for name, data in snapshot.parts.items() if not _is_kept(name)}
+            _keep(
+                caller,
+                caller_snapshot,
+                {"task": task_id, **caller_changes, "called": changes | end_fields},
+                called_parts,
+            )
 
 
 def _tells_of(called: Run, job: Columns) -> bool:
     return bool(job["kind"] == JobKind.CHILD_DONE and job["wait_id"] == called.parent_wait_id)
 
 
-def _done_since(run: Run, stood: _Stood) -> dict[str, Any] | None:
-    """Return what a step has done to the rows of a run and by its handlers; None where that cannot be taken back."""
-    then, now, work = stood.rows, OpenRows.read(run.tx, run.id), run.tx.worked[stood.worked :]
-    if not _can_go_back(run, then, now, stood.heard, [kind for kind, _ in work]):
+def _done_since(instance: Run, snapshot: _Stood) -> dict[str, Any] | None:
+    """Return a step's row changes and handler calls, or None if they cannot be undone."""
+    before, after, handler_calls = (
+        snapshot.rows,
+        OpenRows.read(instance.tx, instance.id),
+        instance.tx.worked[snapshot.worked :],
+    )
+    if not _can_go_back(instance, before, after, snapshot.heard, [kind for kind, _ in handler_calls]):
         return None
     return {
-        "tasks": _gone(then.tasks, now.tasks),
-        "jobs": [job["id"] for job in _gone(then.jobs, now.jobs)],
-        "dropped": [{**row, "message_id": None} for row in _gone(then.subscriptions, now.subscriptions)],
-        "opened": [*_waits(then, now)],
-        "opened_tasks": [row["id"] for row in _gone(now.tasks, then.tasks)],
-        "worked": [[kind, told.element_id, dict(told.variables), dict(told.headers)] for kind, told in work],
+        "tasks": _gone(before.tasks, after.tasks),
+        "jobs": [job["id"] for job in _gone(before.jobs, after.jobs)],
+        "dropped": [{**row, "message_id": None} for row in _gone(before.subscriptions, after.subscriptions)],
+        "opened": [*_waits(before, after)],
+        "opened_tasks": [row["id"] for row in _gone(after.tasks, before.tasks)],
+        "worked": [
+            [kind, context.element_id, dict(context.variables), dict(context.headers)]
+            for kind, context in handler_calls
+        ],
     }
 
 
-def _keep(run: Run, stood: _Stood, done: Mapping[str, Any], called: Mapping[str, bytes]) -> None:
-    tx, parts, after = run.tx, stood.parts, _parts(run.tx, run.id)
+def _keep(instance: Run, snapshot: _Stood, changes: Mapping[str, Any], called_parts: Mapping[str, bytes]) -> None:
+    tx, parts, after = instance.tx, snapshot.parts, _parts(instance.tx, instance.id)
     written = [name for name in {**parts, **after} if not _is_kept(name) and parts.get(name) != after.get(name)]
-    journal = {**done, "seq": run.revision, "by": tx.actor.id, "state": _digest(after), "written": written}
-    kept = {_STEP: codec.dumps(journal)} | {f"{_STEP}:{name}": parts[name] for name in written if name in parts}
-    earlier = tuple(name for name in after if name.startswith(_STEP))
-    save_state(tx, run.id, StateChange({**kept, **called}, earlier), ())
+    journal = {**changes, "seq": instance.revision, "by": tx.actor.id, "state": _digest(after), "written": written}
+    snapshot_parts = {_STEP: codec.dumps(journal)} | {
+        f"{_STEP}:{name}": parts[name] for name in written if name in parts
+    }
+    obsolete_parts = tuple(name for name in after if name.startswith(_STEP))
+    save_state(tx, instance.id, StateChange({**snapshot_parts, **called_parts}, obsolete_parts), ())
 
 
 def in_the_way(tx: Transaction, run_id: int, task_id: int) -> Followed | None:
-    """Return why a finished task cannot open again, None where it can."""
-    run = tx.connection.execute(_STATE, {"run": run_id}).one()
-    if run.state == InstanceState.COMPLETED and run.parent_id is not None:
-        run_id = run.parent_id
-        run = tx.connection.execute(_STATE, {"run": run_id}).one()
+    """Return the reason why a completed task cannot be reopened, or None if it can."""
+    instance = tx.connection.execute(_STATE, {"run": run_id}).one()
+    if instance.state == InstanceState.COMPLETED and instance.parent_id is not None:
+        run_id = instance.parent_id
+        instance = tx.connection.execute(_STATE, {"run": run_id}).one()
     parts = _parts(tx, run_id)
-    kept = _read(parts, task_id)
-    if kept is None or run.state != InstanceState.ACTIVE:
+    journal = _read(parts, task_id)
+    if journal is None or instance.state != InstanceState.ACTIVE:
         return Followed()
-    for row in tx.connection.execute(_TASKS, {"tasks": kept["opened_tasks"]}):
-        if row.claimed_at is not None and row.assignee not in (None, kept["by"]):
+    for row in tx.connection.execute(_TASKS, {"tasks": journal["opened_tasks"]}):
+        if row.claimed_at is not None and row.assignee not in (None, journal["by"]):
             return Followed("task_claimed", row.element_id, row.assignee, "", row.claimed_at)
-    if _digest(parts) == kept["state"]:
+    if _digest(parts) == journal["state"]:
         return None
-    since = tx.connection.execute(_SINCE, {"run": run_id, "seq": kept["seq"]}).first()
-    return Followed(since.kind, since.element_id, since.actor, since.capacity, since.at) if since else Followed()
+    entry = tx.connection.execute(_SINCE, {"run": run_id, "seq": journal["seq"]}).first()
+    return Followed(entry.kind, entry.element_id, entry.actor, entry.capacity, entry.at) if entry else Followed()
 
 
-def error_of(task_id: int, followed: Followed) -> TaskFollowed:
-    """Return the refusal to open a task again."""
-    return TaskFollowed(None, task_id=str(task_id), **codec.fields_of(followed))
+def error_of(task_id: int, obstacle: Followed) -> TaskFollowed:
+    """Return the error for a task that cannot be reopened."""
+    return TaskFollowed(None, task_id=str(task_id), **codec.fields_of(obstacle))
 
 
-def reopen(run: Run, task_id: int, *, reason: str) -> None:
-    """Let a finished task, and all that it has ended, stand as before.
+def reopen(instance: Run, task_id: int, *, reason: str) -> None:
+    """Restore a completed task, and everything that its completion ended, to the previous state.
 
     Raises:
-        TaskFollowed: Something has come of it, or it was never kept.
+        TaskFollowed: The process has advanced since, or no snapshot was saved.
     """
-    tx = run.tx
-    keeper = lock_run(tx, run.parent_id) if run.state is InstanceState.COMPLETED and run.parent_id else run
-    if (followed := in_the_way(tx, run.id, task_id)) is not None:
-        raise error_of(task_id, followed)
-    parts = _parts(tx, keeper.id)
-    kept = _read(parts, task_id)
-    assert kept is not None
-    stood = {name: parts[f"{_STEP}:{name}"] for name in kept["written"] if f"{_STEP}:{name}" in parts}
-    gone = [name for name in parts if name.startswith(_STEP) or name in kept["written"]]
-    _bring_back(keeper, kept, StateChange(stood, tuple(gone)), task_id, reason)
-    if keeper is not run:
-        keeper.save()
-        called = kept["called"]
-        run.state, run.ended_at = InstanceState.ACTIVE, None
-        run.end_reason, run.variables = called["end_reason"], called["variables"]
-        stood = {name.removeprefix(_CALLED): data for name, data in parts.items() if name.startswith(_CALLED)}
-        _bring_back(run, called, StateChange(stood, ()), task_id, reason)
-
-
-def _bring_back(run: Run, kept: Mapping[str, Any], state: StateChange, task_id: int, reason: str) -> None:
-    tx = run.tx
-    pairs = [(row["name"], row["correlation_key"]) for row in kept["dropped"] if row["kind"] == WaitKind.MESSAGE]
-    correlation.lock_correlation(tx, pairs)
-    run.ends_because = reason
-    opened = [WaitClosed(wait, WaitKind(kind), CloseReason.CANCELLED) for wait, kind in kept["opened"]]
-    close_waits(tx, run, opened, handled=frozenset())
-    resolve_settled(tx, run)
-    _take_work_back(run, kept["worked"])
-    tx.connection.execute(_WAIT_AGAIN, {"jobs": kept["jobs"]})
-    correlation.subscribe(tx, kept["dropped"])
-    save_state(tx, run.id, state, ())
-    refresh_element_instances(run)
-    restore_tasks(run, kept["tasks"], instead_of=kept["opened_tasks"], reason=reason, task_id=task_id)
-
-
-def _can_go_back(run: Run, stood: OpenRows, now: OpenRows, heard: int, work: Iterable[str]) -> bool:
-    """Tell whether all that a step has done is in this run, or can be taken back by the host."""
-    tx = run.tx
-    told = any(
-        isinstance(event, SignalBroadcast) or (isinstance(event, MessagePublished) and event.receiver != str(run.id))
-        for event in tx.happened[heard:]
+    tx = instance.tx
+    snapshot_owner = (
+        lock_run(tx, instance.parent_id)
+        if instance.state is InstanceState.COMPLETED and instance.parent_id
+        else instance
     )
-    called = {child["id"] for child in stood.children} != {child["id"] for child in now.children}
-    stuck = {row["id"] for row in stood.incidents} != {row["id"] for row in now.incidents}
-    return not (told or called or stuck) and now.at_rest and all(kind in tx.ports.inverses for kind in work)
+    if (obstacle := in_the_way(tx, instance.id, task_id)) is not None:
+        raise error_of(task_id, obstacle)
+    parts = _parts(tx, snapshot_owner.id)
+    journal = _read(parts, task_id)
+    assert journal is not None
+    old_parts = {name: parts[f"{_STEP}:{name}"] for name in journal["written"] if f"{_STEP}:{name}" in parts}
+    obsolete_parts = [name for name in parts if name.startswith(_STEP) or name in journal["written"]]
+    _bring_back(snapshot_owner, journal, StateChange(old_parts, tuple(obsolete_parts)), task_id, reason)
+    if snapshot_owner is not instance:
+        snapshot_owner.save()
+        called = journal["called"]
+        instance.state, instance.ended_at = InstanceState.ACTIVE, None
+        instance.end_reason, instance.variables = called["end_reason"], called["variables"]
+        old_parts = {name.removeprefix(_CALLED): data for name, data in parts.items() if name.startswith(_CALLED)}
+        _bring_back(instance, called, StateChange(old_parts, ()), task_id, reason)
 
 
-def _gone(stood: Sequence[Columns], now: Sequence[Columns]) -> list[dict[str, Any]]:
-    left = {row["id"] for row in now}
-    return [dict(row) for row in stood if row["id"] not in left]
+def _bring_back(instance: Run, journal: Mapping[str, Any], state: StateChange, task_id: int, reason: str) -> None:
+    tx = instance.tx
+    pairs = [(row["name"], row["correlation_key"]) for row in journal["dropped"] if row["kind"] == WaitKind.MESSAGE]
+    correlation.lock_correlation(tx, pairs)
+    instance.ends_because = reason
+    opened = [WaitClosed(wait, WaitKind(kind), CloseReason.CANCELLED) for wait, kind in journal["opened"]]
+    close_waits(tx, instance, opened, handled=frozenset())
+    resolve_settled(tx, instance)
+    _take_work_back(instance, journal["worked"])
+    tx.connection.execute(_WAIT_AGAIN, {"jobs": journal["jobs"]})
+    correlation.subscribe(tx, journal["dropped"])
+    save_state(tx, instance.id, state, ())
+    refresh_element_instances(instance)
+    restore_tasks(instance, journal["tasks"], instead_of=journal["opened_tasks"], reason=reason, task_id=task_id)
 
 
-def _waits(stood: OpenRows, now: OpenRows) -> Iterator[tuple[str, str]]:
-    """Yield what waits since the step: its id and kind."""
-    yield from ((row["wait_id"], str(WaitKind.USER_TASK)) for row in _gone(now.tasks, stood.tasks))
-    yield from ((row["wait_id"], str(row["kind"])) for row in _gone(now.subscriptions, stood.subscriptions))
+def _can_go_back(instance: Run, before: OpenRows, after: OpenRows, event_count: int, job_types: Iterable[str]) -> bool:
+    """Return whether a step affected only this instance, and the application can undo all of its handler calls."""
+    tx = instance.tx
+    notified_others = any(
+        isinstance(event, SignalBroadcast)
+        or (isinstance(event, MessagePublished) and event.receiver != str(instance.id))
+        for event in tx.happened[event_count:]
+    )
+    children_changed = {child["id"] for child in before.children} != {child["id"] for child in after.children}
+    incidents_changed = {row["id"] for row in before.incidents} != {row["id"] for row in after.incidents}
+    return (
+        not (notified_others or children_changed or incidents_changed)
+        and after.at_rest
+        and all(kind in tx.ports.inverses for kind in job_types)
+    )
+
+
+def _gone(rows: Sequence[Columns], other_rows: Sequence[Columns]) -> list[dict[str, Any]]:
+    other_ids = {row["id"] for row in other_rows}
+    return [dict(row) for row in rows if row["id"] not in other_ids]
+
+
+def _waits(before: OpenRows, after: OpenRows) -> Iterator[tuple[str, str]]:
+    """Yield the ID and kind of each wait that the step opened."""
+    yield from ((row["wait_id"], str(WaitKind.USER_TASK)) for row in _gone(after.tasks, before.tasks))
+    yield from ((row["wait_id"], str(row["kind"])) for row in _gone(after.subscriptions, before.subscriptions))
     yield from (
         (row["wait_id"], str(_JOB_WAITS[JobKind(row["kind"])]))
-        for row in _gone(now.jobs, stood.jobs)
+        for row in _gone(after.jobs, before.jobs)
         if row["kind"] in _JOB_WAITS
     )
 
 
-def _take_work_back(run: Run, worked: Sequence[Sequence[Any]]) -> None:
-    tx, deployed = run.tx, run.deployed
-    for kind, element_id, variables, headers in reversed(worked):
+def _take_work_back(instance: Run, handler_calls: Sequence[Sequence[Any]]) -> None:
+    tx, deployed = instance.tx, instance.deployed
+    for kind, element_id, variables, headers in reversed(handler_calls):
         element = deployed.process.elements.get(element_id)
         tx.ports.inverses[kind](
             HandlerContext(
                 session=tx.session,
                 now=tx.now,
                 actor=tx.actor,
-                instance_id=str(run.id),
+                instance_id=str(instance.id),
                 process_id=deployed.definition.key,
-                business_key=run.business_key,
+                business_key=instance.business_key,
                 element_id=element_id,
                 element_name=element.name if element is not None else None,
                 variables=variables,
@@ -265,28 +294,28 @@ def _take_work_back(run: Run, worked: Sequence[Sequence[Any]]) -> None:
 
 
 def restore_tasks(
-    run: Run, tasks: Iterable[dict[str, Any]], *, instead_of: list[int], reason: str, task_id: int | None = None
+    instance: Run, tasks: Iterable[dict[str, Any]], *, instead_of: list[int], reason: str, task_id: int | None = None
 ) -> None:
     """Reopen tasks as they were, instead of cancelled ones. `task_id` is the one that the actor asked to reopen."""
-    tx = run.tx
-    tx.connection.execute(_APART, {"tasks": instead_of, "mark": f"-{run.revision}"})
+    tx = instance.tx
+    tx.connection.execute(_APART, {"tasks": instead_of, "mark": f"-{instance.revision}"})
     for row in tasks:
         tx.connection.execute(_BACK, {"key": row["id"], **{f"old_{name}": row[name] for name in _RETURNING}})
         add_candidates(tx, row)
         by = {"by": tx.actor} if row["id"] == task_id else {}
         details = {"task": str(row["id"])} | ({"reason": reason} if reason else {})
-        run.record("task_reopened", row["element_id"], details, **by)
-        tx.emit(TaskReopened(**run_facts(tx, run), **task_facts(row), reason=reason))
+        instance.record("task_reopened", row["element_id"], details, **by)
+        tx.emit(TaskReopened(**run_facts(tx, instance), **task_facts(row), reason=reason))
 
 
 def _read(parts: Mapping[str, bytes], task_id: int) -> dict[str, Any] | None:
-    kept: dict[str, Any] | None = codec.loads(parts[_STEP]) if _STEP in parts else None
-    return kept if kept is not None and kept["task"] == task_id else None
+    journal: dict[str, Any] | None = codec.loads(parts[_STEP]) if _STEP in parts else None
+    return journal if journal is not None and journal["task"] == task_id else None
 
 
-def _parts(tx: Transaction, run_id: int) -> dict[str, bytes]:
+def _parts(tx: Transaction, instance_id: int) -> dict[str, bytes]:
     connection: Connection = tx.connection
-    return {row.part: bytes(row.data) for row in connection.execute(_PARTS, {"run": run_id})}
+    return {row.part: bytes(row.data) for row in connection.execute(_PARTS, {"run": instance_id})}
 
 
 def _is_kept(name: str) -> bool:
@@ -294,6 +323,7 @@ def _is_kept(name: str) -> bool:
 
 
 def _digest(parts: Mapping[str, bytes]) -> str:
+    """Hash an instance's state without its snapshots, to detect whether the instance has changed."""
     digest = hashlib.sha256()
     for name, data in parts.items():
         if not _is_kept(name):

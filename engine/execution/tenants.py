@@ -30,36 +30,36 @@ def protected(tx: Transaction) -> list[str]:
 
 
 def has_restricted_author(tx: Transaction, definition_id: int) -> bool:
-    """Tell whether a version's calls are isolated even if its instance is not."""
+    """Return whether a version's calls are isolated even if its instance is not."""
     tenancy = tx.ports.tenancy
     return bool(tenancy and tenancy.restricts_author(tx.models.get(tx.connection, definition_id).definition.author))
 
 
 def call_refusal(tx: Transaction, definition_id: int, new_key: str | None) -> str:
-    """Say why an isolated call may not start a version, or return an empty string if it may."""
+    """Return the reason why an isolated call may not start a version, or an empty string if it may."""
     process = tx.models.get(tx.connection, definition_id).process
     if process.id in protected(tx):
         return f"Expected a process that a tenant may call, but {process.id!r} is protected."
     return tx.ports.tenancy.call_refusal(process, new_key) if tx.ports.tenancy else ""
 
 
-def handler_refusal(run: Run, job_type: str) -> str:
-    """Say why an instance may not use the application's handler of a job type, or return an empty string."""
-    tenancy = run.tx.ports.tenancy
-    if tenancy is None or not (run.isolated_in or tenancy.restricts_author(run.deployed.definition.author)):
+def handler_refusal(instance: Run, job_type: str) -> str:
+    """Return the reason why an instance may not use the application's handler of a job type, or an empty string."""
+    tenancy = instance.tx.ports.tenancy
+    if tenancy is None or not (instance.isolated_in or tenancy.restricts_author(instance.deployed.definition.author)):
         return ""
     return tenancy.handler_refusal(job_type)
 
 
 def calling_processes(tx: Transaction, parent_id: int | None) -> Iterator[Process]:
-    """Yield the process of an instance's parent, and then those of the parent's callers."""
+    """Yield the process of an instance's parent, and then the process of each further ancestor."""
     while parent_id is not None:
         definition_id, parent_id = tx.connection.execute(_CALLER, {"id": parent_id}).one()
         yield tx.models.get(tx.connection, definition_id).process
 
 
 def jobs_see_scope(tx: Transaction, definition_id: int, parent_id: int | None) -> bool:
-    """Tell whether an instance's jobs get all variables in scope even if their task has input mappings."""
+    """Return whether an instance's jobs get all variables in scope even if their task has input mappings."""
     deployed = tx.models.get(tx.connection, definition_id)
     process_ids = protected(tx)
     if not deployed.jobs_see_scope or deployed.process.id in process_ids:
@@ -67,21 +67,25 @@ def jobs_see_scope(tx: Transaction, definition_id: int, parent_id: int | None) -
     return not process_ids or all(caller.id not in process_ids for caller in calling_processes(tx, parent_id))
 
 
-def isolated_starter(run: Run) -> str | None:
+def isolated_starter(instance: Run) -> str | None:
     """Return who started the root of an instance, or None if the root is not isolated."""
-    if not run.isolated_in:
+    if not instance.isolated_in:
         return None
-    return run.tx.connection.scalar(_ISOLATED_STARTER, {"root": run.root_id}) if run.parent_id else run.started_by
+    return (
+        instance.tx.connection.scalar(_ISOLATED_STARTER, {"root": instance.root_id})
+        if instance.parent_id
+        else instance.started_by
+    )
 
 
-def check_candidates(run: Run, wait: Wait) -> None:
+def check_candidates(instance: Run, wait: Wait) -> None:
     """Raise `StepFailed` if an isolated instance may not offer a user task to its candidates."""
-    tx = run.tx
-    if tx.ports.tenancy is None or (starter := isolated_starter(run)) is None:
+    tx = instance.tx
+    if tx.ports.tenancy is None or (starter := isolated_starter(instance)) is None:
         return
-    people = [one for one in (wait.assignee, *wait.candidate_users) if one]
+    people = [person for person in (wait.assignee, *wait.candidate_users) if person]
     if refusal := tx.ports.tenancy.task_refusal(
-        tx.session, tx.now, tenant=run.isolated_in, starter=starter, groups=wait.candidate_groups, people=people
+        tx.session, tx.now, tenant=instance.isolated_in, starter=starter, groups=wait.candidate_groups, people=people
     ):
         raise StepFailed(wait.element_id, "task_outside_tenant", refusal, wait.token)
 

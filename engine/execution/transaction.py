@@ -1,4 +1,4 @@
-"""What one command works in: its one transaction, with who acts and when, and the runs that it has locked."""
+"""The transaction in which a command runs, with its actor, its timestamp and the instances that it has locked."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ _ALWAYS: Final = ("lock_version", "history_count", "history_head")
 
 
 class Transaction:
-    """The state of one unit of work; made and ended by `engine.unit_of_work` only."""
+    """The state of one unit of work. Only `engine.unit_of_work` creates and ends transactions."""
 
     def __init__(
         self,
@@ -57,22 +57,23 @@ class Transaction:
         self.models = models
         self.locks_rows = connection.dialect.name == "postgresql"
         self.runs: dict[int, Run] = {}
-        self.woken: list[int] = []  # immediate jobs that this command caused
-        self.deployed: list[int] = []  # versions that this transaction brings
-        self.task_ids: list[int] = []  # taken for tasks that are still to be opened
-        self.delivering: set[int] = set()  # messages that this transaction hands to their receiver
+        self.woken: list[int] = []  # The IDs of the immediate jobs that this command created.
+        self.deployed: list[int] = []  # The IDs of the versions that this transaction deployed.
+        self.task_ids: list[int] = []  # IDs allocated in advance for new tasks.
+        self.delivering: set[int] = set()  # The messages that this transaction is delivering.
         self.earliest_due: dt.datetime | None = None
         self.is_delegated = False  # inside `acting`: the application has authorised what follows
-        self.approves = False  # what is done now, another person has asked for
-        self.happened: list[Event] = []  # all that listeners have heard
-        self.worked: list[tuple[str, HandlerContext]] = []  # what handlers did, were told and answered
-        self.finished: FinishedTask | None = None  # from which a run goes on just now
+        self.approves = False  # Whether the actor is approving an action that another person requested.
+        self.happened: list[Event] = []  # All events that were passed to the listeners.
+        # Each call's job type and context, including its result.
+        self.worked: list[tuple[str, HandlerContext]] = []
+        self.finished: FinishedTask | None = None  # The completed task from which an instance is now advancing.
         self._events: list[Event] = []
         self._session: HostSession | None = None
 
     @property
     def session(self) -> HostSession:
-        """A session of the host for its own rows, in this transaction; made when first asked for."""
+        """The session for the application's own rows in this transaction. It is created on first use."""
         if self._session is None:
             self._session = HostSession(
                 self.connection, self.now, read_only=self.read_only, find_process=self.process_of
@@ -81,13 +82,13 @@ class Transaction:
 
     def process_of(self, instance_id: int) -> Process:
         """Return the diagram that an instance runs."""
-        if (run := self.runs.get(instance_id)) is not None:
-            return run.deployed.process
+        if (instance := self.runs.get(instance_id)) is not None:
+            return instance.deployed.process
         version = self.connection.execute(select(_I.definition_id).where(_I.id == instance_id))
         return self.models.get(self.connection, version.scalar_one()).process
 
     def take_follow_ups(self) -> list[Callable[[Any], None]]:
-        """Return what the host has asked to run before the commit, and forget it."""
+        """Return and clear the callbacks that the application has registered with `before_commit`."""
         if self._session is None or not self._session.follow_ups:
             return []
         follow_ups = list(self._session.follow_ups.values())
@@ -96,14 +97,14 @@ class Transaction:
 
     @property
     def opened_session(self) -> Session | None:
-        """The session, if it is in a transaction: objects were read or written."""
+        """The application's session if it has read or written ORM objects, and otherwise None."""
         session = self._session
         return session if session is not None and session.is_made and session.in_transaction() else None
 
     def work(self, handler: TaskHandler, context: HandlerContext) -> object:
-        """Call a handler with the session of this transaction, which it cannot end."""
+        """Call a handler, and prevent it from rolling back this transaction."""
         session = self._session
-        assert session is not None  # the context has it
+        assert session is not None  # Building the context has created the session.
         session.is_lent = True
         session.place = Place(int(context.instance_id), context.element_id)
         try:
@@ -113,16 +114,16 @@ class Transaction:
             session.place = None
 
     def ask_ahead_of(self, task_id: int) -> None:
-        """Let listeners ask about a task that will end together with what is read next, where there is a network."""
+        """On PostgreSQL, allow listeners to send their queries about an ending task together with the next read."""
         if self.locks_rows:
             for listener in self.ports.listeners:
-                # Not `isinstance`: of a protocol it takes longer than the journey that is saved.
+                # An `isinstance` check on a protocol would take longer than the round trip that this saves.
                 if (ask := getattr(listener, AsksOfTasks.ask_of.__name__, None)) is not None:
                     ask(self.session, task_id)
 
     @contextmanager
     def acting(self, actor: Actor) -> Iterator[None]:
-        """Act in the name of who has asked for it earlier."""
+        """Run a block on behalf of the actor who requested the action earlier."""
         before = self.actor, self.is_delegated
         self.actor, self.is_delegated = actor, True
         try:
@@ -131,45 +132,46 @@ class Transaction:
             self.actor, self.is_delegated = before
 
     def knowing(self, models: ModelCache) -> Transaction:
-        """Return this transaction with other versions of processes at hand, to read with."""
-        assert self.session is not None  # made now: both have the same one, which ends with this transaction
-        found = copy.copy(self)
-        found.models = models
-        return found
+        """Return a copy of this transaction that uses another model cache. The copy is only for reading."""
+        # Create it now, so that the copy shares it and it ends with this transaction.
+        assert self.session is not None
+        duplicate = copy.copy(self)
+        duplicate.models = models
+        return duplicate
 
     def emit(self, event: Event) -> None:
-        """Note a fact; listeners hear of it when the verb has written its rows."""
+        """Queue an event. Listeners receive it after the command has written its rows."""
         self._events.append(event)
 
     def dispatch(self) -> None:
-        """Hand the noted facts to the listeners and, where the host asks, to the outbox."""
-        kept: list[dict[str, object]] = []
+        """Pass the queued events to the listeners, and store those of the configured types in the outbox."""
+        outbox_rows: list[dict[str, object]] = []
         while self._events:
             events, self._events = self._events, []
             self.happened += events
-            for kind, some in groupby(events, type):
-                self._tell(kind, list(some))
+            for kind, batch in groupby(events, type):
+                self._tell(kind, list(batch))
             for event in events:
                 name = type(event).__name__
                 if name in self.config.outbox:
                     payload = codec.dumps_record(event).decode()
-                    kept.append({"topic": name, "payload": payload, "at": self.now})
-        _PUT.put(self.connection, *kept)
+                    outbox_rows.append({"topic": name, "payload": payload, "at": self.now})
+        _PUT.put(self.connection, *outbox_rows)
         self._chain_attested()
 
     def _chain_attested(self) -> None:
-        """Write what the host has attested behind the lines of the act that led to it."""
+        """Append the application's audit entries after the entries of the action that caused them."""
         if self._session is None or not self._session.attested:
             return
-        lines, self._session.attested = self._session.attested, ()
-        for instance_id, some in groupby(lines, lambda line: line.place.instance_id):
-            run = self.runs[instance_id]
-            for line in some:
-                run.record(line.kind, line.place.element_id, line.details, by=line.by)
-            run.save()
+        entries, self._session.attested = self._session.attested, ()
+        for instance_id, instance_entries in groupby(entries, lambda entry: entry.place.instance_id):
+            instance = self.runs[instance_id]
+            for entry in instance_entries:
+                instance.record(entry.kind, entry.place.element_id, entry.details, by=entry.by)
+            instance.save()
 
     def _tell(self, kind: type, events: Sequence[Event]) -> None:
-        """Tell the listeners what happened, one fact after another; of many alike some hear in one piece."""
+        """Pass events of one type to each listener, as a batch if the listener accepts one, or else one by one."""
         session, now = self.session, self.now
         try:
             if len(events) == 1:
@@ -189,23 +191,24 @@ class Transaction:
             session.place = None
 
     def forget_events(self) -> None:
-        """Drop what was noted by a step that is thrown away."""
+        """Discard the queued events of a step that is rolled back."""
         self._events.clear()
 
     def will_be_due(self, moment: dt.datetime) -> None:
-        """Remember the earliest due moment written here, so that the worker can be woken for it."""
+        """Remember the earliest due time written in this transaction, so that the worker can be woken for it."""
         if self.earliest_due is None or moment < self.earliest_due:
             self.earliest_due = moment
 
     @contextmanager
     def savepoint(self) -> Iterator[None]:
-        """Undo, on an exception, what was written inside: the host's rows and ours."""
+        """Roll back the application's and the engine's writes in the block if it raises an exception."""
         session = self.session
         attested = session.attested
         follow_ups = session.follow_ups
         try:
             with session.begin_nested():
-                # It would begin with the session's first question, but ours go straight to the connection.
+                # Start the savepoint now. It would otherwise wait for the session's first query, and the engine's
+                # statements bypass the session.
                 session.connection(bind_arguments={})
                 yield
         except BaseException:
@@ -215,7 +218,7 @@ class Transaction:
 
 
 class Run:
-    """One locked instance; every change of it is saved once, with its lines of history."""
+    """A locked process instance. Its changes and new audit entries are collected, and `save` writes them together."""
 
     def __init__(self, tx: Transaction, row: Columns) -> None:
         self.tx = tx
@@ -241,15 +244,15 @@ class Run:
         self._lock_version: int = row["lock_version"]
         self._count: int = row["history_count"]
         self._head: bytes = row["history_head"]
-        self.ends_because = ""  # why the present command withdraws tasks, where it says so
-        self.handed_on: set[str] = set()  # tasks whose due dates go on with others that this command opens
-        self.head: bytes | None = None  # of its state, where a command has read it with its own row
+        self.ends_because = ""  # The current command's reason for cancelling tasks, if it gives one.
+        self.handed_on: set[str] = set()  # Tasks whose due dates pass to tasks that this command opens.
+        self.head: bytes | None = None  # The head part of the state, if the command has already read it.
         self._lines: list[dict[str, object]] = []
         self._deployed: Deployed | None = None
 
     @property
     def revision(self) -> int:
-        """The number of its latest line of history: it has moved on when this has."""
+        """The sequence number of the latest audit entry, which grows whenever the instance advances."""
         return self._count
 
     @property
@@ -260,15 +263,15 @@ class Run:
         return self._deployed
 
     def go_to(self, definition_id: int) -> None:
-        """Go on as a run of another version."""
+        """Continue this instance with another process version."""
         self.definition_id = definition_id
         self._deployed = None
 
     def ensure_active(self) -> None:
-        """Refuse to go on with a run that has ended or is suspended.
+        """Check that the instance has not ended and is not suspended.
 
         Raises:
-            InstanceNotActive: It is not active; the facts say which state it is in.
+            InstanceNotActive: The instance is not active. The error's facts include its state.
         """
         if self.state is not InstanceState.ACTIVE:
             raise InstanceNotActive(
@@ -285,26 +288,26 @@ class Run:
         *,
         by: Actor = SYSTEM,
     ) -> None:
-        """Add a line of history; it is chained and written by `save`."""
+        """Append an entry to the instance's audit chain. `save` writes it to the database."""
         if details and (mask := self.tx.ports.mask_history) is not None:
             details = mask(self.deployed.process.id, details)
         self._add(kind, element_id, codec.dumps_canonical(details).decode() if details else "{}", by)
 
     def record_entry(self, element_id: str, flows: Iterable[str]) -> None:
-        """Add the line of an element that was entered, with the flows that led there."""
+        """Add the audit entry for entering an element, with the sequence flows that led to it."""
         self._add("element_entered", element_id, _way(tuple(flows)), SYSTEM)
 
     def _add(self, kind: str, element_id: str | None, text: str, by: Actor) -> None:
         self._count += 1
-        line = Line(self.id, self._count, self.tx.now, by.id, by.capacity, kind, element_id, text)
-        self._head = digest(self._head, line)
+        entry = Line(self.id, self._count, self.tx.now, by.id, by.capacity, kind, element_id, text)
+        self._head = digest(self._head, entry)
         self._lines.append(
             {
                 "instance_id": self.id,
                 "seq": self._count,
-                "at": line.at,
-                "actor": line.actor,
-                "capacity": line.capacity,
+                "at": entry.at,
+                "actor": entry.actor,
+                "capacity": entry.capacity,
                 "kind": kind,
                 "element_id": element_id,
                 "details": text,
@@ -313,7 +316,7 @@ class Run:
         )
 
     def save(self) -> None:
-        """Write the row and its new lines of history.
+        """Write the instance's row and its new audit entries.
 
         Raises:
             ConcurrentUpdate: Another command changed the instance since it was read.
@@ -322,12 +325,12 @@ class Run:
         self.save_row()
 
     def take_lines(self) -> list[dict[str, object]]:
-        """Return the new lines of history, to be written by whoever takes them."""
-        lines, self._lines = self._lines, []
-        return lines
+        """Return and clear the new audit entries. The caller must write them."""
+        entries, self._lines = self._lines, []
+        return entries
 
     def save_row(self) -> None:
-        """Write the row alone, and of it what is another: each column that is written is a page more with its index."""
+        """Update the instance's row. Unchanged columns are skipped, because each can cost an extra index page write."""
         stored = self._stored
         changed = {name: value for name in _SAVED if (value := getattr(self, name)) != stored[name]}
         if stored.get("anchored"):
@@ -349,15 +352,15 @@ class Run:
             self._stored = {**stored, **changed}
 
 
-def save_runs(tx: Transaction, runs: Collection[Run]) -> None:
-    """Write the rows of several instances and their new lines of history.
+def save_runs(tx: Transaction, instances: Collection[Run]) -> None:
+    """Write the rows of several instances and their new audit entries.
 
     Raises:
         ConcurrentUpdate: Another command changed one of them since it was read.
     """
-    _HISTORY.put(tx.connection, *(line for run in runs for line in run.take_lines()))
-    for run in runs:
-        run.save_row()
+    _HISTORY.put(tx.connection, *(entry for instance in instances for entry in instance.take_lines()))
+    for instance in instances:
+        instance.save_row()
 
 
 def _takes_batches(listener: object) -> TypeGuard[HearsMany]:
@@ -367,7 +370,7 @@ def _takes_batches(listener: object) -> TypeGuard[HearsMany]:
 
 @cache
 def _update_of(names: tuple[str, ...]) -> Prepared:
-    """Return the statement that writes these columns beside those that every change moves."""
+    """Return the statement that updates the given columns and those that every save writes."""
     return Prepared(
         update(InstanceRow)
         .where(_I.id == bindparam("key"), _I.lock_version == bindparam("seen"))
@@ -375,6 +378,6 @@ def _update_of(names: tuple[str, ...]) -> Prepared:
     )
 
 
-@lru_cache(maxsize=4096)  # the ways through the diagrams in use
+@lru_cache(maxsize=4096)  # Large enough for the paths through the diagrams in use.
 def _way(flows: tuple[str, ...]) -> str:
     return codec.dumps_canonical({"flows": flows}).decode() if flows else "{}"

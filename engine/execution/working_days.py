@@ -1,4 +1,4 @@
-"""What the host lends to expressions: its calendar of working days, read in the engine's transaction."""
+"""Makes the application's working day calendar available to FEEL expressions, in the engine's transaction."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from engine.ports import Ports
 
 
 def lent_functions(ports: Ports, session: Callable[[], Session]) -> HostFunctions | None:
-    """Return the functions that expressions may call beside their own; the session is asked for when one is called."""
+    """Return the working day functions, or None without a calendar. `session` is called only when one is used."""
     calendar = ports.working_days
     if calendar is None:
         return None

@@ -1,18 +1,18 @@
-"""FEEL, the expression language of OMG DMN 1.5: text in, value out; no I/O, no clock of its own, no Python reachable.
+"""Evaluates FEEL, the expression language of DMN 1.5. Expressions cannot reach I/O, the system clock or Python.
 
     compile_expression('count(plans[state = "late"]) > 0').evaluate(variables, now=now, zone=zone)
 
-**Null or error.** What DMN answers with null is null here: an unknown name, a missing member, an operator or function
-whose operands do not fit, a division by zero. `FeelSyntaxError` is a text that is no FEEL (the deploy gate finds it);
-`FeelError` at evaluation means that a limit was passed (`engine.feel.limits`) or an `assert` does not hold. Nothing
-else is raised. Whoever needs a value that is not null says so where the value is used: a condition that is null, a
-correlation key that is null, a collection that is null stop the process with an incident.
+**Null or error.** As DMN specifies, an unknown name, a missing member, operands of the wrong type and a division by
+zero all give null. `FeelSyntaxError` means that the text is not valid FEEL, which deployment validation detects. A
+`FeelError` during evaluation means that a limit was exceeded (`engine.feel.limits`) or an `assert` failed. Nothing else
+is raised. Code that needs a non-null value checks for it: a null condition, correlation key or collection stops the
+process with an incident.
 
-**Values.** number: int, Decimal (float is read, never made); string: str; boolean: bool; date, time, date and time:
-`datetime`; days and time duration: `timedelta`; years and months duration: `YearsMonthsDuration`; list: list; context:
-dict; range: `Range`; function: `Function`. An int stays an int, a Decimal a Decimal; a division of ints that leaves a
-remainder makes a Decimal of 34 digits. Functions, and ranges of anything, are values within an expression; all others
-can be stored.
+**Values.** A number is an `int` or a `Decimal`; a `float` is accepted but never produced. Strings, Booleans, lists and
+contexts are `str`, `bool`, `list` and `dict`. Dates and times use the `datetime` module. The two kinds of duration are
+`timedelta` and `YearsMonthsDuration`. Numbers keep their type, except that a division of integers with a remainder
+gives a `Decimal` of 34 digits. `Function` and `Range` values are for use within an expression, and all other values can
+be stored.
 """
 
 from collections.abc import Mapping
@@ -27,7 +27,7 @@ from engine.feel.json_values import as_json
 from engine.feel.values import Function, Range, YearsMonthsDuration
 
 FEEL_FUNCTIONS: Final[Mapping[str, tuple[str, ...]]] = {
-    "is defined": ("value",),  # which the compiler does itself
+    "is defined": ("value",),  # The compiler implements this function itself.
     **{name: function.parameters for name, function in BUILTINS.items()},
 }
 """The parameter names of every built-in FEEL function, by function name."""

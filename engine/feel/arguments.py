@@ -12,7 +12,7 @@ Parameters = tuple[Parameter, ...]
 
 
 class Mismatch(Enum):
-    """What is wrong with one argument."""
+    """The ways in which an argument can fail to match a function's parameters."""
 
     UNKNOWN = auto()
     MISSING = auto()
@@ -31,7 +31,9 @@ def mismatches(overloads: Sequence[Parameters], count: int, names: Sequence[str]
     """
     if names is None:
         differences = [_by_position(parameters, count) for parameters in overloads]
-        return min(differences, key=lambda found: (len(found), any(kind is Mismatch.SURPLUS for kind, _ in found)))
+        return min(
+            differences, key=lambda problems: (len(problems), any(kind is Mismatch.SURPLUS for kind, _ in problems))
+        )
     closest = min((_by_name(parameters, names) for parameters in overloads), key=len)
     # A misspelt argument also leaves its parameter without a value, which is not a second mistake.
     return [difference for difference in closest if difference[0] is Mismatch.UNKNOWN] or closest
@@ -54,14 +56,14 @@ def _by_name(parameters: Parameters, names: Sequence[str]) -> list[tuple[Mismatc
     takes_names = not any(parameter.rest for parameter in parameters)
     accepted = {parameter.name for parameter in parameters if takes_names}
     differences: list[tuple[Mismatch, str]] = []
-    given: set[str] = set()
+    supplied: set[str] = set()
     for position, name in enumerate(names, start=1):
         if name not in accepted:
             differences.append((Mismatch.UNKNOWN, name))
-        elif name in given:
+        elif name in supplied:
             differences.append((Mismatch.SURPLUS, str(position)))
-        given.add(name)
-    missing = [parameter.name for parameter in parameters if not parameter.optional and parameter.name not in given]
+        supplied.add(name)
+    missing = [parameter.name for parameter in parameters if not parameter.optional and parameter.name not in supplied]
     return [*differences, *((Mismatch.MISSING, name) for name in missing)]
 
 

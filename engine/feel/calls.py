@@ -1,4 +1,4 @@
-"""Names, functions and calls as closures."""
+"""Compiles FEEL names, function definitions and calls to closures."""
 
 from __future__ import annotations
 
@@ -19,22 +19,22 @@ Build = Callable[[Node], Closure]
 
 
 def name(node: tree.Name, build: Build) -> Closure:  # noqa: ARG001 - every rule is called so
-    """What a name stands for in the innermost scope that has it, else the built-in function, else null."""
-    wanted = node.name
-    otherwise = BUILTINS.get(wanted)
+    """Compile a name, which gives its value in the innermost scope that has it, a built-in function, or null."""
+    identifier = node.name
+    builtin = BUILTINS.get(identifier)
 
     def run(scope: Scope | None) -> Value:
         while scope is not None:
-            if wanted in scope.names:
-                return scope.names[wanted]
+            if identifier in scope.names:
+                return scope.names[identifier]
             scope = scope.outer
-        return otherwise
+        return builtin
 
     return run
 
 
 def function_of(node: tree.FunctionOf, build: Build) -> Closure:
-    """A function that remembers the scope in which it was made."""
+    """Compile a function definition, which captures the scope in which it is evaluated."""
     if node.body is None:
         return lambda _: None
     body, cost = build(node.body), weight(node.body)
@@ -43,35 +43,35 @@ def function_of(node: tree.FunctionOf, build: Build) -> Closure:
     typed, function_type = any(kind is not None for kind in kinds), type_of_function(node)
 
     def run(scope: Scope) -> Function:
-        def called(now: Run, values: list[Value]) -> Value:
-            now.spend(cost)
+        def call_body(evaluation: Run, values: list[Value]) -> Value:
+            evaluation.spend(cost)
             if typed:
-                fitted = _fitted(values, kinds)
-                if fitted is None:
+                coerced = _fitted(values, kinds)
+                if coerced is None:
                     return None
-                values = fitted
-            return body(Scope(dict(zip(names, values, strict=True)), scope, now))
+                values = coerced
+            return body(Scope(dict(zip(names, values, strict=True)), scope, evaluation))
 
-        return Function(names, called, type=function_type)
+        return Function(names, call_body, type=function_type)
 
     return run
 
 
 def _fitted(values: Sequence[Value], kinds: Sequence[FeelType | None]) -> list[Value] | None:
-    fitted = []
+    arguments = []
     for value, kind in zip(values, kinds, strict=True):
         if kind is None:
-            fitted.append(value)
+            arguments.append(value)
             continue
-        fits, found = coerce_to_type(value, kind)
+        fits, coerced = coerce_to_type(value, kind)
         if not fits:
             return None
-        fitted.append(found)
-    return fitted
+        arguments.append(coerced)
+    return arguments
 
 
 def call(node: tree.Call, build: Build) -> Closure:
-    """A function with its arguments; null if it is none, or if they do not fit."""
+    """Compile a call, which gives null if the callee is not a function or the arguments do not match."""
     if isinstance(node.function, tree.Name):
         if node.function.name in FORMS:
             return _is_defined(node, build)
@@ -114,33 +114,33 @@ def _call_by_name(callee: Closure, arguments: list[Closure], names: tuple[str, .
     return run
 
 
-def _function_named(wanted: str) -> Closure:
-    """A call looks past variables that are no functions: `count` may be a form's field and is still a function."""
-    otherwise = BUILTINS.get(wanted)
+def _function_named(function_name: str) -> Closure:
+    """Compile a function lookup that skips other values, so that a form field `count` does not hide `count()`."""
+    builtin = BUILTINS.get(function_name)
 
     def run(scope: Scope | None) -> Value:
         start = scope
         while scope is not None:
-            if wanted in scope.names:
-                found = scope.names[wanted]
-                if type(found) is Function:
-                    return found
+            if function_name in scope.names:
+                candidate = scope.names[function_name]
+                if type(candidate) is Function:
+                    return candidate
             scope = scope.outer
-        lent = None if start is None else start.run.functions
-        if lent is not None and wanted in lent:
-            return _lent(lent[wanted])
-        return otherwise
+        host_functions = None if start is None else start.run.functions
+        if host_functions is not None and function_name in host_functions:
+            return _lent(host_functions[function_name])
+        return builtin
 
     return run
 
 
 def _lent(function: Callable[..., Any]) -> Function:
-    """A Python function that the host lends to the expression; it is called by position."""
+    """Wrap a Python function from the application as a FEEL function with positional arguments."""
     return Function((), lambda _, values: function(*values), variadic=True)
 
 
 def _is_defined(node: tree.Call, build: Build) -> Closure:
-    """Whether something exists, be it null: a name in scope, or a member of a context."""
+    """Compile `is defined`, which checks that a name or a context member exists, even if its value is null."""
     if len(node.arguments) != 1:
         return lambda _: None
     argument = node.arguments[0]
@@ -151,18 +151,18 @@ def _is_defined(node: tree.Call, build: Build) -> Closure:
 
         def has(scope: Scope) -> bool:
             value = base(scope)
-            return member in value if kind_of(value) is Kind.CONTEXT else found(scope) is not None
+            return member in value if kind_of(value) is Kind.CONTEXT else evaluate_path(scope) is not None
 
-        found = build(argument)
+        evaluate_path = build(argument)
         return has
     value = build(argument)
     return lambda scope: value(scope) is not None
 
 
-def _has_name(wanted: str) -> Closure:
+def _has_name(identifier: str) -> Closure:
     def run(scope: Scope | None) -> bool:
         while scope is not None:
-            if wanted in scope.names:
+            if identifier in scope.names:
                 return True
             scope = scope.outer
         return False

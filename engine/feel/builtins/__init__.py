@@ -1,4 +1,4 @@
-"""The functions that every expression can call: DMN 1.5 (10.3.4), a few of Camunda's, and two of working days."""
+"""The built-in FEEL functions: those in DMN 1.5 (10.3.4), some Camunda extensions, and two for working days."""
 
 from __future__ import annotations
 

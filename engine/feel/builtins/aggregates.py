@@ -1,4 +1,4 @@
-"""Functions that make one value of a list: counts, sums, averages, extremes (DMN 1.5, 10.3.4.4)."""
+"""FEEL functions that aggregate a list, such as counts, sums, averages and extremes (DMN 1.5, 10.3.4.4)."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ Items = Sequence[Value]
 
 
 def _of_list_or_values(name: str, function: Callable[..., Value]) -> None:
-    """Make a function callable with one list, and with the items one by one."""
+    """Register a function so that it accepts either one list or the items as separate arguments."""
     LIBRARY.add(name, "list: list")(function)
     if next(iter(function.__annotations__)) == "run":
         LIBRARY.add(name, "*items: Any")(lambda run, *items: function(run, list(items)))
@@ -29,22 +29,22 @@ def _of_list_or_values(name: str, function: Callable[..., Value]) -> None:
 
 @LIBRARY.add("count", "list: list")
 def count(items: Items) -> int:
-    """Return how many items a list has, null among them."""
+    """Return the number of items in a list, including nulls."""
     return len(items)
 
 
-def _extreme(sign: str, items: Items) -> Value:
+def _extreme(operator: str, items: Items) -> Value:
     if not items or items[0] is None:
         return None
-    found = items[0]
-    if compare(sign, found, found) is None:
+    best = items[0]
+    if compare(operator, best, best) is None:
         return None
     for item in items[1:]:
-        better = compare(sign, item, found)
+        better = compare(operator, item, best)
         if better is None:
             return None
-        found = item if better else found
-    return found
+        best = item if better else best
+    return best
 
 
 def minimum(items: Items) -> Value:
@@ -65,32 +65,32 @@ def total(items: Items) -> Value:
     if kind not in (Kind.NUMBER, Kind.DAYS, Kind.MONTHS) or any(kind_of(item) is not kind for item in items):
         return None
     plus = numeric.add if kind is Kind.NUMBER else temporal.add
-    found: Value = items[0]
+    running_total: Value = items[0]
     for item in items[1:]:
-        found = plus(found, item)
-        if found is None:
+        running_total = plus(running_total, item)
+        if running_total is None:
             return None
-    return found
+    return running_total
 
 
 def mean(items: Items) -> Value:
     """Return the average of numbers, or of durations of one kind."""
-    found = total(items)
-    if found is None:
+    item_sum = total(items)
+    if item_sum is None:
         return None
-    return numeric.divide(found, len(items)) if is_number(found) else temporal.divide(found, len(items))
+    return numeric.divide(item_sum, len(items)) if is_number(item_sum) else temporal.divide(item_sum, len(items))
 
 
 def product(items: Items) -> Value:
-    """Return all numbers multiplied."""
+    """Return the product of the numbers."""
     if not items or not _all_numbers(items):
         return None
-    found: Value = items[0]
+    running_product: Value = items[0]
     for item in items[1:]:
-        found = numeric.multiply(found, item)
-        if found is None:
+        running_product = numeric.multiply(running_product, item)
+        if running_product is None:
             return None
-    return found
+    return running_product
 
 
 def median(items: Items) -> Value:
@@ -103,18 +103,18 @@ def median(items: Items) -> Value:
 
 
 def stddev(items: Items) -> Value:
-    """Return the standard deviation of a sample: at least two numbers."""
+    """Return the sample standard deviation, which needs at least two numbers."""
     if len(items) < 2 or not _all_numbers(items):  # noqa: PLR2004 - a sample
         return None
-    middle = mean(items)
-    if middle is None:
+    mean_value = mean(items)
+    if mean_value is None:
         return None
-    average = numeric.to_decimal(middle)
+    average = numeric.to_decimal(mean_value)
     context = numeric.CONTEXT
     squares = [context.power(context.subtract(numeric.to_decimal(item), average), 2) for item in items]
     variance = context.divide(numeric.to_decimal(total(squares)), numeric.to_decimal(len(items) - 1))
-    found = numeric.finite(context.sqrt(variance))
-    return as_int(found) if all(isinstance(item, int) for item in items) else found
+    deviation = numeric.finite(context.sqrt(variance))
+    return as_int(deviation) if all(isinstance(item, int) for item in items) else deviation
 
 
 def mode(items: Items) -> Value:
@@ -127,21 +127,22 @@ def mode(items: Items) -> Value:
         key = numeric.to_decimal(item)
         counts[key] = counts.get(key, 0) + 1
         first.setdefault(key, item)
-    most = max(counts.values(), default=0)
-    return [first[key] for key in sorted(counts) if counts[key] == most]
+    highest_count = max(counts.values(), default=0)
+    return [first[key] for key in sorted(counts) if counts[key] == highest_count]
 
 
 def every_one(items: Items) -> Value:
-    """Return false if one is false, true if all are true or there is none, else null."""
+    """Return false if any item is false, true if all are true or the list is empty, and otherwise null."""
     return _decide(items, deciding=False)
 
 
 def any_one(items: Items) -> Value:
-    """Return true if one is true, false if all are false or there is none, else null."""
+    """Return true if any item is true, false if all are false or the list is empty, and otherwise null."""
     return _decide(items, deciding=True)
 
 
 def _decide(items: Items, *, deciding: bool) -> Value:
+    """Combine items in three-valued logic, where one item equal to `deciding` determines the result."""
     if any(item is deciding for item in items):
         return deciding
     return (not deciding) if all(item is (not deciding) for item in items) else None
@@ -167,17 +168,17 @@ for _name, _function in (
 
 
 def occurrences(run: Run, items: Items) -> list[Value]:
-    """Return items that are in a list more than once, each once, in the order in which they first stand there."""
+    """Return the distinct items that occur more than once, in order of first occurrence."""
     seen: list[Value] = []
-    again: set[int] = set()
+    repeated_indexes: set[int] = set()
     for item in items:
         run.spend(len(seen))
-        first = next((at for at, other in enumerate(seen) if equal(item, other, run)), None)
+        first = next((index for index, other in enumerate(seen) if equal(item, other, run)), None)
         if first is None:
             seen.append(item)
         else:
-            again.add(first)
-    return [seen[at] for at in sorted(again)]
+            repeated_indexes.add(first)
+    return [seen[index] for index in sorted(repeated_indexes)]
 
 
 LIBRARY.add("duplicate values", "list: list")(occurrences)

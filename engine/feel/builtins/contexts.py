@@ -1,4 +1,4 @@
-"""Functions of contexts (DMN 1.5, 10.3.4.9)."""
+"""FEEL functions for contexts (DMN 1.5, 10.3.4.9)."""
 
 from __future__ import annotations
 
@@ -13,68 +13,68 @@ LIBRARY: Final = Library()
 
 
 @LIBRARY.add("get value", "m: context", "key: string")
-def get_value(m: Mapping[str, Value], key: str) -> Value:
-    """Return the value of a key; null where there is none."""
-    return m.get(key)
+def get_value(mapping: Mapping[str, Value], key: str) -> Value:
+    """Return the value of a key, or null if the key is missing."""
+    return mapping.get(key)
 
 
 @LIBRARY.add("get value", "context: context", "keys: list")
-def get_value_within(m: Mapping[str, Value], keys: Sequence[Value]) -> Value:
+def get_value_within(mapping: Mapping[str, Value], keys: Sequence[Value]) -> Value:
     """Return the value at the end of a path of keys."""
-    found: Value = m if keys else None
+    current: Value = mapping if keys else None
     for key in keys:
-        if kind_of(found) is not Kind.CONTEXT or key not in found:
+        if kind_of(current) is not Kind.CONTEXT or key not in current:
             return None
-        found = found[key]
-    return found
+        current = current[key]
+    return current
 
 
 @LIBRARY.add("get entries", "m: context")
-def get_entries(run: Run, m: Mapping[str, Value]) -> list[Value]:
+def get_entries(run: Run, mapping: Mapping[str, Value]) -> list[Value]:
     """Return a list of contexts with `key` and `value`."""
-    run.spend(len(m))
-    return [{"key": key, "value": m[key]} for key in m]
+    run.spend(len(mapping))
+    return [{"key": key, "value": mapping[key]} for key in mapping]
 
 
 @LIBRARY.add("context", "entries: list")
 def context(entries: Sequence[Value]) -> Value:
-    """Return a context made of a list of contexts with `key` and `value`; a key must not come twice."""
-    made: dict[str, Value] = {}
+    """Build a context from a list of contexts with `key` and `value`. A duplicate key gives null."""
+    result: dict[str, Value] = {}
     for entry in entries:
         if kind_of(entry) is not Kind.CONTEXT or "key" not in entry or "value" not in entry:
             return None
         key = entry["key"]
-        if not isinstance(key, str) or key in made:
+        if not isinstance(key, str) or key in result:
             return None
-        made[key] = entry["value"]
-    return made
+        result[key] = entry["value"]
+    return result
 
 
 @LIBRARY.add("context put", "context: context", "key: string", "value: Any")
-def context_put(run: Run, m: Mapping[str, Value], key: str, value: Value) -> Value:
-    """Return a context with one more, or one other, value."""
-    run.spend(len(m))
-    return {**m, key: value}
+def context_put(run: Run, mapping: Mapping[str, Value], key: str, value: Value) -> Value:
+    """Return a copy of a context with one entry added or replaced."""
+    run.spend(len(mapping))
+    return {**mapping, key: value}
 
 
 @LIBRARY.add("context put", "context: context", "keys: list", "value: Any")
-def context_put_within(run: Run, m: Mapping[str, Value], keys: Sequence[Value], value: Value) -> Value:
-    """Return a context with another value at the end of a path of keys."""
+def context_put_within(run: Run, mapping: Mapping[str, Value], keys: Sequence[Value], value: Value) -> Value:
+    """Return a copy of a context with the value at a path of keys added or replaced."""
     if not keys or not isinstance(keys[0], str):
         return None
-    run.spend(len(m))
+    run.spend(len(mapping))
     if len(keys) == 1:
-        return {**m, keys[0]: value}
-    inner = m.get(keys[0], {})
+        return {**mapping, keys[0]: value}
+    inner = mapping.get(keys[0], {})
     if kind_of(inner) is not Kind.CONTEXT:
         return None
-    put = context_put_within(run, inner, keys[1:], value)
-    return None if put is None else {**m, keys[0]: put}
+    updated = context_put_within(run, inner, keys[1:], value)
+    return None if updated is None else {**mapping, keys[0]: updated}
 
 
 @LIBRARY.add("context merge", "contexts: list")
 def context_merge(run: Run, contexts: Sequence[Value]) -> Value:
-    """Return all entries of several contexts; the last one of a key counts."""
+    """Merge several contexts. If a key occurs more than once, its last value is used."""
     merged: dict[str, Value] = {}
     for part in contexts:
         if kind_of(part) is not Kind.CONTEXT:

@@ -1,4 +1,4 @@
-"""Functions that make one kind of value of another (DMN 1.5, 10.3.4.1)."""
+"""FEEL functions that convert between types (DMN 1.5, 10.3.4.1)."""
 
 from __future__ import annotations
 
@@ -43,13 +43,13 @@ def date_of_text(text: str) -> Value:
 
 @LIBRARY.add("date", "from: date | date and time")
 def date_of(value: dt.date) -> dt.date:
-    """Return the day of a moment."""
+    """Return the date part of a date and time."""
     return value.date() if isinstance(value, dt.datetime | FarMoment) else value
 
 
 @LIBRARY.add("date", "year: number", "month: number", "day: number")
 def date_of_parts(year: Number, month: Number, day: Number) -> Value:
-    """Return a date."""
+    """Build a date from a year, a month and a day."""
     parts = [whole(part) for part in (year, month, day)]
     return None if None in parts else moments.make_date(*(part or 0 for part in parts))
 
@@ -62,7 +62,7 @@ def time_of_text(text: str) -> Value:
 
 @LIBRARY.add("time", "from: time | date | date and time")
 def time_of(value: dt.time | dt.date) -> dt.time:
-    """Return the time of a moment; midnight UTC of a date."""
+    """Return the time part of a date and time. A date gives midnight UTC."""
     if isinstance(value, dt.datetime | FarMoment):
         return value.timetz()
     return value if isinstance(value, dt.time) else dt.time(tzinfo=dt.UTC)
@@ -70,7 +70,7 @@ def time_of(value: dt.time | dt.date) -> dt.time:
 
 @LIBRARY.add("time", "hour: number", "minute: number", "second: number", "offset?: days and time duration | Null")
 def time_of_parts(hour: Number, minute: Number, second: Number, offset: dt.timedelta | None = None) -> Value:
-    """Return a time, with an offset from UTC."""
+    """Build a time from its parts, with an optional offset from UTC."""
     hours, minutes = whole(hour), whole(minute)
     seconds = numeric.to_decimal(second)
     if hours is None or minutes is None or not 0 <= seconds < _MAX_SECOND:
@@ -82,30 +82,30 @@ def time_of_parts(hour: Number, minute: Number, second: Number, offset: dt.timed
 
 @LIBRARY.add("date and time", "from: string")
 def date_time_of_text(text: str) -> Value:
-    """Read a date and time; a date alone is its midnight."""
-    found = moments.read_date_time(text)
-    if found is None and (day := moments.read_date(text)) is not None:
+    """Parse a date and time. A date without a time gives midnight."""
+    timestamp = moments.read_date_time(text)
+    if timestamp is None and (day := moments.read_date(text)) is not None:
         return moment_of(day, dt.time())
-    return found
+    return timestamp
 
 
 @LIBRARY.add("date and time", "from: date | date and time")
 def date_time_of(value: dt.date) -> dt.datetime:
-    """Return a moment; a date is its midnight in UTC."""
-    found: dt.datetime = as_date_time(value)
-    return found
+    """Convert a value to a date and time. A date gives midnight UTC."""
+    timestamp: dt.datetime = as_date_time(value)
+    return timestamp
 
 
 @LIBRARY.add("date and time", "date: date | date and time", "time: time")
 def date_time_of_both(date: dt.date, time: dt.time) -> dt.datetime:
-    """Return a time on a day."""
-    found: dt.datetime = moment_of(date_of(date), time)
-    return found
+    """Combine a date and a time."""
+    timestamp: dt.datetime = moment_of(date_of(date), time)
+    return timestamp
 
 
 @LIBRARY.add("date and time", "date: date and time", "timezone: string")
 def date_time_in_zone(moment: Value, timezone: str) -> Value:
-    """Return a moment as the clocks of a zone show it."""
+    """Convert a date and time to a time zone. A value without a zone is interpreted as local to that zone."""
     zone = moments.zone_of(timezone)
     if isinstance(moment, FarMoment):
         return None
@@ -144,7 +144,7 @@ def number_of(value: str | Number) -> Value:
 
 @LIBRARY.add("number", "from: string", "grouping separator: string | Null", "decimal separator?: string | Null")
 def number_with_separators(text: str, grouping: str | None, point: str | None = None) -> Value:
-    """Read a number that is written with separators: blank, comma or full stop for thousands; comma or full stop."""
+    """Parse a number with a grouping separator (space, comma or dot) and a decimal separator (comma or dot)."""
     if grouping not in (None, " ", ",", ".") or point not in (None, ",", ".") or (point and point == grouping):
         return None
     plain = text.replace(grouping, "") if grouping else text
@@ -153,7 +153,7 @@ def number_with_separators(text: str, grouping: str | None, point: str | None = 
 
 @LIBRARY.add("range", "from: string")
 def range_of(text: str) -> Value:
-    """Read a range, both ends written out as literals and the smaller first."""
+    """Parse a range whose endpoints are literals in ascending order."""
     try:
         tree = parse(text, tokenize(text))
     except FeelSyntaxError:
@@ -178,7 +178,7 @@ def _literal(node: Node) -> Value:
 
 @dataclass(frozen=True, slots=True)
 class Notation:
-    """How lists, contexts and what they hold are written."""
+    """The syntax for formatting lists and contexts. `name` formats a key, and `plain` formats a scalar value."""
 
     comma: str
     colon: str
@@ -198,37 +198,37 @@ def string(run: Run, value: Value) -> Value:
 
 
 def joined(parts: Iterable[str]) -> str:
-    """Return parts as one text.
+    """Join the parts into one string.
 
     Raises:
-        LimitReached: It is too long.
+        LimitReached: The string would exceed the maximum length.
     """
-    found: list[str] = []
+    collected: list[str] = []
     size = 0
     for part in parts:
         size += len(part)
         if size > MAX_STRING:
             raise LimitReached(f"Expected a text of at most {MAX_STRING} characters, but the expression makes more")
-        found.append(part)
-    return "".join(found)
+        collected.append(part)
+    return "".join(collected)
 
 
 def written(value: Value, run: Run, notation: Notation, depth: int = 0) -> Iterator[str]:
-    """Yield the parts of a value's text; each value in it is a step."""
+    """Yield the pieces of a value's text. Each nested value costs one step of the evaluation budget."""
     run.spend(1)
     if depth > MAX_NESTING:
         raise LimitReached(f"Expected at most {MAX_NESTING} lists and contexts within each other")
     kind = kind_of(value)
     if kind is Kind.LIST:
         yield "["
-        for place, item in enumerate(value):
-            yield notation.comma if place else ""
+        for index, item in enumerate(value):
+            yield notation.comma if index else ""
             yield from written(item, run, notation, depth + 1)
         yield "]"
     elif kind is Kind.CONTEXT:
         yield "{"
-        for place, name in enumerate(value):
-            yield f"{notation.comma if place else ''}{notation.name(name)}{notation.colon}"
+        for index, name in enumerate(value):
+            yield f"{notation.comma if index else ''}{notation.name(name)}{notation.colon}"
             yield from written(value[name], run, notation, depth + 1)
         yield "}"
     elif kind is Kind.RANGE and notation.has_ranges:

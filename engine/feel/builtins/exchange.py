@@ -1,4 +1,4 @@
-"""Functions that write values for others and read what those write: JSON, Base64, a timer's cycle (as Camunda 8)."""
+"""FEEL functions from Camunda 8 for data exchange formats: JSON, Base64 and timer cycles."""
 
 from __future__ import annotations
 
@@ -23,13 +23,13 @@ _INTERVAL: Final = "interval: days and time duration | years and months duration
 
 @LIBRARY.add("cycle", _INTERVAL)
 def endless(interval: Value) -> str:
-    """Return a repetition without end, as a timer's cycle takes it."""
+    """Return an endless ISO 8601 repeating interval for a timer cycle."""
     return f"R/{moments.show(interval)}"
 
 
 @LIBRARY.add("cycle", "repetitions: number | Null", _INTERVAL)
 def cycle(repetitions: Number | None, interval: Value) -> Value:
-    """Return a repetition, as a timer's cycle takes it."""
+    """Return an ISO 8601 repeating interval for a timer cycle. Null repetitions make it endless."""
     times = None if repetitions is None else whole(repetitions)
     if repetitions is not None and (times is None or times < 1):
         return None
@@ -44,8 +44,8 @@ def cycle(repetitions: Number | None, interval: Value) -> Value:
     "schema?: context | Null",
     "options?: context | Null",
 )
-def from_ai(value: Value, *_told: Value) -> Value:
-    """Return the value as it is; the rest tells a language model what to put there."""
+def from_ai(value: Value, *_hints: Value) -> Value:
+    """Return the value unchanged. The other arguments are hints for a language model, and are ignored."""
     return value
 
 
@@ -58,7 +58,7 @@ def to_base64(run: Run, text: str) -> str:
 
 @LIBRARY.add("from json", "value: string")
 def from_json(run: Run, text: str) -> Value:
-    """Return what a JSON text says; null if it is none."""
+    """Parse a JSON string, or return null if it is invalid."""
     run.spend(len(text))
     try:
         return json.loads(text, parse_float=_number, parse_constant=_refuse)
@@ -79,8 +79,8 @@ def _plain(value: Value, kind: Kind) -> str:
         return f'"{moments.show_with_offset(value)}"'
     if kind in (Kind.DATE, Kind.TIME, Kind.DATE_TIME, Kind.DAYS, Kind.MONTHS):
         return f'"{moments.show(value)}"'
-    known = kind in (Kind.STRING, Kind.BOOLEAN)
-    return json.dumps(value if known else None, ensure_ascii=False)
+    is_json_native = kind in (Kind.STRING, Kind.BOOLEAN)
+    return json.dumps(value if is_json_native else None, ensure_ascii=False)
 
 
 def _number(text: str) -> Decimal:

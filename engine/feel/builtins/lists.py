@@ -1,4 +1,4 @@
-"""Functions of lists (DMN 1.5, 10.3.4.4 and 10.3.4.8); positions count from 1, or from the end with -1."""
+"""FEEL list functions (DMN 1.5, 10.3.4.4 and 10.3.4.8). Positions count from 1, or backwards from -1."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ Items = Sequence[Value]
 
 @LIBRARY.add("list contains", "list: list", "element: Any")
 def list_contains(run: Run, items: Items, element: Value) -> bool:
-    """Tell whether a list holds a value."""
+    """Return whether a list contains a value."""
     return any(equal(item, element, run) for item in items)
 
 
@@ -52,34 +52,34 @@ def concatenate(*lists: Items) -> list[Value]:
 
 @LIBRARY.add("insert before", "list: list", "position: number", "newItem: Any")
 def insert_before(items: Items, position: Number, item: Value) -> Value:
-    """Return a list with one more item before a position."""
-    place = _index(items, position)
-    return None if place is None else [*items[:place], item, *items[place:]]
+    """Return a list with an item inserted before a position."""
+    index = _index(items, position)
+    return None if index is None else [*items[:index], item, *items[index:]]
 
 
 @LIBRARY.add("remove", "list: list", "position: number")
 def remove(items: Items, position: Number) -> Value:
     """Return a list without the item at a position."""
-    place = _index(items, position)
-    return None if place is None else [*items[:place], *items[place + 1 :]]
+    index = _index(items, position)
+    return None if index is None else [*items[:index], *items[index + 1 :]]
 
 
 @LIBRARY.add("list replace", "list: list", "position: number", "newItem: Any")
 def list_replace(items: Items, position: Number, item: Value) -> Value:
-    """Return a list with another item at a position."""
-    place = _index(items, position)
-    return None if place is None else [*items[:place], item, *items[place + 1 :]]
+    """Return a list with the item at a position replaced."""
+    index = _index(items, position)
+    return None if index is None else [*items[:index], item, *items[index + 1 :]]
 
 
 @LIBRARY.add("list replace", "list: list", "match: function", "newItem: Any")
 def list_replace_matching(run: Run, items: Items, match: Function, item: Value) -> Value:
-    """Return a list with another item wherever `match(item, new item)` is true."""
+    """Return a list in which every item is replaced for which `match(item, new item)` is true."""
     replaced = []
     for old in items:
-        found = invoke(match, [old, item], run)
-        if not isinstance(found, bool):
+        is_match = invoke(match, [old, item], run)
+        if not isinstance(is_match, bool):
             return None
-        replaced.append(item if found else old)
+        replaced.append(item if is_match else old)
     return replaced
 
 
@@ -91,8 +91,8 @@ def reverse(items: Items) -> list[Value]:
 
 @LIBRARY.add("index of", "list: list", "match: Any")
 def index_of(run: Run, items: Items, match: Value) -> list[int]:
-    """Return the positions at which a value stands."""
-    return [place for place, item in enumerate(items, 1) if equal(item, match, run)]
+    """Return the positions at which a value occurs."""
+    return [position for position, item in enumerate(items, 1) if equal(item, match, run)]
 
 
 @LIBRARY.add("union", "*list: list")
@@ -103,66 +103,66 @@ def union(run: Run, *lists: Items) -> list[Value]:
 
 @LIBRARY.add("distinct values", "list: list")
 def distinct(run: Run, items: Items) -> list[Value]:
-    """Return each item once, where it stands first."""
-    kept: list[Value] = []
-    plain: set[tuple[type, Value]] = set()
+    """Return the distinct items in order of first occurrence."""
+    unique_items: list[Value] = []
+    seen_scalars: set[tuple[type, Value]] = set()
     for item in items:
         if type(item) in (str, bool, int):
             key = (type(item), item)
-            if key in plain or (type(item) is int and _among(run, item, kept)):
+            if key in seen_scalars or (type(item) is int and _among(run, item, unique_items)):
                 continue
-            plain.add(key)
-        elif _among(run, item, kept):
+            seen_scalars.add(key)
+        elif _among(run, item, unique_items):
             continue
-        kept.append(item)
-    return kept
+        unique_items.append(item)
+    return unique_items
 
 
-def _among(run: Run, item: Value, kept: list[Value]) -> bool:
-    run.spend(len(kept))
-    return any(equal(item, other, run) for other in kept)
+def _among(run: Run, item: Value, unique_items: list[Value]) -> bool:
+    run.spend(len(unique_items))
+    return any(equal(item, other, run) for other in unique_items)
 
 
 @LIBRARY.add("flatten", "list: list")
 def flatten(run: Run, items: Items) -> list[Value]:
     """Return all items of nested lists in one."""
     flat: list[Value] = []
-    waiting = [iter(items)]
-    while waiting:
-        for item in waiting[-1]:
+    stack = [iter(items)]
+    while stack:
+        for item in stack[-1]:
             run.spend(1)
             if kind_of(item) is Kind.LIST:
-                waiting.append(iter(item))
+                stack.append(iter(item))
                 break
             flat.append(item)
         else:
-            waiting.pop()
+            stack.pop()
     return flat
 
 
 @LIBRARY.add("sort", "list: list", "precedes?: function")
 def sort(run: Run, items: Items, precedes: Function | None = None) -> Value:
-    """Return the items in order: `precedes(a, b)` tells whether a comes first; without it, ascending."""
+    """Sort the items in ascending order, or by `precedes(a, b)`, which returns whether `a` comes first."""
     if precedes is None:
         if any(compare("<", item, items[0]) is None for item in items):
             return None
         return sorted(items, key=cmp_to_key(lambda a, b: -1 if compare("<", a, b) else int(bool(compare(">", a, b)))))
 
-    odd: list[Value] = []  # answers that are no boolean
+    invalid_results: list[Value] = []  # Results of `precedes` that are neither Boolean nor null.
 
     def is_before(a: Value, b: Value) -> bool:
-        found = invoke(precedes, [a, b], run)
-        if found is not None and type(found) is not bool:
-            odd.append(found)
-        return found is True
+        result = invoke(precedes, [a, b], run)
+        if result is not None and type(result) is not bool:
+            invalid_results.append(result)
+        return result is True
 
     ordered = sorted(items, key=cmp_to_key(lambda a, b: -1 if is_before(a, b) else int(is_before(b, a))))
-    return None if odd else ordered
+    return None if invalid_results else ordered
 
 
 @LIBRARY.add("partition", "list: list", "size: number")
 def partition(items: Items, size: Number) -> Value:
-    """Return consecutive parts of a list, each of a size but the last."""
+    """Split a list into consecutive parts of the given size. The last part may be shorter."""
     step = whole(size)
     if step is None or step < 1:
         return None
@@ -171,13 +171,13 @@ def partition(items: Items, size: Number) -> Value:
 
 @LIBRARY.add("is empty", "list: list")
 def is_empty(items: Items) -> bool:
-    """Tell whether a list has no items."""
+    """Return whether a list has no items."""
     return not items
 
 
 def _index(items: Items, position: Value) -> int | None:
-    """Return Python's index of a position that the list has."""
-    place = truncated(position) if is_number(position) else None
-    if place is None or place == 0 or abs(place) > len(items):
+    """Convert a FEEL position to a Python index, or return None if it is out of range."""
+    number = truncated(position) if is_number(position) else None
+    if number is None or number == 0 or abs(number) > len(items):
         return None
-    return place - 1 if place > 0 else len(items) + place
+    return number - 1 if number > 0 else len(items) + number

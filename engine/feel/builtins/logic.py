@@ -1,4 +1,4 @@
-"""`not`, and what Camunda's FEEL adds for values that may be missing."""
+"""The FEEL functions `not` and `is`, and Camunda's extensions for values that may be missing."""
 
 from __future__ import annotations
 
@@ -16,13 +16,13 @@ LIBRARY: Final = Library()
 
 @LIBRARY.add("not", "negand: boolean")
 def negate(negand: bool) -> bool:  # noqa: FBT001 - a value of the language
-    """Return the opposite of true or false, null of anything else."""
+    """Negate a Boolean. In FEEL, any other argument gives null."""
     return not negand
 
 
 @LIBRARY.add("is", "value1?: Any", "value2?: Any")
 def is_same(run: Run, a: Value = None, b: Value = None) -> Value:
-    """Tell whether two values are the same one: of one kind, and for times with the same zone or offset."""
+    """Return whether two values are equal and of the same type. Times must also have the same zone or offset."""
     kind = kind_of(a)
     if kind is not kind_of(b):
         return False
@@ -38,7 +38,7 @@ def _zone(value: Value) -> object:
 
 @LIBRARY.add("get or else", "value: Any", "default: Any")
 def get_or_else(value: Value, default: Value) -> Value:
-    """Return a value, or another where it is null."""
+    """Return the value, or the default if the value is null."""
     return default if value is None else value
 
 
@@ -47,7 +47,7 @@ def assert_that(value: Value, condition: Value, cause: str | None = None) -> Val
     """Return a value if a condition holds.
 
     Raises:
-        AssertionFailed: It does not.
+        AssertionFailed: The condition is not true.
     """
     if condition is True:
         return value

@@ -1,4 +1,4 @@
-"""Functions of strings that take a regular expression: matches, replace, split, extract (DMN 1.5, 10.3.4.3)."""
+"""FEEL functions that use regular expressions: matches, replace, split and extract (DMN 1.5, 10.3.4.3)."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _REPLACEMENT: Final = re.compile(r"\\([\\$])|\$([0-9]+)|([\\$])|([^\\$]+)")
 
 @LIBRARY.add("matches", "input: string", "pattern: string", "flags?: string | Null")
 def matches(run: Run, text: str, pattern: str, flags: str | None = None) -> bool:
-    """Tell whether a pattern matches anywhere in a text."""
+    """Return whether a pattern matches anywhere in a string."""
     return compile_pattern(pattern, flags or "").search(text, 0, run.spend) is not None
 
 
@@ -28,11 +28,11 @@ def replace(run: Run, text: str, pattern: str, replacement: str, flags: str | No
     """Return a text with every match replaced; `$1` stands for a group, `$0` for the match."""
     compiled = compile_pattern(pattern, flags or "")
     if compiled.search("", 0, run.spend) is not None:
-        return None  # nothing would be replaced endlessly often
+        return None  # A pattern that matches the empty string would match endlessly.
     parts = [(replacement, None)] if "q" in (flags or "") else _parts(replacement, compiled.groups)
     if parts is None:
         return None
-    made: list[str] = []
+    pieces: list[str] = []
     size, last = 0, 0
     for match in compiled.matches(text, run.spend):
         piece = text[last : match.start] + "".join(_filled(part, match, text) for part in parts)
@@ -40,8 +40,8 @@ def replace(run: Run, text: str, pattern: str, replacement: str, flags: str | No
         run.spend(len(piece) // TEXT_A_STEP)
         if size > MAX_STRING:
             raise LimitReached(f"Expected a text of at most {MAX_STRING} characters, but the expression makes more")
-        made.append(piece)
-    return "".join(made) + text[last:]
+        pieces.append(piece)
+    return "".join(pieces) + text[last:]
 
 
 @LIBRARY.add("split", "string: string", "delimiter: string")
@@ -64,10 +64,10 @@ def extract(run: Run, text: str, pattern: str) -> Value:
 
 
 def _parts(replacement: str, groups: int) -> list[tuple[str, int | None]] | None:
-    """Return a replacement as texts and numbers of groups; None if a sign in it means nothing."""
+    """Split a replacement into literal text and group numbers. Return None for a stray `$` or backslash."""
     parts: list[tuple[str, int | None]] = []
-    for found in _REPLACEMENT.finditer(replacement):
-        escaped, digits, stray, plain = found.groups()
+    for token in _REPLACEMENT.finditer(replacement):
+        escaped, digits, stray, plain = token.groups()
         if stray:
             return None
         if digits:
@@ -80,7 +80,7 @@ def _parts(replacement: str, groups: int) -> list[tuple[str, int | None]] | None
 
 
 def _group(digits: str, groups: int) -> tuple[int, str]:
-    """Return the longest number of a group that exists, and the digits behind it."""
+    """Split digits into the longest prefix that numbers an existing group, and the remaining digits."""
     for size in range(min(len(digits), 4), 1, -1):
         if int(digits[:size]) <= groups:
             return int(digits[:size]), digits[size:]

@@ -1,4 +1,4 @@
-"""Functions of numbers: rounding, remainders, roots, logarithms (DMN 1.5, 10.3.4.5)."""
+"""FEEL numeric functions, such as rounding, remainders, roots and logarithms (DMN 1.5, 10.3.4.5)."""
 
 from __future__ import annotations
 
@@ -27,13 +27,13 @@ _WIDE: Final = Context(prec=400)
 
 
 def as_int(value: Value) -> Value:
-    """Return a whole Decimal as int, anything else as it is."""
+    """Convert a whole `Decimal` to `int`, and return any other value unchanged."""
     number = whole(value) if isinstance(value, Decimal) else None
     return value if number is None else number
 
 
 def _round(value: Number, scale: Number, rounding: str) -> Value:
-    places = truncated(scale)  # a fraction of a place counts for nothing
+    places = truncated(scale)  # The fractional part of the scale is ignored.
     if places is None or places not in _SCALES:
         return None
     number = to_decimal(value)
@@ -89,7 +89,7 @@ def round_half_down(n: Number, scale: Number) -> Value:
 
 @LIBRARY.add("abs", "n: number | days and time duration | years and months duration")
 def absolute(n: Value) -> Value:
-    """Return how far from zero."""
+    """Return the absolute value of a number or duration."""
     if isinstance(n, YearsMonthsDuration):
         return YearsMonthsDuration(abs(n.months))
     if isinstance(n, dt.timedelta):
@@ -104,11 +104,11 @@ def modulo(dividend: Number, divisor: Number) -> Value:
         return None
     if isinstance(dividend, int) and isinstance(divisor, int):
         return dividend % divisor
-    over, under = to_decimal(dividend), to_decimal(divisor)
-    rest = _WIDE.remainder(over, under)
-    if rest and (rest < 0) is not (under < 0):
-        rest = _WIDE.add(rest, under)
-    return finite(CONTEXT.plus(rest))
+    numerator, denominator = to_decimal(dividend), to_decimal(divisor)
+    remainder = _WIDE.remainder(numerator, denominator)
+    if remainder and (remainder < 0) is not (denominator < 0):
+        remainder = _WIDE.add(remainder, denominator)
+    return finite(CONTEXT.plus(remainder))
 
 
 @LIBRARY.add("sqrt", "number: number")
@@ -131,18 +131,18 @@ def exp(number: Number) -> Value:
 
 @LIBRARY.add("odd", "number: number")
 def odd(number: Number) -> Value:
-    """Tell whether a whole number is odd."""
-    found = whole(number)
-    return None if found is None else found % 2 == 1
+    """Return whether a whole number is odd."""
+    integer = whole(number)
+    return None if integer is None else integer % 2 == 1
 
 
 @LIBRARY.add("even", "number: number")
 def even(number: Number) -> Value:
-    """Tell whether a whole number is even."""
-    found = whole(number)
-    return None if found is None else found % 2 == 0
+    """Return whether a whole number is even."""
+    integer = whole(number)
+    return None if integer is None else integer % 2 == 0
 
 
-def _like(given: Number, result: Decimal) -> Value:
-    """Int in, int out where the result is whole."""
-    return as_int(finite(result)) if isinstance(given, int) else finite(result)
+def _like(argument: Number, result: Decimal) -> Value:
+    """Return the result as an `int` if it is whole and the argument was an `int`."""
+    return as_int(finite(result)) if isinstance(argument, int) else finite(result)

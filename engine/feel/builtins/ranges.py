@@ -1,7 +1,7 @@
-"""How points and ranges lie to each other (DMN 1.5, 10.3.4.6).
+"""FEEL functions that compare points and ranges (DMN 1.5, 10.3.4.6).
 
-An end is compared as its value and, where the values are equal, by how much it is moved by being left out: the start
-of `(1..2]` lies a little after 1, the end of `[1..2)` a little before 2.
+Endpoints are compared by value first. If the values are equal, an excluded endpoint counts as slightly shifted: the
+start of `(1..2]` lies just after 1, and the end of `[1..2)` just before 2.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ _POINT: Final = " | ".join(sorted(kind.value for kind in ORDERED))
 
 
 class End(NamedTuple):
-    """One end of a range: `side` is -1 or 1 where it is endless."""
+    """An endpoint of a range. `shift` is -1 or 1 if it is excluded, and `side` is -1 or 1 if it is unbounded."""
 
     value: Value
     shift: int
@@ -27,7 +27,7 @@ class End(NamedTuple):
 
 
 class Span(NamedTuple):
-    """A range or a point by its two ends."""
+    """A range or a point, represented by its two endpoints."""
 
     start: End
     end: End
@@ -48,6 +48,7 @@ def _span(value: Value) -> Span:
 
 
 def _order(a: End, b: End) -> int:
+    """Return a negative number if `a` lies before `b`, zero if they coincide, and otherwise a positive number."""
     if a.side or b.side:
         return a.side - b.side
     less, more = compare("<", a.value, b.value), compare(">", a.value, b.value)

@@ -1,4 +1,4 @@
-"""Functions of strings (DMN 1.5, 10.3.4.3); positions count characters from 1, or from the end with -1."""
+"""FEEL string functions (DMN 1.5, 10.3.4.3). Positions count characters from 1, or backwards from -1."""
 
 from __future__ import annotations
 
@@ -18,10 +18,10 @@ LIBRARY: Final = Library()
 @LIBRARY.add("substring", "string: string", "start position: number", "length?: number")
 def substring(text: str, start: Number, length: Number | None = None) -> Value:
     """Return a part of a text."""
-    place = truncated(start)
-    if place is None or place == 0 or abs(place) > len(text):
+    position = truncated(start)
+    if position is None or position == 0 or abs(position) > len(text):
         return None
-    first = place - 1 if place > 0 else len(text) + place
+    first = position - 1 if position > 0 else len(text) + position
     if length is None:
         return text[first:]
     size = truncated(length)
@@ -30,49 +30,49 @@ def substring(text: str, start: Number, length: Number | None = None) -> Value:
 
 @LIBRARY.add("string length", "string: string")
 def string_length(text: str) -> int:
-    """Return how many characters a text has; a Thai vowel or tone mark above or below is one, too."""
+    """Return the number of characters. A Thai combining vowel or tone mark counts as a character."""
     return len(text)
 
 
 @LIBRARY.add("upper case", "string: string")
 def upper_case(text: str) -> str:
-    """Return a text in capitals."""
+    """Convert a string to upper case."""
     return text.upper()
 
 
 @LIBRARY.add("lower case", "string: string")
 def lower_case(text: str) -> str:
-    """Return a text in small letters."""
+    """Convert a string to lower case."""
     return text.lower()
 
 
 @LIBRARY.add("substring before", "string: string", "match: string")
 def substring_before(text: str, match: str) -> str:
-    """Return what stands before the first match; empty where there is none."""
+    """Return the text before the first match, or an empty string if there is no match."""
     return text.partition(match)[0] if match and match in text else ""
 
 
 @LIBRARY.add("substring after", "string: string", "match: string")
 def substring_after(text: str, match: str) -> str:
-    """Return what stands after the first match; empty where there is none."""
+    """Return the text after the first match, or an empty string if there is no match."""
     return text if not match else text.partition(match)[2]
 
 
 @LIBRARY.add("contains", "string: string", "match: string")
 def contains(text: str, match: str) -> bool:
-    """Tell whether a text holds another."""
+    """Return whether a string contains another."""
     return match in text
 
 
 @LIBRARY.add("starts with", "string: string", "match: string")
 def starts_with(text: str, match: str) -> bool:
-    """Tell whether a text begins with another."""
+    """Return whether a string starts with another."""
     return text.startswith(match)
 
 
 @LIBRARY.add("ends with", "string: string", "match: string")
 def ends_with(text: str, match: str) -> bool:
-    """Tell whether a text ends with another."""
+    """Return whether a string ends with another."""
     return text.endswith(match)
 
 
@@ -81,16 +81,16 @@ def ends_with(text: str, match: str) -> bool:
 def string_join(
     run: Run, parts: Sequence[Value], delimiter: str | None = None, prefix: str | None = None, suffix: str | None = None
 ) -> Value:
-    """Return the texts of a list as one, with a text between them; null items are left out."""
+    """Join a list of strings with a delimiter, skipping null items."""
     if any(part is not None and not isinstance(part, str) for part in parts):
         return None
-    found = [part for part in parts if part is not None]
-    between = delimiter or ""
-    size = sum(map(len, found)) + len(between) * len(found)
+    strings = [part for part in parts if part is not None]
+    separator = delimiter or ""
+    size = sum(map(len, strings)) + len(separator) * len(strings)
     run.spend(size // TEXT_A_STEP)
     if size > MAX_STRING:
         raise LimitReached(f"Expected a text of at most {MAX_STRING} characters, but the expression makes more")
-    return f"{prefix or ''}{between.join(found)}{suffix or ''}"
+    return f"{prefix or ''}{separator.join(strings)}{suffix or ''}"
 
 
 @LIBRARY.add("trim", "string: string")
@@ -101,5 +101,5 @@ def trim(text: str) -> str:
 
 @LIBRARY.add("is blank", "string: string")
 def is_blank(text: str) -> bool:
-    """Tell whether a text is empty or only white space."""
+    """Return whether a string is empty or only whitespace."""
     return not text.strip()

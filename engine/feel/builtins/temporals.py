@@ -1,4 +1,4 @@
-"""Functions of dates and times (DMN 1.5, 10.3.4.7 and 10.3.4.10): now, today, parts of the calendar."""
+"""FEEL functions for the current time and for calendar properties of dates (DMN 1.5, 10.3.4.7 and 10.3.4.10)."""
 
 from __future__ import annotations
 
@@ -59,5 +59,5 @@ def week_of_year(date: dt.date) -> int:
 @LIBRARY.add("last day of month", _DATE)
 def last_day_of_month(date: dt.date) -> dt.date:
     """Return the last day of a date's month."""
-    found: dt.date = day_of(date.year, date.month, calendar.monthrange(2_000 + date.year % 400, date.month)[1])
-    return found
+    last_day: dt.date = day_of(date.year, date.month, calendar.monthrange(2_000 + date.year % 400, date.month)[1])
+    return last_day

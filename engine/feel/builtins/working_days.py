@@ -1,4 +1,4 @@
-"""Functions of working days, which the host's calendar counts: no part of DMN, offered through a port."""
+"""FEEL functions for working days. They extend DMN, and use the calendar that the application supplies."""
 
 from __future__ import annotations
 
@@ -19,29 +19,29 @@ ADD: Final = "working days: add"
 BETWEEN: Final = "working days: between"
 """The key in a `functions` mapping for the function `(start, end, unit)` that implements `working days between`."""
 
-_LONGEST: Final = 36_525  # days: a hundred years
-_COST: Final = 20  # steps
+_LONGEST: Final = 36_525  # One hundred years.
+_COST: Final = 20  # The steps of the evaluation budget that each call uses.
 _DAY: Final = "date | date and time"
 
 
 @LIBRARY.add("add working days", f"date: {_DAY}", "n: number", "unit: string")
 def add_working_days(run: Run, date: dt.date, n: Number, unit: str) -> dt.date | None:
-    """Return the day so many working days of a unit after a day, before it where negative; 0 is the day itself."""
+    """Add `n` working days of a unit's calendar to a date. A negative `n` counts back, and 0 keeps the date."""
     count, day = whole(n), _day(run, date)
     if count is None or abs(count) > _LONGEST or day is None:
         return None
-    found: dt.date = _lent(run, ADD)(day, count, unit)
-    return found
+    result_date: dt.date = _lent(run, ADD)(day, count, unit)
+    return result_date
 
 
 @LIBRARY.add("working days between", f"start: {_DAY}", f"end: {_DAY}", "unit: string")
 def working_days_between(run: Run, start: dt.date, end: dt.date, unit: str) -> int | None:
-    """Return the working days of a unit after a day up to and with another; negative where that is earlier."""
+    """Count a unit's working days after `start`, up to and including `end`. An earlier `end` counts negative."""
     first, last = _day(run, start), _day(run, end)
     if first is None or last is None:
         return None
-    found: int = _lent(run, BETWEEN)(first, last, unit)
-    return found
+    day_count: int = _lent(run, BETWEEN)(first, last, unit)
+    return day_count
 
 
 def _lent(run: Run, name: str) -> Callable[..., Any]:
@@ -53,7 +53,7 @@ def _lent(run: Run, name: str) -> Callable[..., Any]:
 
 
 def _day(run: Run, value: Value) -> dt.date | None:
-    """Return the day of a moment in the engine's zone; None beyond the years for which anybody keeps a calendar."""
+    """Return a value's date in the engine's time zone, or None if its year is beyond the range of any calendar."""
     if isinstance(value, FarDate | FarMoment):
         return None
     if isinstance(value, dt.datetime):
