@@ -72,7 +72,10 @@ def _kinds(parameter: inspect.Parameter, hint: object) -> tuple[type, ...]:
         kind = get_origin(part) or part
         if not isinstance(kind, type):
             return ()
-        kind = str if issubclass(kind, str) else Iterable if kind is Sequence else kind
+        if issubclass(kind, str):
+            kind = str
+        elif kind is Sequence:
+            kind = Iterable
         if kind not in _PLAIN and not is_dataclass(kind):
             return ()
         allowed_types.append(kind)

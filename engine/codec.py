@@ -32,15 +32,13 @@ _SCALARS: Final = _PLAIN | {float}
 _IN_BULK: Final = _SCALARS | {Decimal, dict, list}
 _LONG: Final = 64  # Lists and objects with at least this many items are checked in bulk.
 _DECLARED_PLAIN: Final = ("str", "str | None", "bool", "int", "tuple[str, ...]")
-_DECIMAL, _INT, _DATE, _TIME, _MOMENT, _DURATION, _MAP = (
-    "$decimal",
-    "$int",
-    "$date",
-    "$time",
-    "$datetime",
-    "$duration",
-    "$map",
-)
+_DECIMAL = "$decimal"
+_INT = "$int"
+_DATE = "$date"
+_TIME = "$time"
+_MOMENT = "$datetime"
+_DURATION = "$duration"
+_MAP = "$map"
 
 Encoder = Callable[[Any], object]
 Decoder = Callable[[Any], object]

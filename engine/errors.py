@@ -306,5 +306,6 @@ class DeploymentRejected(EngineError):
         """The number of problems as text, such as `1 error (and 2 warnings)`."""
         errors = sum(problem.severity == "error" for problem in self.problems)
         counts = {"error": errors, "warning": len(self.problems) - errors}
-        first, *rest = [f"{n} {word}{'' if n == 1 else 's'}" for word, n in counts.items() if n] or ["a problem"]
+        phrases = [f"{count} {severity}{'' if count == 1 else 's'}" for severity, count in counts.items() if count]
+        first, *rest = phrases or ["a problem"]
         return f"{first} (and {rest[0]})" if rest else first

@@ -112,7 +112,8 @@ class AnchorSeries:
         self.count += 1
         if (reason := self._out_of_series(anchor)) is not None:
             self._note(number, reason)
-        self._last, self._sequence = signed, number
+        self._last = signed
+        self._sequence = number
         self._hashes[number] = signed.hash
         if self._complete_at is not None:
             self._since[number] = moment_text(self._complete_at - GRACE)

@@ -76,7 +76,8 @@ def write_history(connection: Connection, file: BinaryIO, progress: Progress | N
     """
     if connection.dialect.name == "postgresql":
         connection.execute(text("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ONLY"))
-    total, written_count = connection.execute(_COUNT_LINES).scalar_one(), 0
+    total = connection.execute(_COUNT_LINES).scalar_one()
+    written_count = 0
     for row in _lines(connection):
         file.write(row[8].hex().encode() + b" " + orjson.dumps(row[:8]) + b"\n")
         written_count += 1

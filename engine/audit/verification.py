@@ -215,8 +215,10 @@ class _Walk:
         marks = iter(self._marks)
         mark = next(marks, None)
         earliest_allowed = self._since.get(mark.anchor if mark is not None else None, "")
-        seq, head = 0, GENESIS
-        dumps, sha256 = orjson.dumps, hashlib.sha256
+        seq = 0
+        head = GENESIS
+        dumps = orjson.dumps
+        sha256 = hashlib.sha256
         for row in rows:
             seq += 1
             self.at = self.seen = seq

@@ -47,7 +47,8 @@ def with_paths_and_calculations(node: Node, text: str, vocabulary: Vocabulary) -
         return node_with_paths
 
     def make(build: Build) -> Closure:
-        as_parsed, paths = build(node_with_paths), {name: build(_name_or_path(name)) for name in used}
+        as_parsed = build(node_with_paths)
+        paths = {name: build(_name_or_path(name)) for name in used}
 
         @lru_cache(maxsize=16)
         def compile_without(missing: frozenset[str]) -> Closure:
@@ -103,7 +104,9 @@ def _member_or_path(base: Node, name: str) -> Node:
     """Return a node that reads the member `name` of `base`, or follows `name` as a path if that member is null."""
 
     def make(build: Build) -> Closure:
-        owner, member, path = build(base), build(Path(_BASE, name)), build(_path(_BASE, name.split(".")))
+        owner = build(base)
+        member = build(Path(_BASE, name))
+        path = build(_path(_BASE, name.split(".")))
 
         def read(value: Value, scope: Scope) -> Value:
             if isinstance(value, list):

@@ -93,7 +93,8 @@ class Boxed:
         entries: list[tuple[str, Node]] = []
         has_result = False
         for entry in children(xml, "contextEntry"):
-            value, variable = self.within(entry, "a context entry"), child(entry, "variable")
+            value = self.within(entry, "a context entry")
+            variable = child(entry, "variable")
             if variable is None:
                 entries.append((_RESULT, value))
                 has_result = True
@@ -114,7 +115,8 @@ class Boxed:
                 facts = {"kind": "column", "expected": len(columns), "rule": row_number, "size": len(cells)}
                 self.parse_context.report(rules.DECISION_ENTRIES, row, **facts)
             pairs = zip(columns, cells, strict=False)
-            rows.append(tree.Context(tuple((c.get("name", ""), self._typed(self.read(cell), c)) for c, cell in pairs)))
+            entries = tuple((column.get("name", ""), self._typed(self.read(cell), column)) for column, cell in pairs)
+            rows.append(tree.Context(entries))
         return tree.ListOf(tuple(rows))
 
     def _invocation(self, xml: etree._Element) -> Node:

@@ -103,9 +103,9 @@ class _Frame:
             names.setdefault(element.variable, function)
             return function
         assert isinstance(element, Decision)
-        return (
-            None if element.logic is None else _fitted(element.logic(_with_texts(element, scope)), element, self._run)
-        )
+        if element.logic is None:
+            return None
+        return _fitted(element.logic(_with_texts(element, scope)), element, self._run)
 
     def _required(self, element: Element) -> dict[str, Value]:
         names: dict[str, Value] = {}
@@ -192,9 +192,8 @@ def _as_function(service: Service) -> Function:
         for part, value in zip(service.parameters, values, strict=True):
             fits, coerced = coerce_to_type(value, part.type.feel)
             if not fits:
-                message = (
-                    f"Expected {part.type.feel.name} for {part.name!r} of {service.name!r}, but got {shown(value)}."
-                )
+                expected = part.type.feel.name
+                message = f"Expected {expected} for {part.name!r} of {service.name!r}, but got {shown(value)}."
                 cast("DecisionRun", run).fail("input_type", service.id, message)
                 return None
             arguments[id(part)] = coerced

@@ -112,7 +112,8 @@ class DecisionGrids:
             return "", ""
         if local(xml) == "rule":
             return element_id, ""
-        row, tag = xml.getparent(), local(xml).removesuffix("Entry")
+        row = xml.getparent()
+        tag = local(xml).removesuffix("Entry")
         if row is None or tag == local(xml):
             return "", element_id
         columns = [str(column.get("id")) for column in children(row.getparent(), tag)]  # type: ignore[arg-type]
@@ -288,19 +289,29 @@ def _input(xml: etree._Element) -> GridColumn:
     expression = child(xml, "inputExpression")
     kind = "" if expression is None else expression.get("typeRef") or ""
     return GridColumn(
-        str(xml.get("id")), xml.get("label") or "", text_of(expression), kind, text_of(child(xml, "inputValues"))
+        id=str(xml.get("id")),
+        label=xml.get("label") or "",
+        text=text_of(expression),
+        type=kind,
+        values=text_of(child(xml, "inputValues")),
     )
 
 
 def _output(xml: etree._Element) -> GridColumn:
     label, name, kind = (xml.get(attribute) or "" for attribute in ("label", "name", "typeRef"))
     values, otherwise = (text_of(child(xml, tag)) for tag in ("outputValues", "defaultOutputEntry"))
-    return GridColumn(str(xml.get("id")), label, name, kind, values, otherwise)
+    return GridColumn(id=str(xml.get("id")), label=label, text=name, type=kind, values=values, otherwise=otherwise)
 
 
 def _rule(xml: etree._Element) -> GridRule:
-    entry, description = child(xml, "annotationEntry"), child(xml, "description")
-    remark = text_of(entry) if entry is not None else "".join(description.itertext()) if description is not None else ""
+    entry = child(xml, "annotationEntry")
+    description = child(xml, "description")
+    if entry is not None:
+        remark = text_of(entry)
+    elif description is not None:
+        remark = "".join(description.itertext())
+    else:
+        remark = ""
     inputs, outputs = (tuple(map(text_of, children(xml, tag))) for tag in ("inputEntry", "outputEntry"))
     return GridRule(str(xml.get("id")), inputs, outputs, remark.strip())
 

@@ -68,8 +68,9 @@ class Policy:
         if self.hit is HitPolicy.ANY:
             for other in results[1:]:
                 if equal(results[0], other, run) is not True:
-                    message = f"{shown(results[0])} and {shown(other)}"
-                    run.fail("hit_policy", table, f"Expected all rules that match to agree (ANY), but got {message}.")
+                    conflict = f"{shown(results[0])} and {shown(other)}"
+                    message = f"Expected all rules that match to agree (ANY), but got {conflict}."
+                    run.fail("hit_policy", table, message)
                     return None
         return results[0]
 

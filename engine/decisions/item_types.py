@@ -87,7 +87,10 @@ class ItemTypes:
     def allowed_values(self, reference: str | None) -> Node | None:
         """Return the syntax tree of a type's allowed values, or of its base type's if it declares none."""
         source = self._allowed_xml(reference)
-        return None if source is None else source[0]._tests_tree(source[1])  # noqa: SLF001 - of its own kind
+        if source is None:
+            return None
+        types, values_xml = source
+        return types._tests_tree(values_xml)  # noqa: SLF001 - same class
 
     def allowed_text(self, reference: str | None) -> str:
         """Return the text from which `allowed_values` is read."""
@@ -109,7 +112,7 @@ class ItemTypes:
         prefix, _, rest = name.rpartition(".")
         if prefix not in self.imported or not name:
             return None
-        return self.imported[prefix]._allowed_xml(rest)  # noqa: SLF001 - of its own kind
+        return self.imported[prefix]._allowed_xml(rest)  # noqa: SLF001 - same class
 
     def _find(self, name: str) -> ItemType | None:
         if name in self._known:
@@ -123,7 +126,7 @@ class ItemTypes:
         prefix, dot, rest = name.rpartition(".")
         for import_prefix, types in self.imported.items():
             if import_prefix == prefix and (bool(dot) or import_prefix == ""):
-                item_type = types._find(rest if dot else name)  # noqa: SLF001 - of its own kind
+                item_type = types._find(rest if dot else name)  # noqa: SLF001 - same class
                 if item_type is not None:
                     return item_type
         return None

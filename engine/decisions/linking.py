@@ -101,7 +101,9 @@ class Linker:
             for part in children(xml):
                 if local(part) not in _KNOWN[local(xml)] | SILENT:
                     parse_context.report(rules.DECISION_UNREAD, part, name=local(part), place=f"`{local(xml)}`")
-            element = _MAKERS[local(xml)](element_id, name, _variable(xml), file.file, _type(xml, types))
+            element = _MAKERS[local(xml)](
+                id=element_id, name=name, variable=_variable(xml), file=file.file, type=_type(xml, types)
+            )
             element.version_tag = _version_tag(xml)
             if isinstance(element, Decision) and child(xml, "variable") is None:
                 element.aliases = tuple(_aliases(xml, element_id))
@@ -166,14 +168,16 @@ class Linker:
     # -- expressions --------------------------------------------------------------------------------------------------
 
     def _read_logic(self, entry: _Entry, element: Decision | Knowledge) -> None:
-        place, xml = entry.place, entry.xml
+        place = entry.place
+        xml = entry.xml
         logic = child(xml, *BOXED) if isinstance(element, Decision) else child(xml, "encapsulatedLogic", *BOXED)
         if logic is None:
             place.parse_context.report(rules.DECISION_WITHOUT_LOGIC, xml)
             return
         names = {requirement.prefix for requirement in element.requires}
         names |= {requirement.element.variable for requirement in element.requires}
-        names |= {element.variable} if isinstance(element, Knowledge) else set()
+        if isinstance(element, Knowledge):
+            names.add(element.variable)
         names |= {
             alias
             for requirement in element.requires
@@ -227,7 +231,8 @@ class Linker:
         try:
             return compile_tree(node)
         except (FeelSyntaxError, RecursionError):
-            text, reason = entry.element.name, "it is nested too deeply"
+            text = entry.element.name
+            reason = "it is nested too deeply"
             entry.place.parse_context.report(
                 rules.DECISION_SYNTAX, entry.xml, place="the boxed expression", text=text, reason=reason
             )

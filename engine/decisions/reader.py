@@ -85,7 +85,8 @@ def _source(data: bytes, name: str, limits: Limits) -> _Source:
 
 def _import(source: _Source, sources: list[_Source]) -> None:
     for xml in children(source.root, "import"):
-        kind, import_namespace = xml.get("importType", ""), xml.get("namespace", "")
+        kind = xml.get("importType", "")
+        import_namespace = xml.get("namespace", "")
         if kind not in VERSIONS:
             source.parse_context.report(rules.DECISION_IMPORT_KIND, xml, kind=kind)
             continue
@@ -100,7 +101,8 @@ def _import(source: _Source, sources: list[_Source]) -> None:
 
 def needed_with(name: str, files: Mapping[str, bytes], limits: Limits) -> dict[str, bytes]:
     """Return the DMN file `name` and all files that it imports, directly or indirectly."""
-    needed, stack = {name: files[name]}, [name]
+    needed = {name: files[name]}
+    stack = [name]
     roots: dict[str, etree._Element] = {}
     for file, data in files.items():
         try:

@@ -116,10 +116,8 @@ def read_table(xml: etree._Element, reader: CellReader) -> Node:
 
 
 def _policy(xml: etree._Element, reader: CellReader, outputs: Sequence[etree._Element]) -> Policy:
-    policy_name, aggregation = (
-        (xml.get("hitPolicy") or "UNIQUE").strip(),
-        (xml.get("aggregation") or "").strip() or None,
-    )
+    policy_name = (xml.get("hitPolicy") or "UNIQUE").strip()
+    aggregation = (xml.get("aggregation") or "").strip() or None
     is_known = policy_name in HitPolicy.__members__.values()
     hit = HitPolicy(policy_name) if is_known else HitPolicy.UNIQUE
     if hit is not HitPolicy.COLLECT and is_known:
@@ -156,7 +154,8 @@ def _outputs(table: etree._Element, columns: Sequence[etree._Element], reader: C
         if len(columns) > 1 and (not name or names.count(name) > 1):
             reader.parse_context.report(rules.DECISION_OUTPUT_NAME, xml, output=column_number, name=name)
         test = _values(xml, "outputValues", reader)
-        default, text = child(xml, "defaultOutputEntry"), text_of(child(xml, "defaultOutputEntry"))
+        default = child(xml, "defaultOutputEntry")
+        text = text_of(child(xml, "defaultOutputEntry"))
         outputs.append(
             _Output(
                 name=name,
@@ -206,28 +205,37 @@ def _ranked(table: _Table, xml: etree._Element, reader: CellReader) -> _Table:
     if not any(ranks):
         reader.parse_context.report(rules.DECISION_OUTPUT_VALUES, xml, policy=table.policy.hit)
     policy = Policy(table.policy.hit, None, tuple(ranks))
-    return _Table(table.element_id, table.name, policy, table.columns, table.outputs, table.rules)
+    return _Table(
+        element_id=table.element_id,
+        name=table.name,
+        policy=policy,
+        columns=table.columns,
+        outputs=table.outputs,
+        rules=table.rules,
+    )
 
 
 def _rule(xml: etree._Element, place: int, reader: CellReader, called: Sequence[str], outputs: int) -> _Rule:
-    conditions, results = list(children(xml, "inputEntry")), list(children(xml, "outputEntry"))
+    conditions = list(children(xml, "inputEntry"))
+    results = list(children(xml, "outputEntry"))
     for kind, expected, entries in (("input", len(called), conditions), ("output", outputs, results)):
         if len(entries) != expected:
             facts = {"kind": kind, "expected": expected, "rule": place, "size": len(entries)}
             reader.parse_context.report(rules.DECISION_ENTRIES, xml, **facts)
+    location = f"rule {place}"
+    tests: list[Node | None] = []
+    for entry, name in zip(conditions, chain(called, repeat("")), strict=False):
+        text = text_of(entry)
+        tests.append(None if text in _ANYTHING else reader.tests(_asking(text, name), entry, location))
+    output_nodes: list[Node] = []
+    for entry in results:
+        text = text_of(entry)
+        output_nodes.append(Literal(None) if text in _ANYTHING else reader.expression(text, entry, location))
     return _Rule(
         id=xml.get("id"),
-        tests=tuple(
-            None if (text := text_of(entry)) in _ANYTHING else reader.tests(_asking(text, name), entry, f"rule {place}")
-            for entry, name in zip(conditions, chain(called, repeat("")), strict=False)
-        ),
+        tests=tuple(tests),
         written=tuple(text_of(entry) for entry in conditions),
-        outputs=tuple(
-            reader.expression(text, entry, f"rule {place}")
-            if (text := text_of(entry)) not in _ANYTHING
-            else Literal(None)
-            for entry in results
-        ),
+        outputs=tuple(output_nodes),
         annotations=tuple(text_of(entry) for entry in children(xml, "annotationEntry")),
     )
 
@@ -382,13 +390,21 @@ def _told(
     names = [output.name or table.name for output in table.outputs]
     matched = tuple(
         MatchedRule(
-            index + 1, table.rules[index].id, dict(zip(names, hit, strict=True)), table.rules[index].annotations
+            rule=index + 1,
+            id=table.rules[index].id,
+            outputs=dict(zip(names, hit, strict=True)),
+            annotations=table.rules[index].annotations,
         )
         for index, hit in hits
     )
     labels = [column.label for column in table.columns]
     record = TableRecord(
-        table.element_id, table.name, table.policy.hit, tuple(zip(labels, values, strict=True)), matched, value
+        element_id=table.element_id,
+        name=table.name,
+        hit_policy=table.policy.hit,
+        inputs=tuple(zip(labels, values, strict=True)),
+        matched=matched,
+        result=value,
     )
     evaluation.record(record)
     return value

@@ -139,7 +139,8 @@ def _cancel_tasks(tx: Transaction, instance: Run, rows: Iterable[object]) -> Non
     tx.connection.execute(_CANCEL_TASKS, {"tasks": ids, "at": tx.now})
     for row in tasks:
         drop_candidates(tx, row)
-        task_id, reason = str(row["id"]), instance.ends_because
+        task_id = str(row["id"])
+        reason = instance.ends_because
         instance.record(
             "task_cancelled", row["element_id"], {"task": task_id, "reason": reason} if reason else {"task": task_id}
         )

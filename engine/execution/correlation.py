@@ -124,7 +124,8 @@ def lock_correlation(tx: Transaction, pairs: Iterable[tuple[str, str | None]]) -
     """Lock (name, key) pairs against publishing and subscribing until the transaction ends. None means any key."""
     if not tx.locks_rows:
         return  # SQLite has one writer at a time
-    name_locks, key_locks = set[int](), set[tuple[int, int]]()
+    name_locks = set[int]()
+    key_locks = set[tuple[int, int]]()
     for name, key in pairs:
         if not key:
             name_locks.add(_advisory_key(f"{len(name)}/{name}"))
@@ -205,7 +206,12 @@ def subscribe(tx: Transaction, rows: list[dict[str, Any]]) -> None:
 def hand_over_buffered(tx: Transaction, name: str, key: str | None, subscription: int, wait: Columns) -> None:
     """Deliver the oldest matching buffered message to a subscription that has no pending message."""
     parameters = {"name": name, "now": tx.now, "key": key, "run": wait["instance_id"], "protected": protected(tx)}
-    query = _BUFFER_OF_NAME if key is None else _BUFFER if key else _BUFFER_OF_RUN
+    if key is None:
+        query = _BUFFER_OF_NAME
+    elif key:
+        query = _BUFFER
+    else:
+        query = _BUFFER_OF_RUN
     message = tx.connection.execute(query, parameters).first()
     if message is not None:
         _deliver(tx, message.id, subscription, wait)

@@ -72,7 +72,8 @@ class DecisionCalls:
 
     def _find(self, call: DecisionCall) -> tuple[int | None, str, Hashes]:
         """Return the version, file name and file hashes of the decision that the call's binding selects."""
-        connection, key = self._tx.connection, call.decision_id
+        connection = self._tx.connection
+        key = call.decision_id
         if call.binding == "deployment":
             return self._bundled(call)
         if call.binding == "versionTag":

@@ -53,7 +53,8 @@ class Sync:
                 if self._opened.pop(effect.wait_id, None) is None:
                     self._closed[effect.wait_id] = effect
             elif isinstance(effect, contract.InstanceEnded):
-                self._ended, self._result = effect, self._as_text(effect.variables)
+                self._result = self._as_text(effect.variables)
+                self._ended = effect
         for wait in list(self._opened.values()):
             if wait.kind is not contract.WaitKind.USER_TASK:
                 continue
@@ -85,7 +86,8 @@ class Sync:
             handled: Waits whose rows the command itself has closed.
             had_one_token: Whether the token that the command acted on was the instance's only token.
         """
-        tx, instance = self._tx, self._run
+        tx = self._tx
+        instance = self._run
         thrown = [effect for effect in self._acts if isinstance(effect, contract.MessageThrown)]
         pairs: list[tuple[str, str | None]] = [(message.name, message.correlation_key) for message in thrown]
         pairs += [pair for wait in self._opened.values() if (pair := correlation_pair(wait))]
@@ -105,7 +107,8 @@ class Sync:
             self._tell_parent()
 
     def _record(self, submitted: Mapping[str, object]) -> None:
-        instance, emits_path_events = self._run, bool(self._tx.ports.listeners) and self._tx.config.path_events
+        instance = self._run
+        emits_path_events = bool(self._tx.ports.listeners) and self._tx.config.path_events
         changed: list[list[object]] = []
         flows: list[str] = []
         for effect in self._effects:
@@ -175,10 +178,12 @@ class Sync:
 
     def _tell_parent(self) -> None:
         """Report escalations and the instance's end to its parent in one job. Out of order, one would be lost."""
-        instance, reports = self._run, list[dict[str, object]]()
-        for effect in self._acts:
-            if isinstance(effect, contract.EscalationUncaught):
-                reports.append({"variables": effect.outputs, "escalation": effect.code, "handed": effect.variables})
+        instance = self._run
+        reports: list[dict[str, object]] = [
+            {"variables": effect.outputs, "escalation": effect.code, "handed": effect.variables}
+            for effect in self._acts
+            if isinstance(effect, contract.EscalationUncaught)
+        ]
         if (ended := self._ended) is not None:
             reports.append({"variables": ended.variables})
             if ended.kind is contract.EndKind.ERROR:

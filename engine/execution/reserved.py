@@ -44,7 +44,8 @@ def protected_at(instance: Run, element_id: str) -> frozenset[str]:
     """Return the results of other steps' decisions that variables delivered to an element would overwrite."""
     if (reserved := instance.tx.ports.reserved) is None:
         return frozenset()
-    process, protected_by_element = instance.deployed.process, instance.deployed.protected
+    process = instance.deployed.process
+    protected_by_element = instance.deployed.protected
     if element_id not in protected_by_element:
         element = process.elements[element_id]
         steps = reserved.steps(process) if element.brings_all or not element.outputs else {}
@@ -79,7 +80,8 @@ def passed_on_the_way(
     reserved: Reserved, process: Process, calls: Sequence[str], move: tuple[str, str], visited: Collection[str]
 ) -> str | None:
     """Return a mandatory step that a token would bypass in a (source, target) move, or None."""
-    bypasses, required = Bypasses(process), list(dict.fromkeys([*reserved.required(process), *calls]))
+    bypasses = Bypasses(process)
+    required = list(dict.fromkeys([*reserved.required(process), *calls]))
     stops = stops_of(reserved, process, calls)
     return bypasses.passed_by(*move, stops, visited) or bypasses.gone_around(*move, required, visited)
 

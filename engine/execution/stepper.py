@@ -132,7 +132,10 @@ def advance(
         act(process)
         return process
 
-    _step(_Step(run, make, part, submitted or {}, handled, steps_before, retried), keep=keep)
+    step = _Step(
+        run, make, part=part, submitted=submitted or {}, handled=handled, steps_before=steps_before, retried=retried
+    )
+    _step(step, keep=keep)
 
 
 def is_waiting(instance: Run, wait_id: str, part: str) -> bool:
@@ -278,7 +281,8 @@ def _step(step: _Step, *, keep: bool) -> None:
 
 def _attempt(step: _Step, budget: int, avoid: frozenset[str] = frozenset()) -> None:
     """Run a step once, for at most `budget` elements, and store the result. Tokens in `avoid` are parked."""
-    instance, tx = step.run, step.run.tx
+    instance = step.run
+    tx = step.run.tx
     state = load_state(tx, instance.id, step.part, instance.head)
     loaded = note_loads(state)
     calls = HandlerCalls(tx, handler_facts(instance), partial(handler_refusal, instance))
@@ -297,7 +301,8 @@ def _attempt(step: _Step, budget: int, avoid: frozenset[str] = frozenset()) -> N
             continue_later(instance, step.steps_before + budget)
         elif instance.incidents:
             settle_continuation(instance)
-        before, after = process.parked_before, process.parked
+        before = process.parked_before
+        after = process.parked
         if before != after:
             changed = sorted(set(before) ^ set(after))
             element_instances.replace_active(instance, process.active_elements(changed), among=changed)

@@ -107,7 +107,8 @@ def keeping(instance: Run, task_id: int, *, go_on: Callable[[Run], bool]) -> Ite
         run_pending_jobs: Runs, in this transaction, the jobs that the step queued for an instance. It returns False if
             that fails.
     """
-    snapshot, end_fields = _Stood.read(instance), {"end_reason": instance.end_reason, "variables": instance.variables}
+    snapshot = _Stood.read(instance)
+    end_fields = {"end_reason": instance.end_reason, "variables": instance.variables}
     yield
     changes = _done_since(instance, snapshot) if go_on(instance) else None
     if changes is None:
@@ -139,11 +140,9 @@ def _tells_of(called: Run, job: Columns) -> bool:
 
 def _done_since(instance: Run, snapshot: _Stood) -> dict[str, Any] | None:
     """Return a step's row changes and handler calls, or None if they cannot be undone."""
-    before, after, handler_calls = (
-        snapshot.rows,
-        OpenRows.read(instance.tx, instance.id),
-        instance.tx.worked[snapshot.worked :],
-    )
+    before = snapshot.rows
+    after = OpenRows.read(instance.tx, instance.id)
+    handler_calls = instance.tx.worked[snapshot.worked :]
     if not _can_go_back(instance, before, after, snapshot.heard, [kind for kind, _ in handler_calls]):
         return None
     return {
@@ -160,7 +159,9 @@ def _done_since(instance: Run, snapshot: _Stood) -> dict[str, Any] | None:
 
 
 def _keep(instance: Run, snapshot: _Stood, changes: Mapping[str, Any], called_parts: Mapping[str, bytes]) -> None:
-    tx, parts, after = instance.tx, snapshot.parts, _parts(instance.tx, instance.id)
+    tx = instance.tx
+    parts = snapshot.parts
+    after = _parts(instance.tx, instance.id)
     written = [name for name in {**parts, **after} if not _is_kept(name) and parts.get(name) != after.get(name)]
     journal = {**changes, "seq": instance.revision, "by": tx.actor.id, "state": _digest(after), "written": written}
     snapshot_parts = {_STEP: codec.dumps(journal)} | {
@@ -182,11 +183,15 @@ def in_the_way(tx: Transaction, run_id: int, task_id: int) -> Followed | None:
         return Followed()
     for row in tx.connection.execute(_TASKS, {"tasks": journal["opened_tasks"]}):
         if row.claimed_at is not None and row.assignee not in (None, journal["by"]):
-            return Followed("task_claimed", row.element_id, row.assignee, "", row.claimed_at)
+            return Followed(
+                kind="task_claimed", element_id=row.element_id, by=row.assignee, capacity="", at=row.claimed_at
+            )
     if _digest(parts) == journal["state"]:
         return None
     entry = tx.connection.execute(_SINCE, {"run": run_id, "seq": journal["seq"]}).first()
-    return Followed(entry.kind, entry.element_id, entry.actor, entry.capacity, entry.at) if entry else Followed()
+    if not entry:
+        return Followed()
+    return Followed(kind=entry.kind, element_id=entry.element_id, by=entry.actor, capacity=entry.capacity, at=entry.at)
 
 
 def error_of(task_id: int, obstacle: Followed) -> TaskFollowed:
@@ -217,8 +222,10 @@ def reopen(instance: Run, task_id: int, *, reason: str) -> None:
     if snapshot_owner is not instance:
         snapshot_owner.save()
         called = journal["called"]
-        instance.state, instance.ended_at = InstanceState.ACTIVE, None
-        instance.end_reason, instance.variables = called["end_reason"], called["variables"]
+        instance.state = InstanceState.ACTIVE
+        instance.ended_at = None
+        instance.end_reason = called["end_reason"]
+        instance.variables = called["variables"]
         old_parts = {name.removeprefix(_CALLED): data for name, data in parts.items() if name.startswith(_CALLED)}
         _bring_back(instance, called, StateChange(old_parts, ()), task_id, reason)
 
@@ -273,7 +280,8 @@ def _waits(before: OpenRows, after: OpenRows) -> Iterator[tuple[str, str]]:
 
 
 def _take_work_back(instance: Run, handler_calls: Sequence[Sequence[Any]]) -> None:
-    tx, deployed = instance.tx, instance.deployed
+    tx = instance.tx
+    deployed = instance.deployed
     for kind, element_id, variables, headers in reversed(handler_calls):
         element = deployed.process.elements.get(element_id)
         tx.ports.inverses[kind](

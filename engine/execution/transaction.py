@@ -125,7 +125,8 @@ class Transaction:
     def acting(self, actor: Actor) -> Iterator[None]:
         """Run a block on behalf of the actor who requested the action earlier."""
         before = self.actor, self.is_delegated
-        self.actor, self.is_delegated = actor, True
+        self.actor = actor
+        self.is_delegated = True
         try:
             yield
         finally:
@@ -147,7 +148,8 @@ class Transaction:
         """Pass the queued events to the listeners, and store those of the configured types in the outbox."""
         outbox_rows: list[dict[str, object]] = []
         while self._events:
-            events, self._events = self._events, []
+            events = self._events
+            self._events = []
             self.happened += events
             for kind, batch in groupby(events, type):
                 self._tell(kind, list(batch))
@@ -163,7 +165,8 @@ class Transaction:
         """Append the application's audit entries after the entries of the action that caused them."""
         if self._session is None or not self._session.attested:
             return
-        entries, self._session.attested = self._session.attested, ()
+        entries = self._session.attested
+        self._session.attested = ()
         for instance_id, instance_entries in groupby(entries, lambda entry: entry.place.instance_id):
             instance = self.runs[instance_id]
             for entry in instance_entries:
@@ -172,7 +175,8 @@ class Transaction:
 
     def _tell(self, kind: type, events: Sequence[Event]) -> None:
         """Pass events of one type to each listener, as a batch if the listener accepts one, or else one by one."""
-        session, now = self.session, self.now
+        session = self.session
+        now = self.now
         try:
             if len(events) == 1:
                 event = session.place = events[0]
@@ -299,7 +303,16 @@ class Run:
 
     def _add(self, kind: str, element_id: str | None, text: str, by: Actor) -> None:
         self._count += 1
-        entry = Line(self.id, self._count, self.tx.now, by.id, by.capacity, kind, element_id, text)
+        entry = Line(
+            instance_id=self.id,
+            seq=self._count,
+            at=self.tx.now,
+            actor=by.id,
+            capacity=by.capacity,
+            kind=kind,
+            element_id=element_id,
+            details=text,
+        )
         self._head = digest(self._head, entry)
         self._lines.append(
             {
@@ -326,7 +339,8 @@ class Run:
 
     def take_lines(self) -> list[dict[str, object]]:
         """Return and clear the new audit entries. The caller must write them."""
-        entries, self._lines = self._lines, []
+        entries = self._lines
+        self._lines = []
         return entries
 
     def save_row(self) -> None:

@@ -37,10 +37,12 @@ def function_of(node: tree.FunctionOf, build: Build) -> Closure:
     """Compile a function definition, which captures the scope in which it is evaluated."""
     if node.body is None:
         return lambda _: None
-    body, cost = build(node.body), weight(node.body)
+    body = build(node.body)
+    cost = weight(node.body)
     names = tuple(parameter for parameter, _ in node.parameters)
     kinds = tuple(kind for _, kind in node.parameters)
-    typed, function_type = any(kind is not None for kind in kinds), type_of_function(node)
+    typed = any(kind is not None for kind in kinds)
+    function_type = type_of_function(node)
 
     def run(scope: Scope) -> Function:
         def call_body(evaluation: Run, values: list[Value]) -> Value:
@@ -147,7 +149,8 @@ def _is_defined(node: tree.Call, build: Build) -> Closure:
     if isinstance(argument, tree.Name):
         return _has_name(argument.name)
     if isinstance(argument, tree.Path):
-        base, member = build(argument.base), argument.name
+        base = build(argument.base)
+        member = argument.name
 
         def has(scope: Scope) -> bool:
             value = base(scope)

@@ -71,7 +71,8 @@ def time_of(value: dt.time | dt.date) -> dt.time:
 @LIBRARY.add("time", "hour: number", "minute: number", "second: number", "offset?: days and time duration | Null")
 def time_of_parts(hour: Number, minute: Number, second: Number, offset: dt.timedelta | None = None) -> Value:
     """Build a time from its parts, with an optional offset from UTC."""
-    hours, minutes = whole(hour), whole(minute)
+    hours = whole(hour)
+    minutes = whole(minute)
     seconds = numeric.to_decimal(second)
     if hours is None or minutes is None or not 0 <= seconds < _MAX_SECOND:
         return None
@@ -107,9 +108,9 @@ def date_time_of_both(date: dt.date, time: dt.time) -> dt.datetime:
 def date_time_in_zone(moment: Value, timezone: str) -> Value:
     """Convert a date and time to a time zone. A value without a zone is interpreted as local to that zone."""
     zone = moments.zone_of(timezone)
-    if isinstance(moment, FarMoment):
+    if isinstance(moment, FarMoment) or zone is None:
         return None
-    return None if zone is None else moment.astimezone(zone) if moment.tzinfo else moment.replace(tzinfo=zone)
+    return moment.astimezone(zone) if moment.tzinfo else moment.replace(tzinfo=zone)
 
 
 @LIBRARY.add("duration", "from: string")
@@ -160,7 +161,8 @@ def range_of(text: str) -> Value:
         return None
     if not isinstance(tree, RangeOf):
         return None
-    start, end = _literal(tree.start), _literal(tree.end)
+    start = _literal(tree.start)
+    end = _literal(tree.end)
     ordered = compare("<=", start, end)
     return Range(start, end, tree.start_included, tree.end_included) if ordered else None
 
@@ -170,7 +172,8 @@ def _literal(node: Node) -> Value:
     if isinstance(node, Literal):
         return node.value
     if isinstance(node, Call) and isinstance(node.function, Name) and len(node.arguments) == 1:
-        read, text = _READERS.get(node.function.name), node.arguments[0]
+        read = _READERS.get(node.function.name)
+        text = node.arguments[0]
         if read is not None and isinstance(text, Literal) and isinstance(text.value, str):
             return read(text.value)
     return None

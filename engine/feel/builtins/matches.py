@@ -33,10 +33,12 @@ def replace(run: Run, text: str, pattern: str, replacement: str, flags: str | No
     if parts is None:
         return None
     pieces: list[str] = []
-    size, last = 0, 0
+    size = 0
+    last = 0
     for match in compiled.matches(text, run.spend):
         piece = text[last : match.start] + "".join(_filled(part, match, text) for part in parts)
-        size, last = size + len(piece), match.end
+        size = size + len(piece)
+        last = match.end
         run.spend(len(piece) // TEXT_A_STEP)
         if size > MAX_STRING:
             raise LimitReached(f"Expected a text of at most {MAX_STRING} characters, but the expression makes more")
@@ -50,7 +52,8 @@ def split(run: Run, text: str, delimiter: str) -> Value:
     compiled = compile_pattern(delimiter)
     if compiled.search("", 0, run.spend) is not None:
         return None
-    parts, last = [], 0
+    parts = []
+    last = 0
     for match in compiled.matches(text, run.spend):
         parts.append(text[last : match.start])
         last = match.end

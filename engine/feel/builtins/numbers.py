@@ -104,7 +104,8 @@ def modulo(dividend: Number, divisor: Number) -> Value:
         return None
     if isinstance(dividend, int) and isinstance(divisor, int):
         return dividend % divisor
-    numerator, denominator = to_decimal(dividend), to_decimal(divisor)
+    numerator = to_decimal(dividend)
+    denominator = to_decimal(divisor)
     remainder = _WIDE.remainder(numerator, denominator)
     if remainder and (remainder < 0) is not (denominator < 0):
         remainder = _WIDE.add(remainder, denominator)

@@ -51,7 +51,8 @@ def _order(a: End, b: End) -> int:
     """Return a negative number if `a` lies before `b`, zero if they coincide, and otherwise a positive number."""
     if a.side or b.side:
         return a.side - b.side
-    less, more = compare("<", a.value, b.value), compare(">", a.value, b.value)
+    less = compare("<", a.value, b.value)
+    more = compare(">", a.value, b.value)
     if less is None or more is None:
         raise Incomparable
     if less or more:
@@ -148,6 +149,6 @@ def _add(name: str, relation: Relation, kinds: tuple[str, str]) -> None:
         return relation(_span(a), _span(b))
 
 
-for _name, _relation, _ways in _RELATIONS:
-    for _way in _ways:
-        _add(_name, _relation, _way)
+for _name, _relation, _overloads in _RELATIONS:
+    for _kinds in _overloads:
+        _add(_name, _relation, _kinds)

@@ -27,7 +27,8 @@ _DAY: Final = "date | date and time"
 @LIBRARY.add("add working days", f"date: {_DAY}", "n: number", "unit: string")
 def add_working_days(run: Run, date: dt.date, n: Number, unit: str) -> dt.date | None:
     """Add `n` working days of a unit's calendar to a date. A negative `n` counts back, and 0 keeps the date."""
-    count, day = whole(n), _day(run, date)
+    count = whole(n)
+    day = _day(run, date)
     if count is None or abs(count) > _LONGEST or day is None:
         return None
     result_date: dt.date = _lent(run, ADD)(day, count, unit)
@@ -37,7 +38,8 @@ def add_working_days(run: Run, date: dt.date, n: Number, unit: str) -> dt.date |
 @LIBRARY.add("working days between", f"start: {_DAY}", f"end: {_DAY}", "unit: string")
 def working_days_between(run: Run, start: dt.date, end: dt.date, unit: str) -> int | None:
     """Count a unit's working days after `start`, up to and including `end`. An earlier `end` counts negative."""
-    first, last = _day(run, start), _day(run, end)
+    first = _day(run, start)
+    last = _day(run, end)
     if first is None or last is None:
         return None
     day_count: int = _lent(run, BETWEEN)(first, last, unit)
