@@ -1,4 +1,4 @@
-"""The tables of content (content_*): the working copy of each plan, its changes, and the files that were sealed."""
+"""The `content_*` tables, which store each plan's working copy, its changes and its sealed files."""
 
 from __future__ import annotations
 
@@ -21,30 +21,30 @@ class ContentObject(Base):
     uid: Mapped[Txt] = mapped_column(primary_key=True)
     kind: Mapped[Txt]
     parent: Mapped[Txt | None]  # a uid of the same plan
-    position: Mapped[int]  # among those of its kind below its parent
+    position: Mapped[int]  # the order among siblings of the same kind
     body: Mapped[Txt]  # canonical JSON
     derived_from: Mapped[Txt | None]  # canonical JSON: plan, edition, uid
-    revision: Mapped[int]  # of its body
+    revision: Mapped[int]  # the revision of the body
     unseen: Mapped[bool]
 
 
 class ContentChange(Base):
-    """What somebody did to an object, or to one field of it; append-only by trigger."""
+    """One change to an object or to one of its fields. A trigger makes the table append-only."""
 
     __tablename__ = "content_change"
     __table_args__ = (
-        Index("ix_content_change_document_id", "document_id", "id"),  # the changes of a plan, a page at a time
-        Index("ix_content_change_uid", "document_id", "uid", "id"),  # those of one object
-        Index("ix_content_change_actor", "document_id", "actor", "edition"),  # nobody signs what they wrote
+        Index("ix_content_change_document_id", "document_id", "id"),  # pages through a plan's changes
+        Index("ix_content_change_uid", "document_id", "uid", "id"),  # finds the changes to one object
+        Index("ix_content_change_actor", "document_id", "actor", "edition"),  # finds authors, who may not sign
     )
 
     id: Mapped[Key]
     document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"))
     edition: Mapped[int]  # the number of the draft
     uid: Mapped[Txt]
-    revision: Mapped[int]  # that the object had afterwards
+    revision: Mapped[int]  # the object's revision after the change
     act: Mapped[Txt]
-    field: Mapped[Txt]  # empty: the whole object
+    field: Mapped[Txt]  # empty if the change concerns the whole object
     old: Mapped[Txt | None]  # JSON
     new: Mapped[Txt | None]  # JSON
     actor: Mapped[Txt]
@@ -53,10 +53,10 @@ class ContentChange(Base):
 
 
 class ContentAssignment(Base):
-    """An object that an office is to write; its task says until when, and whether it is done."""
+    """The assignment of an object to an office for writing. Its task holds the due date and the status."""
 
     __tablename__ = "content_assignment"
-    __table_args__ = (Index("ix_content_assignment_position", "position"),)  # the plans in which an office writes
+    __table_args__ = (Index("ix_content_assignment_position", "position"),)  # finds an office's assignments
 
     document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), primary_key=True)
     uid: Mapped[Txt] = mapped_column(primary_key=True)
@@ -65,7 +65,11 @@ class ContentAssignment(Base):
 
 
 class ContentFile(Base):
-    """The bytes of a sealed file of the role `content`, here to commit with the edition; append-only by trigger."""
+    """The bytes of a sealed file with the role `content`.
+
+    They are stored in the database so that they commit together with the edition. A trigger makes the table
+    append-only.
+    """
 
     __tablename__ = "content_file"
 
@@ -86,10 +90,13 @@ class ContentImage(Base):
 
 
 class FindingRule(Base, FromRequest):
-    """One setting for one kind of finding at one step; append-only by trigger, the latest counts."""
+    """The setting for one kind of finding at one step.
+
+    A trigger makes the table append-only, and the latest row applies.
+    """
 
     __tablename__ = "content_finding_rule"
-    __table_args__ = (Index("ix_content_finding_rule_step", "process_id", "element_id", "code", "id"),)  # at a step
+    __table_args__ = (Index("ix_content_finding_rule_step", "process_id", "element_id", "code", "id"),)
 
     id: Mapped[Key]
     process_id: Mapped[Txt]
@@ -102,11 +109,11 @@ class FindingRule(Base, FromRequest):
 
 
 class SealedProject(Base):
-    """A project of a sealed file, to be searched; made from the file, and made anew at any time."""
+    """The search index entry of a project in a sealed file. It can be rebuilt from the file at any time."""
 
     __tablename__ = "content_project"
 
-    sha256: Mapped[Txt] = mapped_column(primary_key=True)  # a search names the files that it reads
+    sha256: Mapped[Txt] = mapped_column(primary_key=True)  # the sealed file, by which searches filter
     uid: Mapped[Txt] = mapped_column(primary_key=True)
     position: Mapped[int]
     name: Mapped[Txt]
@@ -114,58 +121,60 @@ class SealedProject(Base):
     places: Mapped[Txt]
     satang: Mapped[Ref]
     words: Mapped[Txt]
-    offices: Mapped[Txt]  # codes, each between blanks
-    areas: Mapped[Txt]  # the same; provinces by their digits
-    points: Mapped[Txt]  # `latitude,longitude`, with blanks between them
+    offices: Mapped[Txt]  # codes, each surrounded by spaces
+    areas: Mapped[Txt]  # codes, each surrounded by spaces; a province is given by its digits
+    points: Mapped[Txt]  # `latitude,longitude` pairs, separated by spaces
     ministries: Mapped[Txt] = mapped_column(server_default="")
 
 
 class DuplicateSearch(LeasedRow):
-    """The job that seeks the likely duplicates of a plan's projects or offers, with what it has found."""
+    """A job that searches for likely duplicates of a plan's projects or offers, with its result."""
 
     __tablename__ = "content_duplicates"
-    __table_args__ = (Index("ix_content_duplicates_question", "document_id", "sha256", unique=True),)  # a page's own
+    __table_args__ = (Index("ix_content_duplicates_question", "document_id", "sha256", unique=True),)
 
     id: Mapped[Key]
     document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"))
-    sha256: Mapped[Txt]  # of what was asked
-    asked: Mapped[Txt]  # JSON: all that is compared, until it is answered
-    found: Mapped[Txt | None]  # JSON: uids by uid; None while it waits, and where it has failed
+    sha256: Mapped[Txt]  # the hash of the request, by which a page finds its search
+    asked: Mapped[Txt]  # JSON of everything to compare, kept until the search has finished
+    # JSON of the duplicates' uids by uid; None if the search is waiting or has failed
+    found: Mapped[Txt | None]
 
 
 class Offer(Base):
-    """A project of a province before its cluster, sealed by itself, and the cluster's answer."""
+    """A project that a province offers to its cluster, sealed in its own file, with the cluster's answer."""
 
     __tablename__ = "content_offer"
-    __table_args__ = (Index("ix_content_offer_project", "document_id", "province", "uid"),)  # to a plan, from whom
+    __table_args__ = (Index("ix_content_offer_project", "document_id", "province", "uid"),)
 
     id: Mapped[Key]
     document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"))  # the plan that `find_offer_holder` names
-    reference: Mapped[Txt] = mapped_column(default="", server_default="")  # what an imported file calls it
+    reference: Mapped[Txt] = mapped_column(default="", server_default="")  # the offer's ID in an imported file
     province: Mapped[Txt]
-    uid: Mapped[Txt]  # of the project in the province's plan
-    edition: Mapped[int]  # of that plan, at work or sealed
-    sha256: Mapped[Txt]  # of its file in content_file
+    uid: Mapped[Txt]  # the project's uid in the province's plan
+    edition: Mapped[int]  # the draft or sealed edition of the province's plan
+    sha256: Mapped[Txt]  # the hash of the offer's file in content_file
     name: Mapped[Txt]
     note: Mapped[Txt]  # what the provinces gain together
-    provinces: Mapped[Txt]  # that it is to serve; codes with blanks between them
+    provinces: Mapped[Txt]  # the codes of the provinces that the project serves, separated by spaces
     sent_at: Mapped[Moment]
-    sent_by: Mapped[Txt | None]  # None: the cluster has taken it from a sealed edition
+    sent_by: Mapped[Txt | None]  # None if the cluster took the project from a sealed edition
     input_id: Mapped[Ref | None] = mapped_column(ForeignKey("plan_cluster_input.id"), index=True)  # its addendum
     state: Mapped[Txt]
-    turn: Mapped[int]  # how often it was answered or withdrawn
+    turn: Mapped[int]  # how often the offer was answered or withdrawn
     reason: Mapped[Txt]
-    into: Mapped[Txt] = mapped_column("into_uid")  # of the cluster's project; empty where it went into none
-    into_name: Mapped[Txt]  # as the province was told it
+    into: Mapped[Txt] = mapped_column("into_uid")  # the cluster's project that took in the offer, or empty
+    into_name: Mapped[Txt]  # that project's name, as it was reported to the province
     answered_at: Mapped[Moment | None]
     answered_by: Mapped[Txt | None]
 
 
 class ContentComment(Base):
-    """What somebody asks or wants of an object of a working copy, who is to see to it, and how it was settled."""
+    """A question or request about an object of a working copy, with its assignee and its resolution."""
 
     __tablename__ = "content_comment"
-    __table_args__ = (Index("ix_content_comment_document_id", "document_id", "settled_at"),)  # the open ones of a plan
+    # finds open comments
+    __table_args__ = (Index("ix_content_comment_document_id", "document_id", "settled_at"),)
 
     id: Mapped[Key]
     document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"))
@@ -184,12 +193,12 @@ class ContentComment(Base):
 
 
 class ContentPresence(Base):
-    """Somebody who writes in an object; their page renews the row, and one that is not renewed counts no more."""
+    """A user who is editing an object. The user's page renews the row, which otherwise expires."""
 
     __tablename__ = "content_presence"
     __table_args__ = (
-        Index("ix_content_presence_document_id", "document_id", "seen_at"),  # who is in a plan now
-        Index("ix_content_presence_seen_at", "seen_at"),  # what is over its time
+        Index("ix_content_presence_document_id", "document_id", "seen_at"),  # finds a plan's current editors
+        Index("ix_content_presence_seen_at", "seen_at"),  # finds expired rows
     )
 
     id: Mapped[Key]

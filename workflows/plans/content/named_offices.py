@@ -20,7 +20,7 @@ def offices_in_plans(session: Session, province: str) -> Iterator[str]:
     Links that the system made when it learned of an office do not count, so they never prevent undoing a staff import.
     """
     plans = select(Document.id).where(Document.unit.in_([province, *clusters()]))
-    naming = ContentObject.document_id.in_(plans), ContentObject.body.contains(f'"unit":"{province}-')
+    conditions = ContentObject.document_id.in_(plans), ContentObject.body.contains(f'"unit":"{province}-')
     last_editor = (
         select(ContentChange.actor)
         .filter_by(document_id=ContentObject.document_id, uid=ContentObject.uid, field="parties")
@@ -28,5 +28,5 @@ def offices_in_plans(session: Session, province: str) -> Iterator[str]:
         .limit(1)
         .scalar_subquery()
     )
-    for body in session.scalars(select(ContentObject.body).where(*naming, last_editor.is_distinct_from(SYSTEM.id))):
+    for body in session.scalars(select(ContentObject.body).where(*conditions, last_editor.is_distinct_from(SYSTEM.id))):
         yield from re.findall(r'"unit":"([\w-]+)"', body)

@@ -49,7 +49,7 @@ class Overview:
 
     vision: str
     issues: tuple[IssueMoney, ...]
-    unread: int  # amounts that are in no sum
+    unread: int  # the number of unreadable amounts, which no sum includes
     indicators: tuple[tuple[Indicator, YearValue | None], ...]  # each with its last target
     indicator_count: int
     without_baseline: int
@@ -77,11 +77,11 @@ def find_overview(session: Session, file_id: int, sha256: str) -> Overview | Non
     if file is None:
         return None
     try:
-        written = bytes_of(session, file)
+        file_bytes = bytes_of(session, file)
     except SealBroken:
         return None
-    overview = overview_of(from_file(written))
-    _overviews.put(hashlib.sha256(written).hexdigest(), overview)  # A draft may have changed since it was listed.
+    overview = overview_of(from_file(file_bytes))
+    _overviews.put(hashlib.sha256(file_bytes).hexdigest(), overview)  # A draft may have changed since it was listed.
     return overview
 
 

@@ -1,4 +1,4 @@
-"""The money of a project as cells of a list, and what such cells do to its activities."""
+"""Converts a project's budget to list cells, and applies imported budget cells to its activities."""
 
 from __future__ import annotations
 
@@ -19,69 +19,89 @@ EXPENSE: Final = "expense"
 
 
 def money_cells(project: Project, activities: Sequence[Item[Activity]]) -> dict[str, Value]:
-    """Return source, what is asked for year by year, and the total; what could not be read stands as typed."""
-    asked = _asked(*(activity.body for activity in activities))
-    cells: dict[str, Value] = {SOURCE: "\n".join(dict.fromkeys(one.source for one in asked if one.source))}
-    cells |= {f"{MONEY}.{year}": _sum(asked, year) for year in sorted({one.year for one in asked})}
-    cells[TOTAL] = _sum(asked) if project.stated_total is None else project.stated_total
+    """Return the cells for a project's funding source, yearly requests and total.
+
+    A value that could not be read is returned as it was typed.
+    """
+    requests = _asked(*(activity.body for activity in activities))
+    cells: dict[str, Value] = {
+        SOURCE: "\n".join(dict.fromkeys(request.source for request in requests if request.source))
+    }
+    cells |= {f"{MONEY}.{year}": _sum(requests, year) for year in sorted({request.year for request in requests})}
+    cells[TOTAL] = _sum(requests) if project.stated_total is None else project.stated_total
     return cells | {
-        one.field: one.text for one in project.typed if one.field.partition(".")[0] in (MONEY, TOTAL, SOURCE)
+        typed_value.field: typed_value.text
+        for typed_value in project.typed
+        if typed_value.field.partition(".")[0] in (MONEY, TOTAL, SOURCE)
     }
 
 
 def with_money(
     line: Line, project: Project, activities: Sequence[Item[Activity]], outcome: Outcome
 ) -> tuple[Project, Activity]:
-    """Return a project and its only activity as a line leaves them; money that the plan has in parts is not touched."""
+    """Return a project and its only activity after applying a row's budget cells.
+
+    Money that the plan divides among several activities or amounts is left unchanged and marked as doubtful.
+    """
     activity = activities[0].body if len(activities) == 1 else Activity(name=project.name)
     is_divided = len(activities) > 1
-    asked = _asked(*(one.body for one in activities))
+    requests = _asked(*(activity_item.body for activity_item in activities))
     source = line.text(SOURCE) or str(outcome.before.get(SOURCE) or "")
-    expense = next((one.expense for one in asked), "")
+    expense = next((request.expense for request in requests), "")
     for year, value in line.of_years(MONEY).items():
-        name, of_year = f"{MONEY}.{year}", [one for one in asked if one.year == year]
-        project = replace(project, typed=outcome.keep_typed(project.typed, name, _unreadable(value, name, outcome)))
-        if name in outcome.doubts or value == _sum(asked, year):
+        cell_name, year_requests = f"{MONEY}.{year}", [request for request in requests if request.year == year]
+        project = replace(
+            project, typed=outcome.keep_typed(project.typed, cell_name, _unreadable(value, cell_name, outcome))
+        )
+        if cell_name in outcome.doubts or value == _sum(requests, year):
             continue
-        if is_divided or len(of_year) > 1:
-            outcome.doubts[name] = (Doubt.DIVIDED, "")
+        if is_divided or len(year_requests) > 1:
+            outcome.doubts[cell_name] = (Doubt.DIVIDED, "")
             continue
-        kept = [one for one in activity.money if one not in of_year]
+        amounts = [request for request in activity.money if request not in year_requests]
         if isinstance(value, int):
-            new = Money(year=year, satang=value, source=source, expense=expense)
-            kept.append(replace(of_year[0], satang=value) if of_year else new)
+            new_request = Money(year=year, satang=value, source=source, expense=expense)
+            amounts.append(replace(year_requests[0], satang=value) if year_requests else new_request)
             if 0 < value < SMALL:
-                outcome.doubts[name] = (Doubt.SMALL_AMOUNT, "")
-        activity = replace(activity, money=tuple(sorted(kept, key=lambda one: one.year)))
-        outcome.changed.add(name)
+                outcome.doubts[cell_name] = (Doubt.SMALL_AMOUNT, "")
+        activity = replace(activity, money=tuple(sorted(amounts, key=lambda request: request.year)))
+        outcome.changed.add(cell_name)
     if compared(source) != compared(outcome.before.get(SOURCE)):
-        if is_divided or len({one.source for one in asked}) > 1:
+        if is_divided or len({request.source for request in requests}) > 1:
             outcome.doubts[SOURCE] = (Doubt.DIVIDED, "")
         else:
-            money = (replace(one, source=source) if one.stage is Stage.ASKED else one for one in activity.money)
+            money = (
+                replace(request, source=source) if request.stage is Stage.ASKED else request
+                for request in activity.money
+            )
             activity = replace(activity, money=tuple(money))
             outcome.changed.add(SOURCE)
-    asked = asked if is_divided else _asked(activity)
-    project = replace(project, typed=outcome.keep_typed(project.typed, SOURCE, None if asked else source))
-    return _with_total(line, project, asked, outcome), activity
+    requests = requests if is_divided else _asked(activity)
+    project = replace(project, typed=outcome.keep_typed(project.typed, SOURCE, None if requests else source))
+    return _with_total(line, project, requests, outcome), activity
 
 
-def _with_total(line: Line, project: Project, asked: Sequence[Money], outcome: Outcome) -> Project:
-    """Keep a total that is stated already, or is not the sum: of the line's years, or of all that the plan has."""
+def _with_total(line: Line, project: Project, requests: Sequence[Money], outcome: Outcome) -> Project:
+    """Return the project with the row's total as its stated total, where one is needed.
+
+    The total is stored if the project already states it, or if it equals neither the sum of the row's years nor the sum
+    of all the project's requests.
+    """
     if TOTAL not in line.cells:
         return project
     total = line.cells[TOTAL]
     typed = outcome.keep_typed(project.typed, TOTAL, _unreadable(total, TOTAL, outcome))
     if not isinstance(total, int) or TOTAL in outcome.doubts:
         return replace(project, typed=typed)
-    of_line = sum(value for value in line.of_years(MONEY).values() if isinstance(value, int))
-    stated = None if total != project.stated_total and total in (of_line, _sum(asked)) else total
+    row_sum = sum(value for value in line.of_years(MONEY).values() if isinstance(value, int))
+    stated = None if total != project.stated_total and total in (row_sum, _sum(requests)) else total
     if stated != project.stated_total or (outcome.changed and total != outcome.before.get(TOTAL)):
         outcome.changed.add(TOTAL)
     return replace(project, typed=typed, stated_total=stated)
 
 
 def _unreadable(value: Value, name: str, outcome: Outcome) -> str | None:
+    """Mark an invalid amount as doubtful and return it as text. Return None for a valid or empty cell."""
     if value is None or (isinstance(value, int) and value in AMOUNTS):
         return None
     outcome.doubts[name] = (
@@ -94,9 +114,9 @@ def _unreadable(value: Value, name: str, outcome: Outcome) -> str | None:
 
 
 def _asked(*activities: Activity) -> list[Money]:
-    return [one for activity in activities for one in activity.money if one.stage is Stage.ASKED]
+    return [amount for activity in activities for amount in activity.money if amount.stage is Stage.ASKED]
 
 
-def _sum(asked: Sequence[Money], year: int | None = None) -> int | None:
-    amounts = [one.satang for one in asked if year in (None, one.year)]
+def _sum(requests: Sequence[Money], year: int | None = None) -> int | None:
+    amounts = [request.satang for request in requests if year in (None, request.year)]
     return sum(amounts) if amounts else None

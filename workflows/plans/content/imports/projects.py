@@ -1,4 +1,4 @@
-"""Projects as lines of a list: which one a line means, its cells, and what the line does to it."""
+"""Converts projects to list rows, matches imported rows to projects and calculates their changes."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from workflows.plans.content.storage.working_copy import new_uid
 T = TypeVar("T")
 B = TypeVar("B", Project, Activity)
 _Traits = tuple[Item[Project], str | None, frozenset[tuple[int, object]], int]
-"""A project with its area, its money and the bits of its name."""
+"""A project with its area, its yearly amounts and the bit set of its name's trigrams."""
 
 _LINKED: Final = (Kind.ISSUE, Kind.PROGRAMME, Kind.GUIDELINE, Kind.INDICATOR)
 _MOST_RANKED: Final = 300
@@ -38,13 +38,13 @@ _LONGEST_CELL: Final = 32_000
 
 
 def project_cells(content: Content, project: Item[Project]) -> dict[str, Value]:
-    """Return a project as the cells of its line; several names in one cell stand below each other."""
-    body, above = project.body, content.above(project)
+    """Return the cells of a project's row. Several names in one cell are separated by line breaks."""
+    body, parent = project.body, content.above(project)
     links = {
         str(kind): "\n".join(_link_name(content, link) for link in body.links if link.kind is kind) for kind in _LINKED
     }
     return {
-        "set": above.body.name if above is not None else None,
+        "set": parent.body.name if parent is not None else None,
         "name": body.name,
         **links,
         "unit": "\n".join(_party_name(party) for party in body.parties if party.part is Part.LEADS),
@@ -55,63 +55,87 @@ def project_cells(content: Content, project: Item[Project]) -> dict[str, Value]:
 
 
 def place_name(place: Place) -> str:
-    """Return what a list writes for a place."""
+    """Return the text that represents a place in a list."""
     return place.text or place.area or ""
 
 
 class ProjectLines:
-    """Lays lines beside the projects of a plan."""
+    """Matches imported rows to the projects of a plan and calculates what each row changes."""
 
     def __init__(self, content: Content, around: Surroundings, confirmed: Collection[str] = ()) -> None:
         self._content = content
         self._confirmed = confirmed
         self._around = around
-        self._sets = {key_of(one.body.name): one for one in reversed(content.every(ProjectSet))}
+        self._sets = {key_of(project_set.body.name): project_set for project_set in reversed(content.every(ProjectSet))}
         self._named: defaultdict[str, list[Item[Project]]] = defaultdict(list)
         for project in content.every(Project):
             self._named[key_of(project.body.name)].append(project)
         self._names = {
-            kind: Names([one for one in content.every(BODIES[kind]) if is_of_the_plan(content, one)])
+            kind: Names(
+                [
+                    content_object
+                    for content_object in content.every(BODIES[kind])
+                    if is_of_the_plan(content, content_object)
+                ]
+            )
             for kind in _LINKED
         }
         self.lacking = [kind for kind in _LINKED if kind is not Kind.INDICATOR and not objects_for(content, kind)]
-        """The kinds of which the plan has none: no name of them can be known, so that is no doubt of a line."""
+        """The kinds of object that the plan lacks. No name of such a kind can match, so rows are not flagged for it."""
         links = (link for project in content.every(Project) for link in project.body.links)
         self._guidelines = {key_of(link.typed) for link in links if link.kind is Kind.GUIDELINE and link.uid}
 
     def sorted(self, line: Line) -> Line:
-        """Return a line whose programme stands as its guideline where it is one: offices write either there."""
+        """Return the row with its programme cell moved to the guideline cell if it names a guideline.
+
+        Offices write either a programme or a guideline in the programme column.
+        """
         text = line.text(Kind.PROGRAMME)
         if not text or Kind.GUIDELINE in line.cells or self._names[Kind.PROGRAMME].find(text)[0] is not None:
             return line
-        found, is_guessed = self._names[Kind.GUIDELINE].find(text)
-        if key_of(text) not in self._guidelines and (found is None or is_guessed):
+        guideline, is_guessed = self._names[Kind.GUIDELINE].find(text)
+        if key_of(text) not in self._guidelines and (guideline is None or is_guessed):
             return line
         cells = {str(Kind.GUIDELINE) if name == Kind.PROGRAMME else name: value for name, value in line.cells.items()}
         return replace(line, cells=cells)
 
     def meant(self, line: Line) -> list[Item[Project]]:
-        """Return the projects that a line may be: of its name and place. The same works elsewhere are another."""
+        """Return the projects with a row's name and place.
+
+        The same name in another place is a different project. If no place matches, a project matches when it or the row
+        has no place.
+        """
         place, spellings = line.text("place"), self._spellings(line)
-        there = [(one, _place_key(one)) for one in self._named[key_of(line.text("name"))]]
-        return [one for one, its in there if its in spellings] or [one for one, its in there if not (its and place)]
+        candidates = [(project, _place_key(project)) for project in self._named[key_of(line.text("name"))]]
+        return [one for one, its in candidates if its in spellings] or [
+            one for one, its in candidates if not (its and place)
+        ]
 
     def namesakes(self, line: Line) -> list[Item[Project]]:
-        """Return the projects of a line's name, wherever they are, but for those of another office than it names."""
-        named = self._named[key_of(line.text("name"))]
-        office = self._around.office(line.text("unit")) if named and line.text("unit") else None
-        leads = ({its.unit for its in one.body.parties if its.part is Part.LEADS and its.unit} for one in named)
-        return [one for one, its in zip(named, leads, strict=True) if not (office and its) or office in its]
+        """Return the projects with a row's name in any place, unless a different office leads them."""
+        projects = self._named[key_of(line.text("name"))]
+        office = self._around.office(line.text("unit")) if projects and line.text("unit") else None
+        leads = (
+            {party.unit for party in project.body.parties if party.part is Part.LEADS and party.unit}
+            for project in projects
+        )
+        return [
+            project
+            for project, lead_offices in zip(projects, leads, strict=True)
+            if not (office and lead_offices) or office in lead_offices
+        ]
 
-    def renamed(self, line: Line, but: Collection[str]) -> Iterator[Item[Project]]:
-        """Yield the projects of a line's place and office that have a like name, or its money in several years.
+    def renamed(self, line: Line, excluded_uids: Collection[str]) -> Iterator[Item[Project]]:
+        """Yield the projects that a row may have renamed.
+
+        These have the row's place and office, and either a similar name or the same amounts in several years.
 
         Without a place, a similar name counts only together with the same money.
         """
         money, name = asked_by_year(line.of_years(MONEY)), line.text("name")
         for place in sorted(its for its in self._spellings(line) if its in self._alike):
             bits, near = bits_of(triples_of(name)), chain(self._alike.get((place, money), ()), self._alike[place])
-            free = islice((traits for traits in near if traits[0].uid not in but), _MOST_RANKED)
+            free = islice((traits for traits in near if traits[0].uid not in excluded_uids), _MOST_RANKED)
             there = {
                 one.uid: (len(money & its) > 1, (bits & its_bits).bit_count(), its == money, one)
                 for one, area, its, its_bits in free
@@ -128,35 +152,39 @@ class ProjectLines:
 
     @cached_property
     def _alike(self) -> dict[Hashable, list[_Traits]]:
-        """The projects by place, and by place and money."""
-        found: dict[Hashable, list[_Traits]] = {}
-        for one in self._content.every(Project):
-            area, money = next((its.area for its in one.body.places), None), asked_by_year(self._content.money(one.uid))
-            place, traits = _place_key(one), (one, area, money, bits_of(triples_of(one.body.name)))
+        """The traits of the plan's projects, indexed both by place and by the pair of place and yearly amounts."""
+        index: dict[Hashable, list[_Traits]] = {}
+        for project in self._content.every(Project):
+            area, money = (
+                next((location.area for location in project.body.places), None),
+                asked_by_year(self._content.money(project.uid)),
+            )
+            place, traits = _place_key(project), (project, area, money, bits_of(triples_of(project.body.name)))
             for key in (place, (place, money)):
-                found.setdefault(key, []).append(traits)
-        return found
+                index.setdefault(key, []).append(traits)
+        return index
 
     def _spellings(self, line: Line) -> set[str]:
+        """Return the matching keys of a row's place, as typed and as the register spells it."""
         return {key_of(line.text("place")), key_of(self._around.spelt(line.text("place")))}
 
     def outcome(self, line: Line, known: Item[Project] | None) -> Outcome:
-        """Return what a line does to a project, or makes as a new one."""
+        """Return the changes that a row makes to an existing project, or the new project that it creates."""
         project = known or Item(uid=new_uid(), body=Project())
         outcome = Outcome(project.uid, project_cells(self._content, known) if known else {})
         body, parent = project.body, project.parent
-        if (named := line.text("set")) and key_of(named) != key_of(str(outcome.before.get("set") or "")):
-            gathering = self._sets.setdefault(key_of(named), Item(uid=new_uid(), body=ProjectSet(name=named)))
-            parent = gathering.uid
-            outcome.items.append(gathering)
+        if (set_name := line.text("set")) and key_of(set_name) != key_of(str(outcome.before.get("set") or "")):
+            project_set = self._sets.setdefault(key_of(set_name), Item(uid=new_uid(), body=ProjectSet(name=set_name)))
+            parent = project_set.uid
+            outcome.items.append(project_set)
             outcome.changed.add("set")
-        for text in ("name", *BRIEF):
-            if line.text(text) and compared(line.text(text)) != compared(getattr(body, text)):
-                said: dict[str, Any] = {text: line.text(text)}
-                body = replace(body, **said)
-                outcome.changed.add(text)
-        for name in _LINKED:
-            body = self._linked(line, name, body, outcome)
+        for field_name in ("name", *BRIEF):
+            if line.text(field_name) and compared(line.text(field_name)) != compared(getattr(body, field_name)):
+                changes: dict[str, Any] = {field_name: line.text(field_name)}
+                body = replace(body, **changes)
+                outcome.changed.add(field_name)
+        for kind in _LINKED:
+            body = self._linked(line, kind, body, outcome)
         body = _with_point(line, self.with_office_and_place(line, body, outcome), outcome)
         activities = self._content.parts(project.uid, Activity)
         body, activity = with_money(line, body, activities, outcome)
@@ -168,116 +196,154 @@ class ProjectLines:
         return outcome
 
     def with_office_and_place(self, line: Line, body: B, outcome: Outcome) -> B:
-        """Return a project or an activity with the offices and places that a line names."""
+        """Return a project or an activity with the offices and places that a row names."""
         return self._placed(line, self._led(line, body, outcome), outcome)
 
-    def _linked(self, line: Line, name: Kind, body: Project, outcome: Outcome) -> Project:
-        had = [link for link in body.links if link.kind is name]
+    def _linked(self, line: Line, kind: Kind, body: Project, outcome: Outcome) -> Project:
+        """Return the project with the links of one kind that a row names."""
+        old_links = [link for link in body.links if link.kind is kind]
 
-        def link(typed: str, known: Link | None) -> Link:
-            if known is not None and known.uid in self._content.items:
-                return known
-            found, is_guessed = self._names[name].find(typed)
-            if found is None and name is Kind.PROGRAMME and Kind.GUIDELINE not in line.cells:
-                found, is_guessed = self._names[Kind.GUIDELINE].find(typed)
-            if found is None:
-                if name is not Kind.INDICATOR and name not in self.lacking:  # an indicator is the project's own
-                    outcome.doubts[name] = (Doubt.KEPT_AS_TYPED, "")
-                return known or Link(kind=name, typed=typed)
-            same, guess = (
-                next((one for one in had if one.uid == found.uid), None),
-                Guess(name, typed, found.uid, found.body.name),
+        def resolve_link(typed: str, existing: Link | None) -> Link:
+            if existing is not None and existing.uid in self._content.items:
+                return existing
+            target, is_guessed = self._names[kind].find(typed)
+            if target is None and kind is Kind.PROGRAMME and Kind.GUIDELINE not in line.cells:
+                target, is_guessed = self._names[Kind.GUIDELINE].find(typed)
+            if target is None:
+                # an unmatched indicator belongs to the project
+                if kind is not Kind.INDICATOR and kind not in self.lacking:
+                    outcome.doubts[kind] = (Doubt.KEPT_AS_TYPED, "")
+                return existing or Link(kind=kind, typed=typed)
+            same_link, guess = (
+                next((one for one in old_links if one.uid == target.uid), None),
+                Guess(kind, typed, target.uid, target.body.name),
             )
-            if is_guessed and same is None and not outcome.accepts(guess, self._confirmed):
-                return known or Link(kind=name, typed=typed)
-            return same or Link(kind=found.body.kind, uid=found.uid, typed=typed, reason=known.reason if known else "")
+            if is_guessed and same_link is None and not outcome.accepts(guess, self._confirmed):
+                return existing or Link(kind=kind, typed=typed)
+            return same_link or Link(
+                kind=target.body.kind, uid=target.uid, typed=typed, reason=existing.reason if existing else ""
+            )
 
-        links = _listed(line, name, had, lambda one: (_link_name(self._content, one), one.typed), link, outcome=outcome)
-        others = [one for one in body.links if one not in had]
+        links = _listed(
+            line,
+            kind,
+            old_links,
+            lambda one: (_link_name(self._content, one), one.typed),
+            resolve_link,
+            outcome=outcome,
+        )
+        others = [one for one in body.links if one not in old_links]
         served = {one.uid for one in others if one.uid}
         return (
-            body if links == had else replace(body, links=(*others, *(one for one in links if one.uid not in served)))
+            body
+            if links == old_links
+            else replace(body, links=(*others, *(one for one in links if one.uid not in served)))
         )
 
     def _led(self, line: Line, body: B, outcome: Outcome) -> B:
-        had: list[Party] = [party for party in body.parties if party.part is Part.LEADS]
+        old_leads: list[Party] = [party for party in body.parties if party.part is Part.LEADS]
 
-        def party(typed: str, known: Party | None) -> Party:
-            found = known if known and known.unit else Party(name=typed, unit=self._around.office(typed))
-            if found.unit is None:
+        def resolve_party(typed: str, existing: Party | None) -> Party:
+            resolved = existing if existing and existing.unit else Party(name=typed, unit=self._around.office(typed))
+            if resolved.unit is None:
                 outcome.doubts["unit"] = (Doubt.KEPT_AS_TYPED, "")
-                return known or found
-            return next((one for one in had if one.unit == found.unit), found)
+                return existing or resolved
+            return next((lead for lead in old_leads if lead.unit == resolved.unit), resolved)
 
-        leads: list[Party] = _listed(line, "unit", had, lambda one: (_party_name(one),), party, outcome=outcome)
+        leads: list[Party] = _listed(
+            line, "unit", old_leads, lambda lead: (_party_name(lead),), resolve_party, outcome=outcome
+        )
         return (
-            body if leads == had else replace(body, parties=(*leads, *(one for one in body.parties if one not in had)))
+            body
+            if leads == old_leads
+            else replace(body, parties=(*leads, *(one for one in body.parties if one not in old_leads)))
         )
 
     def _placed(self, line: Line, body: B, outcome: Outcome) -> B:
-        def place(typed: str, known: Place | None) -> Place:
-            if known is not None and known.area:
-                return known
-            found, doubt = self._around.place(typed)
-            found = replace(found, text=self._around.spelt(typed))
-            same = next((one for one in body.places if (one.text, one.area) == (found.text, found.area)), None)
-            guess = Guess("place", typed, found.area, found.area) if doubt and found.area and same is None else None
+        def resolve_place(typed: str, existing: Place | None) -> Place:
+            if existing is not None and existing.area:
+                return existing
+            resolved, doubt = self._around.place(typed)
+            resolved = replace(resolved, text=self._around.spelt(typed))
+            same_place = next(
+                (
+                    old_place
+                    for old_place in body.places
+                    if (old_place.text, old_place.area) == (resolved.text, resolved.area)
+                ),
+                None,
+            )
+            guess = (
+                Guess("place", typed, resolved.area, resolved.area)
+                if doubt and resolved.area and same_place is None
+                else None
+            )
             if doubt is Code.UNKNOWN_AREA:
                 outcome.doubts["place"] = (Doubt.KEPT_AS_TYPED, "")
             elif guess and not outcome.accepts(guess, self._confirmed):
-                return known or self._around.sure_place(typed)
-            return replace(known, text=found.text, area=found.area) if known is not None else same or found
+                return existing or self._around.sure_place(typed)
+            return (
+                replace(existing, text=resolved.text, area=resolved.area)
+                if existing is not None
+                else same_place or resolved
+            )
 
-        places = _listed(line, "place", body.places, lambda one: (place_name(one),), place, outcome=outcome)
-        if not places and line.area:  # its name says where it is
+        places = _listed(
+            line, "place", body.places, lambda old_place: (place_name(old_place),), resolve_place, outcome=outcome
+        )
+        if not places and line.area:  # the area comes from the project's name
             places = [Place(area=line.area)]
             outcome.changed.add("place")
         return replace(body, places=tuple(places))
 
 
 def _place_key(project: Item[Project]) -> str:
-    return key_of(" ".join(one.text for one in project.body.places))
+    return key_of(" ".join(place.text for place in project.body.places))
 
 
 def _with_point(line: Line, body: Project, outcome: Outcome) -> Project:
-    """Give the coordinates of a line to the first place of its project."""
+    """Return the project with the row's coordinates set on its first place."""
     if not line.text(POINT):
         return body
-    first, point = next(iter(body.places), Place()), read_point(line.text(POINT))
-    outcome.before = {**outcome.before, POINT: point_words(first)}
+    first_place, point = next(iter(body.places), Place()), read_point(line.text(POINT))
+    outcome.before = {**outcome.before, POINT: point_words(first_place)}
     if point is None:
         outcome.doubts[POINT] = (Doubt.NO_POINT, "")
-    if point is None or point == (first.latitude, first.longitude):
+    if point is None or point == (first_place.latitude, first_place.longitude):
         return body
     outcome.changed.add(POINT)
-    return replace(body, places=(replace(first, latitude=point[0], longitude=point[1]), *body.places[1:]))
+    return replace(body, places=(replace(first_place, latitude=point[0], longitude=point[1]), *body.places[1:]))
 
 
 def _listed(
     line: Line,
     name: str,
-    had: Sequence[T],
-    called: Callable[[T], Sequence[str]],
-    make: Callable[[str, T | None], T],
+    old_entries: Sequence[T],
+    names_of: Callable[[T], Sequence[str]],
+    resolve: Callable[[str, T | None], T],
     *,
     outcome: Outcome,
 ) -> list[T]:
-    """Return what a cell lists, a name a line; `make` gets the one that had it already. An empty cell keeps all.
+    """Return the links, offices or places that a cell lists, one name on each line.
 
-    So does a cell of an office's list that names nothing new; only in a workbook of ours is a name taken out.
+    `resolve` receives each name and the existing entry with that name, if any. An empty cell keeps all entries. So does
+    a cell in an office's own list that has no new name. Leaving a name out is enough to remove it only in an exported
+    workbook.
     """
     text = line.text(name)
     if not text:
-        return list(had)
-    known = {key_of(typed): one for one in had for typed in called(one) if typed}
-    is_known = line.uid is None and all(key_of(typed) in known for typed in text.split("\n"))
-    if is_known or compared(text) == compared(outcome.before.get(name)):
-        listed = [make(called(one)[0], one) if called(one)[0] else one for one in had]
+        return list(old_entries)
+    entries_by_name = {key_of(typed): entry for entry in old_entries for typed in names_of(entry) if typed}
+    has_no_new_name = line.uid is None and all(key_of(typed) in entries_by_name for typed in text.split("\n"))
+    if has_no_new_name or compared(text) == compared(outcome.before.get(name)):
+        entries = [resolve(names_of(entry)[0], entry) if names_of(entry)[0] else entry for entry in old_entries]
     else:
-        listed = [make(typed, known.get(key_of(typed))) for typed in map(str.strip, text.split("\n")) if typed]
-    if listed != list(had):
+        entries = [
+            resolve(typed, entries_by_name.get(key_of(typed))) for typed in map(str.strip, text.split("\n")) if typed
+        ]
+    if entries != list(old_entries):
         outcome.changed.add(name)
-    return listed
+    return entries
 
 
 def _link_name(content: Content, link: Link) -> str:

@@ -1,4 +1,7 @@
-"""The stamp on each line of a workbook of ours: on return it tells which cells were changed there, and which here."""
+"""Stamps each row of an exported workbook with hashes of its cells.
+
+When the workbook is imported again, the stamp shows which cells changed in the file and which in the plan.
+"""
 
 from __future__ import annotations
 
@@ -16,57 +19,72 @@ _CELL: Final = _NAME + _VALUE
 
 
 def stamp_of(cells: Mapping[str, Value]) -> str:
-    """Return the mark of a whole line, and behind a point those of its cells."""
-    said = {name: text for name, value in cells.items() if (text := compared(value))}
-    marks = sorted(_mark(name, _NAME) + _mark(text, _VALUE) for name, text in said.items())
-    return f"v{_mark(dumps(said), _ROW)}.{''.join(marks)}"
+    """Return a row's stamp, which is the hash of the whole row, a full stop and the hashes of its cells."""
+    texts = {name: text for name, value in cells.items() if (text := compared(value))}
+    cell_hashes = sorted(_mark(name, _NAME) + _mark(text, _VALUE) for name, text in texts.items())
+    return f"v{_mark(dumps(texts), _ROW)}.{''.join(cell_hashes)}"
 
 
 def is_as_stamped(cells: Mapping[str, Value], stamp: str) -> bool:
-    """Tell whether a line says what it said when it went out."""
+    """Return whether a row is unchanged since it was exported."""
     return stamp_of(cells).partition(".")[0] == stamp.partition(".")[0]
 
 
 def changed_since(cells: Mapping[str, Value], stamp: str, names: Mapping[str, object]) -> set[str]:
-    """Return those of some cells that have changed since; all, where the stamp knows only the whole line."""
+    """Return which of the named cells have changed since the export.
+
+    If the stamp has only the hash of the whole row, any change counts as a change to all of them.
+    """
     if "." not in stamp:
         return set() if is_as_stamped(cells, stamp) else set(names)
-    had = _cell_marks(stamp)
+    exported_hashes = _cell_marks(stamp)
     texts = {name: compared(cells.get(name)) for name in names}
-    return {name for name, text in texts.items() if had.get(_mark(name, _NAME), "") != (text and _mark(text, _VALUE))}
+    return {
+        name
+        for name, text in texts.items()
+        if exported_hashes.get(_mark(name, _NAME), "") != (text and _mark(text, _VALUE))
+    }
 
 
-def caught_up(line: Line, present: Mapping[str, Value]) -> Line:
-    """Return a line whose untouched cells say what the plan says now; an untouched sum follows its years."""
-    touched = changed_since(line.cells, line.stamp, line.cells)
-    cells = {name: value if name in touched else present.get(name) for name, value in line.cells.items()}
-    if TOTAL in cells and _is_sum(present) and (TOTAL not in touched or _is_sum(line.cells)):
+def caught_up(line: Line, plan_cells: Mapping[str, Value]) -> Line:
+    """Return the row with the plan's current values in the cells that were not edited in the file.
+
+    A total that is only the sum of the years is cleared, so that it follows the yearly amounts.
+    """
+    edited = changed_since(line.cells, line.stamp, line.cells)
+    cells = {name: value if name in edited else plan_cells.get(name) for name, value in line.cells.items()}
+    if TOTAL in cells and _is_sum(plan_cells) and (TOTAL not in edited or _is_sum(line.cells)):
         cells[TOTAL] = None
     return replace(line, cells=cells)
 
 
-def conflicting_years(line: Line, present: Mapping[str, Value]) -> dict[str, Value]:
-    """Return the line's amounts for all years if they cannot be merged with the plan's year by year."""
-    had = _cell_marks(line.stamp)
-    years = (name for name in (*line.cells, *present) if name.startswith(f"{MONEY}."))
-    names = [name for name in years if name in line.cells or _mark(name, _NAME) not in had]  # not deleted columns
-    base = {name: had.get(_mark(name, _NAME)) for name in names}
-    yours, theirs = (
+def conflicting_years(line: Line, plan_cells: Mapping[str, Value]) -> dict[str, Value]:
+    """Return the row's amounts for all years if they cannot be merged with the plan's year by year."""
+    exported_hashes = _cell_marks(line.stamp)
+    years = (name for name in (*line.cells, *plan_cells) if name.startswith(f"{MONEY}."))
+    names = [
+        name for name in years if name in line.cells or _mark(name, _NAME) not in exported_hashes
+    ]  # not deleted columns
+    base = {name: exported_hashes.get(_mark(name, _NAME)) for name in names}
+    file_hashes, plan_hashes = (
         {name: _mark(text, _VALUE) for name in names if (text := compared(side.get(name)))}
-        for side in (line.cells, present)
+        for side in (line.cells, plan_cells)
     )
-    return {name: line.cells.get(name) for name in names} if years_conflict(base, yours, theirs) else {}
+    return {name: line.cells.get(name) for name in names} if years_conflict(base, file_hashes, plan_hashes) else {}
 
 
 def _cell_marks(stamp: str) -> dict[str, str]:
-    marks = stamp.partition(".")[2]
-    return {marks[at : at + _NAME]: marks[at + _NAME : at + _CELL] for at in range(0, len(marks), _CELL)}
+    """Return the hashes of the cell values in a stamp, keyed by the hash of the cell name."""
+    hashes = stamp.partition(".")[2]
+    return {
+        hashes[start : start + _NAME]: hashes[start + _NAME : start + _CELL] for start in range(0, len(hashes), _CELL)
+    }
 
 
 def _is_sum(cells: Mapping[str, Value]) -> bool:
-    years = (one for name, one in cells.items() if name.startswith(f"{MONEY}.") and isinstance(one, int))
-    return (cells.get(TOTAL) or 0) == sum(years)
+    amounts = (amount for name, amount in cells.items() if name.startswith(f"{MONEY}.") and isinstance(amount, int))
+    return (cells.get(TOTAL) or 0) == sum(amounts)
 
 
-def _mark(text: str, signs: int) -> str:
-    return hashlib.sha256(text.encode()).hexdigest()[:signs]
+def _mark(text: str, length: int) -> str:
+    return hashlib.sha256(text.encode()).hexdigest()[:length]

@@ -1,6 +1,6 @@
 """The workbook in which projects, indicators and activities are exported and imported again.
 
-Each line carries its uid and a stamp of its cells, by which it is known on return who has changed it.
+Each row carries its uid and a stamp of its cells. On import, the stamp shows whether the file or the plan changed.
 """
 
 from __future__ import annotations
@@ -64,116 +64,162 @@ _CHOSEN: Final[Mapping[str, type[Body]]] = {
 }
 _HEADINGS: Final[Mapping[ListKind, Mapping[str, str]]] = {
     ListKind.PROJECTS: {
-        "set": "ชุดโครงการ", "name": "ชื่อโครงการ", "issue": "ประเด็นการพัฒนา", "programme": "แผนงาน",
-        "indicator": "ตัวชี้วัด", "unit": "หน่วยงานรับผิดชอบ", "place": "พื้นที่ดำเนินการ", "source": "แหล่งงบประมาณ",
-        MONEY: "งบประมาณ (บาท) พ.ศ.", TOTAL: "รวม (บาท)",
-        "guideline": "แนวทางการพัฒนา", "reason": "หลักการและเหตุผล", "objectives": "วัตถุประสงค์", "output": "ผลผลิต",
-        "outcome": "ผลลัพธ์", "target_group": "กลุ่มเป้าหมาย", POINT: "พิกัด", **_OURS,
+        "set": "ชุดโครงการ",
+        "name": "ชื่อโครงการ",
+        "issue": "ประเด็นการพัฒนา",
+        "programme": "แผนงาน",
+        "indicator": "ตัวชี้วัด",
+        "unit": "หน่วยงานรับผิดชอบ",
+        "place": "พื้นที่ดำเนินการ",
+        "source": "แหล่งงบประมาณ",
+        MONEY: "งบประมาณ (บาท) พ.ศ.",
+        TOTAL: "รวม (บาท)",
+        "guideline": "แนวทางการพัฒนา",
+        "reason": "หลักการและเหตุผล",
+        "objectives": "วัตถุประสงค์",
+        "output": "ผลผลิต",
+        "outcome": "ผลลัพธ์",
+        "target_group": "กลุ่มเป้าหมาย",
+        POINT: "พิกัด",
+        **_OURS,
     },
     ListKind.INDICATORS: {
-        "measure": "ชื่อตัวชี้วัด", "unit": "หน่วยนับ", "place": "พื้นที่", VALUES: "ค่าจริง พ.ศ.",
-        TARGETS: "ค่าเป้าหมาย พ.ศ.", **_OURS,
+        "measure": "ชื่อตัวชี้วัด",
+        "unit": "หน่วยนับ",
+        "place": "พื้นที่",
+        VALUES: "ค่าจริง พ.ศ.",
+        TARGETS: "ค่าเป้าหมาย พ.ศ.",
+        **_OURS,
     },
     ListKind.ACTIVITIES: {
-        PROJECT: "โครงการ", "name": "ชื่อกิจกรรม", "unit": "หน่วยงานรับผิดชอบ", "place": "พื้นที่ดำเนินการ",
-        "source": "แหล่งงบประมาณ", "expense": "งบรายจ่าย", MONEY: "งบประมาณ (บาท) พ.ศ.", **_OURS,
+        PROJECT: "โครงการ",
+        "name": "ชื่อกิจกรรม",
+        "unit": "หน่วยงานรับผิดชอบ",
+        "place": "พื้นที่ดำเนินการ",
+        "source": "แหล่งงบประมาณ",
+        "expense": "งบรายจ่าย",
+        MONEY: "งบประมาณ (บาท) พ.ศ.",
+        **_OURS,
     },
-}  # fmt: skip
+}
 _YEARLY: Final = (MONEY, VALUES, TARGETS)
 _MOST_DIGITS: Final = 15
-"""That a spreadsheet keeps of a number."""
+"""The number of significant digits that a spreadsheet keeps."""
 
 
 @dataclass(frozen=True, slots=True)
 class Table:
-    """One sheet, to be written; money is in baht."""
+    """A sheet to export. Amounts are in baht."""
 
     name: str
     headings: Sequence[str]
     rows: Sequence[Sequence[Value]]
-    locked: Collection[int] = ()  # columns, from 0
-    offered: Mapping[int, str] = field(default_factory=dict)  # by column, the formula of its list
+    locked: Collection[int] = ()  # zero-based indexes of the read-only columns
+    offered: Mapping[int, str] = field(default_factory=dict)  # the formula of each column's drop-down list
 
 
 def tables_of(content: Content, *, only: Collection[str] | None = None, offices: Sequence[str] = ()) -> list[Table]:
-    """Return the projects, indicators and activities of a plan, or `only` some, and the names to choose from."""
+    """Return the sheets for a plan's projects, indicators, activities and drop-down choices.
+
+    `only` limits the export to the projects and indicators with those uids.
+    """
     uids = content.items if only is None else only
-    projects = {one.uid: project_cells(content, one) for one in content.every(Project) if one.uid in uids}
-    indicators = {one.uid: indicator_cells(one) for one in content.every(Indicator) if one.uid in uids}
-    activities = {one.uid: activity_cells(content, one) for one in content.every(Activity) if one.parent in projects}
+    projects = {
+        project.uid: project_cells(content, project) for project in content.every(Project) if project.uid in uids
+    }
+    indicators = {
+        indicator.uid: indicator_cells(indicator) for indicator in content.every(Indicator) if indicator.uid in uids
+    }
+    activities = {
+        activity.uid: activity_cells(content, activity)
+        for activity in content.every(Activity)
+        if activity.parent in projects
+    }
     names = {
-        name: [one.body.name for one in content.every(kind) if one.body.name and is_of_the_plan(content, one)]
+        name: [
+            content_object.body.name
+            for content_object in content.every(kind)
+            if content_object.body.name and is_of_the_plan(content, content_object)
+        ]
         for name, kind in _CHOSEN.items()
     } | {"unit": list(offices)}
-    lists = {
-        name: f"'{_CHOICES}'!${letters(at)}$2:${letters(at)}${len(its) + 1}"
-        for at, (name, its) in enumerate(names.items())
-        if its
+    dropdowns = {
+        name: f"'{_CHOICES}'!${letters(column)}$2:${letters(column)}${len(options) + 1}"
+        for column, (name, options) in enumerate(names.items())
+        if options
     }
     headings = [_HEADINGS[ListKind.PROJECTS][name] for name in names]
     return [
-        _table(ListKind.PROJECTS, projects, content, lists),
+        _table(ListKind.PROJECTS, projects, content, dropdowns),
         _table(ListKind.INDICATORS, indicators, content, {}),
         Table(_CHOICES, headings, list(zip_longest(*names.values())), locked=range(len(names))),
-        _table(ListKind.ACTIVITIES, activities, content, lists),
+        _table(ListKind.ACTIVITIES, activities, content, dropdowns),
     ]
 
 
-def returned_tables(left: Sequence[tuple[Line, str]], *, heading: str) -> list[Table]:
-    """Return lines as they came, each with its reasons under a heading; mended, the workbook can be sent again."""
+def returned_tables(rejected_rows: Sequence[tuple[Line, str]], *, heading: str) -> list[Table]:
+    """Return sheets with the rejected rows as they were submitted, and the reasons under `heading`.
+
+    The sender can fix the rows and import the workbook again.
+    """
     tables = []
     for kind in ListKind:
-        own = [(line, reasons) for line, reasons in left if line.kind is kind]
-        columns = _columns(kind, {name for line, _reasons in own for name in line.cells})
-        whole = (({**line.cells, _UID: line.uid, _STAMP: line.stamp}, reasons) for line, reasons in own)
-        rows = [[reasons, *(_written(cells.get(name)) for name in columns)] for cells, reasons in whole]
+        rows_of_kind = [(line, reasons) for line, reasons in rejected_rows if line.kind is kind]
+        columns = _columns(kind, {name for line, _reasons in rows_of_kind for name in line.cells})
+        stamped_rows = (({**line.cells, _UID: line.uid, _STAMP: line.stamp}, reasons) for line, reasons in rows_of_kind)
+        rows = [[reasons, *(_written(cells.get(name)) for name in columns)] for cells, reasons in stamped_rows]
         tables += [Table(_SHEETS[kind], [heading, *columns.values()], rows)] if rows else []
     return tables
 
 
 def is_ours(opened: Opened) -> bool:
-    """Tell whether a file is a workbook that went out from here."""
+    """Return whether a file is a workbook that this application exported."""
     return any(_kind_of(sheet) for sheet in opened.sheets if sheet.rows)
 
 
 def read_workbook(opened: Opened) -> Listed:
-    """Return the lines of an exported workbook, without the activities that nobody has edited or copied."""
+    """Return the rows of an exported workbook, without the activities that nobody has edited or copied."""
     kinds = [(sheet, _kind_of(sheet)) for sheet in opened.sheets if sheet.rows and sheet.name != _CHOICES]
     findings = [Finding(code=Code.HIDDEN_SHEET, sheet=name) for name in opened.hidden]
     findings += [Finding(code=Code.SHEET_UNUSED, sheet=sheet.name) for sheet, kind in kinds if kind is None]
     lines = [line for sheet, kind in kinds if kind for line in _lines(sheet, kind, findings)]
-    uses = Counter(line.uid for line in lines if line.uid and line.kind is ListKind.ACTIVITIES)
+    activity_counts = Counter(line.uid for line in lines if line.uid and line.kind is ListKind.ACTIVITIES)
     return Listed(
-        [one for one in lines if uses[one.uid or ""] != 1 or not is_as_stamped(one.cells, one.stamp)], findings
+        [line for line in lines if activity_counts[line.uid or ""] != 1 or not is_as_stamped(line.cells, line.stamp)],
+        findings,
     )
 
 
 def _table(
-    kind: ListKind, lines: Mapping[str, Mapping[str, Value]], content: Content, lists: Mapping[str, str]
+    kind: ListKind, lines: Mapping[str, Mapping[str, Value]], content: Content, dropdowns: Mapping[str, str]
 ) -> Table:
-    used = {name for cells in lines.values() for name in cells}
-    used |= {f"{name}.{year}" for name in (MONEY, TARGETS) for year in content.frame.years}
-    columns = _columns(kind, used)
-    whole = ({**cells, _UID: uid, _STAMP: stamp_of(cells)} for uid, cells in lines.items())
-    rows = [[_written(cells.get(name)) for name in columns] for cells in whole]
-    lists = {**lists, REMOVE: f'"{REMOVING[0]}"'}
-    locked = [at for at, name in enumerate(columns) if name in (_UID, _STAMP)]
-    offered = {at: lists[name] for at, name in enumerate(columns) if name in lists}
-    return Table(_SHEETS[kind], list(columns.values()), rows, locked, offered)
+    used_fields = {name for cells in lines.values() for name in cells}
+    used_fields |= {f"{name}.{year}" for name in (MONEY, TARGETS) for year in content.frame.years}
+    columns = _columns(kind, used_fields)
+    stamped_rows = ({**cells, _UID: uid, _STAMP: stamp_of(cells)} for uid, cells in lines.items())
+    rows = [[_written(cells.get(name)) for name in columns] for cells in stamped_rows]
+    dropdowns = {**dropdowns, REMOVE: f'"{REMOVING[0]}"'}
+    locked = [column for column, name in enumerate(columns) if name in (_UID, _STAMP)]
+    column_dropdowns = {column: dropdowns[name] for column, name in enumerate(columns) if name in dropdowns}
+    return Table(_SHEETS[kind], list(columns.values()), rows, locked, column_dropdowns)
 
 
-def _columns(kind: ListKind, used: Collection[str]) -> dict[str, str]:
+def _columns(kind: ListKind, used_fields: Collection[str]) -> dict[str, str]:
+    """Return a sheet's headings by field name, with a column for each year in use."""
     columns: dict[str, str] = {}
     for name, heading in _HEADINGS[kind].items():
-        if name == POINT and name not in used:
+        if name == POINT and name not in used_fields:
             continue
-        years = sorted(int(year) for one in used if (year := one.removeprefix(f"{name}.")).isdecimal())
-        of_years = {f"{name}.{year}": f"{heading} {to_buddhist_year(year)}" for year in years}
-        columns |= of_years if name in _YEARLY else {name: heading}
+        years = sorted(
+            int(year) for field_name in used_fields if (year := field_name.removeprefix(f"{name}.")).isdecimal()
+        )
+        year_columns = {f"{name}.{year}": f"{heading} {to_buddhist_year(year)}" for year in years}
+        columns |= year_columns if name in _YEARLY else {name: heading}
     return columns
 
 
 def _written(value: Value) -> Value:
+    """Convert a value for a spreadsheet. Satang become baht, and a number with too many digits becomes text."""
     number = to_baht(value) if isinstance(value, int) else value
     if isinstance(number, Decimal) and len(number.normalize().as_tuple().digits) > _MOST_DIGITS:
         return f"{number:f}"
@@ -181,16 +227,20 @@ def _written(value: Value) -> Value:
 
 
 def _kind_of(sheet: Sheet) -> ListKind | None:
-    said = {canonical(shown(value)) for value in sheet.rows[0].values}
-    named = {ListKind.PROJECTS: "name", ListKind.INDICATORS: "measure", ListKind.ACTIVITIES: "name"}
-    return next((kind for kind, name in named.items() if {_OURS[_UID], _HEADINGS[kind][name]} <= said), None)
+    headings = {canonical(shown(value)) for value in sheet.rows[0].values}
+    name_fields = {ListKind.PROJECTS: "name", ListKind.INDICATORS: "measure", ListKind.ACTIVITIES: "name"}
+    return next((kind for kind, name in name_fields.items() if {_OURS[_UID], _HEADINGS[kind][name]} <= headings), None)
 
 
 def _field_of(kind: ListKind, heading: str) -> str | None:
-    for name, called in _HEADINGS[kind].items():
-        if name not in _YEARLY and heading == called:
+    for name, expected_heading in _HEADINGS[kind].items():
+        if name not in _YEARLY and heading == expected_heading:
             return name
-        if name in _YEARLY and heading.startswith(called) and (year := read_year(heading.removeprefix(called))):
+        if (
+            name in _YEARLY
+            and heading.startswith(expected_heading)
+            and (year := read_year(heading.removeprefix(expected_heading)))
+        ):
             return f"{name}.{year}"
     return None
 
@@ -198,28 +248,33 @@ def _field_of(kind: ListKind, heading: str) -> str | None:
 def _lines(sheet: Sheet, kind: ListKind, findings: list[Finding]) -> Iterator[Line]:
     sheet = prepare_exported(sheet, findings)
     columns: dict[str, int] = {}
-    for at, heading in enumerate(canonical(shown(value)) for value in sheet.rows[0].values):
+    for index, heading in enumerate(canonical(shown(value)) for value in sheet.rows[0].values):
         if (name := _field_of(kind, heading)) and name not in columns:
-            columns[name] = at
+            columns[name] = index
         elif heading:
-            findings.append(Finding(code=Code.COLUMN_UNUSED, sheet=sheet.name, column=letters(at), text=heading))
+            findings.append(Finding(code=Code.COLUMN_UNUSED, sheet=sheet.name, column=letters(index), text=heading))
     for row, column in sheet.uncomputed:
         findings.append(Finding(code=Code.UNCOMPUTED, at=Place(sheet.name, row), text=f"{letters(column)}{row}"))
-    unknown = set(sheet.uncomputed)
-    for row_of in sheet.rows[1:]:
+    uncomputed_cells = set(sheet.uncomputed)
+    for sheet_row in sheet.rows[1:]:
         cells: dict[str, Value] = {}
-        written: dict[str, str] = {}
-        for name, at in columns.items():
-            value = in_unit(row_of.values[at], 1) if at < len(row_of.values) else None
-            if (row_of.number, at) in unknown:
+        raw_numbers: dict[str, str] = {}
+        for name, index in columns.items():
+            value = in_unit(sheet_row.values[index], 1) if index < len(sheet_row.values) else None
+            if (sheet_row.number, index) in uncomputed_cells:
                 continue
             if name.partition(".")[0] not in (*_YEARLY, TOTAL):
                 cells[name] = shown(value).strip()
             else:
                 number = read_number(value) if kind is ListKind.INDICATORS else read_money(value)
-                written[name] = shown(value)
+                raw_numbers[name] = shown(value)
                 cells[name] = number if number is not None or says_nothing(value) else shown(value)
         uid, stamp = (str(cells.pop(name, "")) for name in (_UID, _STAMP))
         yield Line(
-            kind=kind, at=Place(sheet.name, row_of.number), cells=cells, uid=uid or None, stamp=stamp, written=written
+            kind=kind,
+            at=Place(sheet.name, sheet_row.number),
+            cells=cells,
+            uid=uid or None,
+            stamp=stamp,
+            written=raw_numbers,
         )

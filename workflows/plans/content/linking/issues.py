@@ -82,14 +82,14 @@ def _with_named_issues(content: Content) -> Content:
 def _unambiguous(names: Iterable[str]) -> list[str]:
     """Leave out the names that list several issues, and a bare number that several titles share."""
     titles: defaultdict[int | None, set[str]] = defaultdict(set)
-    single = []
+    single_issue_names = []
     for name in names:
         number, rest = split_number(name)
         if number is None or not _FURTHER_NUMBER.search(rest):
-            single.append((name, number, rest))
+            single_issue_names.append((name, number, rest))
             if rest:
                 titles[number].add(title_key(name))
-    return [name for name, number, rest in single if rest or len(titles[number]) <= 1]
+    return [name for name, number, rest in single_issue_names if rest or len(titles[number]) <= 1]
 
 
 def _is_typed(link: Link) -> bool:

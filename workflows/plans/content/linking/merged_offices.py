@@ -20,30 +20,34 @@ def merges_around(session: Session, unit: str) -> list[tuple[Unit, Unit]]:
     remaining = aliased(Unit)
     merges = select(Unit, remaining).join(remaining, remaining.code == Unit.merged_into)
     merges = merges.where(Unit.parent.in_(provinces_around(unit))).order_by(Unit.code)
-    return [(duplicate, kept) for duplicate, kept in session.execute(merges)]
+    return [(duplicate, remaining_office) for duplicate, remaining_office in session.execute(merges)]
 
 
 def with_merged_offices(session: Session, content: Content) -> Content:
     """Return the content with the name and code of the remaining office wherever it names a duplicate."""
-    for duplicate, kept in merges_around(session, content.frame.unit):
-        if changed := {item.uid: item for item in merged_items(content, duplicate, kept)}:
+    for duplicate, remaining_office in merges_around(session, content.frame.unit):
+        if changed := {item.uid: item for item in merged_items(content, duplicate, remaining_office)}:
             content = content.saying(changed)
     return content
 
 
-def merged_items(content: Content, duplicate: Unit, kept: Unit) -> Iterator[Item[Body]]:
+def merged_items(content: Content, duplicate: Unit, remaining_office: Unit) -> Iterator[Item[Body]]:
     """Yield the projects, activities and indicators that name a duplicate, as they are after the merge."""
 
     def is_duplicate(party: Party) -> bool:
-        return party.unit == duplicate.code or (party.name == duplicate.name_th and party.unit in {None, kept.code})
+        return party.unit == duplicate.code or (
+            party.name == duplicate.name_th and party.unit in {None, remaining_office.code}
+        )
 
-    def merged(party: Party) -> Party:
-        return replace(party, name=kept.name_th, unit=kept.code) if is_duplicate(party) else party
+    def after_merge(party: Party) -> Party:
+        return (
+            replace(party, name=remaining_office.name_th, unit=remaining_office.code) if is_duplicate(party) else party
+        )
 
     for item in content.items.values():
         body = item.body
         if isinstance(body, Indicator) and body.owner and is_duplicate(body.owner):
-            yield replace(item, body=replace(body, owner=merged(body.owner)))
+            yield replace(item, body=replace(body, owner=after_merge(body.owner)))
         elif isinstance(body, Activity | Project) and any(map(is_duplicate, body.parties)):
-            parties = {(party.unit or party.name, party.part): party for party in map(merged, body.parties)}
+            parties = {(party.unit or party.name, party.part): party for party in map(after_merge, body.parties)}
             yield replace(item, body=replace(body, parties=tuple(parties.values())))

@@ -18,7 +18,7 @@ from workflows.plans.content.objects.name_matching import Surroundings
 def changed_codes(session: Session, unit: str, links: Collection[tuple[str, str]]) -> dict[tuple[str, str], str]:
     """Return the new code for each pair of name and code that needs one. An empty code means no office.
 
-    A renamed office keeps its links, unless the rename was taken back or another office has the former name now.
+    A renamed office keeps its links, unless the rename was undone or another office has the former name now.
     """
     undone, histories, merged = _corrections(session, {code for _name, code in links if code})
     changed = {(name, code): merged[code] for name, code in links if code in merged}
@@ -60,6 +60,7 @@ def _corrections(session: Session, codes: Collection[str]) -> tuple[set[str], di
 
 
 def _has_lost_name(code: str, history: Sequence[str], name: str, *, is_taken: bool) -> bool:
+    """Return whether `name` is a former name that no longer refers to the office."""
     if (province := province_of(code)) is None:
         return False
     keys = [same_name(former, province=provinces()[province].name_th) for former in history]

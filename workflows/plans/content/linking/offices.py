@@ -1,4 +1,7 @@
-"""Links typed office names to the register: a sealed edition while it is read, a draft when the register changes."""
+"""Links typed office names to the register.
+
+A sealed edition is linked each time it is read. A draft is linked when the register changes.
+"""
 
 from __future__ import annotations
 
@@ -65,7 +68,7 @@ def _units(province: str) -> list[str]:
 
 
 def _is_draft(session: Session, document: Document) -> bool:
-    """Tell whether a plan can change without beginning a new edition."""
+    """Return whether a plan can change without beginning a new edition."""
     latest = select(Edition.state).filter_by(document_id=document.id).order_by(Edition.number.desc()).limit(1)
     return document.state not in FINAL_STATES and session.scalar(latest) == EditionState.DRAFT
 

@@ -1,4 +1,4 @@
-"""Finds the edition of the development plan on which a fiscal year rests."""
+"""Finds the edition of the development plan on which a fiscal year is based."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ class Source:
 
 def source_for_year(session: Session, unit: str, year: int) -> Source | None:
     """Return a unit's newest sealed edition that covers a fiscal year (B.E.). Later years' revisions come last."""
-    found = session.execute(
+    row = session.execute(
         select(Document.plan_key, Edition.number, PlanFile.sha256)
         .join(Cycle, Cycle.id == Document.cycle_id)
         .join(Edition, Edition.document_id == Document.id)
@@ -46,4 +46,4 @@ def source_for_year(session: Session, unit: str, year: int) -> Source | None:
         .order_by(Cycle.fiscal_year > year, Cycle.fiscal_year.desc(), Cycle.id.desc(), Edition.number.desc())
         .limit(1)
     ).first()
-    return Source(*found) if found else None
+    return Source(*row) if row else None

@@ -27,7 +27,7 @@ class View(StrEnum):
 
 
 class Result(NamedTuple):
-    """What a query gives: a table or a chart, with its automatic caption and source."""
+    """The table or chart that a query produces, with its automatic caption and source."""
 
     caption: str
     source: str = ""
@@ -39,14 +39,14 @@ UNAVAILABLE: Final = Result("ข้อมูลที่ยังแสดงไ
 
 
 def live_of(query: str, view: str, **parameters: object) -> Live:
-    """Return a query, without its empty parameters."""
-    given = (Parameter(name=name, value=str(value)) for name, value in sorted(parameters.items()) if value)
-    return Live(query=str(query), view=str(view), parameters=tuple(given))
+    """Return the query of a live block, omitting empty parameters."""
+    filled_parameters = (Parameter(name=name, value=str(value)) for name, value in sorted(parameters.items()) if value)
+    return Live(query=str(query), view=str(view), parameters=tuple(filled_parameters))
 
 
 def parameter(live: Live, name: str) -> str:
     """Return a parameter, or an empty string."""
-    return next((one.value for one in live.parameters if one.name == name), "")
+    return next((candidate.value for candidate in live.parameters if candidate.name == name), "")
 
 
 def id_parameter(live: Live, name: str) -> int:
@@ -64,16 +64,16 @@ def text_cell(text: str, align: Align = Align.LEFT, *, bold: bool = False, rowsp
 def number_row(labels: Sequence[str], numbers: Sequence[str], *, bold: bool = False) -> list[Cell]:
     """Return a row of labels followed by right-aligned numbers."""
     return [
-        *(text_cell(one, bold=bold) for one in labels),
-        *(text_cell(one, Align.RIGHT, bold=bold) for one in numbers),
+        *(text_cell(label, bold=bold) for label in labels),
+        *(text_cell(number, Align.RIGHT, bold=bold) for number in numbers),
     ]
 
 
 def number_table(labels: Sequence[str], group: str, columns: Sequence[str], rows: Sequence[Sequence[Cell]]) -> Table:
     """Return a table whose number columns share the heading `group`."""
-    top = [text_cell(one, Align.CENTER, rowspan=2) for one in labels]
+    top = [text_cell(label, Align.CENTER, rowspan=2) for label in labels]
     top.append(text_cell(group, Align.CENTER, colspan=len(columns)))
-    return table_of([top, [text_cell(one, Align.CENTER) for one in columns], *rows], header_rows=2)
+    return table_of([top, [text_cell(heading, Align.CENTER) for heading in columns], *rows], header_rows=2)
 
 
 def period_text(period: str) -> str:

@@ -53,24 +53,24 @@ def data_result(dataset: Dataset, unit: str, live: Live) -> Result:
     if main and calculation:
         dataset = calculated(dataset, main, calculation)
         main = main_series(dataset, unit, main.series_id)
-    if main is None or not (every := compared(dataset, unit, main, live.query)):
+    if main is None or not (all_series := compared(dataset, unit, main, live.query)):
         return UNAVAILABLE
-    view = live.view if live.view in views_for(live.query, unit, len(every)) else View.TABLE
-    series = every[:MAX_ROWS]
+    view = live.view if live.view in views_for(live.query, unit, len(all_series)) else View.TABLE
+    series = all_series[:MAX_ROWS]
     values = list(dataset.values(series))
-    last = parameter(live, "period") or _latest(values, main)
-    periods = sorted({one.period for one in values if one.period <= last})[-_PERIODS.get(view, 1) :]
-    if last not in periods:
+    last_period = parameter(live, "period") or _latest(values, main)
+    periods = sorted({value.period for value in values if value.period <= last_period})[-_PERIODS.get(view, 1) :]
+    if last_period not in periods:
         return UNAVAILABLE
-    shown = {(one.series, one.period): one for one in values if one.period in periods}
-    selection = _Selection(live.query, unit, dataset.description.unit, main, series, periods, shown)
+    visible_values = {(value.series, value.period): value for value in values if value.period in periods}
+    selection = _Selection(live.query, unit, dataset.description.unit, main, series, periods, visible_values)
     caption = f"{dataset.description.title} {selection.scope()} {span_text(periods, main.period_kind)}"
-    sources = [value.source.name for value in shown.values()]
+    sources = [value.source.name for value in visible_values.values()]
     if calculation:  # Each figure lists the sources of all its inputs.
         sources = "; ".join(sources).split("; ")
     notes = [", ".join(dict.fromkeys(sources)), *selection.notes()]
-    if len(every) > len(series):
-        notes.append(f"แสดง {len(series)} จาก {len(every):,} รายการ")
+    if len(all_series) > len(series):
+        notes.append(f"แสดง {len(series)} จาก {len(all_series):,} รายการ")
     if view == View.TABLE:
         return Result(caption, "; ".join(notes), table=selection.table())
     return Result(caption, "; ".join(notes), chart=to_json(selection.chart(view, caption)))
@@ -85,9 +85,11 @@ def _latest(values: Sequence[PublicValue], main: ReleasedSeries) -> str:
 
 @dataclass(frozen=True, slots=True)
 class _Selection:
+    """The series, periods and values that one live block draws."""
+
     query: str
     home: str
-    unit: str  # of measure
+    unit: str  # the unit of measurement
     main: ReleasedSeries
     series: Sequence[ReleasedSeries]
     periods: Sequence[str]
@@ -95,37 +97,41 @@ class _Selection:
 
     def scope(self) -> str:
         if self.query == "groups":
-            columns = (name for one in self.series for name in sorted({*one.dimensions} - {REPEAT}))
+            columns = (name for series in self.series for name in sorted({*series.dimensions} - {REPEAT}))
             # A column code such as "Attribute" does not belong in a Thai caption.
             names = "และ".join(dict.fromkeys("รายการ" if name.isascii() else name for name in columns))
             return f"{self.main.area_name} จำแนกตาม{names or 'รายการ'}"
         return " ".join((*self.main.dimensions.values(), _SCOPES.get(self.query, self.main.area_name)))
 
     def notes(self) -> Iterator[str]:
-        if any(one.status == HIDDEN for one in self.values.values()):
+        if any(value.status == HIDDEN for value in self.values.values()):
             yield "ปกปิดบางค่าเพื่อมิให้ระบุตัวบุคคลได้"
-        for one in self._breaks():
-            yield f"{one.label}เมื่อ {period_text(one.at.isoformat())} ค่าก่อนและหลังจึงเปรียบเทียบกันไม่ได้"
+        for series_break in self._breaks():
+            yield f"{series_break.label}เมื่อ {period_text(series_break.at.isoformat())} ค่าก่อนและหลังจึงเปรียบเทียบกันไม่ได้"
 
     def table(self) -> Table:
         rows = [
-            number_row([self._label(one)], [self._text(one, when) for when in self.periods], bold=self._stands_out(one))
-            for one in self.series
+            number_row(
+                [self._label(series)],
+                [self._text(series, period) for period in self.periods],
+                bold=self._stands_out(series),
+            )
+            for series in self.series
         ]
         group = f"หน่วยนับ: {self.unit}" if self.unit else "ช่วงเวลา"
         return number_table([_HEADINGS.get(self.query, "รายการ")], group, list(map(period_text, self.periods)), rows)
 
     def chart(self, view: str, title: str) -> Chart:
         if view == View.LINE:
-            lines = (Line(self._label(one), tuple(self._points(one))) for one in self.series)
+            lines = (Line(self._label(series), tuple(self._points(series))) for series in self.series)
             return LineChart(title, tuple(lines), self.unit, self._breaks())
         latest = [(one, *self._value(one, self.periods[-1])) for one in self.series]
         areas = [Area(it.area, self._label(it), number, self._stands_out(it), note) for it, number, note in latest]
         if view == View.MAP:
             return AreaMap(title, tuple(areas), self.unit, self.home if self.query == "districts" else "")
         if self.query == "districts":
-            areas.sort(key=lambda one: (one.value is None, -(one.value or 0)))
-        bars = tuple(Bar(one.label, one.value, one.highlighted, one.note) for one in areas)
+            areas.sort(key=lambda area: (area.value is None, -(area.value or 0)))
+        bars = tuple(Bar(area.label, area.value, area.highlighted, area.note) for area in areas)
         return BarChart(title, bars, self.unit, _HEADINGS.get(self.query, "รายการ"))
 
     def _points(self, series: ReleasedSeries) -> Iterator[Point]:
@@ -137,8 +143,8 @@ class _Selection:
     def _breaks(self) -> tuple[Break, ...]:
         kind = self.main.period_kind
         start, end = first_day(self.periods[0], kind), last_day(self.periods[-1], kind)
-        found = {(dt.date.fromisoformat(day), cause) for one in self.series for day, cause in one.breaks.items()}
-        return tuple(Break(day, _BREAKS[cause]) for day, cause in sorted(found) if start < day <= end)
+        breaks = {(dt.date.fromisoformat(day), cause) for series in self.series for day, cause in series.breaks.items()}
+        return tuple(Break(day, _BREAKS[cause]) for day, cause in sorted(breaks) if start < day <= end)
 
     def _label(self, series: ReleasedSeries) -> str:
         if self.query == "groups":

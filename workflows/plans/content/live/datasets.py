@@ -36,7 +36,7 @@ class Cited(NamedTuple):
 
     @property
     def is_current(self) -> bool:
-        """Whether the measure is released as it stands."""
+        """Whether the release reflects the current state of the measure."""
         return self.release is not None and not self.release.is_behind(self.measure)
 
 
@@ -48,12 +48,14 @@ def usable_by(unit: str) -> ColumnElement[bool]:
 def cited_measures(
     session: Session, unit: str, ids: Collection[int], at: dt.datetime | None = None
 ) -> dict[int, Cited]:
-    """Return those of the measures that a unit may use, with the release that is public now or was public `at`."""
+    """Return the measures among `ids` that a unit may use, each with its public release now or at the time `at`."""
     if not any(ids):
         return {}
-    last = select(func.max(Release.id)).where(Release.measure_id == Measure.id).correlate(Measure)
-    last = last.where(Release.recorded_at <= at) if at else last
-    query = select(Measure, Release).outerjoin(Release, (Release.id == last.scalar_subquery()) & ~Release.withdrawn)
+    latest_release = select(func.max(Release.id)).where(Release.measure_id == Measure.id).correlate(Measure)
+    latest_release = latest_release.where(Release.recorded_at <= at) if at else latest_release
+    query = select(Measure, Release).outerjoin(
+        Release, (Release.id == latest_release.scalar_subquery()) & ~Release.withdrawn
+    )
     rows = session.execute(query.where(Measure.id.in_(ids), usable_by(unit)))
     return {measure.id: Cited(measure, release) for measure, release in rows}
 
@@ -66,13 +68,13 @@ def list_measures(session: Session, *where: ColumnElement[bool], limit: int) -> 
 
 
 def released_dataset(session: Session, release: Release) -> Dataset:
-    """Return released data. Editions are made from nothing else."""
+    """Return the data of a release. Sealed editions use only released data."""
     series = list_series(session, release, limit=MOST_VALUES)
-    return Dataset(release.description, series, lambda some: released_values(session, release, series=some))
+    return Dataset(release.description, series, lambda selected: released_values(session, release, series=selected))
 
 
 def current_dataset(session: Session, cited: Cited) -> Dataset | None:
-    """Return what a release would contain today. The caller checks that the person reads the catalogue."""
+    """Return what a release would contain today. The caller checks that the user may read the catalogue."""
     if not cited.is_current:
         terms = default_terms(session, cited.measure)
         # The owner has not yet chosen a contact, which no block shows.
@@ -90,4 +92,6 @@ def _in_memory(description: Description, values: Iterable[PublicValue]) -> Datas
     by_series: dict[ReleasedSeries, list[PublicValue]] = {}
     for value in values:
         by_series.setdefault(value.series, []).append(value)
-    return Dataset(description, list(by_series), lambda some: [value for one in some for value in by_series[one]])
+    return Dataset(
+        description, list(by_series), lambda selected: [value for series in selected for value in by_series[series]]
+    )

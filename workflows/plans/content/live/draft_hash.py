@@ -34,8 +34,8 @@ def refresh_draft(session: Session, file: PlanFile, now: dt.datetime) -> None:
     is_live = session.scalar(chapters.where(ContentObject.body.contains(LIVE_MARK)).limit(1)) is not None
     if not is_live and not session.get_one(Document, file.document_id).is_action_plan:
         return
-    written = bytes_of(session, file)
-    if (sha256 := hashlib.sha256(written).hexdigest()) != file.sha256:
-        file.sha256, file.size, file.copied = sha256, len(written), False
+    file_bytes = bytes_of(session, file)
+    if (sha256 := hashlib.sha256(file_bytes).hexdigest()) != file.sha256:
+        file.sha256, file.size, file.copied = sha256, len(file_bytes), False
         session.flush()
         files_changed(session, session.get_one(Edition, file.edition_id), now=now)

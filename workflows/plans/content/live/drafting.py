@@ -41,12 +41,12 @@ def draft_data_chapter(uow: UnitOfWork, plan_key: str) -> Drafted:
     with writing(uow, plan_key) as copy:
         session, unit = uow.session, copy.frame.unit
         measures = list_measures(session, not_shown(copy.content()), limit=MAX_MEASURES + 1)
-        cited = cited_measures(session, unit, [one.id for one in measures])
+        cited = cited_measures(session, unit, [measure.id for measure in measures])
         blocks: dict[str, list[Block]] = {"profile": [], "comparison": []}
         for measure in measures[:MAX_MEASURES]:
             if dataset := current_dataset(session, cited[measure.id]):
-                for holds, block in _blocks(measure.id, dataset, unit):
-                    blocks[holds].append(block)
+                for purpose, block in _blocks(measure.id, dataset, unit):
+                    blocks[purpose].append(block)
         return Drafted(_append(copy, blocks), len(measures) > MAX_MEASURES)
 
 
@@ -58,28 +58,34 @@ def add_task_answers(uow: UnitOfWork, plan_key: str) -> dict[str, str]:
 
 def not_shown(content: Content) -> ColumnElement[bool]:
     """Return the condition that a measure of the unit describes its area, has several numbers and is in no block."""
-    shown = {measure_of(block.live) for one in content.every(Section) for block in one.body.blocks}
+    shown_measure_ids = {measure_of(block.live) for chapter in content.every(Section) for block in chapter.body.blocks}
     unit = content.frame.unit
     areas = [unit, *provinces_around(unit)]
-    in_district = func.substr(Series.within, 1, PROVINCE).in_([one.removeprefix("TH-") for one in areas])
+    in_district = func.substr(Series.within, 1, PROVINCE).in_([area.removeprefix("TH-") for area in areas])
     series = select(Series.id).where(Series.measure_id == Measure.id, Series.latest_period.is_not(None))
-    own = series.where(Series.area.in_(areas) | Series.within.in_(areas) | in_district)
+    local_series = series.where(Series.area.in_(areas) | Series.within.in_(areas) | in_district)
     numbers = series.join(Value, Value.series_id == Series.id).where(Value.number.is_not(None), is_current())
-    second = numbers.offset(1).limit(1).scalar_subquery()
-    return (Measure.catalogue == unit) & Measure.id.not_in(shown) & own.exists() & second.is_not(None)
+    second_number = numbers.offset(1).limit(1).scalar_subquery()
+    return (
+        (Measure.catalogue == unit)
+        & Measure.id.not_in(shown_measure_ids)
+        & local_series.exists()
+        & second_number.is_not(None)
+    )
 
 
 def purpose_of(frame: Frame, chapter: Section) -> str:
-    """Return what a standard chapter holds according to `chapters.csv`, or an empty string."""
+    """Return the purpose of a standard chapter (the `holds` column of `chapters.csv`), or an empty string."""
     rows = rows_for("chapters.csv", frame, level=frame.level)
     return next((row["holds"] for row in rows if row["holds"] and row["title"] in chapter.name), "")
 
 
 def _blocks(measure_id: int, dataset: Dataset, unit: str) -> Iterator[tuple[str, Block]]:
+    """Yield the live blocks that suit a measure, each with the purpose of the chapter in which it belongs."""
     main = main_series(dataset, unit)
     assert main is not None
     views = {query: views[0] for query, views in offered(dataset, unit, main).items() if query != "provinces"}
-    if (points := sum(one.number is not None for one in dataset.values([main]))) < _TREND_POINTS:
+    if (points := sum(value.number is not None for value in dataset.values([main]))) < _TREND_POINTS:
         views["trend"] = View.TABLE
     if main.area != unit and views.keys() & {"districts", "nearby"}:
         views = {query: view for query, view in views.items() if query in {"districts", "nearby"}}
@@ -91,12 +97,13 @@ def _blocks(measure_id: int, dataset: Dataset, unit: str) -> Iterator[tuple[str,
 
 
 def _append(copy: WorkingCopy, blocks: Mapping[str, Sequence[Block]]) -> dict[str, str]:
+    """Append blocks to the standard chapter for each purpose. Return the changed chapters' titles by uid."""
     changed = {}
-    for holds in filter(blocks.get, blocks):
-        number = rows_for("chapters.csv", copy.frame, level=copy.frame.level, holds=holds)[0]["number"]
+    for purpose in filter(blocks.get, blocks):
+        number = rows_for("chapters.csv", copy.frame, level=copy.frame.level, holds=purpose)[0]["number"]
         chapter = _chapter(copy, copy.content(), number)
-        key = uid_of(chapter.uid, *(one.id for one in chapter.body.blocks))
-        added = (replace(one, id=one.id or uid_of(key, index)) for index, one in enumerate(blocks[holds]))
+        key = uid_of(chapter.uid, *(block.id for block in chapter.body.blocks))
+        added = (replace(block, id=block.id or uid_of(key, index)) for index, block in enumerate(blocks[purpose]))
         copy.change(chapter.uid, replace(chapter.body, blocks=(*chapter.body.blocks, *added)))
         changed[chapter.uid] = chapter.body.name
     return changed
@@ -105,9 +112,11 @@ def _append(copy: WorkingCopy, blocks: Mapping[str, Sequence[Block]]) -> dict[st
 def _chapter(copy: WorkingCopy, content: Content, number: str) -> Item[Section]:
     """Find a standard chapter by its title or its original id, or else add it."""
     title = rows_for("chapters.csv", copy.frame, level=copy.frame.level, number=number)[0]["title"]
-    uid, above = uid_of(copy.frame.plan, number), number.rpartition(".")[0]
-    if found := [one for one in content.every(Section) if title in one.body.name or one.uid == uid]:
-        return min(found, key=lambda one: (title not in one.body.name, len(one.body.name)))
-    new = Item(uid=uid, body=Section(name=title), parent=_chapter(copy, content, above).uid if above else None)
-    copy.add(new)
-    return new
+    uid, parent_number = uid_of(copy.frame.plan, number), number.rpartition(".")[0]
+    if matches := [chapter for chapter in content.every(Section) if title in chapter.body.name or chapter.uid == uid]:
+        return min(matches, key=lambda chapter: (title not in chapter.body.name, len(chapter.body.name)))
+    new_chapter = Item(
+        uid=uid, body=Section(name=title), parent=_chapter(copy, content, parent_number).uid if parent_number else None
+    )
+    copy.add(new_chapter)
+    return new_chapter

@@ -55,6 +55,8 @@ _NO_YEAR: Final = "ไม่ระบุปี"
 
 @dataclass(slots=True)
 class _Group:
+    """The projects and money of one table row, bar or map area."""
+
     label: str = ""
     area: str = ""
     money: Counter[int] = field(default_factory=Counter)  # satang by year
@@ -71,8 +73,8 @@ def plan_views(query: str, unit: str) -> list[View]:
 
 
 def has_lost_issue(content: Content, live: Live) -> bool:
-    """Tell whether a query is limited to an issue that the plan no longer has."""
-    return parameter(live, "issue") not in {"", *(one.uid for one in content.every(Issue))}
+    """Return whether a query is limited to an issue that the plan no longer has."""
+    return parameter(live, "issue") not in {"", *(issue.uid for issue in content.every(Issue))}
 
 
 def plan_result(content: Content, live: Live) -> Result:
@@ -80,7 +82,7 @@ def plan_result(content: Content, live: Live) -> Result:
     if has_lost_issue(content, live):
         return UNAVAILABLE
     issue, frame = parameter(live, "issue"), content.frame
-    projects = [one for one in content.every(Project) if not issue or issue in issue_ids_of(content, one)]
+    projects = [project for project in content.every(Project) if not issue or issue in issue_ids_of(content, project)]
     groups, heading = _groups(content, projects, live.query), _HEADINGS.get(live.query, "")
     total = _sum(_TOTAL, groups)
     years = sorted({*frame.years, *total.money})
@@ -94,10 +96,10 @@ def plan_result(content: Content, live: Live) -> Result:
             caption, source, _by_year(rows) if live.query == "money_by_year" else _table(heading, rows, years)
         )
     if live.view == View.BARS:
-        bars = tuple(Bar(one.label, one.baht) for one in _at_most(groups, MAX_BARS))
+        bars = tuple(Bar(group.label, group.baht) for group in _at_most(groups, MAX_BARS))
         return Result(caption, source, chart=to_json(BarChart(caption, bars, "บาท", heading)))
-    if rest := sum(one.money.total() for one in groups if not one.area):
-        source += f"; แผนที่ไม่รวม {_amount_cell(rest)} บาท ที่ดำเนินการหลายอำเภอ นอกจังหวัด หรือไม่ระบุอำเภอ"
+    if unmapped_satang := sum(group.money.total() for group in groups if not group.area):
+        source += f"; แผนที่ไม่รวม {_amount_cell(unmapped_satang)} บาท ที่ดำเนินการหลายอำเภอ นอกจังหวัด หรือไม่ระบุอำเภอ"
     return Result(caption, source, chart=to_json(AreaMap(caption, _districts(frame.unit, groups), "บาท", frame.unit)))
 
 
@@ -108,12 +110,17 @@ def _money(content: Content, project: Item[Project]) -> Counter[int]:
 
 
 def _notes(content: Content, projects: Sequence[Item[Project]], total: Counter[int]) -> Iterator[str]:
+    """Yield the footnotes that explain which amounts the total includes and omits."""
     if undated := total[_UNDATED]:
         yield f"ยอดรวมนับเงินที่ไม่ระบุปี {_amount_cell(undated)} บาท ซึ่งยังไม่อยู่ในวงเงินรายปีของแผน"
     if outside := sum(total[year] for year in total.keys() - {_UNDATED, *content.frame.years}):
         yield f"ยอดรวมนับเงินนอกช่วงปีของแผน {_amount_cell(outside)} บาท"
-    money = {one.uid: _money(content, one) for one in projects}
-    if excess := sum(max(it.body.stated_total - money[it.uid].total(), 0) for it in projects if it.body.stated_total):
+    money = {project.uid: _money(content, project) for project in projects}
+    if excess := sum(
+        max(project.body.stated_total - money[project.uid].total(), 0)
+        for project in projects
+        if project.body.stated_total
+    ):
         yield f"ไม่รวม {_amount_cell(excess)} บาท ที่ยอดรวมของโครงการระบุไว้เกินผลรวมรายปี"
     if unread := sum(unread_amounts(content, uid) for uid in money if _UNDATED not in money[uid]):
         yield f"ไม่รวมจำนวนเงินที่อ่านไม่ได้ {unread} รายการ"
@@ -127,8 +134,8 @@ def _groups(content: Content, projects: Sequence[Item[Project]], query: str) -> 
     groups: defaultdict[str, _Group] = defaultdict(_Group)
     for project in projects:
         for names, money in _shares(content, project, query):
-            other = ("หลาย" if names else "ไม่ระบุ") + _HEADINGS[query]
-            key, label = names.popitem() if len(names) == 1 else (other, other)
+            fallback_label = ("หลาย" if names else "ไม่ระบุ") + _HEADINGS[query]
+            key, label = names.popitem() if len(names) == 1 else (fallback_label, fallback_label)
             group = groups[key]
             group.label, group.area = group.label or label, key if f"TH-{key[:PROVINCE]}" == content.frame.unit else ""
             group.projects.add(project.uid)
@@ -139,9 +146,12 @@ def _groups(content: Content, projects: Sequence[Item[Project]], query: str) -> 
 
 def _shares(content: Content, project: Item[Project], query: str) -> Iterator[tuple[dict[str, str], Counter[int]]]:
     """Yield the names and money of each activity. A total without a year belongs to all activities together."""
-    activities = [one.body for one in content.parts(project.uid, Activity)] or [Activity()]
-    if _UNDATED in (whole := _money(content, project)):
-        yield {key: name for one in activities for key, name in _names(content, project, one, query).items()}, whole
+    activities = [part.body for part in content.parts(project.uid, Activity)] or [Activity()]
+    if _UNDATED in (project_money := _money(content, project)):
+        yield (
+            {key: name for activity in activities for key, name in _names(content, project, activity, query).items()},
+            project_money,
+        )
         return
     for activity in activities:
         money: Counter[int] = Counter()
@@ -164,55 +174,61 @@ def _names(content: Content, project: Item[Project], activity: Activity, query: 
     """Return by key the issues, leading offices or districts of an activity, which default to its project's."""
     if query == "money_by_issue":
         issues = dict(
-            (it, it) if isinstance(it, str) else (it.uid, label_of(content, it)) for it in issues_of(content, project)
+            (issue, issue) if isinstance(issue, str) else (issue.uid, label_of(content, issue))
+            for issue in issues_of(content, project)
         )
         return {" ".join(sorted(issues)): " + ".join(sorted(issues.values()))} if issues else {}
     if query == "money_by_office":
-        own, inherited = ([it for it in body.parties if it.part is Part.LEADS] for body in (activity, project.body))
-        return {one.unit or one.name: one.name or one.unit or "" for one in own or inherited}
-    codes = {(one.area or "")[:DISTRICT] for one in activity.places or project.body.places}
+        activity_leads, project_leads = (
+            [party for party in body.parties if party.part is Part.LEADS] for body in (activity, project.body)
+        )
+        return {party.unit or party.name: party.name or party.unit or "" for party in activity_leads or project_leads}
+    codes = {(place.area or "")[:DISTRICT] for place in activity.places or project.body.places}
     return {code: full_name(code) for code in codes} if any(map(str.isdecimal, codes)) else {}
 
 
 def _districts(unit: str, groups: Iterable[_Group]) -> tuple[Area, ...]:
     from geothai import districts
 
-    money = {one.area: one.baht for one in groups}
-    codes = sorted(one.code for one in districts(unit.removeprefix("TH-")))
+    money = {group.area: group.baht for group in groups}
+    codes = sorted(district.code for district in districts(unit.removeprefix("TH-")))
     return tuple(Area(code, full_name(code), money.get(code, Decimal(0))) for code in codes)
 
 
 def _sum(label: str, groups: Iterable[_Group]) -> _Group:
     total = _Group(label)
-    for one in groups:
-        total.money.update(one.money)
-        total.projects |= one.projects
+    for group in groups:
+        total.money.update(group.money)
+        total.projects |= group.projects
     return total
 
 
 def _at_most(groups: list[_Group], limit: int) -> list[_Group]:
+    """Return at most `limit` groups, merging the excess into the last one."""
     rest = groups[limit - 1 :]
     return [*groups[: limit - 1], _sum(f"อื่น ๆ อีก {len(rest):,} รายการ", rest)] if len(rest) > 1 else groups
 
 
 def _table(heading: str, groups: Sequence[_Group], years: Sequence[int]) -> Table:
     rows = []
-    for position, one in enumerate(groups, 1):
+    for position, group in enumerate(groups, 1):
         is_total = position == len(groups)
-        amounts = [*(_amount_cell(one.money[year]) for year in years), _amount_cell(one.money.total())]
+        amounts = [*(_amount_cell(group.money[year]) for year in years), _amount_cell(group.money.total())]
         if heading:
-            rows.append(number_row([one.label], [f"{len(one.projects):,}", *amounts], bold=is_total))
+            rows.append(number_row([group.label], [f"{len(group.projects):,}", *amounts], bold=is_total))
         else:
-            rows.append(number_row(["" if is_total else str(position), one.label], amounts, bold=is_total))
+            rows.append(number_row(["" if is_total else str(position), group.label], amounts, bold=is_total))
     columns = [*map(_year_text, years), "รวม"]
     return number_table([heading, "จำนวนโครงการ"] if heading else ["ที่", "โครงการ"], "งบประมาณ (บาท)", columns, rows)
 
 
 def _by_year(groups: Sequence[_Group]) -> Table:
-    header = [text_cell(one, Align.CENTER) for one in ("ปีงบประมาณ", "จำนวนโครงการ", "งบประมาณ (บาท)")]
+    header = [text_cell(heading, Align.CENTER) for heading in ("ปีงบประมาณ", "จำนวนโครงการ", "งบประมาณ (บาท)")]
     rows = (
-        number_row([one.label], [f"{len(one.projects):,}", _amount_cell(one.money.total())], bold=one is groups[-1])
-        for one in groups
+        number_row(
+            [group.label], [f"{len(group.projects):,}", _amount_cell(group.money.total())], bold=group is groups[-1]
+        )
+        for group in groups
     )
     return table_of([header, *rows], header_rows=1)
 

@@ -28,9 +28,11 @@ from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.storage.sealing import has_live_blocks
 
 # Every save hashes the resolved file. The keys contain the hash of the data, so no entry can become stale.
-_results: Final = Cache[tuple[str, str, Live], Result](5_000, weigh=lambda it: len(it.table.rows) if it.table else 10)
+_results: Final = Cache[tuple[str, str, Live], Result](
+    5_000, weigh=lambda result: len(result.table.rows) if result.table else 10
+)
 _frozen: Final = Cache[tuple[str, Frame, Block], str](4_000_000, weigh=len)
-_items: Final = Cache[tuple[str, str | None, str], tuple[int, Item[Body]]](4_000_000, weigh=lambda one: one[0])
+_items: Final = Cache[tuple[str, str | None, str], tuple[int, Item[Body]]](4_000_000, weigh=lambda entry: entry[0])
 
 
 def measure_of(live: Live | None) -> int:
@@ -39,18 +41,20 @@ def measure_of(live: Live | None) -> int:
 
 
 def resolve(session: Session, content: Content, blocks: Iterable[Block]) -> tuple[Block, ...]:
-    """Return blocks of a working copy as sealing would keep them."""
+    """Return blocks of a working copy with their live results filled in, as sealing would store them."""
     blocks, unit = tuple(blocks), content.frame.unit
-    cited = cited_measures(session, unit, {measure_of(one.live) for one in blocks})
-    return tuple(_resolved(session, unit, one, cited.get(measure_of(one.live)), lambda: content) for one in blocks)
+    cited = cited_measures(session, unit, {measure_of(block.live) for block in blocks})
+    return tuple(
+        _resolved(session, unit, block, cited.get(measure_of(block.live)), lambda: content) for block in blocks
+    )
 
 
 def resolve_content(session: Session, content: Content) -> Content:
-    """Do the same for a whole working copy, so that it can be compared with a sealed edition."""
+    """Fill in all live blocks of a working copy, so that it can be compared with a sealed edition."""
     chapters = {
-        one.uid: replace(one, body=replace(one.body, blocks=resolve(session, content, one.body.blocks)))
-        for one in content.every(Section)
-        if any(block.live for block in one.body.blocks)
+        chapter.uid: replace(chapter, body=replace(chapter.body, blocks=resolve(session, content, chapter.body.blocks)))
+        for chapter in content.every(Section)
+        if any(block.live for block in chapter.body.blocks)
     }
     return content.saying(chapters) if chapters else content
 
@@ -58,26 +62,30 @@ def resolve_content(session: Session, content: Content) -> Content:
 def resolve_rows(
     session: Session, frame: Frame, rows: Sequence[ContentObject], at: dt.datetime | None
 ) -> list[ContentObject]:
-    """Do the same for the rows of a canonical file, with the releases of now or of an earlier moment."""
+    """Fill in the live blocks in the rows of a canonical file, using the current releases or those of the time `at`."""
     bodies = {row.uid: orjson.loads(row.body) for row in rows if has_live_blocks(row)}
-    places = [
-        (body["blocks"], index, read(Block, one))
+    live_blocks = [
+        (body["blocks"], index, read(Block, block_data))
         for body in bodies.values()
-        for index, one in enumerate(body["blocks"])
-        if "live" in one
+        for index, block_data in enumerate(body["blocks"])
+        if "live" in block_data
     ]
-    cited = cited_measures(session, frame.unit, {measure_of(block.live) for *_, block in places}, at)
-    others = [row for row in rows if row.kind != Kind.SECTION]
-    content = cache(lambda: Content(frame, map(_item, others)))
-    plan_hash = cache(lambda: hashlib.sha256(orjson.dumps([(it.uid, it.parent, it.body) for it in others])).hexdigest())
+    cited = cited_measures(session, frame.unit, {measure_of(block.live) for *_, block in live_blocks}, at)
+    non_chapter_rows = [row for row in rows if row.kind != Kind.SECTION]
+    content = cache(lambda: Content(frame, map(_item, non_chapter_rows)))
+    plan_hash = cache(
+        lambda: hashlib.sha256(orjson.dumps([(row.uid, row.parent, row.body) for row in non_chapter_rows])).hexdigest()
+    )
 
-    def frozen(block: Block) -> str:
-        own = cited.get(measure_of(block.live))
-        key = (own.release.sha256 if own and own.release else plan_hash(), frame, block)
-        return _frozen.get_or_load(key, lambda: dumps(plain(_resolved(session, frame.unit, block, own, content))))
+    def resolved_json(block: Block) -> str:
+        cited_measure = cited.get(measure_of(block.live))
+        key = (cited_measure.release.sha256 if cited_measure and cited_measure.release else plan_hash(), frame, block)
+        return _frozen.get_or_load(
+            key, lambda: dumps(plain(_resolved(session, frame.unit, block, cited_measure, content)))
+        )
 
-    for blocks, index, block in places:
-        blocks[index] = orjson.Fragment(frozen(block))
+    for blocks, index, block in live_blocks:
+        blocks[index] = orjson.Fragment(resolved_json(block))
     return [_with_body(row, dumps(bodies[row.uid])) if row.uid in bodies else row for row in rows]
 
 

@@ -26,25 +26,28 @@ DATA_QUERIES: Final[Mapping[str, tuple[View, ...]]] = {
 def own_first(dataset: Dataset, unit: str) -> list[ReleasedSeries]:
     """Return all series, beginning with those of the unit and then those inside it."""
     inside = tuple(code.removeprefix("TH-") for code in provinces_around(unit))
-    series = sorted(dataset.series, key=lambda it: REPEAT in it.dimensions)
-    return sorted(series, key=lambda it: (it.area != unit, not it.area.removeprefix("TH-").startswith(inside)))
+    series = sorted(dataset.series, key=lambda candidate: REPEAT in candidate.dimensions)
+    return sorted(
+        series,
+        key=lambda candidate: (candidate.area != unit, not candidate.area.removeprefix("TH-").startswith(inside)),
+    )
 
 
 def main_series(dataset: Dataset, unit: str, series_id: int = 0) -> ReleasedSeries | None:
     """Return the series with this id, or without an id the one that best describes the unit."""
-    return next((one for one in own_first(dataset, unit) if series_id in {0, one.series_id}), None)
+    return next((series for series in own_first(dataset, unit) if series_id in {0, series.series_id}), None)
 
 
 def compared(dataset: Dataset, unit: str, main: ReleasedSeries, query: str) -> list[ReleasedSeries]:
     """Return the series that a query shows, in the order of a table."""
-    alike = [one for one in dataset.series if one.period_kind == main.period_kind]
+    comparable = [series for series in dataset.series if series.period_kind == main.period_kind]
     if query == "groups":
-        groups = (one for one in alike if (one.area, one.area_name) == (main.area, main.area_name))
-        return sorted(groups, key=lambda one: one.is_total or not one.dimensions)
-    peers = {one.area: one for one in alike if one.area and one.dimensions == main.dimensions}
+        groups = (series for series in comparable if (series.area, series.area_name) == (main.area, main.area_name))
+        return sorted(groups, key=lambda series: series.is_total or not series.dimensions)
+    peers = {series.area: series for series in comparable if series.area and series.dimensions == main.dimensions}
     if query == "districts":
-        own = provinces_around(unit)
-        codes = sorted(code for code in peers if len(code) == DISTRICT and f"TH-{code[:PROVINCE]}" in own)
+        province_codes = provinces_around(unit)
+        codes = sorted(code for code in peers if len(code) == DISTRICT and f"TH-{code[:PROVINCE]}" in province_codes)
     elif query == "nearby":
         codes = [*provinces_around(cluster_of(unit) or unit), unit, *wider_areas(unit)]
     elif query == "provinces":

@@ -27,31 +27,33 @@ def waiting_answers(read: UnitOfWork, document: Document, content: Content) -> d
     """Return by task the blocks of answers that no chapter has yet. Edited blocks are recognised by their ids."""
     if document.process_instance_id is None:
         return {}
-    done = read.history.latest(str(document.process_instance_id), limit=_HISTORY, kinds=("task_completed",))
-    present = {block.id for one in content.every(Section) for block in one.body.blocks}
-    found = {}
+    completions = read.history.latest(str(document.process_instance_id), limit=_HISTORY, kinds=("task_completed",))
+    existing_ids = {block.id for chapter in content.every(Section) for block in chapter.body.blocks}
+    blocks_by_task = {}
     for task, build in (("analysis", _analysis), ("survey", _survey)):
-        answers = mapping(next((line.details.get("variables") for line in done if line.element_id == task), None))
+        answers = mapping(
+            next((entry.details.get("variables") for entry in completions if entry.element_id == task), None)
+        )
         key = uid_of(task, number(answers, "respondents"), *(text(answers, name) for name in ("summary", *SWOT)))
-        blocks = [replace(one, id=uid_of(key, index)) for index, one in enumerate(build(answers))]
-        if blocks and present.isdisjoint(one.id for one in blocks):
-            found[task] = blocks
-    return found
+        blocks = [replace(block, id=uid_of(key, index)) for index, block in enumerate(build(answers))]
+        if blocks and existing_ids.isdisjoint(block.id for block in blocks):
+            blocks_by_task[task] = blocks
+    return blocks_by_task
 
 
 def _analysis(answers: Mapping[str, object]) -> Iterator[Block]:
     yield from _paragraphs(text(answers, "summary"))
-    points = [[without_marker(one) for one in lines(text(answers, name))] for name in SWOT]
+    points = [[without_marker(line) for line in lines(text(answers, name))] for name in SWOT]
     if any(points):
         titles = [Run(text=f"{title} ({name.title()})", bold=True) for name, title in SWOT.items()]
-        cells = [_swot_cell(title, some) for title, some in zip(titles, points, strict=True)]
+        cells = [_swot_cell(title, cell_points) for title, cell_points in zip(titles, points, strict=True)]
         table = table_of([cells[:2], cells[2:]], widths=(300, 300))
         yield Block(kind=BlockKind.TABLE, caption="ผลการวิเคราะห์สภาพแวดล้อม (SWOT)", table=table)
 
 
 def _swot_cell(title: Run, points: list[str]) -> Cell:
     """Return a heading with its list, as in the editor's SWOT table. An empty item gives the cursor a place."""
-    items = [_block(one, BlockKind.NUMBERED) for one in points] or [Block(kind=BlockKind.NUMBERED)]
+    items = [_block(point, BlockKind.NUMBERED) for point in points] or [Block(kind=BlockKind.NUMBERED)]
     return cell_of([Block(runs=(title,), align=Align.CENTER), *items])
 
 
@@ -69,5 +71,5 @@ def _paragraphs(typed: str) -> Iterator[Block]:
         yield _block(line[bullet.end() :], BlockKind.BULLET) if bullet else _block(line)
 
 
-def _block(words: str, kind: BlockKind = BlockKind.PARAGRAPH) -> Block:
-    return Block(kind=kind, runs=(Run(text=words),))
+def _block(block_text: str, kind: BlockKind = BlockKind.PARAGRAPH) -> Block:
+    return Block(kind=kind, runs=(Run(text=block_text),))

@@ -23,8 +23,8 @@ _masked: Final = Cache[tuple[str, frozenset[int]], Content](8)
 
 def measures_in(items: Iterable[Item[Body]]) -> set[int]:
     """Return the ids of the measures that the chapters among some objects show."""
-    chapters = (one.body for one in items if isinstance(one.body, Section))
-    return {measure_of(block.live) for one in chapters for block in one.blocks if block.live} - {0}
+    chapters = (item.body for item in items if isinstance(item.body, Section))
+    return {measure_of(block.live) for chapter in chapters for block in chapter.blocks if block.live} - {0}
 
 
 def without_withdrawn(session: Session, file: PlanFile, content: Content) -> Content:
@@ -42,12 +42,17 @@ def without_withdrawn(session: Session, file: PlanFile, content: Content) -> Con
 
 
 def _mask(content: Content, measures: frozenset[int]) -> Content:
-    def shown(block: Block) -> Block:
+    def mask_block(block: Block) -> Block:
         if block.live is None or measure_of(block.live) not in measures:
             return block
         return filled(replace(block, caption="") if block.live.automatic_caption else block, UNAVAILABLE)
 
     chapters = content.every(Section)
     return content.saying(
-        {one.uid: replace(one, body=replace(one.body, blocks=tuple(map(shown, one.body.blocks)))) for one in chapters}
+        {
+            chapter.uid: replace(
+                chapter, body=replace(chapter.body, blocks=tuple(map(mask_block, chapter.body.blocks)))
+            )
+            for chapter in chapters
+        }
     )

@@ -1,4 +1,7 @@
-"""Content from another plan: last year's keeps its ids, a cluster's copy gets its own and names its origin."""
+"""Copies content from another plan.
+
+Content from last year's plan keeps its uids. A cluster's copy gets new uids and records its origin.
+"""
 
 from __future__ import annotations
 
@@ -37,20 +40,22 @@ if TYPE_CHECKING:
 
 
 def can_carry_over(session: Session, document: Document) -> bool:
-    """Tell whether the unit of a plan has announced an earlier one with content."""
-    last = announced_last(session, document)
-    if last is None or file_of(session, last) is None:
+    """Return whether the plan's unit has announced an earlier plan with content."""
+    last_edition = announced_last(session, document)
+    if last_edition is None or file_of(session, last_edition) is None:
         return False
-    if not session.get_one(Document, last.document_id).is_registered:
+    if not session.get_one(Document, last_edition.document_id).is_registered:
         return True
-    return session.scalar(select(ContentObject.uid).filter_by(document_id=last.document_id).limit(1)) is not None
+    return (
+        session.scalar(select(ContentObject.uid).filter_by(document_id=last_edition.document_id).limit(1)) is not None
+    )
 
 
 def follows_earlier_period(session: Session, document: Document) -> bool:
-    """Tell whether the unit's last announced plan covers other years, so that this plan is no revision of it."""
-    if (last := announced_last(session, document)) is None:
+    """Return whether the unit's last announced plan covers other years, so that this plan does not revise it."""
+    if (last_edition := announced_last(session, document)) is None:
         return False
-    previous = session.get_one(Document, last.document_id)
+    previous = session.get_one(Document, last_edition.document_id)
     return frame_of(session, previous).first_year != frame_of(session, document).first_year
 
 
@@ -97,13 +102,14 @@ def carry_projects(uow: UnitOfWork, plan_key: str, uids: Collection[str]) -> Non
 
 
 def _previous_edition(session: Session, document: Document) -> tuple[Document, int]:
-    if (last := announced_last(session, document)) is None:
+    if (last_edition := announced_last(session, document)) is None:
         key = document.plan_key
         raise PlanNotFound(f"Expected an announced plan before {key}, but there is none.", plan=key)
-    return session.get_one(Document, last.document_id), last.number
+    return session.get_one(Document, last_edition.document_id), last_edition.number
 
 
 def _begin(uow: UnitOfWork, copy: WorkingCopy, source: Content, projects: Collection[str]) -> int:
+    """Copy the previous plan with only the chosen projects, and return the number of objects added."""
     session = uow.session
     is_new_period = copy.frame.first_year != source.frame.first_year
     previous, _number = _previous_edition(session, copy.document)
@@ -126,80 +132,91 @@ def _with_parts_and_sets(source: Content, uids: Collection[str]) -> set[str]:
     return {item.uid for project in source.every(Project) if project.uid in uids for item in source.around(project)}
 
 
-def _kept_link(link: Link, source: Content, copy: WorkingCopy, arriving: Collection[str]) -> Link:
+def _kept_link(link: Link, source: Content, copy: WorkingCopy, copied_uids: Collection[str]) -> Link:
     """Keep only the name of a linked object that the new plan does not have."""
     target = source.linked(link)
-    if target is None or target.uid in arriving or copy.reaches(target.uid):
+    if target is None or target.uid in copied_uids or copy.reaches(target.uid):
         return link
     return replace(link, uid=None, typed=target.body.name)
 
 
 def _add_carried(copy: WorkingCopy, source: Content, item: Item[Body]) -> None:
-    later = copy.frame.first_year - source.frame.first_year
+    year_offset = copy.frame.first_year - source.frame.first_year
     body = replace(item.body, answers=tuple(answer for answer in item.body.answers if answer.likeness))
-    if later and isinstance(body, Issue):
+    if year_offset and isinstance(body, Issue):
         body = replace(body, name=without_number(body.name))
-    copy.add(replace(item, body=moved(body, later) if later else body, unseen=True))
+    copy.add(replace(item, body=moved(body, year_offset) if year_offset else body, unseen=True))
 
 
 def detached(source: Content, uid: str) -> list[Item[Body]]:
-    """Return an object with its parts as they leave their plan.
+    """Return an object and its parts, prepared for copying into another plan.
 
-    What they served there stays as a typed name; their codes and answers, and money beyond what was asked, stay there.
+    Links to other objects of the source plan keep only the name. Codes, answers to findings and all amounts except
+    requests are dropped.
     """
     items = source.within(uid)
-    own, found = {item.uid for item in items}, []
+    copied_uids, copies = {item.uid for item in items}, []
     for item in items:
         links = tuple(
-            replace(link, uid=linked.uid if linked.uid in own else None, typed=linked.body.name)
+            replace(link, uid=linked.uid if linked.uid in copied_uids else None, typed=linked.body.name)
             if (linked := source.linked(link))
             else replace(link, uid=None)
             for link in item.body.links
         )
         body = replace(item.body, links=links, answers=(), codes=())
         body = moved(body, 0) if isinstance(body, Activity) else body
-        found.append(Item(uid=item.uid, body=body, parent=item.parent if item.parent in own else None))
-    return found
+        copies.append(Item(uid=item.uid, body=body, parent=item.parent if item.parent in copied_uids else None))
+    return copies
 
 
 def bring(copy: WorkingCopy, items: Sequence[Item[Body]], origin: Origin, *, into: str | None = None) -> str:
-    """Add a detached object with its parts under new uids, and return its own.
+    """Add a detached object and its parts under new uids, and return the object's new uid.
 
-    With `into` only its parts come, below that object; those that came there before say again what their origins say.
+    With `into`, only the parts are added, below that object. Parts that were copied there before are overwritten with
+    the current version of their origin.
     """
-    top, *parts = items
-    there = copy.part(into).items.values() if into is not None else ()
-    had = {one.derived_from.uid: one.uid for one in there if one.derived_from is not None}
-    uids = {one.uid: had.get(one.uid) or new_uid() for one in parts} | {top.uid: into or new_uid()}
+    root, *parts = items
+    existing_items = copy.part(into).items.values() if into is not None else ()
+    copy_uids = {
+        existing.derived_from.uid: existing.uid for existing in existing_items if existing.derived_from is not None
+    }
+    uids = {part.uid: copy_uids.get(part.uid) or new_uid() for part in parts} | {root.uid: into or new_uid()}
     for item in parts if into is not None else items:
-        body = replace(item.body, links=tuple(replace(one, uid=uids.get(one.uid or "")) for one in item.body.links))
-        if item.uid in had:
-            copy.change(had[item.uid], body)
+        body = replace(item.body, links=tuple(replace(link, uid=uids.get(link.uid or "")) for link in item.body.links))
+        if item.uid in copy_uids:
+            copy.change(copy_uids[item.uid], body)
         else:
-            came = replace(origin, uid=item.uid)
-            copy.add(Item(uid=uids[item.uid], body=body, parent=uids.get(item.parent or ""), derived_from=came))
-    return uids[top.uid]
+            item_origin = replace(origin, uid=item.uid)
+            copy.add(Item(uid=uids[item.uid], body=body, parent=uids.get(item.parent or ""), derived_from=item_origin))
+    return uids[root.uid]
 
 
 def copies_in(content: Content) -> dict[tuple[str, str], Item[Body]]:
     """Return the objects that were copied from other plans, in whichever year, by the unit and uid of their origin."""
-    copies = ((one.derived_from, one) for one in content.items.values() if one.derived_from is not None)
-    return {(origin.unit, origin.uid): one for origin, one in copies}
+    copies = ((item.derived_from, item) for item in content.items.values() if item.derived_from is not None)
+    return {(origin.unit, origin.uid): item for origin, item in copies}
 
 
-def moved(body: Body, later: int) -> Body:
-    """Return an object for later years; what was measured stays in its year, and money is asked for anew."""
+def moved(body: Body, year_offset: int) -> Body:
+    """Return an object shifted to later years.
+
+    Measured values stay in their year. Of an activity's money, only the requests are kept.
+    """
     if isinstance(body, Activity):
-        asked = (one for one in body.money if one.stage is Stage.ASKED)
-        return replace(body, money=tuple(replace(one, year=one.year + later) for one in asked))
+        requests = (amount for amount in body.money if amount.stage is Stage.ASKED)
+        return replace(body, money=tuple(replace(amount, year=amount.year + year_offset) for amount in requests))
     if isinstance(body, Project):
-        first, last = (year and year + later for year in (body.first_year, body.last_year))
-        return replace(body, first_year=first, last_year=last)
+        first_year, last_year = (year and year + year_offset for year in (body.first_year, body.last_year))
+        return replace(body, first_year=first_year, last_year=last_year)
     if isinstance(body, Indicator):
-        years = {one.year: replace(one, target=None) for one in body.values if one.actual is not None}
-        for one in body.values:
-            if one.target is not None:
-                year = one.year + later
-                years[year] = replace(years.get(year, YearValue(year=year)), target=one.target)
+        years = {
+            year_value.year: replace(year_value, target=None)
+            for year_value in body.values
+            if year_value.actual is not None
+        }
+        for year_value in body.values:
+            if year_value.target is not None:
+                year = year_value.year + year_offset
+                years[year] = replace(years.get(year, YearValue(year=year)), target=year_value.target)
         return replace(body, values=tuple(years.values()))
     return body

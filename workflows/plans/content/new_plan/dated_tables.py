@@ -1,4 +1,4 @@
-"""The tables beside this file whose rows hold `since` a fiscal year."""
+"""Reads the CSV tables in this directory, whose rows apply from the fiscal year in their `since` column."""
 
 from __future__ import annotations
 
@@ -9,10 +9,10 @@ from workflows.core.fiscal_years import to_buddhist_year
 from workflows.plans.content.objects.tree import Frame
 
 
-def rows_for(name: str, frame: Frame, **wanted: str) -> list[dict[str, str]]:
-    """Return the rows with some values as they hold in a plan's fiscal year; before the first date, the first."""
+def rows_for(name: str, frame: Frame, **criteria: str) -> list[dict[str, str]]:
+    """Return the matching rows that apply in a plan's fiscal year, or the earliest ones if none applies yet."""
     table = Path(__file__).with_name(name).read_text("utf-8").splitlines()
-    rows = [row for row in csv.DictReader(table) if wanted.items() <= row.items()]
-    dates = [int(row["since"]) for row in rows]
-    since = max((year for year in dates if year <= to_buddhist_year(frame.fiscal_year)), default=min(dates))
+    rows = [row for row in csv.DictReader(table) if criteria.items() <= row.items()]
+    start_years = [int(row["since"]) for row in rows]
+    since = max((year for year in start_years if year <= to_buddhist_year(frame.fiscal_year)), default=min(start_years))
     return [row for row in rows if int(row["since"]) == since]

@@ -1,4 +1,4 @@
-"""The chapters with which a plan begins: the dated table `chapters.csv`, by fiscal year and level."""
+"""Adds a new plan's standard chapters, which `chapters.csv` lists by fiscal year and level."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 def chapters_for(frame: Frame) -> dict[str, str]:
-    """Return the titles by their numbers, as they hold in a plan's fiscal year; before the first date, the first."""
+    """Return the chapter titles, by number, that apply in a plan's fiscal year, or else the earliest ones."""
     return {row["number"]: row["title"] for row in rows_for("chapters.csv", frame, level=frame.level)}
 
 
@@ -25,17 +25,17 @@ def numbered(content: Content) -> Iterator[tuple[str, Item[Section]]]:
     """Yield the chapters of a plan in their order, each with its number."""
     numbers: dict[str | None, str] = {None: ""}
     counts: dict[str | None, int] = {}
-    for one in content.every(Section):
-        counts[one.parent] = counts.get(one.parent, 0) + 1
-        numbers[one.uid] = f"{numbers[one.parent]}.{counts[one.parent]}".removeprefix(".")
-        yield numbers[one.uid], one
+    for chapter in content.every(Section):
+        counts[chapter.parent] = counts.get(chapter.parent, 0) + 1
+        numbers[chapter.uid] = f"{numbers[chapter.parent]}.{counts[chapter.parent]}".removeprefix(".")
+        yield numbers[chapter.uid], chapter
 
 
 def begin_with_chapters(uow: UnitOfWork, plan_key: str) -> int:
-    """Give a plan the chapters of its year, each unseen; returns how many there are.
+    """Add the standard chapters of a plan's year, marked as not reviewed, and return how many there are.
 
     Raises:
-        ContentBegun: It has chapters already.
+        ContentBegun: The plan has chapters already.
     """
     with writing(uow, plan_key) as copy:
         if copy.content().every(Section):
@@ -50,6 +50,6 @@ def add_chapters(copy: WorkingCopy) -> int:
     uids: dict[str, str] = {}
     for number, title in chapters_for(copy.frame).items():
         uids[number] = uid_of(copy.document.plan_key, number)
-        above = uids.get(number.rpartition(".")[0])
-        copy.add(Item(uid=uids[number], body=Section(name=title), parent=above, unseen=True))
+        parent_uid = uids.get(number.rpartition(".")[0])
+        copy.add(Item(uid=uids[number], body=Section(name=title), parent=parent_uid, unseen=True))
     return len(uids)

@@ -30,8 +30,8 @@ class ResultSource(NamedTuple):
 
     lines: Callable[[Session, Document, dt.date], Sequence[Line]]  # the first is a heading that names the period
     open_lessons: Callable[[Session, str], int]
-    funded_one_offs: Callable[[Session, Document, dt.date], set[str]]  # of the plan before this one
-    latest_actuals: Callable[[Session, Document], dict[str, LatestValue]]  # of this plan
+    funded_one_offs: Callable[[Session, Document, dt.date], set[str]]  # reads the plan before the given one
+    latest_actuals: Callable[[Session, Document], dict[str, LatestValue]]  # reads the given plan itself
 
 
 RESULT_SOURCE: Final = Hook[ResultSource]("result source")
@@ -49,9 +49,9 @@ def results_title(frame: Frame) -> str:
 
 
 def results_chapter(content: Content) -> Item[Section] | None:
-    """Return that chapter, if the plan has it."""
+    """Return the chapter that holds the results so far, if the plan has it."""
     title = results_title(content.frame)
-    return next((one for one in content.every(Section) if title in one.body.name), None)
+    return next((chapter for chapter in content.every(Section) if title in chapter.body.name), None)
 
 
 def refresh_results(uow: UnitOfWork, plan_key: str) -> str | None:
@@ -61,22 +61,25 @@ def refresh_results(uow: UnitOfWork, plan_key: str) -> str | None:
 
 
 def add_results(uow: UnitOfWork, copy: WorkingCopy) -> str | None:
-    """Replace earlier lines about the same period. Return the chapter's uid, or None if there are no results."""
+    """Write the previous results into their chapter, replacing earlier paragraphs about the same period.
+
+    Return the chapter's uid, or None if there are no results.
+    """
     source = RESULT_SOURCE.find()
     lines = source.lines(uow.session, copy.document, day_of(uow.now)) if source else ()
     if not lines:
         return None
     prefix = uid_of(lines[0][1])[:-6]
     blocks = tuple(
-        Block(id=f"{prefix}{place:06x}", kind=kind, runs=(Run(text=text),)) for place, (kind, text) in enumerate(lines)
+        Block(id=f"{prefix}{index:06x}", kind=kind, runs=(Run(text=text),)) for index, (kind, text) in enumerate(lines)
     )
     if (chapter := results_chapter(copy.content())) is None:
         title = results_title(copy.frame)
         chapter = Item(uid=new_uid(), body=Section(name=title, blocks=blocks), unseen=True)
         copy.add(chapter)
     else:
-        old = chapter.body.blocks
-        start = next((place for place, one in enumerate(old) if one.id.startswith(prefix)), len(old))
-        rest = (one for one in old[start:] if not one.id.startswith(prefix))
-        copy.change(chapter.uid, replace(chapter.body, blocks=(*old[:start], *blocks, *rest)), seen=False)
+        old_blocks = chapter.body.blocks
+        start = next((index for index, block in enumerate(old_blocks) if block.id.startswith(prefix)), len(old_blocks))
+        rest = (block for block in old_blocks[start:] if not block.id.startswith(prefix))
+        copy.change(chapter.uid, replace(chapter.body, blocks=(*old_blocks[:start], *blocks, *rest)), seen=False)
     return chapter.uid

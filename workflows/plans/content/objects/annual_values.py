@@ -1,4 +1,4 @@
-"""What a project of an annual action plan states beside its brief."""
+"""The fields that a project has in an annual action plan, in addition to its brief."""
 
 from __future__ import annotations
 
@@ -31,9 +31,9 @@ class Request:
 
     part: Annotated[int, PARTS] = 2
     flagship: bool = False
-    ministry: str = ""  # its name; the request then goes to that ministry and is outside the envelope
+    ministry: str = ""  # if named, the request goes to this ministry and is outside the envelope
     administration: bool = False  # the administration budget, which has no rank
-    from_plan: bool = False  # it was picked from the development plan
-    order: Annotated[int, ORDER_KEYS] | None = None  # sparse; projects without one come last
+    from_plan: bool = False  # whether the project was picked from the development plan
+    order: Annotated[int, ORDER_KEYS] | None = None  # a sort key with gaps; projects without one come last
     facts: Facts = _NO_FACTS
     evidence: tuple[Evidence, ...] = ()

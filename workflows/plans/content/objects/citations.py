@@ -42,4 +42,4 @@ def without_source(body: Indicator, cited: Citation) -> Indicator:
 
 def without_reasons(body: Indicator) -> Indicator:
     """Return an indicator without the reasons that were given for keeping its cited baseline."""
-    return replace(body, answers=tuple(one for one in body.answers if one.field != FIELD))
+    return replace(body, answers=tuple(answer for answer in body.answers if answer.field != FIELD))

@@ -1,4 +1,7 @@
-"""Objects as JSON and back, by the types of their fields: keys sorted, decimals as text, what is empty left out."""
+"""Converts content objects to and from JSON, according to the types of their fields.
+
+Keys are sorted, decimals are written as text, and empty fields are omitted.
+"""
 
 from __future__ import annotations
 
@@ -31,17 +34,17 @@ _LINE_END: Final = re.compile("\r\n?|[\x0b\x0c]")
 _MOST_DIGITS: Final = 28
 _WHOLE: Final = range(-(2**31), 2**31)
 MAX_BYTES: Final = 2_000_000
-"""Bytes of one object."""
-_rows: Final = Cache[bytes, tuple[Row, int]](2 * MAX_BYTES, weigh=lambda one: max(one[1], 200))
+"""The maximum size of one object's JSON."""
+_rows: Final = Cache[bytes, tuple[Row, int]](2 * MAX_BYTES, weigh=lambda entry: max(entry[1], 200))
 """Table rows by their JSON, with its length. A save reads three versions of a table that share most rows."""
 
 
 class _Unfit(Exception):
-    """What was wanted, and what came; the way to its field is gathered on the way out."""
+    """A value does not fit its field's type. The field's path is collected as the exception propagates."""
 
-    def __init__(self, wanted: str, got: str, *way: str) -> None:
+    def __init__(self, wanted: str, got: str, *path: str) -> None:
         super().__init__(wanted, got)
-        self.way = list(way)
+        self.way = list(path)
 
 
 def dumps(value: object) -> str:
@@ -50,12 +53,12 @@ def dumps(value: object) -> str:
 
 
 def encoded(value: object) -> bytes:
-    """Return the same as bytes."""
+    """Return plain values as canonical JSON bytes."""
     return orjson.dumps(value, option=orjson.OPT_SORT_KEYS)
 
 
 def plain(value: Any) -> Any:
-    """Return an object or a value of it as what JSON can hold."""
+    """Convert an object or one of its values to types that JSON can hold."""
     return _plain(value, None)
 
 
@@ -64,19 +67,23 @@ def to_json(value: object) -> bytes:
     return encoded(_plain(value, lambda row: orjson.Fragment(_row_json(row) or encoded(plain(row)))))
 
 
-def _plain(value: Any, of_row: Callable[[Row], object] | None) -> Any:
+def _plain(value: Any, convert_row: Callable[[Row], object] | None) -> Any:
     if isinstance(value, str | int) or value is None:
         return value
     if isinstance(value, tuple | list):
-        return [_plain(one, of_row) for one in value]
+        return [_plain(element, convert_row) for element in value]
     if isinstance(value, Decimal):
         return f"{value.normalize() + 0:f}" if is_figure(value) else str(value)
-    if of_row and type(value) is Row:
-        return of_row(value)
+    if convert_row and type(value) is Row:
+        return convert_row(value)
     if not is_dataclass(value):
         return value.isoformat() if isinstance(value, dt.date) else value
     kind: Any = type(value)
-    return {name: _plain(one, of_row) for name, usual in _usual(kind) if (one := getattr(value, name)) != usual}
+    return {
+        name: _plain(field_value, convert_row)
+        for name, default in _usual(kind)
+        if (field_value := getattr(value, name)) != default
+    }
 
 
 @once_per_row
@@ -92,36 +99,38 @@ def _encoded_or_empty(value: object) -> bytes:
 
 
 def read(kind: type[T], value: object) -> T:
-    """Return what JSON says as an object or value of a kind.
+    """Convert parsed JSON to an object or value of the type `kind`.
 
     Raises:
         ContentRefused: A field is unknown, missing or of another type.
     """
     try:
         return cast("T", _reader(cast("Any", kind))(value))
-    except _Unfit as unfit:
-        raise _refused(".".join(reversed(unfit.way)), *unfit.args) from unfit.__cause__
+    except _Unfit as error:
+        raise _refused(".".join(reversed(error.way)), *error.args) from error.__cause__
 
 
 def checked(body: B) -> B:
-    """Return what an object says as it is kept: without control characters or false citations, its years in order.
+    """Validate an object's body and return it as it is stored.
+
+    Control characters and outdated citations are removed, and an indicator's years are sorted.
 
     Raises:
-        ContentRefused: A field is of another type, a year stands twice, a block is invalid, or it is too large.
+        ContentRefused: A field has the wrong type, a year occurs twice, a block is invalid, or the body is too large.
     """
-    said = _plain(body, lambda row: row)
-    if isinstance(body, Indicator) and isinstance(said.get("values"), list):
-        read(Indicator, said)
-        said["values"].sort(key=lambda one: one["year"])
-    kept = read(type(body), said)
-    if isinstance(kept, Indicator) and len({one.year for one in kept.values}) < len(kept.values):
+    data = _plain(body, lambda row: row)
+    if isinstance(body, Indicator) and isinstance(data.get("values"), list):
+        read(Indicator, data)
+        data["values"].sort(key=lambda year_value: year_value["year"])
+    cleaned = read(type(body), data)
+    if isinstance(cleaned, Indicator) and len({year_value.year for year_value in cleaned.values}) < len(cleaned.values):
         raise _refused("values", "each year once", "one twice")
-    if isinstance(kept, Section):
-        kept = cast("B", replace(kept, blocks=checked_blocks(kept.blocks)))
-    if len(to_json(kept)) > MAX_BYTES:
-        error = ChapterTooLarge if isinstance(kept, Section) else ContentRefused
+    if isinstance(cleaned, Section):
+        cleaned = cast("B", replace(cleaned, blocks=checked_blocks(cleaned.blocks)))
+    if len(to_json(cleaned)) > MAX_BYTES:
+        error = ChapterTooLarge if isinstance(cleaned, Section) else ContentRefused
         raise error(f"Expected at most {MAX_BYTES} bytes in an object, but got more.", field="")
-    return cast("B", reconciled(kept)) if isinstance(kept, Indicator) else kept
+    return cast("B", reconciled(cleaned)) if isinstance(cleaned, Indicator) else cleaned
 
 
 def _without_result(block: Block) -> Block:
@@ -135,25 +144,25 @@ def checked_blocks(blocks: Iterable[Block]) -> tuple[Block, ...]:
     """Return blocks as a working copy holds them, where a live block has only its query and no result.
 
     Raises:
-        ContentRefused: They break a rule of `richtext.validation`.
+        ContentRefused: The blocks break a rule of `richtext.validation`.
     """
-    kept = tuple(map(_without_result, blocks))
+    stored_blocks = tuple(map(_without_result, blocks))
     try:
-        validate(kept)
+        validate(stored_blocks)
     except TooManyCells as error:
         raise ChapterTooLarge(f"Expected {error}, but got more.", field="blocks") from error
     except InvalidBlocks as error:
         raise ContentRefused(f"Expected {error}, but the chapter breaks this rule.", field="blocks") from error
-    return kept
+    return stored_blocks
 
 
 def is_figure(number: Decimal) -> bool:
-    """Tell whether a number is one that a plan can hold."""
+    """Return whether a number is finite and of a magnitude that a plan can store."""
     return number.is_finite() and abs(number.adjusted()) < _MOST_DIGITS
 
 
 def clean(text: str) -> str:
-    """Return a text with one kind of line end, and without what no file can hold."""
+    """Return a text with normalised line ends, and without the characters that files cannot hold."""
     return _NO_TEXT.sub("", _LINE_END.sub("\n", text))
 
 
@@ -169,10 +178,11 @@ def _usual(kind: Any) -> list[tuple[str, object]]:
 
 @cache
 def _reader(hint: Any) -> _Reader:
+    """Return the function that converts parsed JSON to the type of a type hint."""
     origin, inner = get_origin(hint), get_args(hint)
     if origin in (Union, UnionType):
-        some = _reader(inner[0])
-        return lambda value: None if value is None else some(value)
+        read_value = _reader(inner[0])
+        return lambda value: None if value is None else read_value(value)
     if origin is tuple:
         return partial(_several, _reader(inner[0]))
     if origin is Annotated or hint is int:
@@ -180,7 +190,7 @@ def _reader(hint: Any) -> _Reader:
     if is_dataclass(hint):
         return partial(_row, _record(hint)) if hint is Row else _record(hint)
     if issubclass(hint, StrEnum):
-        members = {str(one): one for one in hint}
+        members = {str(member): member for member in hint}
         return lambda value: (isinstance(value, str) and members.get(value)) or _from_text(hint, value)
     return _text if hint is str else partial(_of, bool) if hint is bool else partial(_from_text, hint)
 
@@ -189,30 +199,30 @@ def _record(kind: Any) -> _Reader:
     hints = get_type_hints(kind, include_extras=True)
     nested = {"blocks": partial(_several, _cell_block)} if kind is Cell else {}
     readers = {field.name: nested.get(field.name) or _reader(hints[field.name]) for field in fields(kind)}
-    needed = {field.name for field in fields(kind) if field.default is MISSING}
-    known = frozenset(readers)
+    required_fields = {field.name for field in fields(kind) if field.default is MISSING}
+    known_fields = frozenset(readers)
 
-    def record(value: object) -> object:
-        said: Mapping[str, object] = value if isinstance(value, dict) else _of(dict, value)
-        if not needed <= said.keys() <= known:
-            name = min(map(str, (said.keys() - known) | (needed - said.keys())))
-            raise _Unfit(*(("a value", "none") if name in needed else ("no such field", "one")), name)
-        found, name = {}, ""
+    def read_dataclass(value: object) -> object:
+        data: Mapping[str, object] = value if isinstance(value, dict) else _of(dict, value)
+        if not required_fields <= data.keys() <= known_fields:
+            name = min(map(str, (data.keys() - known_fields) | (required_fields - data.keys())))
+            raise _Unfit(*(("a value", "none") if name in required_fields else ("no such field", "one")), name)
+        arguments, name = {}, ""
         try:
-            for name, one in said.items():
-                found[name] = readers[name](one)
-        except _Unfit as unfit:
-            unfit.way.append(name)
+            for name, field_value in data.items():
+                arguments[name] = readers[name](field_value)
+        except _Unfit as error:
+            error.way.append(name)
             raise
-        return kind(**found)
+        return kind(**arguments)
 
-    return record
+    return read_dataclass
 
 
 def _row(reader: _Reader, value: object) -> object:
     key = _row_json(value) if isinstance(value, Row) else _encoded_or_empty(value)
-    if known := _rows.get(key):
-        return known[0]
+    if cached := _rows.get(key):
+        return cached[0]
     row = reader(plain(value))
     if key:
         _rows.put(key, (row, len(key)))
@@ -225,15 +235,15 @@ def _cell_block(value: object) -> object:
     return _reader(Block)(value)
 
 
-def _several(each: _Reader, value: object) -> tuple[object, ...]:
-    said, found = _of(list, value), []
+def _several(read_element: _Reader, value: object) -> tuple[object, ...]:
+    raw_elements, elements = _of(list, value), []
     try:
-        for one in said:
-            found.append(each(one))  # noqa: PERF401 - how far it came names the one that is unfit
-    except _Unfit as unfit:
-        unfit.way.append(str(len(found)))
+        for raw_element in raw_elements:
+            elements.append(read_element(raw_element))  # noqa: PERF401 - how far it came names the one that is unfit
+    except _Unfit as error:
+        error.way.append(str(len(elements)))
         raise
-    return tuple(found)
+    return tuple(elements)
 
 
 def _whole(allowed: range, value: object) -> int:
@@ -246,13 +256,13 @@ def _text(value: object) -> str:
     return value if type(value) is str and value.isprintable() else clean(_of(str, value))
 
 
-def _from_text(kind: Any, said: object) -> object:
-    text = _of(str, said)
+def _from_text(kind: Any, raw_value: object) -> object:
+    text = _of(str, raw_value)
     try:
         value = dt.date.fromisoformat(text) if kind is dt.date else kind(text)
     except (ValueError, ArithmeticError) as error:
-        wanted = f"one of {', '.join(kind)}" if issubclass(kind, StrEnum) else f"a {kind.__name__.lower()}"
-        raise _Unfit(wanted, repr(text[:60])) from error
+        expected = f"one of {', '.join(kind)}" if issubclass(kind, StrEnum) else f"a {kind.__name__.lower()}"
+        raise _Unfit(expected, repr(text[:60])) from error
     if isinstance(value, Decimal) and not is_figure(value):
         raise _Unfit(f"a number of at most {_MOST_DIGITS} digits", repr(text[:60]))
     return value
@@ -264,5 +274,5 @@ def _of(kind: type, value: object) -> Any:
     return value
 
 
-def _refused(field: str, wanted: str, got: str) -> ContentRefused:
-    return ContentRefused(f"Expected {wanted} in {field or 'an object'}, but got {got}.", field=field)
+def _refused(field: str, expected: str, actual: str) -> ContentRefused:
+    return ContentRefused(f"Expected {expected} in {field or 'an object'}, but got {actual}.", field=field)

@@ -87,12 +87,12 @@ def typed_number(name: str) -> int | None:
 
 def split_number(name: str) -> tuple[int | None, str]:
     """Return the leading number of a name in a list, however it is punctuated, and the rest."""
-    found = _LEADING_NUMBER.match(name)
-    return (int(found[1]), name[found.end() :]) if found else (None, name)
+    match = _LEADING_NUMBER.match(name)
+    return (int(match[1]), name[match.end() :]) if match else (None, name)
 
 
 def title_key(name: str) -> str:
-    """Return what all spellings of an issue's name have in common."""
+    """Return a matching key that is the same for all spellings of an issue's name."""
     return key_of(split_number(name)[1] or name)
 
 

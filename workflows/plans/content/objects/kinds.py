@@ -1,4 +1,4 @@
-"""What each kind of object says, and below which others it may stand."""
+"""Defines the fields of each kind of content object, and the kinds that may be its parent."""
 
 from __future__ import annotations
 
@@ -36,43 +36,43 @@ from workflows.plans.content.objects.values import (
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Body:
-    """What an object says. All of it may be empty: what lacks is a finding, never a refusal."""
+    """The fields of a content object. Any of them may be empty, which causes a finding but never an error."""
 
     kind: ClassVar[Kind]
     below: ClassVar[tuple[Kind | None, ...]] = (None,)
-    """None: directly in the plan."""
+    """The kinds that may be the parent. None means the top level of the plan."""
 
     name: str = ""
     links: tuple[Link, ...] = ()
     alignments: tuple[Alignment, ...] = ()
     codes: tuple[Code, ...] = ()
     typed: tuple[Typed, ...] = ()
-    answers: tuple[Answer, ...] = ()  # to its findings
+    answers: tuple[Answer, ...] = ()  # the writers' answers to findings
 
     @property
     def called(self) -> str:
-        """Its name as readers get it."""
+        """The name that readers see."""
         return self.name
 
     def keeping(self, field: str, text: str) -> Self:
-        """Return it with a text that a field cannot hold; without one, nothing is kept for that field."""
-        own = (Typed(field=field, text=text),) if text else ()
-        return replace(self, typed=(*(one for one in self.typed if one.field != field), *own))
+        """Return a copy that keeps a typed text that `field` cannot hold. An empty text clears the kept one."""
+        new_entries = (Typed(field=field, text=text),) if text else ()
+        return replace(self, typed=(*(entry for entry in self.typed if entry.field != field), *new_entries))
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Section(Body):
-    """A chapter, or a part of one; its name is its title."""
+    """A chapter or subchapter. Its name is its title."""
 
     kind = Kind.SECTION
     below = (None, Kind.SECTION)
 
     blocks: tuple[Block, ...] = ()
-    writer: str = ""  # the group that writes it
+    writer: str = ""  # the group that writes the chapter
 
     @property
     def is_written(self) -> bool:
-        """Whether it has any content below its title."""
+        """Whether the chapter has any content below its title."""
         return any(map(has_content, self.blocks))
 
 
@@ -90,7 +90,7 @@ class Need(Body):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Target(Body):
-    """What the plan is to reach (เป้าหมายการพัฒนา)."""
+    """A development goal of the plan (เป้าหมายการพัฒนา)."""
 
     kind = Kind.TARGET
 
@@ -108,7 +108,7 @@ class Issue(Body):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Guideline(Body):
-    """A way in which an issue is taken on (แนวทางการพัฒนา)."""
+    """An approach to a development issue (แนวทางการพัฒนา)."""
 
     kind = Kind.GUIDELINE
     below = (Kind.ISSUE,)
@@ -116,7 +116,7 @@ class Guideline(Body):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Programme(Body):
-    """A programme (แผนงาน), usually of the target for twenty years; below another it is a sub-programme."""
+    """A programme (แผนงาน), usually of the twenty-year goal. Below another programme it is a sub-programme."""
 
     kind = Kind.PROGRAMME
     below = (None, Kind.TARGET, Kind.PROGRAMME)
@@ -124,13 +124,13 @@ class Programme(Body):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Indicator(Body):
-    """A measure of the object above it; directly in the plan it is one of the data for development."""
+    """An indicator that measures its parent object. At the top level it is one of the plan's statistics."""
 
     kind = Kind.INDICATOR
     below = (None, Kind.TARGET, Kind.ISSUE, Kind.GUIDELINE, Kind.PROJECT, Kind.ACTIVITY)
 
-    unit: str = ""  # what its values are in
-    place: Place | None = None  # None: all of the plan's area
+    unit: str = ""  # the unit of measurement
+    place: Place | None = None  # None means the plan's whole area
     direction: Direction | None = None
     formula: str = ""
     source: str = ""
@@ -152,21 +152,21 @@ class Indicator(Body):
     @property
     @override
     def called(self) -> str:
-        """Its name with its area, which alone tells the same measure of several districts apart."""
+        """The name with the area, which distinguishes the same indicator in different districts."""
         area = self.place and (self.place.text.strip() or full_name(self.place.area or ""))
         return f"{self.name.strip()} ({area})" if area and self.name.strip() else self.name
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ProjectSet(Body):
-    """A flagship project of the form จ.1, which gathers projects."""
+    """A flagship project on the official form จ.1, which groups several projects."""
 
     kind = Kind.PROJECT_SET
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Project(Body):
-    """The brief จ.1-1; its money is that of its activities."""
+    """A project brief (official form จ.1-1). The project's money is stored in its activities."""
 
     kind = Kind.PROJECT
     below = (None, Kind.PROJECT_SET)
@@ -180,8 +180,9 @@ class Project(Body):
     last_year: Year | None = None
     places: tuple[Place, ...] = ()
     parties: tuple[Party, ...] = ()
-    stated_total: Satang | None = None  # what a list wrote, where its years came to something else
-    provinces: tuple[str, ...] = ()  # that a cluster's project serves, beside those of its places
+    stated_total: Satang | None = None  # the total in an imported list, if it differs from the sum of the years
+    # the provinces that a cluster's project serves, besides those of its places
+    provinces: tuple[str, ...] = ()
     request: Request | None = None  # only in an annual action plan
 
 
@@ -199,13 +200,13 @@ class Activity(Body):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class AnnualBasis(Body):
-    """What an annual action plan as a whole rests on. Each has one, with the uid `BASIS_UID`."""
+    """The source plan and envelope of an annual action plan. Each action plan has one, with the uid `BASIS_UID`."""
 
     kind = Kind.ANNUAL_BASIS
 
     source_plan: str = ""  # the development plan's key
     source_edition: int | None = None
-    source_sha256: str = ""  # of that edition's content
+    source_sha256: str = ""  # the hash of that edition's content
     envelope: Satang | None = None
     envelope_provisional: bool = False
 

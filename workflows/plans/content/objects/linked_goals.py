@@ -1,4 +1,4 @@
-"""Says which links to national and regional plans the book prints as a table, and in which chapter."""
+"""Determines which links to national and regional plans the book prints as a table, and in which chapter."""
 
 from __future__ import annotations
 

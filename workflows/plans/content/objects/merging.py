@@ -1,4 +1,7 @@
-"""Two people's changes to one object come together: by field, and in a text by the ids of its paragraphs."""
+"""Merges two people's changes to one object by field, or by paragraph id within a text.
+
+`yours` is the version being saved, `theirs` is the stored version, and `base` is the version that you began from.
+"""
 
 from __future__ import annotations
 
@@ -15,14 +18,14 @@ T = TypeVar("T")
 
 @dataclass(frozen=True, slots=True)
 class Clash(Generic[T]):
-    """A field or paragraph that both have changed, each otherwise; None where one has removed it."""
+    """A conflict in a field or paragraph that both people changed differently. A side that removed it is None."""
 
     key: str
     yours: T | None
     theirs: T | None
 
     def choice(self, side: str) -> str:
-        """Return the word that chooses `yours` or `theirs`; it holds only against the version that was seen."""
+        """Return the token that chooses `yours` or `theirs`. It is valid only for the version that the user saw."""
         return f"{side}.{hashlib.sha256(repr((self.key, self.theirs)).encode()).hexdigest()[:16]}"
 
     def is_chosen(self, side: str, chosen: Collection[str]) -> bool:
@@ -32,7 +35,7 @@ class Clash(Generic[T]):
 
 @dataclass(frozen=True, slots=True)
 class Merged(Generic[T]):
-    """What is to be kept; where there is a clash that is still theirs."""
+    """The values to store and the open conflicts. For an open conflict, `kept` has their version."""
 
     kept: dict[str, T]
     clashes: list[Clash[T]]
@@ -41,30 +44,32 @@ class Merged(Generic[T]):
 def merge(
     base: Mapping[str, T], yours: Mapping[str, T], theirs: Mapping[str, T], chosen: Collection[str] = ()
 ) -> Merged[T]:
-    """Return what stands now with the changes that somebody has made to `base`, and where both have changed."""
-    kept: dict[str, T] = {}
+    """Apply your changes since `base` to their version, and return the result with its conflicts."""
+    merged: dict[str, T] = {}
     clashes: list[Clash[T]] = []
     for key in dict.fromkeys((*theirs, *yours)):
-        was, mine, value = base.get(key), yours.get(key), theirs.get(key)
-        if mine not in (was, value):
-            clash = Clash(key, mine, value)
-            if value == was or clash.is_chosen("yours", chosen):
-                value = mine
+        base_value, your_value, value = base.get(key), yours.get(key), theirs.get(key)
+        if your_value not in (base_value, value):
+            clash = Clash(key, your_value, value)
+            if value == base_value or clash.is_chosen("yours", chosen):
+                value = your_value
             elif not clash.is_chosen("theirs", chosen):
                 clashes.append(clash)
         if value is not None:
-            kept[key] = value
-    return Merged(kept, clashes)
+            merged[key] = value
+    return Merged(merged, clashes)
 
 
 def years_conflict(base: Mapping[str, object], yours: Mapping[str, object], theirs: Mapping[str, object]) -> bool:
-    """Tell whether two edits of a budget must be chosen between as a whole. Empty years are left out or false.
+    """Return whether two edits of a budget conflict as a whole. An empty year is missing or has a false value.
 
     Money may have moved out of a year that was emptied, so a merge by year could count it twice.
     """
     years = [[side.get(year) or None for side in (base, yours, theirs)] for year in {*base, *yours}]
-    is_edited = any(mine not in (was, saved) for was, mine, saved in years)
-    return is_edited and any(was and saved != was and not (saved and mine) for was, mine, saved in years)
+    is_edited = any(edited not in (original, saved) for original, edited, saved in years)
+    return is_edited and any(
+        original and saved != original and not (saved and edited) for original, edited, saved in years
+    )
 
 
 def by_id(blocks: Iterable[Block]) -> dict[str, Block]:

@@ -1,4 +1,4 @@
-"""Finds what a typed name means: an object of the plan, an office of the register, an area."""
+"""Matches a typed name to an object of the plan, an office in the register or an area."""
 
 from __future__ import annotations
 
@@ -27,41 +27,44 @@ _CALLED: Final = re.compile(
 _NUMBER: Final = re.compile(r"\d+(?:\.\d+)?")
 _ALIKE: Final = 0.88
 _AHEAD: Final = 0.05
-"""By how much the most alike must be ahead of the next."""
+"""The margin by which the best match must beat the second best."""
 
 
 def key_of(name: str) -> str:
-    """Return what the ways to write a name have in common: without blanks, its number and the word for its kind."""
+    """Return a name's matching key, without spaces, commas, its leading number and the word for its kind."""
     text = fold(name)
     return (_CALLED.sub("", text) or text).replace(" ", "").replace(",", "")
 
 
 def is_of_the_plan(content: Content, item: Item[Body]) -> bool:
-    """Tell whether projects can serve it: not the figure of one district, nor the measure of another project."""
-    above = content.above(item)
+    """Return whether projects can link to an object. Indicators of one district or project are excluded."""
+    parent = content.above(item)
     if not isinstance(item.body, Indicator):
         return True
-    return item.body.place is None if above is None else not isinstance(above.body, Project | Activity)
+    return item.body.place is None if parent is None else not isinstance(parent.body, Project | Activity)
 
 
 class Names:
-    """Some objects of a plan, by their names."""
+    """Looks up objects of a plan by exact or similar name."""
 
     def __init__(self, items: Sequence[Item[Body]]) -> None:
         self._named = [(key, _NUMBER.findall(key), item) for item in items if (key := key_of(item.body.name))]
         self.find = cache(self._find)
 
     def _find(self, typed: str) -> tuple[Item[Body] | None, bool]:
-        """Return the one object that a name means, and whether it is guessed. Other numbers are another object."""
-        wanted = key_of(typed)
-        same = [item for key, _numbers, item in self._named if key == wanted]
-        if same:
-            return (same[0] if len(same) == 1 else None), False
-        numbers = _NUMBER.findall(wanted)
-        alike = [(_likeness(wanted, key), item) for key, its, item in self._named if its == numbers]
-        alike.sort(key=lambda pair: -pair[0])
-        best, second = ([likeness for likeness, _item in alike] + [0.0, 0.0])[:2]
-        return (alike[0][1], True) if best >= _ALIKE and best - second >= _AHEAD else (None, False)
+        """Return the only object that matches a name, and whether the match is a guess.
+
+        Names that contain different numbers never match.
+        """
+        typed_key = key_of(typed)
+        exact_matches = [item for key, _numbers, item in self._named if key == typed_key]
+        if exact_matches:
+            return (exact_matches[0] if len(exact_matches) == 1 else None), False
+        numbers = _NUMBER.findall(typed_key)
+        scored = [(_likeness(typed_key, key), item) for key, key_numbers, item in self._named if key_numbers == numbers]
+        scored.sort(key=lambda pair: -pair[0])
+        best, second = ([score for score, _item in scored] + [0.0, 0.0])[:2]
+        return (scored[0][1], True) if best >= _ALIKE and best - second >= _AHEAD else (None, False)
 
 
 class Surroundings:
@@ -73,47 +76,53 @@ class Surroundings:
 
     @classmethod
     def of(cls, session: Session, unit: str) -> Surroundings:
-        """Read them from the register."""
-        known = {code: offices_by_name(session, code, undone=False) for code in provinces_around(unit)}
-        return cls(unit, {code: {key: one.code for key, one in named.items()} for code, named in known.items()})
+        """Load a unit's offices from the register."""
+        offices_by_province = {code: offices_by_name(session, code, undone=False) for code in provinces_around(unit)}
+        return cls(
+            unit,
+            {
+                code: {key: office.code for key, office in offices.items()}
+                for code, offices in offices_by_province.items()
+            },
+        )
 
     def office(self, typed: str) -> str | None:
-        """Return the code of the one office that a name means, or of whose division it is the name."""
-        found = set()
-        for code, named in self._offices.items():
-            home, words = provinces()[code].name_th, read_office(typed, code)
-            whole = named.get(same_name(words.name, province=home)) if words.part else None
-            found.add(named.get(same_name(typed, province=home), whole))
-        found.discard(None)
-        return found.pop() if len(found) == 1 else None
+        """Return the code of the only office that matches a name, which may be that of one of its divisions."""
+        office_codes = set()
+        for code, offices in self._offices.items():
+            province_name, parsed = provinces()[code].name_th, read_office(typed, code)
+            parent_office = offices.get(same_name(parsed.name, province=province_name)) if parsed.part else None
+            office_codes.add(offices.get(same_name(typed, province=province_name), parent_office))
+        office_codes.discard(None)
+        return office_codes.pop() if len(office_codes) == 1 else None
 
     def place(self, typed: str) -> tuple[Place, Code | None]:
-        """Return a place with the area that it names, and what is doubtful about that."""
-        named = self.areas.in_text(typed)
-        return Place(text=typed, area=named.area), named.doubt
+        """Return a place with the area that it names, and a finding code if the area is doubtful."""
+        area_match = self.areas.in_text(typed)
+        return Place(text=typed, area=area_match.area), area_match.doubt
 
     def sure_place(self, typed: str) -> Place:
-        """Return a place that is typed on a page; an area that it only resembles is left to be chosen there."""
+        """Return a typed place, with its area only if that is certain. The user chooses an uncertain area."""
         return Place(text=typed, area=self.areas.certain_area(typed))
 
     def spelt(self, typed: str) -> str:
-        """Return a place with the tambon and district that were guessed as the register spells them."""
-        named = self.areas.in_text(typed)
-        if named.doubt is not Code.AREA_GUESSED or named.area is None:
+        """Return a place's text with any guessed tambon and district corrected to the register's spelling."""
+        area_match = self.areas.in_text(typed)
+        if area_match.doubt is not Code.AREA_GUESSED or area_match.area is None:
             return typed
-        right = {one.lastindex: name for one, name in _called(full_name(named.area))}
-        for one, name in reversed(_called(typed)):
-            meant = right.get(one.lastindex, name)
-            if meant not in name and _likeness(name, meant) >= _ALIKE - _AHEAD:
-                typed = typed[: one.end()] + typed[one.end() :].replace(name, meant, 1)
+        official_names = {prefix.lastindex: name for prefix, name in _called(full_name(area_match.area))}
+        for prefix, name in reversed(_called(typed)):
+            official_name = official_names.get(prefix.lastindex, name)
+            if official_name not in name and _likeness(name, official_name) >= _ALIKE - _AHEAD:
+                typed = typed[: prefix.end()] + typed[prefix.end() :].replace(name, official_name, 1)
         return typed
 
 
 def _called(address: str) -> list[tuple[re.Match[str], str]]:
-    """Return each word for a level of areas with the name that follows it."""
-    return [(one, name) for one in CALLED.finditer(address) for name in address[one.end() :].split()[:1]]
+    """Return each prefix in an address, such as the word for district, with the name that follows it."""
+    return [(prefix, name) for prefix in CALLED.finditer(address) for name in address[prefix.end() :].split()[:1]]
 
 
-def _likeness(one: str, other: str) -> float:
-    matcher = SequenceMatcher(None, one, other, autojunk=False)
+def _likeness(first: str, second: str) -> float:
+    matcher = SequenceMatcher(None, first, second, autojunk=False)
     return matcher.ratio() if matcher.quick_ratio() >= _ALIKE - _AHEAD else 0.0

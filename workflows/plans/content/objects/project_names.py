@@ -33,5 +33,5 @@ def administration_name(level: str) -> str:
 
 
 def names_administration(name: str) -> bool:
-    """Tell whether a name is a usual one for the administration budget."""
+    """Return whether a name is a usual one for the administration budget."""
     return _ADMINISTRATION.match(key_of(name)) is not None

@@ -1,4 +1,4 @@
-"""The rows of a working copy: read in their order, as objects, and as the canonical file."""
+"""Reads the rows of a working copy in order, and converts between rows, objects and the canonical file."""
 
 from __future__ import annotations
 
@@ -24,8 +24,11 @@ from workflows.plans.content.objects.values import Block, Kind, Run
 from workflows.plans.models import Cycle, Document
 
 SCHEMA: Final = 2
-"""Of the canonical file. Sealed files are never migrated: a field may be added, anything else needs a new number."""
-_ADDED_FIELDS: Final = {one.name for one in (*fields(Block), *fields(Run))} - {
+"""The schema version of the canonical file.
+
+Sealed files are never migrated. A field may be added, but any other change needs a new version.
+"""
+_ADDED_FIELDS: Final = {field.name for field in (*fields(Block), *fields(Run))} - {
     "id",
     "kind",
     "runs",
@@ -37,8 +40,11 @@ _NEEDS_SCHEMA_2: Final = re.compile(f'"(?:(?:{"|".join(sorted(_ADDED_FIELDS))})"
 MOST_OBJECTS: Final = 20_000
 _LARGEST_KEPT: Final = 3_000_000
 _ENTRY: Final = b'{"body":'
-"""Begins each object of a file and nothing else: keys are sorted, no value has such a field, texts escape quotes."""
-_ORDER: Final = {str(kind): place for place, kind in enumerate(Kind)}
+"""The bytes that begin each object in a file.
+
+They occur nowhere else, because keys are sorted, no value has a `body` field, and quotes in texts are escaped.
+"""
+_ORDER: Final = {str(kind): index for index, kind in enumerate(Kind)}
 _YEARS: Final = Prepared(
     select(Cycle.plan_from, Cycle.plan_to, Cycle.fiscal_year).where(Cycle.id == bindparam("cycle"))
 )
@@ -47,7 +53,7 @@ _previous: Final = Cache[Frame, tuple[Content, dict[bytes, Item[Body]]]](2)
 
 
 class Stored(NamedTuple):
-    """A row that is read as a `ContentObject` is, at a fraction of its cost."""
+    """A read-only row with the attributes of a `ContentObject`, which is much cheaper to load."""
 
     uid: str
     kind: str
@@ -65,16 +71,16 @@ STORED: Final = select(*(ContentObject.__table__.c[name] for name in Stored._fie
 
 
 class Placed(Node, Protocol):
-    """A row, as far as it says where its object stands."""
+    """The attributes of a row that determine its object's position in the plan."""
 
     @property
     def kind(self) -> str:
-        """Of its object."""
+        """The kind of the object."""
         ...
 
     @property
     def position(self) -> int:
-        """Among those of its kind below its parent."""
+        """The object's position among siblings of the same kind."""
         ...
 
 
@@ -83,31 +89,35 @@ P = TypeVar("P", bound=Placed)
 
 @once_per_reading
 def frame_of(session: Session, document: Document) -> Frame:
-    """Return whose plan it is, and for which years."""
+    """Return a plan's key, unit, level and years."""
     session.flush()
     (years,) = _YEARS.rows(session.connection(), {"cycle": document.cycle_id})
     first, last, fiscal = (to_common_year(year) for year in years.values())
     return Frame(
-        plan=document.plan_key, unit=document.unit, level=document.level, first_year=first, last_year=last,
+        plan=document.plan_key,
+        unit=document.unit,
+        level=document.level,
+        first_year=first,
+        last_year=last,
         fiscal_year=fiscal,
-    )  # fmt: skip
+    )
 
 
-def rows_of(session: Session, document: Document, *only: ColumnElement[bool]) -> list[ContentObject]:
-    """Return the working copy of a plan or some of it, parents before their parts; at most `MOST_OBJECTS`."""
-    wanted = select(ContentObject).where(ContentObject.document_id == document.id, *only)
-    return in_order(session.scalars(wanted.execution_options(populate_existing=True)))
+def rows_of(session: Session, document: Document, *conditions: ColumnElement[bool]) -> list[ContentObject]:
+    """Return the matching rows of a working copy, parents first. A plan has at most `MOST_OBJECTS` rows."""
+    query = select(ContentObject).where(ContentObject.document_id == document.id, *conditions)
+    return in_order(session.scalars(query.execution_options(populate_existing=True)))
 
 
 def stored_rows(session: Session, document: Document) -> list[ContentObject]:
     """Return the whole working copy like `rows_of`, but faster, as plain rows that cannot be changed."""
     session.flush()
-    found = session.connection().execute(STORED, {"plan": document.id}).all()
-    return cast("list[ContentObject]", in_order(map(Stored._make, found)))
+    rows = session.connection().execute(STORED, {"plan": document.id}).all()
+    return cast("list[ContentObject]", in_order(map(Stored._make, rows)))
 
 
 def in_order(rows: Iterable[P]) -> list[P]:
-    """Return rows as a plan has them: each followed by its parts, these by kind and position."""
+    """Return rows in plan order, in which each is followed by its children, sorted by kind and position."""
     return list(walk(by_parent(sorted(rows, key=lambda row: (_ORDER[row.kind], row.position))), None))
 
 
@@ -124,7 +134,7 @@ def item_of(row: ContentObject | Stored) -> Item[Body]:
 
 
 def entry_of(row: ContentObject) -> dict[str, object]:
-    """Return an object as the file has it; its body is canonical already, and is not read."""
+    """Return a row's entry for the canonical file. The body is already canonical JSON and is not parsed."""
     return {
         "uid": row.uid,
         "kind": row.kind,
@@ -140,7 +150,7 @@ def schema_of(chapters: Iterable[str]) -> int:
 
 
 def as_file(frame: Frame, rows: Iterable[ContentObject], checks: object = None) -> bytes:
-    """Return ordered rows as the canonical file: the same content is the same bytes, in whichever edition."""
+    """Return ordered rows as the canonical file. The same content gives the same bytes in every edition."""
     rows = list(rows)
     schema = schema_of(row.body for row in rows if row.kind == Kind.SECTION)
     file = {"schema": schema, "frame": plain(frame), "objects": [entry_of(row) for row in rows]}
@@ -148,52 +158,52 @@ def as_file(frame: Frame, rows: Iterable[ContentObject], checks: object = None) 
 
 
 def file_of_items(frame: Frame, items: Iterable[Item[Body]]) -> bytes:
-    """Return the same of objects that are no rows."""
+    """Return the canonical file for objects that are not database rows."""
     entries = [
-        {"uid": one.uid, "kind": one.body.kind, "parent": one.parent}
-        | {"derived_from": plain(one.derived_from), "body": plain(one.body)}
-        for one in items
+        {"uid": item.uid, "kind": item.body.kind, "parent": item.parent}
+        | {"derived_from": plain(item.derived_from), "body": plain(item.body)}
+        for item in items
     ]
-    schema = schema_of(dumps(one["body"]) for one in entries if one["kind"] == Kind.SECTION)
+    schema = schema_of(dumps(entry["body"]) for entry in entries if entry["kind"] == Kind.SECTION)
     return encoded({"schema": schema, "frame": plain(frame), "objects": entries})
 
 
 class Cut(NamedTuple):
-    """An object of a canonical file whose body has not been read."""
+    """An object in a canonical file whose body has not been parsed."""
 
     uid: str
     kind: str
     parent: str | None
-    rest: bytes  # all that follows `_ENTRY`, with a comma behind
+    rest: bytes  # the bytes after `_ENTRY`, with a trailing comma
 
     def entry(self) -> Mapping[str, Any]:
-        """Return it as the file has it."""
+        """Parse the whole entry."""
         return cast("Mapping[str, Any]", orjson.loads(_ENTRY + self.rest[:-1]))
 
 
 def cut_up(file: bytes) -> tuple[Frame, dict[str, Cut]]:
-    """Return the frame of a canonical file and its objects by uid; only where each stands is read."""
-    head, *rests = file.split(_ENTRY)
-    if rests:
-        rests[-1] = rests[-1].rpartition(b"]")[0] + b","
-    ends = orjson.loads(b"[{%b]" % b",{".join(one[one.rindex(b'"kind":') : -1] for one in rests)) if rests else ()
-    cuts = {end["uid"]: Cut(end["uid"], end["kind"], end["parent"], one) for end, one in zip(ends, rests, strict=True)}
+    """Return a canonical file's frame and its entries by uid, parsing only their uid, kind and parent."""
+    head, *chunks = file.split(_ENTRY)
+    if chunks:
+        chunks[-1] = chunks[-1].rpartition(b"]")[0] + b","
+    ends = orjson.loads(b"[{%b]" % b",{".join(one[one.rindex(b'"kind":') : -1] for one in chunks)) if chunks else ()
+    cuts = {end["uid"]: Cut(end["uid"], end["kind"], end["parent"], one) for end, one in zip(ends, chunks, strict=True)}
     return read(Frame, orjson.loads(head.rpartition(b',"objects":')[0] + b"}")["frame"]), cuts
 
 
 def from_file(file: bytes) -> Content:
-    """Return what a canonical file says; the few of usual size that were read last are not read again."""
+    """Return the content of a canonical file. The last few files of ordinary size are cached."""
     return _read_lately(file) if len(file) <= _LARGEST_KEPT else read_file(file)
 
 
 def read_file(file: bytes) -> Content:
-    """Return the same without keeping it, which would push an edition out."""
-    said = orjson.loads(file)
-    return Content(read(Frame, said["frame"]), map(item_in, said["objects"]))
+    """Return the content of a canonical file without caching it, so that no edition is evicted."""
+    data = orjson.loads(file)
+    return Content(read(Frame, data["frame"]), map(item_in, data["objects"]))
 
 
 def item_in(entry: Mapping[str, Any]) -> Item[Body]:
-    """Return an object as a canonical file has it."""
+    """Return the object for an entry of a canonical file."""
     return Item(
         uid=entry["uid"],
         parent=entry["parent"],
@@ -207,11 +217,11 @@ def _read_lately(file: bytes) -> Content:
     """Read a file, and reuse the objects and project checks that it shares with the plan's previously read file."""
     data = orjson.loads(file)
     frame, entries = read(Frame, data["frame"]), data["objects"]
-    previous, known = _previous.get(frame) or (None, {})
+    previous, previous_items = _previous.get(frame) or (None, {})
     items = {}
     for entry in entries:
         digest = hashlib.sha256(orjson.dumps(entry)).digest()
-        items[digest] = known.get(digest) or item_in(entry)
+        items[digest] = previous_items.get(digest) or item_in(entry)
     same_order = previous is not None and list(previous.items) == [entry["uid"] for entry in entries]
     content = Content(frame, items.values(), after=previous if same_order else None)
     _previous.put(frame, (content, items))

@@ -1,4 +1,4 @@
-"""What a proposer declares about a project, for the decision tables of an action plan."""
+"""The facts that a proposer declares about a project, for the decision tables of an action plan."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from typing import Final
 
 
 class Works(StrEnum):
-    """What most of a project's money pays for."""
+    """The kind of work that most of a project's money pays for."""
 
     CONSTRUCTION = "construction"
     EQUIPMENT = "equipment"

@@ -23,11 +23,11 @@ class TableClash(Clash[Blocks]):
 
 
 class MergedText(NamedTuple):
-    """The result of a merge. The first three differ only at the open conflicts."""
+    """The result of a merge. `kept`, `shown` and `base` differ only at the open conflicts."""
 
-    kept: Blocks  # to store: their version of each conflict
-    shown: Blocks  # for the editor: your version
-    base: Blocks  # the editor's next base: the old base, so that the conflict stays open
+    kept: Blocks  # the blocks to store, with their version of each conflict
+    shown: Blocks  # the blocks for the editor, with your version of each conflict
+    base: Blocks  # the editor's next base, which keeps the old base at each conflict so that it stays open
     behind: Blocks  # the next base of an editor that keeps what it sent
     clashes: list[Clash[Any]]
 
@@ -44,20 +44,23 @@ def merge_text(
     base: Sequence[Block], yours: Sequence[Block], theirs: Sequence[Block], chosen: Collection[str] = ()
 ) -> MergedText:
     """Apply your changes since `base` to their chapter. `chosen` holds the answers to earlier conflicts."""
-    was, mine, other = by_id(base), by_id(yours), by_id(theirs)
-    merged = merge(was, mine, other, chosen)
-    contested = {one.key: _merge_block(was.get(one.key), one, chosen) for one in merged.clashes}
-    order = merged_order([*was], [*mine], [*other])
+    base_blocks, your_blocks, their_blocks = by_id(base), by_id(yours), by_id(theirs)
+    merged = merge(base_blocks, your_blocks, their_blocks, chosen)
+    contested = {clash.key: _merge_block(base_blocks.get(clash.key), clash, chosen) for clash in merged.clashes}
+    order = merged_order([*base_blocks], [*your_blocks], [*their_blocks])
 
-    def side(name: str, usual: dict[str, Block], ids: Sequence[str]) -> Blocks:
-        parts = (getattr(contested[one], name) if one in contested else _some(usual.get(one)) for one in ids)
+    def assemble(attribute: str, uncontested: dict[str, Block], ids: Sequence[str]) -> Blocks:
+        parts = (
+            getattr(contested[block_id], attribute) if block_id in contested else _some(uncontested.get(block_id))
+            for block_id in ids
+        )
         return tuple(block for part in parts for block in part)
 
     return MergedText(
-        side("kept", merged.kept, order),
-        side("shown", merged.kept, order),
-        side("base", merged.kept, order),
-        side("behind", mine, [*dict.fromkeys((*mine, *contested))]),
+        assemble("kept", merged.kept, order),
+        assemble("shown", merged.kept, order),
+        assemble("base", merged.kept, order),
+        assemble("behind", your_blocks, [*dict.fromkeys((*your_blocks, *contested))]),
         [clash for one in contested.values() for clash in one.clashes],
     )
 
@@ -66,35 +69,45 @@ def candidates(base: Block, yours: Block, theirs: Block) -> Candidates:
     """Merge a block that both people changed. Tables and figures merge by field, and paragraphs do not merge."""
     if base.kind in TEXT_KINDS or not base.kind == yours.kind == theirs.kind:
         return Candidates(yours, theirs)
-    mine, other = _by_field(base, yours, theirs), _by_field(base, theirs, yours)
+    your_block, their_block = _by_field(base, yours, theirs), _by_field(base, theirs, yours)
     if not (base.table and yours.table and theirs.table):
-        return Candidates(mine, other)
+        return Candidates(your_block, their_block)
     if table := merged_by_row(base.table, yours.table, theirs.table):
-        return Candidates(replace(mine, table=table), replace(other, table=table))
+        return Candidates(replace(your_block, table=table), replace(their_block, table=table))
     tables = TableMerge(base.table, yours.table, theirs.table)
-    first = tables.table(tables.yours)
-    second = tables.table(tables.theirs) if tables.cell_conflicts or tables.layout_conflicts else first
-    if first is None or second is None:
-        return Candidates(replace(mine, table=first or yours.table), replace(other, table=second or theirs.table))
+    your_table = tables.table(tables.yours)
+    their_table = tables.table(tables.theirs) if tables.cell_conflicts or tables.layout_conflicts else your_table
+    if your_table is None or their_table is None:
+        return Candidates(
+            replace(your_block, table=your_table or yours.table),
+            replace(their_block, table=their_table or theirs.table),
+        )
     is_by_cell = (
         not tables.layout_conflicts
-        and replace(mine, table=None) == replace(other, table=None)
-        and layout(first) == layout(second)
+        and replace(your_block, table=None) == replace(their_block, table=None)
+        and layout(your_table) == layout(their_table)
     )
-    return Candidates(replace(mine, table=first), replace(other, table=second), tables if is_by_cell else None)
+    return Candidates(
+        replace(your_block, table=your_table), replace(their_block, table=their_table), tables if is_by_cell else None
+    )
 
 
 def _merge_block(base: Block | None, clash: Clash[Any], chosen: Collection[str]) -> MergedText:
     yours, theirs = clash.yours, clash.theirs
     if base and yours and theirs:
-        both = candidates(base, yours, theirs)
-        if both.cells:
-            return _by_cell(both.theirs, yours, both.cells, chosen)
-        if base.table and both.yours != both.theirs:
-            mine, other = describe(both.yours), describe(both.theirs)
-            clash = TableClash(clash.key, _lines_only_in(mine, other), _lines_only_in(other, mine), theirs.caption)
-        for name, block in (("yours", both.yours), ("theirs", both.theirs)):
-            if both.yours == both.theirs or clash.choice(name) in chosen:
+        versions = candidates(base, yours, theirs)
+        if versions.cells:
+            return _by_cell(versions.theirs, yours, versions.cells, chosen)
+        if base.table and versions.yours != versions.theirs:
+            your_lines, their_lines = describe(versions.yours), describe(versions.theirs)
+            clash = TableClash(
+                clash.key,
+                _lines_only_in(your_lines, their_lines),
+                _lines_only_in(their_lines, your_lines),
+                theirs.caption,
+            )
+        for name, block in (("yours", versions.yours), ("theirs", versions.theirs)):
+            if versions.yours == versions.theirs or clash.choice(name) in chosen:
                 return MergedText((block,), (block,), (block,), (yours,), [])
     return MergedText(_some(theirs), _some(yours), _some(base), _some(base), [clash])
 
@@ -104,26 +117,26 @@ def _by_cell(merged: Block, yours: Block, tables: TableMerge, chosen: Collection
     assert yours.table
     rows = {row.id: number for number, row in enumerate(merged.table.rows, 1)}
     columns = {column.id: number for number, column in enumerate(merged.table.columns, 1)}
-    won, undecided = [], {}
-    for at in tables.cell_conflicts:
-        versions = tables.yours.content.get(at), tables.theirs.content.get(at)
-        clash = TableClash(cell_key(merged.id, *at), *versions, merged.caption, rows[at[0]], columns[at[1]])
+    your_cells, undecided = [], {}
+    for cell in tables.cell_conflicts:
+        versions = tables.yours.content.get(cell), tables.theirs.content.get(cell)
+        clash = TableClash(cell_key(merged.id, *cell), *versions, merged.caption, rows[cell[0]], columns[cell[1]])
         if clash.choice("yours") in chosen:
-            won.append(at)
+            your_cells.append(cell)
         elif clash.choice("theirs") not in chosen:
-            undecided[at] = clash
-    kept = with_content(merged.table, tables.yours, won)
+            undecided[cell] = clash
+    stored_table = with_content(merged.table, tables.yours, your_cells)
     return MergedText(
-        (replace(merged, table=kept),),
-        (replace(merged, table=with_content(kept, tables.yours, undecided)),),
-        (replace(merged, table=with_content(kept, tables.base, undecided)),),
+        (replace(merged, table=stored_table),),
+        (replace(merged, table=with_content(stored_table, tables.yours, undecided)),),
+        (replace(merged, table=with_content(stored_table, tables.base, undecided)),),
         (replace(yours, table=with_content(yours.table, tables.base, undecided)),),
         list(undecided.values()),
     )
 
 
 def _by_field(*versions: Block) -> Block:
-    return Block(**{one.name: prefer(*(getattr(block, one.name) for block in versions)) for one in fields(Block)})
+    return Block(**{field.name: prefer(*(getattr(block, field.name) for block in versions)) for field in fields(Block)})
 
 
 def _lines_only_in(lines: Sequence[str], others: Sequence[str]) -> Blocks:

@@ -1,4 +1,4 @@
-"""The content of a plan as a plain value: its objects, each below its parent and in its order."""
+"""Represents the content of a plan as an immutable, ordered tree of objects."""
 
 from __future__ import annotations
 
@@ -19,41 +19,41 @@ T = TypeVar("T")
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Origin:
-    """An object of a sealed edition of another plan, or of an offer from the edition at work."""
+    """The source of a copied object, either in another plan's sealed edition or in an offer from its draft."""
 
     plan: str
     edition: int
     uid: str
-    offer: str = ""  # its hash
+    offer: str = ""  # the hash of the offer
 
     @property
     def unit(self) -> str:
-        """Whose plan that is."""
+        """The code of the unit that owns the source plan."""
         return self.plan.rpartition("/")[2]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Item(Generic[B_co]):
-    """One object; it keeps its `uid` through editions and years."""
+    """One content object. It keeps its `uid` across editions and years."""
 
     uid: str
     body: B_co
     parent: str | None = None
     derived_from: Origin | None = None
-    revision: int = 0  # of the working copy, from 1; what is sealed has none
-    unseen: bool = False  # of the working copy: it came from last year's plan, and nobody has looked at it yet
+    revision: int = 0  # counts from 1 in the working copy, and is 0 in sealed content
+    unseen: bool = False  # in the working copy, marks a carried-over object that nobody has reviewed yet
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Frame:
-    """Whose content it is, and for which years."""
+    """The plan, unit and years to which content belongs."""
 
     plan: str
     unit: str
     level: str
     first_year: int
     last_year: int
-    fiscal_year: int  # for which this cycle makes or revises it
+    fiscal_year: int  # the year for which this cycle writes or revises the plan
 
     @property
     def years(self) -> range:
@@ -62,18 +62,18 @@ class Frame:
 
 
 class _Begun(NamedTuple):
-    """What was reckoned of the projects of an earlier state."""
+    """Per-project results from an earlier state of the plan, with the uids whose results are stale."""
 
     said: dict[str, Any]
     stale: frozenset[str] = frozenset()
-    is_in_order: bool = True  # the same projects stand in the same order
+    is_in_order: bool = True  # whether the plan still has the same projects in the same order
 
 
 class Content:
-    """All objects of a plan, parents before their parts. It never changes, so it keeps what was reckoned of it."""
+    """All objects of a plan, parents before their parts. The content is immutable, so it caches derived results."""
 
     def __init__(self, frame: Frame, items: Iterable[Item[Body]], *, after: Content | None = None) -> None:
-        """With `after`, an earlier state of the same plan, go on from what was reckoned of its projects."""
+        """Build the tree. `after` is an earlier state of the same plan, whose per-project results are reused."""
         self.frame = frame
         self._items = {item.uid: item for item in items}
         self.items: Mapping[str, Item[Body]] = self._items
@@ -83,22 +83,25 @@ class Content:
         self._begun = self._untouched(after, _differing(after, self)) if after and after.frame == frame else {}
 
     def saying(self, changed: Mapping[str, Item[Body]]) -> Content:
-        """Return it with some objects that say something else and stand where they stood; the others are not read."""
-        new = Content(self.frame, ())
-        new.items = new._items = self._items | dict(changed)
-        new._parts, new._kinds = self._parts.copy(), self._kinds.copy()
-        for parent in {one.parent for one in changed.values()}:
-            new._parts[parent] = [changed.get(one.uid, one) for one in self._parts[parent]]
-        for kind, items in new._kinds.items():
-            if any(isinstance(one.body, kind) for one in changed.values()):
-                new._kinds[kind] = [changed.get(one.uid, one) for one in items]
-        new.places = self.places
-        if not any(one.body.alignments or self.items[uid].body.alignments for uid, one in changed.items()):
-            new.aligned = self.aligned
-        if not any(one.body.typed or self.items[uid].body.typed for uid, one in changed.items()):
-            new.with_typed = self.with_typed
-        new._begun = new._untouched(self, changed, is_in_order=True)
-        return new
+        """Return a copy with some objects replaced. They must keep their parent and position.
+
+        The other objects and the cached results that are still valid are reused.
+        """
+        updated = Content(self.frame, ())
+        updated.items = updated._items = self._items | dict(changed)
+        updated._parts, updated._kinds = self._parts.copy(), self._kinds.copy()
+        for parent in {item.parent for item in changed.values()}:
+            updated._parts[parent] = [changed.get(item.uid, item) for item in self._parts[parent]]
+        for kind, items in updated._kinds.items():
+            if any(isinstance(item.body, kind) for item in changed.values()):
+                updated._kinds[kind] = [changed.get(item.uid, item) for item in items]
+        updated.places = self.places
+        if not any(item.body.alignments or self.items[uid].body.alignments for uid, item in changed.items()):
+            updated.aligned = self.aligned
+        if not any(item.body.typed or self.items[uid].body.typed for uid, item in changed.items()):
+            updated.with_typed = self.with_typed
+        updated._begun = updated._untouched(self, changed, is_in_order=True)
+        return updated
 
     def every(self, kind: type[B]) -> list[Item[B]]:
         """Return the objects of a kind."""
@@ -108,13 +111,13 @@ class Content:
 
     @cached_property
     def beside_projects(self) -> Sequence[Item[Body]]:
-        """The objects that are no set or project, and no part of one."""
-        tops = (one for one in self._parts.get(None, ()) if not isinstance(one.body, (Project, ProjectSet)))
-        return [item for top in tops for item in self.within(top.uid)]
+        """The objects that are neither projects nor project sets, nor part of one."""
+        roots = (item for item in self._parts.get(None, ()) if not isinstance(item.body, (Project, ProjectSet)))
+        return [item for root in roots for item in self.within(root.uid)]
 
     @cached_property
     def aligned(self) -> Sequence[Item[Body]]:
-        """The objects that name what they serve above the plan."""
+        """The objects that are aligned with goals of higher-level plans."""
         return [item for item in self.items.values() if item.body.alignments]
 
     @cached_property
@@ -124,33 +127,35 @@ class Content:
 
     @cached_property
     def places(self) -> Mapping[str, int]:
-        """Where each object stands among all, by uid."""
+        """The index of each object in plan order, by uid."""
         return dict(zip(self.items, count()))
 
-    def of_projects(self, reckon: Callable[[Content, Item[Project]], T]) -> Mapping[str, T]:
-        """Return what a function says of each project, by uid and in their order; it is asked once for each.
+    def of_projects(self, calculate: Callable[[Content, Item[Project]], T]) -> Mapping[str, T]:
+        """Return the cached result of `calculate` for each project, by uid and in plan order.
 
-        It may depend on the project, its parts and its set, and on where objects beside projects stand; not on
-        what these say.
+        The function may depend on the project, its parts, its set and the positions of the objects outside projects. It
+        must not depend on the fields of those other objects.
         """
-        if reckon not in self._reckoned:
-            had, stale, is_in_order = self._begun.get(reckon) or _Begun({}, is_in_order=False)
+        if calculate not in self._reckoned:
+            inherited, stale, is_in_order = self._begun.get(calculate) or _Begun({}, is_in_order=False)
             if is_in_order:
-                said = had | {uid: reckon(self, cast("Item[Project]", self.items[uid])) for uid in stale}
+                results = inherited | {uid: calculate(self, cast("Item[Project]", self.items[uid])) for uid in stale}
             else:
-                said = {
-                    one.uid: had[one.uid] if one.uid in had and one.uid not in stale else reckon(self, one)
-                    for one in self.every(Project)
+                results = {
+                    project.uid: inherited[project.uid]
+                    if project.uid in inherited and project.uid not in stale
+                    else calculate(self, project)
+                    for project in self.every(Project)
                 }
-            self._reckoned[reckon] = said
-        return self._reckoned[reckon]
+            self._reckoned[calculate] = results
+        return self._reckoned[calculate]
 
     def parts(self, parent: str | None, kind: type[B]) -> list[Item[B]]:
-        """Return those of a kind directly below an object, or directly in the plan."""
+        """Return an object's children of one kind, or the top-level objects of that kind if `parent` is None."""
         return _of_kind(self._parts.get(parent, ()), kind)
 
     def within(self, uid: str | None) -> list[Item[Body]]:
-        """Return an object with all that is below it; everything for None."""
+        """Return an object with all its descendants, or all objects if `uid` is None."""
         return [*([self.items[uid]] if uid is not None else []), *walk(self._parts, uid)]
 
     def above(self, item: Item[Body]) -> Item[Body] | None:
@@ -158,19 +163,23 @@ class Content:
         return self.items[item.parent] if item.parent is not None else None
 
     def around(self, project: Item[Body]) -> list[Item[Body]]:
-        """Return a project with its parts and its set: what any of them serves, it serves."""
-        above = self.above(project)
-        return [*self.within(project.uid), *([above] if above is not None else [])]
+        """Return a project with its parts and its set. The links of all of them count as the project's links."""
+        project_set = self.above(project)
+        return [*self.within(project.uid), *([project_set] if project_set is not None else [])]
 
     def around_project(self, uid: str) -> Content:
-        """Return it without chapters, and without all projects but that of an id or an activity."""
-        own = _projects_at(self, uid)[:1] if uid in self.items else ()
-        beside = (one for one in self.beside_projects if not isinstance(one.body, Section))
-        kept = [*beside, *self.every(ProjectSet), *(one for project in own for one in self.within(project.uid))]
-        return Content(self.frame, sorted(kept, key=lambda one: self.places[one.uid]))
+        """Return the content without chapters, and with only the project that is or contains the object `uid`."""
+        projects = _projects_at(self, uid)[:1] if uid in self.items else ()
+        other_objects = (item for item in self.beside_projects if not isinstance(item.body, Section))
+        selected = [
+            *other_objects,
+            *self.every(ProjectSet),
+            *(item for project in projects for item in self.within(project.uid)),
+        ]
+        return Content(self.frame, sorted(selected, key=lambda item: self.places[item.uid]))
 
     def linked(self, link: Link) -> Item[Body] | None:
-        """Return what a link leads to; None where it is not matched yet, or that was removed."""
+        """Return a link's target, or None if the link is not matched yet or its target was removed."""
         return self.items.get(link.uid) if link.uid is not None else None
 
     def money(self, uid: str | None = None, stage: Stage = Stage.ASKED) -> dict[int, int]:
@@ -188,28 +197,31 @@ class Content:
         return dict(sorted(sums.items()))
 
     def _untouched(self, old: Content, changed: Iterable[str], *, is_in_order: bool = False) -> dict[object, _Begun]:
-        """Return what was reckoned of the projects of an earlier state, and which of them the changed objects touch."""
-        had, touched = old.items, set()
+        """Return an earlier state's per-project results, marking those that the changed objects affect as stale."""
+        old_items, affected_uids = old.items, set()
         for uid in changed:
             sides = [content for content in (old, self) if uid in content.items]
-            projects = [one.uid for content in sides for one in _projects_at(content, uid)]
-            if not projects and (len(sides) == 1 or had[uid].parent != self.items[uid].parent):
+            projects = [project.uid for content in sides for project in _projects_at(content, uid)]
+            if not projects and (len(sides) == 1 or old_items[uid].parent != self.items[uid].parent):
                 return {}
-            touched.update(projects)
-        kept = old._begun | {reckon: _Begun(said) for reckon, said in old._reckoned.copy().items()}
+            affected_uids.update(projects)
+        reusable = old._begun | {calculate: _Begun(results) for calculate, results in old._reckoned.copy().items()}
         return {
-            reckon: _Begun(one.said, one.stale | touched, one.is_in_order and is_in_order)
-            for reckon, one in kept.items()
+            calculate: _Begun(inherited.said, inherited.stale | affected_uids, inherited.is_in_order and is_in_order)
+            for calculate, inherited in reusable.items()
         }
 
 
 def _differing(old: Content, new: Content) -> list[str]:
-    had = old.items
-    return [*(uid for uid, item in new.items.items() if had.get(uid) is not item), *(had.keys() - new.items.keys())]
+    old_items = old.items
+    return [
+        *(uid for uid, item in new.items.items() if old_items.get(uid) is not item),
+        *(old_items.keys() - new.items.keys()),
+    ]
 
 
 def _projects_at(content: Content, uid: str) -> Sequence[Item[Body]]:
-    """Return the project that an object is or is part of; of a set, its projects."""
+    """Return the project that is or contains an object. For a project set, return its projects."""
     item: Item[Body] | None = content.items[uid]
     while item is not None and not isinstance(item.body, Project):
         item = content.items.get(item.parent or "")
@@ -221,16 +233,16 @@ def _asked(content: Content, project: Item[Project]) -> dict[int, int]:
 
 
 class Node(Protocol):
-    """An object, or its row."""
+    """A node of the tree, which is either an object or its database row."""
 
     @property
     def uid(self) -> str:
-        """Its own."""
+        """The uid of the node."""
         ...
 
     @property
     def parent(self) -> str | None:
-        """That of the one above."""
+        """The uid of the node's parent."""
         ...
 
 
@@ -238,21 +250,21 @@ N = TypeVar("N", bound=Node)
 
 
 def by_parent(nodes: Iterable[N]) -> defaultdict[str | None, list[N]]:
-    """Return the parts of each parent, in the order in which they come."""
+    """Group nodes by their parent's uid, keeping their order."""
     parts: defaultdict[str | None, list[N]] = defaultdict(list)
     for node in nodes:
         parts[node.parent].append(node)
     return parts
 
 
-def walk(parts: Mapping[str | None, Sequence[N]], top: str | None) -> Iterator[N]:
-    """Yield all that is below one, each followed by its own parts."""
-    waiting = list(reversed(parts.get(top, ())))
-    while waiting:
-        node = waiting.pop()
+def walk(parts: Mapping[str | None, Sequence[N]], root_uid: str | None) -> Iterator[N]:
+    """Yield all descendants of a node, depth first."""
+    stack = list(reversed(parts.get(root_uid, ())))
+    while stack:
+        node = stack.pop()
         yield node
-        if below := parts.get(node.uid):
-            waiting.extend(reversed(below))
+        if children := parts.get(node.uid):
+            stack.extend(reversed(children))
 
 
 def _of_kind(items: Iterable[Item[Body]], kind: type[B]) -> list[Item[B]]:

@@ -24,7 +24,7 @@ Satang = Annotated[int, AMOUNTS]
 
 
 class Kind(StrEnum):
-    """What an object is; those below one parent stand in this order."""
+    """The kind of a content object. Siblings are sorted in this order."""
 
     SECTION = "section"
     NEED = "need"
@@ -40,21 +40,21 @@ class Kind(StrEnum):
 
 
 class Horizon(StrEnum):
-    """How far a target looks."""
+    """The period that a development goal covers."""
 
     TWENTY_YEARS = "twenty_years"
     FIVE_YEARS = "five_years"
 
 
 class Direction(StrEnum):
-    """Which way an indicator gets better."""
+    """The direction in which an indicator improves."""
 
     UP = "up"
     DOWN = "down"
 
 
 class NeedSource(StrEnum):
-    """Where a need was heard."""
+    """The source that reported a need."""
 
     VILLAGE = "village"
     SURVEY = "survey"
@@ -63,7 +63,7 @@ class NeedSource(StrEnum):
 
 
 class Stage(StrEnum):
-    """How far money has come."""
+    """The stage of the budget process that an amount belongs to."""
 
     ASKED = "asked"
     SUPPORTED = "supported"
@@ -74,17 +74,17 @@ class Stage(StrEnum):
 
 
 class Part(StrEnum):
-    """What a party does."""
+    """The role of an office in a project or activity."""
 
     LEADS = "leads"
     TAKES_PART = "takes_part"
 
 
 class Likeness(StrEnum):
-    """What two projects that resemble one another are."""
+    """How two similar projects are related."""
 
     SAME = "same"
-    SERIES = "series"  # stretches of the same works, for one set
+    SERIES = "series"  # sections of the same works, which belong in one project set
     NEIGHBOURS = "neighbours"
     DIFFERENT = "different"
 
@@ -94,9 +94,9 @@ class MeasureLink:
     """The series in a data catalogue that an indicator follows."""
 
     catalogue: str
-    id: int  # of the measure
+    id: int  # the measure's id
     series: int
-    name: str  # with the dimensions, and the area unless the indicator states it
+    name: str  # includes the dimensions, and the area unless the indicator states it
     unit: str = ""
     area: str = ""  # the indicator's area when it was linked
     calculation: str = ""  # the code of a `Formula`, if the indicator follows figures calculated from the series
@@ -128,7 +128,7 @@ class Baseline:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class YearValue:
-    """What an indicator is to be in a year, and what it was."""
+    """An indicator's target and actual value for one year."""
 
     year: Year
     target: Decimal | None = None
@@ -149,7 +149,7 @@ class Money:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Place:
-    """Where something is done; without `area` the text is still to be matched."""
+    """A location. If `area` is None, the text has not been matched to an area yet."""
 
     text: str = ""
     area: str | None = None  # `TH-52`, or the digits of a district or tambon
@@ -159,7 +159,7 @@ class Place:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Party:
-    """An office; without `unit`, its code in the register, the name is still to be matched."""
+    """An office. `unit` is its code in the register, or None if the name has not been matched yet."""
 
     name: str = ""
     unit: str | None = None
@@ -168,7 +168,7 @@ class Party:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Link:
-    """What an object serves in its own plan; without `uid` the name is still to be matched."""
+    """A link to another object of the same plan. If `uid` is None, the typed name has not been matched yet."""
 
     kind: Kind
     uid: str | None = None
@@ -178,18 +178,18 @@ class Link:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Alignment:
-    """What an object serves above its plan: a node of a tree of codes, such as a regional target."""
+    """A link to a goal of a higher-level plan, such as a regional target, which is a node in a tree of codes."""
 
     tree: str
     node: str
     reason: str = ""
-    judgement: str = ""  # how well it does so, in the words of `judgements.csv`
-    name: str = ""  # of the node when it was chosen, because a later version may reuse its code
+    judgement: str = ""  # how well the object serves the goal, as a term from `judgements.csv`
+    name: str = ""  # the node's name when it was chosen, because a later version may reuse its code
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Code:
-    """What another system calls an object: eMENSCR, e-Budgeting, e-GP, GFMIS."""
+    """An object's identifier in another system, such as eMENSCR, e-Budgeting, e-GP or GFMIS."""
 
     scheme: str
     value: str
@@ -198,7 +198,7 @@ class Code:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Typed:
-    """What was typed into a field that cannot hold it, such as `money.2028`; kept until somebody mends it."""
+    """Text that was typed into a field that cannot hold it, such as `money.2028`. It is kept until it is fixed."""
 
     field: str
     text: str
@@ -206,11 +206,12 @@ class Typed:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Answer:
-    """What somebody has said to a finding of an object: why it is set aside, or what a pair of projects is."""
+    """A user's answer to a finding, which says why it is dismissed or how two similar projects are related."""
 
     code: str
     field: str = ""
-    about: str = ""  # the other project, the difference or the text: with another one it is another finding
+    # the other project, the difference or the text; a different value makes it a different finding
+    about: str = ""
     likeness: Likeness | None = None
     reason: str = ""
     by: str

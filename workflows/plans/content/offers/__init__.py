@@ -1,1 +1,1 @@
-"""Projects that provinces offer to their cluster while they still write, and what the cluster makes of each."""
+"""Projects that provinces offer to their cluster while they draft their plans, and the cluster's answers."""

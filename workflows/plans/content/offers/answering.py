@@ -1,4 +1,7 @@
-"""A cluster takes, merges or declines an offer; what it copies from a sealed edition is an offer that it takes."""
+"""Lets a cluster take, merge or decline an offer.
+
+A project that the cluster copies from a sealed edition is recorded as a taken offer.
+"""
 
 from __future__ import annotations
 
@@ -56,116 +59,149 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Reply:
-    """What a cluster says to an offer."""
+    """A cluster's answer to an offer."""
 
     outcome: str  # one of `ANSWERS`
     reason: str
-    turn: int = 0  # of the offer as it was shown
-    into: str = ""  # the uid of the project into which it is merged
-    with_parts: bool = True  # its activities and their money go into that too
+    turn: int = 0  # the offer's `turn` when it was shown, which detects concurrent changes
+    into: str = ""  # the uid of the project into which the offer is merged
+    with_parts: bool = True  # whether the offer's activities and their money are merged too
 
 
 def answer(uow: UnitOfWork, plan_key: str, offer_id: int, reply: Reply) -> str:
-    """Answer an offer, or answer it anew, and tell its province.
+    """Answer an offer or change the answer, and notify the province.
 
-    What a merge has brought and the new answer does not bring leaves, where it is unchanged and the plan is not signed.
-    Returns the uid of the project in which something of that stays. The same answer again changes only its reason.
+    Whatever an earlier merge added and the new answer does not is removed, unless it was edited or the plan is signed.
+    Return the uid of the project in which some of it remains, or an empty string. Repeating an answer changes only its
+    reason.
 
     Raises:
-        NotAuthorized: The actor is none of the writers of the cluster's plan.
-        PlanNotFound: It has no such offer.
-        OfferChanged: The offer was answered, withdrawn or sent anew since it was shown.
-        NoAnswerChosen: The outcome is none of `ANSWERS`.
+        NotAuthorized: The actor is not a writer of the cluster's plan.
+        PlanNotFound: The plan has no such offer.
+        OfferChanged: The offer was answered, withdrawn or sent again since it was shown.
+        NoAnswerChosen: The outcome is not in `ANSWERS`.
         ReasonRequired: The reason is empty.
-        InputTooLate: It is to go into a plan that is signed.
-        OfferNotAdmitted: It is to go into the plan, and its addendum is not taken in.
-        OfferInThePlan: It is to be merged, or declined after all, and the project that was made of it still stands.
+        InputTooLate: The offer is to be taken or merged, but the plan is signed.
+        OfferNotAdmitted: The offer is to be taken or merged, but its addendum has not been accepted.
+        OfferInThePlan: The offer is to be merged, or declined after being taken, but its copy is still in the plan.
         NothingToMergeInto: The plan has no such project.
     """
     with writing(uow, plan_key) as copy:
-        offered, every = with_its_others(uow.session, copy.document, offer_id)
+        offered, project_offers = with_its_others(uow.session, copy.document, offer_id)
         row, content = offered.row, copy.content()
-        if offered.state in VOID or counting(every)[offered.key] is not offered or row.turn != reply.turn:
+        if offered.state in VOID or counting(project_offers)[offered.key] is not offered or row.turn != reply.turn:
             raise OfferChanged(state=row.state)
         if reply.outcome not in ANSWERS:
             raise NoAnswerChosen(field="outcome")
         if not (reason := said_in(reply.reason, field="reason")):
             raise ReasonRequired
-        made = copies_in(content).get(offered.key)
-        into = {State.TAKEN: made.uid if made else None, State.MERGED: reply.into}.get(State(reply.outcome))
-        if made and reply.outcome != State.TAKEN and (reply.outcome == State.MERGED or offered.state is State.TAKEN):
-            raise OfferInThePlan(uid=made.uid)
-        before = next((one.row for one in reversed(every) if one.state in IN_THE_PLAN), None)
-        with_parts, repeats = reply.with_parts or reply.outcome == State.TAKEN, False
-        left = before.into if before is not None and (before.into != into or not with_parts) else ""
-        around = [*every, *offers_to(uow.session, copy.document, Offer.into == before.into)] if before else every
+        copied_project = copies_in(content).get(offered.key)
+        into = {State.TAKEN: copied_project.uid if copied_project else None, State.MERGED: reply.into}.get(
+            State(reply.outcome)
+        )
+        if (
+            copied_project
+            and reply.outcome != State.TAKEN
+            and (reply.outcome == State.MERGED or offered.state is State.TAKEN)
+        ):
+            raise OfferInThePlan(uid=copied_project.uid)
+        accepted_row = next((offer.row for offer in reversed(project_offers) if offer.state in IN_THE_PLAN), None)
+        with_parts, is_repeat = reply.with_parts or reply.outcome == State.TAKEN, False
+        former_project = (
+            accepted_row.into if accepted_row is not None and (accepted_row.into != into or not with_parts) else ""
+        )
+        related_offers = (
+            [*project_offers, *offers_to(uow.session, copy.document, Offer.into == accepted_row.into)]
+            if accepted_row
+            else project_offers
+        )
         if reply.outcome != State.DECLINED:
             if is_signed(copy.document):
                 raise InputTooLate
             if not offered.is_admitted:
                 raise OfferNotAdmitted
-            repeats = _repeats(uow, content, offered, every, replace(reply, into=into or ""))
-        # To decline a later offer leaves the earlier one as it is; its parts in the same project are replaced in place.
-        is_undone = not repeats and (before is row or bool(left and reply.outcome != State.DECLINED))
-        if before and before.state == State.MERGED and is_undone and not is_signed(copy.document):
-            take_out(uow.session, copy, before, around)
-        if reply.outcome != State.DECLINED and not repeats:
+            is_repeat = _repeats(uow, content, offered, project_offers, replace(reply, into=into or ""))
+        # Declining a later offer leaves the earlier one untouched. If the target project stays the same, the earlier
+        # offer's parts are replaced in place.
+        is_undone = not is_repeat and (accepted_row is row or bool(former_project and reply.outcome != State.DECLINED))
+        if accepted_row and accepted_row.state == State.MERGED and is_undone and not is_signed(copy.document):
+            take_out(uow.session, copy, accepted_row, related_offers)
+        if reply.outcome != State.DECLINED and not is_repeat:
             origin = Origin(plan=source_key(copy.document, row), edition=row.edition, uid=row.uid, offer=row.sha256)
-            into = _work_in(uow, copy, row, origin, every, into=into, with_parts=with_parts)
+            into = _work_in(uow, copy, row, origin, project_offers, into=into, with_parts=with_parts)
         is_bare = (
-            into is not None and reply.outcome == State.MERGED and not parts_from(copy.part(into), into, row, every)
+            into is not None
+            and reply.outcome == State.MERGED
+            and not parts_from(copy.part(into), into, row, project_offers)
         )
-        _keep(uow, copy, row, State(reply.outcome), reason=reason, into=into, is_bare=is_bare, repeats=repeats)
-        return left if left and any(left_in(copy.part(left), left, row, around)) else ""
+        _keep(uow, copy, row, State(reply.outcome), reason=reason, into=into, is_bare=is_bare, repeats=is_repeat)
+        return (
+            former_project
+            if former_project and any(left_in(copy.part(former_project), former_project, row, related_offers))
+            else ""
+        )
 
 
-def _repeats(uow: UnitOfWork, content: Content, offered: Offered, every: Sequence[Offered], reply: Reply) -> bool:
-    """Tell whether the plan has an offer as a reply would put it there, whatever was written in it since."""
+def _repeats(
+    uow: UnitOfWork, content: Content, offered: Offered, project_offers: Sequence[Offered], reply: Reply
+) -> bool:
+    """Return whether the plan already contains an offer as the reply would add it, ignoring later edits."""
     row = offered.row
     if (offered.state, row.into) != (reply.outcome, reply.into):
         return False
-    strays = strays_of(uow.session, content, every).get(row.into, [])
-    parts = (one for one in parts_from(content, row.into, row, every) if one not in strays)
-    has = {one.derived_from.uid for one in parts if one.derived_from}
-    wanted = {one.uid for one in sealed_with(uow.session, row).within(row.uid)[1:] if reply.with_parts}
-    return offered.state is State.TAKEN or has == wanted
+    strays = strays_of(uow.session, content, project_offers).get(row.into, [])
+    parts = (part for part in parts_from(content, row.into, row, project_offers) if part not in strays)
+    present_uids = {part.derived_from.uid for part in parts if part.derived_from}
+    expected_uids = {part.uid for part in sealed_with(uow.session, row).within(row.uid)[1:] if reply.with_parts}
+    return offered.state is State.TAKEN or present_uids == expected_uids
 
 
 def derive(uow: UnitOfWork, plan_key: str, origin: Origin) -> str:
-    """Take a project of a province's sealed edition unasked; returns the uid of its one copy, or of what holds it.
+    """Copy a project from a province's sealed edition, without an offer from the province.
+
+    A project is copied only once. Return the uid of its copy, or of the project into which it was merged.
 
     Raises:
-        PlanNotFound: The plan is not that of the province's cluster, does not read that edition, or it has no such
-            project.
+        PlanNotFound: The plan does not belong to the province's cluster, the cluster may not read the edition, or the
+            edition has no such project.
     """
     with writing(uow, plan_key) as copy:
         source = _read_by(uow, copy.document, origin)
         key = source.frame.unit, origin.uid
-        earlier = offers_of(uow.session, copy.document, key)
-        if (home := homes_in(copy.content(), earlier).get(key)) is not None:
-            return home
-        before = counting(earlier).get(key)
-        row = sealed_offer(uow, copy.document, source, origin.uid, before=before, edition=origin.edition)
-        row.provinces = before.row.provinces if before is not None else row.provinces
+        earlier_offers = offers_of(uow.session, copy.document, key)
+        if (existing_uid := homes_in(copy.content(), earlier_offers).get(key)) is not None:
+            return existing_uid
+        previous_offer = counting(earlier_offers).get(key)
+        row = sealed_offer(uow, copy.document, source, origin.uid, before=previous_offer, edition=origin.edition)
+        row.provinces = previous_offer.row.provinces if previous_offer is not None else row.provinces
         uow.session.add(row)
-        into = _work_in(uow, copy, row, origin, earlier, into=None, with_parts=True)
+        into = _work_in(uow, copy, row, origin, earlier_offers, into=None, with_parts=True)
         _keep(uow, copy, row, State.TAKEN, reason="", into=into)
     return into
 
 
 def _work_in(
-    uow: UnitOfWork, copy: WorkingCopy, row: Offer, origin: Origin, every: Sequence[Offered], *, into: str | None,
+    uow: UnitOfWork,
+    copy: WorkingCopy,
+    row: Offer,
+    origin: Origin,
+    project_offers: Sequence[Offered],
+    *,
+    into: str | None,
     with_parts: bool,
-) -> str:  # fmt: skip
-    """Make a project of an offer, or add its parts to one; that serves the provinces of the offer from now on."""
+) -> str:
+    """Create a project from an offer, or add the offer's parts to the project `into`, and return its uid.
+
+    The offer's provinces are added to those that the project serves.
+    """
     if into is not None and not isinstance(getattr(copy.find(into), "body", None), Project):
         raise NothingToMergeInto(field="into")
-    top, *parts = sealed_with(uow.session, row).within(row.uid)
+    project, *parts = sealed_with(uow.session, row).within(row.uid)
     if into is None:
-        into = bring(copy, [top, *parts], origin)
+        into = bring(copy, [project, *parts], origin)
     elif with_parts:
-        bring(copy, [top, *(speaking_for(top.body, one) for one in parts)], origin, into=into)
-        _drop_outdated(copy, row, every, into, kept={one.uid for one in parts})
+        bring(copy, [project, *(speaking_for(project.body, part) for part in parts)], origin, into=into)
+        _drop_outdated(copy, row, project_offers, into, kept={part.uid for part in parts})
     body = copy.part(into).items[into].body
     assert isinstance(body, Project)
     copy.change(into, replace(body, provinces=tuple(sorted({*body.provinces, *row.provinces.split()}))))
@@ -173,14 +209,16 @@ def _work_in(
 
 
 def _drop_outdated(
-    copy: WorkingCopy, row: Offer, every: Sequence[Offered], into: str, *, kept: Collection[str]
+    copy: WorkingCopy, row: Offer, project_offers: Sequence[Offered], into: str, *, kept: Collection[str]
 ) -> None:
-    """Remove the parts that came with the same project before and that it has no more: they would count twice."""
-    hashes, (project, *parts) = {one.row.sha256 for one in every}, copy.part(into).within(into)
+    """Remove the parts of earlier offers that the offered project no longer has, because they would count twice."""
+    hashes, (project, *parts) = {one.row.sha256 for one in project_offers}, copy.part(into).within(into)
     for part in reversed(parts):
-        came = part.derived_from
-        is_its = came is not None and (came.offer in hashes or replace(came, uid=row.uid) == project.derived_from)
-        if came is not None and is_its and came.uid not in kept:
+        origin = part.derived_from
+        is_from_same_project = origin is not None and (
+            origin.offer in hashes or replace(origin, uid=row.uid) == project.derived_from
+        )
+        if origin is not None and is_from_same_project and origin.uid not in kept:
             copy.remove(part.uid)
 
 
@@ -195,10 +233,11 @@ def _keep(
     is_bare: bool = False,
     repeats: bool = False,
 ) -> None:
+    """Store the answer and notify the province. `is_bare` marks a merge that added no parts."""
     project = copy.find(into) if into is not None else None
     row.state, row.reason, row.turn = outcome, reason, row.turn + 1
     row.into, row.into_name = (project.uid, " ".join(project.body.name.split())) if project else ("", "")
-    if not repeats:  # by this moment it is known what the answer has brought, and into which edition
+    if not repeats:  # The original time identifies what the answer added, and to which edition.
         row.answered_at, row.answered_by = uow.now, uow.actor.id
     uow.session.flush()
     copy.leaving.forget()
@@ -209,6 +248,7 @@ def _keep(
 
 
 def _read_by(uow: UnitOfWork, cluster: Document, origin: Origin) -> Content:
+    """Return the content of the edition that has the project `origin`, if the cluster may read it."""
     source = _readable_edition(uow, cluster, origin)
     if source is not None and origin.uid in source.items and isinstance(source.items[origin.uid].body, Project):
         return source

@@ -1,4 +1,4 @@
-"""What is refused of offers, and why."""
+"""Errors for rejected commands on offers."""
 
 from __future__ import annotations
 

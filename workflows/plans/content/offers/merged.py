@@ -1,4 +1,4 @@
-"""What a merged offer has brought into a project of the cluster, and how that leaves it again."""
+"""Tracks what a merged offer added to a cluster's project, and removes it when the answer changes."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from workflows.plans.states import Level
 
 
 def speaking_for(project: Body, part: Item[Body]) -> Item[Body]:
-    """Return an activity with the places and offices of its project, which it leaves, where it names none."""
+    """Return an activity with its project's places and offices where it has none, for use in another project."""
     if not (isinstance(project, Project) and isinstance(body := part.body, Activity)):
         return part
     places, parties = body.places or project.places, body.parties or project.parties
@@ -29,138 +29,163 @@ def speaking_for(project: Body, part: Item[Body]) -> Item[Body]:
 
 
 def parts_from(content: Content, into: str, row: Offer, offers: Sequence[Offered]) -> list[Item[Body]]:
-    """Return the parts of a cluster's project that came with an offer, or with another of the same project."""
-    hashes = {one.row.sha256 for one in offers if one.key == (row.province, row.uid)}
-    return [one for one in content.within(into)[1:] if one.derived_from and one.derived_from.offer in hashes]
+    """Return the parts of a cluster's project that came from any offer of the same provincial project."""
+    hashes = {offer.row.sha256 for offer in offers if offer.key == (row.province, row.uid)}
+    return [part for part in content.within(into)[1:] if part.derived_from and part.derived_from.offer in hashes]
 
 
 def province_behind(project: Item[Body], cluster: Document) -> str:
-    """Return the province from which a cluster's project was taken; nothing for one of its own."""
-    came = project.derived_from
-    return came.unit if came is not None and came.unit != cluster.unit else ""
+    """Return the province from which a cluster's project was taken, or an empty string for its own project."""
+    origin = project.derived_from
+    return origin.unit if origin is not None and origin.unit != cluster.unit else ""
 
 
 def left_in(content: Content, into: str, row: Offer, offers: Sequence[Offered]) -> tuple[list[Item[Body]], set[str]]:
-    """Return the parts and provinces that a project still has of an offer; of the one that holds it, the parts."""
+    """Return the parts and provinces that a project still has from an offer.
+
+    For the project that currently holds the offer, only the parts are returned.
+    """
     provinces = _provinces_from(content, into, row, offers) if into != row.into else set()
     return parts_from(content, into, row, offers), provinces
 
 
 def strays_in(session: Session, content: Content, *, sealed_at: dt.datetime | None = None) -> set[str]:
-    """Return the parts of offers that stay in a cluster's plan against their answers; later ones judge no edition."""
+    """Return the uids of stray parts, which remain in a cluster's plan although their offer's answer excludes them.
+
+    A project whose offer was answered after `sealed_at` is ignored, because the answer does not apply to that edition.
+    """
     items = content.items.values() if content.frame.level == Level.CLUSTER else ()
-    if not any(one.derived_from and one.derived_from.offer for one in items):
+    if not any(item.derived_from and item.derived_from.offer for item in items):
         return set()
     by_project: dict[tuple[str, str], list[Offered]] = {}
-    for one in offers_to(session, get_document(session, content.frame.plan)):
-        by_project.setdefault(one.key, []).append(one)
-    judged = [
-        every
-        for every in by_project.values()
-        if not (sealed_at and any(one.row.answered_at and one.row.answered_at > sealed_at for one in every))
+    for offer in offers_to(session, get_document(session, content.frame.plan)):
+        by_project.setdefault(offer.key, []).append(offer)
+    applicable = [
+        project_offers
+        for project_offers in by_project.values()
+        if not (
+            sealed_at and any(offer.row.answered_at and offer.row.answered_at > sealed_at for offer in project_offers)
+        )
     ]
-    return {part.uid for its in _strays(session, content, judged) for parts in its.values() for part in parts}
+    return {part.uid for strays in _strays(session, content, applicable) for parts in strays.values() for part in parts}
 
 
-def strays_of(session: Session, content: Content, every: Sequence[Offered]) -> dict[str, list[Item[Body]]]:
-    """Return the same of the offers of one project, by the cluster's projects in which they stay."""
-    return next(_strays(session, content, [every]))
+def strays_of(session: Session, content: Content, project_offers: Sequence[Offered]) -> dict[str, list[Item[Body]]]:
+    """Return the stray parts from the offers of one project, by the uid of the cluster's project that has them."""
+    return next(_strays(session, content, [project_offers]))
 
 
 def _strays(
-    session: Session, content: Content, projects: Sequence[Sequence[Offered]]
+    session: Session, content: Content, offers_by_project: Sequence[Sequence[Offered]]
 ) -> Iterator[dict[str, list[Item[Body]]]]:
+    """Yield the stray parts for each offered project, by the uid of the cluster's project that has them."""
     holders: dict[str, list[str]] = {}
     for uid, hashes in content.of_projects(_offers_within).items():
         for sha256 in hashes:
             holders.setdefault(sha256, []).append(uid)
-    written = _written(session, content, [one for every in projects for one in every])
-    for every in projects:
-        answered = [one.row for one in every if one.row.state in ANSWERS]
-        row = next((one for one in reversed(answered) if one.state in IN_THE_PLAN), None)
-        uids = (uid for one in every if answered for uid in holders.get(one.row.sha256, ()))
-        found = {uid: parts_from(content, uid, answered[0], every) for uid in uids}
-        if row is not None and row.into in found:
-            parts = found[row.into] if row.state == State.MERGED else []
-            found[row.into] = _not_brought(session, row, parts, answered, written)
-        yield {uid: parts for uid, parts in found.items() if parts}
+    change_times = _written(
+        session, content, [offer for project_offers in offers_by_project for offer in project_offers]
+    )
+    for project_offers in offers_by_project:
+        answered = [offer.row for offer in project_offers if offer.row.state in ANSWERS]
+        row = next((offer for offer in reversed(answered) if offer.state in IN_THE_PLAN), None)
+        uids = (uid for offer in project_offers if answered for uid in holders.get(offer.row.sha256, ()))
+        strays = {uid: parts_from(content, uid, answered[0], project_offers) for uid in uids}
+        if row is not None and row.into in strays:
+            parts = strays[row.into] if row.state == State.MERGED else []
+            strays[row.into] = _not_brought(session, row, parts, answered, change_times)
+        yield {uid: parts for uid, parts in strays.items() if parts}
 
 
 def _offers_within(content: Content, project: Item[Project]) -> set[str]:
-    return {one.derived_from.offer for one in content.within(project.uid)[1:] if one.derived_from}
+    return {part.derived_from.offer for part in content.within(project.uid)[1:] if part.derived_from}
 
 
 def _written(session: Session, content: Content, offers: Sequence[Offered]) -> dict[str, list[dt.datetime]]:
-    """Return when the parts of merged offers were written, up to the last such answer; in one question."""
-    merged = [one for one in offers if one.row.state == State.MERGED and one.row.into in content.items]
-    if not (last := max((one.row.answered_at for one in merged if one.row.answered_at), default=None)):
+    """Return when the parts of merged offers were changed, up to the latest merge, using one query."""
+    merged = [offer for offer in offers if offer.row.state == State.MERGED and offer.row.into in content.items]
+    if not (last_merge := max((offer.row.answered_at for offer in merged if offer.row.answered_at), default=None)):
         return {}
-    uids = {part.uid for into in {one.row.into for one in merged} for part in content.within(into)[1:]}
-    its = ContentChange.document_id == merged[0].row.document_id, ContentChange.uid.in_(uids)
-    wanted = select(ContentChange.uid, ContentChange.at).where(*its, ContentChange.at <= last)
-    written: dict[str, list[dt.datetime]] = {}
-    for uid, at in session.execute(wanted.where(ContentChange.act != Act.MOVED)):
-        written.setdefault(uid, []).append(at)
-    return written
+    uids = {part.uid for into in {offer.row.into for offer in merged} for part in content.within(into)[1:]}
+    conditions = ContentChange.document_id == merged[0].row.document_id, ContentChange.uid.in_(uids)
+    query = select(ContentChange.uid, ContentChange.at).where(*conditions, ContentChange.at <= last_merge)
+    change_times: dict[str, list[dt.datetime]] = {}
+    for uid, changed_at in session.execute(query.where(ContentChange.act != Act.MOVED)):
+        change_times.setdefault(uid, []).append(changed_at)
+    return change_times
 
 
 def _not_brought(
-    session: Session, row: Offer, parts: list[Item[Body]], answered: Sequence[Offer],
-    written: Mapping[str, Sequence[dt.datetime]],
-) -> list[Item[Body]]:  # fmt: skip
-    """Return the parts that a merge found changed by hand and left so: it was one without activities and money."""
-    by_answers, by_hand = {one.answered_at for one in answered}, []
-    for one in parts:
-        before = [at for at in written.get(one.uid, ()) if row.answered_at and at <= row.answered_at]
-        if before and max(before) not in by_answers:
-            by_hand.append(one)
-    brought = _brought(session, row) if by_hand else {}
-    return [one for one in by_hand if not _is_unchanged(one, brought)]
+    session: Session,
+    row: Offer,
+    parts: list[Item[Body]],
+    answered: Sequence[Offer],
+    change_times: Mapping[str, Sequence[dt.datetime]],
+) -> list[Item[Body]]:
+    """Return the manually edited parts that a merge left unchanged, because it excluded activities and money."""
+    answer_times, edited_parts = {offer.answered_at for offer in answered}, []
+    for part in parts:
+        earlier_changes = [
+            changed_at
+            for changed_at in change_times.get(part.uid, ())
+            if row.answered_at and changed_at <= row.answered_at
+        ]
+        if earlier_changes and max(earlier_changes) not in answer_times:
+            edited_parts.append(part)
+    offered_parts = _brought(session, row) if edited_parts else {}
+    return [part for part in edited_parts if not _is_unchanged(part, offered_parts)]
 
 
 def _brought(session: Session, row: Offer) -> dict[str, Body]:
-    top, *parts = sealed_with(session, row).within(row.uid)
-    return {one.uid: _unlinked(speaking_for(top.body, one).body) for one in parts}
+    """Return the bodies of an offer's parts as a merge adds them, by uid and without link targets."""
+    project, *parts = sealed_with(session, row).within(row.uid)
+    return {part.uid: _unlinked(speaking_for(project.body, part).body) for part in parts}
 
 
-def _is_unchanged(part: Item[Body], brought: Mapping[str, Body]) -> bool:
-    return part.derived_from is not None and brought.get(part.derived_from.uid) == _unlinked(part.body)
+def _is_unchanged(part: Item[Body], offered_parts: Mapping[str, Body]) -> bool:
+    return part.derived_from is not None and offered_parts.get(part.derived_from.uid) == _unlinked(part.body)
 
 
 def _provinces_from(content: Content, into: str, row: Offer, offers: Sequence[Offered]) -> set[str]:
     """Return the provinces of an offer that a cluster's project serves, and that no other offer in it names."""
     body = content.items[into].body
-    held = (one for one in offers if one.state in IN_THE_PLAN and one.row.into == into)
-    others = {code for one in held if one.key != (row.province, row.uid) for code in one.row.provinces.split()}
-    return set(body.provinces if isinstance(body, Project) else ()) & set(row.provinces.split()) - others
+    accepted = (offer for offer in offers if offer.state in IN_THE_PLAN and offer.row.into == into)
+    other_provinces = {
+        code for offer in accepted if offer.key != (row.province, row.uid) for code in offer.row.provinces.split()
+    }
+    return set(body.provinces if isinstance(body, Project) else ()) & set(row.provinces.split()) - other_provinces
 
 
 def take_out(session: Session, copy: WorkingCopy, row: Offer, offers: Sequence[Offered]) -> None:
-    """Take out of its project what a merged offer has brought, as far as nobody has changed that.
+    """Remove what a merged offer added to a cluster's project, except what has been edited since.
 
-    `offers` are those of the same project, and those that went into the same one.
+    `offers` must contain the offers of the same provincial project, and those that went into the same cluster project.
     """
-    content, brought = copy.part(row.into), _brought(session, row)
+    content, offered_parts = copy.part(row.into), _brought(session, row)
     for part in reversed(parts_from(content, row.into, row, offers)):
-        if _is_unchanged(part, brought) and not copy.has_parts(part.uid):
+        if _is_unchanged(part, offered_parts) and not copy.has_parts(part.uid):
             copy.remove(part.uid)
-    own = [one.row for one in offers if one.key == (row.province, row.uid)]
-    added = _ticked_at(session, copy, row.into, {one.answered_at for one in own})
-    leaving = added & {code for one in own for code in _provinces_from(content, row.into, one, offers)}
+    offer_rows = [offer.row for offer in offers if offer.key == (row.province, row.uid)]
+    added_provinces = _ticked_at(session, copy, row.into, {offer_row.answered_at for offer_row in offer_rows})
+    removed_provinces = added_provinces & {
+        code for offer_row in offer_rows for code in _provinces_from(content, row.into, offer_row, offers)
+    }
     body = content.items[row.into].body
     assert isinstance(body, Project)
-    copy.change(row.into, replace(body, provinces=tuple(one for one in body.provinces if one not in leaving)))
+    copy.change(
+        row.into, replace(body, provinces=tuple(code for code in body.provinces if code not in removed_provinces))
+    )
 
 
 def _ticked_at(session: Session, copy: WorkingCopy, uid: str, moments: Collection[dt.datetime | None]) -> set[str]:
-    """Return the provinces that a project was last given at one of these moments, and so not by hand."""
-    wanted = select(ContentChange).filter_by(document_id=copy.document.id, uid=uid, field="provinces")
-    ticked: dict[str, dt.datetime] = {}
-    for change in session.scalars(wanted.order_by(ContentChange.id)):
-        old, new = (set(orjson.loads(one or "[]")) for one in (change.old, change.new))
-        ticked |= dict.fromkeys(new - old, change.at)
-    return {code for code, at in ticked.items() if at in moments}
+    """Return the provinces that were last added to a project at one of these times, and thus not manually."""
+    query = select(ContentChange).filter_by(document_id=copy.document.id, uid=uid, field="provinces")
+    added_at: dict[str, dt.datetime] = {}
+    for change in session.scalars(query.order_by(ContentChange.id)):
+        old, new = (set(orjson.loads(codes_json or "[]")) for codes_json in (change.old, change.new))
+        added_at |= dict.fromkeys(new - old, change.at)
+    return {code for code, moment in added_at.items() if moment in moments}
 
 
 def _unlinked(body: Body) -> Body:
-    return replace(body, links=tuple(replace(one, uid=None) for one in body.links))
+    return replace(body, links=tuple(replace(link, uid=None) for link in body.links))

@@ -1,4 +1,4 @@
-"""Reading offers: those that count, how each stands, and what was sealed with it."""
+"""Reads offers, their states and their sealed projects."""
 
 from __future__ import annotations
 
@@ -25,17 +25,17 @@ from workflows.plans.states import FINAL_STATES, EditionState, InputState, Level
 
 
 class State(StrEnum):
-    """How an offer stands."""
+    """The state of an offer."""
 
     OPEN = "open"
     TAKEN = "taken"
     MERGED = "merged"
     DECLINED = "declined"
     WITHDRAWN = "withdrawn"
-    REPLACED = "replaced"  # by a later one of the same project, before it was answered
-    LATE = "late"  # never stored: it is open, and its addendum is not settled
-    KEPT = "kept"  # stored only on import: its addendum is kept for later, or the cluster's plan has ended
-    GONE = "gone"  # stored only on import: it was taken or merged, and the cluster has removed that project
+    REPLACED = "replaced"  # a later offer of the same project replaced it before it was answered
+    LATE = "late"  # never stored; the offer is open and its addendum is not decided yet
+    KEPT = "kept"  # stored only on import; the addendum is deferred, or the cluster's plan has ended
+    GONE = "gone"  # stored only on import; the offer was taken or merged, but the cluster removed that project
 
 
 IN_THE_PLAN: Final = frozenset({State.TAKEN, State.MERGED})
@@ -45,7 +45,7 @@ VOID: Final = frozenset({State.WITHDRAWN, State.REPLACED})
 
 @dataclass(frozen=True, slots=True)
 class Offered:
-    """An offer, and the addendum with which it came, if it was late."""
+    """An offer with its current state and, if it was late, its addendum."""
 
     row: Offer
     state: State
@@ -53,29 +53,29 @@ class Offered:
 
     @property
     def key(self) -> tuple[str, str]:
-        """Its province and its project there."""
+        """The code of the province and the project's uid in the province's plan."""
         return self.row.province, self.row.uid
 
     @property
     def reason(self) -> str:
-        """What the cluster has said to it, or to its addendum."""
-        if self.state is State.GONE:  # what it said was of the taking
+        """The cluster's reason for its answer to the offer or to the addendum."""
+        if self.state is State.GONE:  # The stored reason explained the acceptance, not the removal.
             return ""
         return self.addendum.comment if self.addendum and self.state is State.KEPT else self.row.reason
 
     @property
     def waits(self) -> bool:
-        """Whether the cluster owes an answer: also where it has removed the project into which it went."""
+        """Whether the cluster still has to answer, which includes an offer whose project it has removed."""
         return self.state in {State.OPEN, State.LATE, State.GONE}
 
     @property
     def is_kept(self) -> bool:
-        """Whether its addendum was kept for a later edition, which is final."""
+        """Whether the addendum was deferred to a later edition. That decision is final."""
         return self.addendum is not None and self.addendum.state == InputState.CARRIED_OVER
 
     @property
     def is_admitted(self) -> bool:
-        """Whether it came in time, or its addendum was taken in."""
+        """Whether the offer arrived in time or its addendum was accepted."""
         return self.addendum is None or self.addendum.state in {InputState.RECEIVED, InputState.ACCEPTED}
 
 
@@ -88,39 +88,42 @@ def find_offer_holder(session: Session, province: Document, now: dt.datetime) ->
 
 
 def get_offer_holder(session: Session, province: Document, now: dt.datetime) -> Document:
-    """Return the same, or raise `PlanNotFound`."""
+    """Return the plan that holds a province's offers, or raise `PlanNotFound`."""
     if (holder := find_offer_holder(session, province, now)) is None:
         raise PlanNotFound(f"Expected a cluster for {province.unit} in this cycle, but there is none.")
     return holder
 
 
-def offers_to(session: Session, cluster: Document, *only: ColumnElement[bool]) -> list[Offered]:
-    """Return all that a cluster's plan was ever offered, the earliest first."""
-    stands = exists().where(ContentObject.document_id == Offer.document_id, ContentObject.uid == Offer.into)
-    wanted = select(Offer, ClusterInput, stands).outerjoin(ClusterInput, ClusterInput.id == Offer.input_id)
-    found = session.execute(wanted.where(Offer.document_id == cluster.id, *only).order_by(Offer.id))
-    return [Offered(row, _state(cluster, row, addendum, stands=there), addendum) for row, addendum, there in found]
+def offers_to(session: Session, cluster: Document, *conditions: ColumnElement[bool]) -> list[Offered]:
+    """Return all offers ever made to a cluster's plan that meet the conditions, the earliest first."""
+    project_exists = exists().where(ContentObject.document_id == Offer.document_id, ContentObject.uid == Offer.into)
+    query = select(Offer, ClusterInput, project_exists).outerjoin(ClusterInput, ClusterInput.id == Offer.input_id)
+    rows = session.execute(query.where(Offer.document_id == cluster.id, *conditions).order_by(Offer.id))
+    return [
+        Offered(row, _state(cluster, row, addendum, stands=has_project), addendum)
+        for row, addendum, has_project in rows
+    ]
 
 
 def counting(offers: Iterable[Offered]) -> dict[tuple[str, str], Offered]:
-    """Return the offer that counts for each project: the latest, unless that is void and an earlier one is not."""
-    found: dict[tuple[str, str], Offered] = {}
-    for one in offers:
-        if one.state not in VOID or one.key not in found or found[one.key].state in VOID:
-            found[one.key] = one
-    return found
+    """Return each project's current offer, which is the latest one that is not void, or else the latest one."""
+    by_project: dict[tuple[str, str], Offered] = {}
+    for offer in offers:
+        if offer.state not in VOID or offer.key not in by_project or by_project[offer.key].state in VOID:
+            by_project[offer.key] = offer
+    return by_project
 
 
-def sent_by(session: Session, cluster: Document, province: str, *only: ColumnElement[bool]) -> list[Offer]:
-    """Return the offers that count of those that a province has sent itself."""
-    offers = offers_to(session, cluster, Offer.province == province, Offer.sent_by.is_not(None), *only)
-    return [one.row for one in counting(offers).values() if one.state not in VOID]
+def sent_by(session: Session, cluster: Document, province: str, *conditions: ColumnElement[bool]) -> list[Offer]:
+    """Return the current offers that a province has sent itself, without void ones."""
+    offers = offers_to(session, cluster, Offer.province == province, Offer.sent_by.is_not(None), *conditions)
+    return [offer.row for offer in counting(offers).values() if offer.state not in VOID]
 
 
 def listed(offers: Sequence[Offer]) -> dict[str, str]:
-    """Return offers as the two texts of a province's input."""
-    notes = dict.fromkeys(one.note for one in offers)
-    return {"projects": "\n".join(one.name for one in offers), "summary": "\n".join(notes)}
+    """Return the `projects` and `summary` texts of the province's input for some offers."""
+    notes = dict.fromkeys(offer.note for offer in offers)
+    return {"projects": "\n".join(offer.name for offer in offers), "summary": "\n".join(notes)}
 
 
 def offers_of(session: Session, cluster: Document, key: tuple[str, str]) -> list[Offered]:
@@ -129,41 +132,41 @@ def offers_of(session: Session, cluster: Document, key: tuple[str, str]) -> list
 
 
 def with_its_others(
-    session: Session, cluster: Document, offer_id: int, *only: ColumnElement[bool]
+    session: Session, cluster: Document, offer_id: int, *conditions: ColumnElement[bool]
 ) -> tuple[Offered, list[Offered]]:
     """Return an offer, and all offers of its project.
 
     Raises:
         PlanNotFound: The cluster's plan has no such offer.
     """
-    row = session.scalar(select(Offer).where(Offer.id == offer_id, Offer.document_id == cluster.id, *only))
+    row = session.scalar(select(Offer).where(Offer.id == offer_id, Offer.document_id == cluster.id, *conditions))
     if row is None:
         raise PlanNotFound(f"Expected an offer {offer_id} to {cluster.plan_key}, but there is none.")
-    every = offers_of(session, cluster, (row.province, row.uid))
-    return next(one for one in every if one.row is row), every
+    project_offers = offers_of(session, cluster, (row.province, row.uid))
+    return next(offer for offer in project_offers if offer.row is row), project_offers
 
 
 def homes_in(content: Content, offers: Iterable[Offered]) -> dict[tuple[str, str], str]:
-    """Return for projects of provinces the uid of the cluster's project that was made of each, or holds it."""
-    copies = {key: one.uid for key, one in copies_in(content).items() if isinstance(one.body, Project)}
-    held = (one for one in offers if one.state in IN_THE_PLAN and one.row.into in content.items)
-    return copies | {one.key: one.row.into for one in held}
+    """Map each provincial project to the uid of the cluster's project that copies it or has it merged in."""
+    copies = {key: item.uid for key, item in copies_in(content).items() if isinstance(item.body, Project)}
+    accepted = (offer for offer in offers if offer.state in IN_THE_PLAN and offer.row.into in content.items)
+    return copies | {offer.key: offer.row.into for offer in accepted}
 
 
 def answered_otherwise(offers: Sequence[Offered], content: Content, item: Item[Body], *, since: dt.datetime) -> bool:
-    """Tell whether a removed copy has no place any more: its offer was since declined, or stands in the plan anew."""
-    if (came := item.derived_from) is None or not isinstance(item.body, Project | Activity):
+    """Return whether a removed copy is obsolete, because its offer has since been declined or added again."""
+    if (origin := item.derived_from) is None or not isinstance(item.body, Project | Activity):
         return False
-    keys = {(came.unit, came.uid), *(one.key for one in offers if one.row.sha256 == came.offer)}
-    own = [one.row for one in offers if one.key in keys]
-    if not any(row.answered_at is not None and row.answered_at >= since for row in own):
+    keys = {(origin.unit, origin.uid), *(offer.key for offer in offers if offer.row.sha256 == origin.offer)}
+    offer_rows = [offer.row for offer in offers if offer.key in keys]
+    if not any(row.answered_at is not None and row.answered_at >= since for row in offer_rows):
         return False
-    home = next((row.into for row in reversed(own) if row.into), "")
-    return home not in (item.uid, item.parent) or (came.unit, came.uid) in copies_in(content)
+    holder_uid = next((row.into for row in reversed(offer_rows) if row.into), "")
+    return holder_uid not in (item.uid, item.parent) or (origin.unit, origin.uid) in copies_in(content)
 
 
 def sealed_last(session: Session, cluster: Document) -> Edition | None:
-    """Return the newest edition that no answer changes any more."""
+    """Return the cluster's newest sealed edition, which answers can no longer change."""
     last = last_edition(session, cluster)
     if last is None or last.state != EditionState.DRAFT:
         return last
@@ -171,19 +174,19 @@ def sealed_last(session: Session, cluster: Document) -> Edition | None:
 
 
 def held_in(session: Session, cluster: Document, items: Iterable[Item[Body]]) -> list[Offered]:
-    """Return the offers that went into the projects among some objects of a plan."""
-    uids = [one.uid for one in items if isinstance(one.body, Project)] if cluster.level == Level.CLUSTER else []
+    """Return the current offers that were taken as, or merged into, the projects among `items`."""
+    uids = [item.uid for item in items if isinstance(item.body, Project)] if cluster.level == Level.CLUSTER else []
     return list(counting(offers_to(session, cluster, Offer.into.in_(uids))).values()) if uids else []
 
 
 def lines_of(session: Session, offers: Sequence[Offered]) -> dict[str, SealedProject]:
-    """Return the projects of offers as the search has them, by their hashes."""
-    wanted = select(SealedProject).where(SealedProject.sha256.in_({one.row.sha256 for one in offers}))
-    return {one.sha256: one for one in session.scalars(wanted)} if offers else {}
+    """Return the search index entries of offered projects, by hash."""
+    query = select(SealedProject).where(SealedProject.sha256.in_({offer.row.sha256 for offer in offers}))
+    return {project.sha256: project for project in session.scalars(query)} if offers else {}
 
 
 def sealed_with(session: Session, offer: Offer) -> Content:
-    """Return the project as it was offered; raises SealBroken where that is gone or another."""
+    """Return the project as it was offered. Raise `SealBroken` if the sealed file is missing or altered."""
     return read_file(sealed_bytes(session, offer.sha256))
 
 
@@ -192,7 +195,7 @@ def _state(cluster: Document, row: Offer, addendum: ClusterInput | None, *, stan
         return State(row.state)
     if row.state in IN_THE_PLAN and not stands:
         return State.GONE
-    late = addendum.state if addendum is not None else None
-    if row.state == State.OPEN and (late == InputState.CARRIED_OVER or cluster.state in FINAL_STATES):
+    addendum_state = addendum.state if addendum is not None else None
+    if row.state == State.OPEN and (addendum_state == InputState.CARRIED_OVER or cluster.state in FINAL_STATES):
         return State.KEPT
-    return State.LATE if row.state == State.OPEN and late == InputState.ADDENDUM else State(row.state)
+    return State.LATE if row.state == State.OPEN and addendum_state == InputState.ADDENDUM else State(row.state)

@@ -1,4 +1,7 @@
-"""A province offers projects of its working copy, each sealed by itself; after the cluster's closing as an addendum."""
+"""Lets a province offer projects from its working copy, each sealed in its own file.
+
+After the cluster's cut-off date, offers are sent as an addendum.
+"""
 
 from __future__ import annotations
 
@@ -46,64 +49,67 @@ if TYPE_CHECKING:
 
 LONGEST_TEXT: Final = 5_000
 MOST_OFFERS: Final = 500
-"""Of one province to one plan, with those that were sent anew."""
+"""The limit for one province and one plan, including offers that were sent again."""
 
 
 def offer(
     uow: UnitOfWork, plan_key: str, uids: Sequence[str], *, note: str, provinces: Collection[str] = ()
 ) -> list[Offer]:
-    """Offer projects as they stand, for the own and some further provinces; returns the offers that are new.
+    """Offer projects in their current state, and return the new offers.
 
-    One that is still open is replaced. What the cluster has before it or in its plan unchanged is not sent again.
+    The offers serve the sender's province and `provinces`. An open offer of the same project is replaced. An unchanged
+    project that awaits an answer or is in the cluster's plan is not sent again.
 
     Raises:
-        NotAuthorized: The actor is none of the plan's writers.
+        NotAuthorized: The actor is not a writer of the plan.
         PlanNotFound: The plan has no such project, or no cluster.
         NothingOffered: No project is named.
-        OfferNameless: One has no name.
+        OfferNameless: A project has no name.
         GainUntold: The note is empty.
-        TooManyOffers: The province has made as many as it may.
+        TooManyOffers: The province would exceed `MOST_OFFERS`.
     """
     session, province = uow.session, writable(uow, plan_key)
     cluster, content = _locked_holder(uow, province), content_of(session, province)
     _ensure_projects(content, uids)
     if not (note := said_in(note, field="note")):
         raise GainUntold(field="note")
-    serves = " ".join(sorted({province.unit} | (set(provinces) & set(member_provinces(cluster)))))
-    earlier = offers_to(session, cluster, Offer.province == province.unit)
-    had, (last, is_draft) = counting(earlier), last_number(session, province)
-    made = []
+    served_provinces = " ".join(sorted({province.unit} | (set(provinces) & set(member_provinces(cluster)))))
+    earlier_offers = offers_to(session, cluster, Offer.province == province.unit)
+    offers_by_project, (latest_number, is_draft) = counting(earlier_offers), last_number(session, province)
+    new_offers = []
     for uid in dict.fromkeys(uids):
-        before = had.get((province.unit, uid))
-        if before is None or not _stands(before, hash_of(content, uid), note, serves):
-            row = sealed_offer(uow, cluster, content, uid, before=before, edition=last + (not is_draft))
-            row.note, row.provinces, row.sent_by = note, serves, uow.actor.id
-            made.append(row)
-    if len(earlier) + len(made) > MOST_OFFERS:
+        previous_offer = offers_by_project.get((province.unit, uid))
+        if previous_offer is None or not _stands(previous_offer, hash_of(content, uid), note, served_provinces):
+            row = sealed_offer(
+                uow, cluster, content, uid, before=previous_offer, edition=latest_number + (not is_draft)
+            )
+            row.note, row.provinces, row.sent_by = note, served_provinces, uow.actor.id
+            new_offers.append(row)
+    if len(earlier_offers) + len(new_offers) > MOST_OFFERS:
         raise TooManyOffers(most=MOST_OFFERS)
-    session.add_all(made)
+    session.add_all(new_offers)
     session.flush()
-    if not made or cluster is province:  # An external cluster learns of them from a file.
-        return made
+    if not new_offers or cluster is province:  # An external cluster learns of them from a file.
+        return new_offers
     if not takes_only_addenda(cluster):
         _as_input(uow, province, cluster)
-    elif _as_addendum(uow, province, cluster, made):
-        return made
-    tell_of_offers(session, cluster, made, now=uow.now)
-    return made
+    elif _as_addendum(uow, province, cluster, new_offers):
+        return new_offers
+    tell_of_offers(session, cluster, new_offers, now=uow.now)
+    return new_offers
 
 
 def withdraw(uow: UnitOfWork, plan_key: str, offer_id: int) -> None:
-    """Take back an offer that has no answer.
+    """Withdraw an offer that has not been answered.
 
     Raises:
-        NotAuthorized: The actor is none of the plan's writers.
+        NotAuthorized: The actor is not a writer of the plan.
         PlanNotFound: The province has made no such offer.
-        OfferChanged: It has its answer, or was sent anew.
+        OfferChanged: The offer has been answered or sent again.
     """
     province = writable(uow, plan_key)
     cluster = _locked_holder(uow, province)
-    offered, _every = with_its_others(uow.session, cluster, offer_id, Offer.province == province.unit)
+    offered, _project_offers = with_its_others(uow.session, cluster, offer_id, Offer.province == province.unit)
     row = offered.row
     if row.state == State.WITHDRAWN:
         return
@@ -113,8 +119,8 @@ def withdraw(uow: UnitOfWork, plan_key: str, offer_id: int) -> None:
     if cluster is province:
         return
     if offered.addendum is not None:
-        left = sent_by(uow.session, cluster, province.unit, Offer.input_id == row.input_id)
-        offered.addendum.projects = listed(left)["projects"]
+        remaining_offers = sent_by(uow.session, cluster, province.unit, Offer.input_id == row.input_id)
+        offered.addendum.projects = listed(remaining_offers)["projects"]
     else:
         _as_input(uow, province, cluster)
     tell_of_offers(uow.session, cluster, [row], now=uow.now)
@@ -123,16 +129,27 @@ def withdraw(uow: UnitOfWork, plan_key: str, offer_id: int) -> None:
 def sealed_offer(
     uow: UnitOfWork, cluster: Document, source: Content, uid: str, *, before: Offered | None, edition: int
 ) -> Offer:
-    """Seal a project of a province, and return its open offer, which replaces an open one `before` it."""
+    """Seal a province's project and return a new open offer. The offer `before` is replaced if it is still open."""
     sha256 = keep_sealed(uow.session, _file(source, uid))
     index_once(uow.session, sha256)
     if before is not None and before.row.state == State.OPEN:
         before.row.state = State.REPLACED
     return Offer(
-        document_id=cluster.id, province=source.frame.unit, uid=uid, edition=edition, sha256=sha256,
-        name=" ".join(source.items[uid].body.name.split()), note="", provinces=source.frame.unit, sent_at=uow.now,
-        state=State.OPEN, turn=0, reason="", into="", into_name="",
-    )  # fmt: skip
+        document_id=cluster.id,
+        province=source.frame.unit,
+        uid=uid,
+        edition=edition,
+        sha256=sha256,
+        name=" ".join(source.items[uid].body.name.split()),
+        note="",
+        provinces=source.frame.unit,
+        sent_at=uow.now,
+        state=State.OPEN,
+        turn=0,
+        reason="",
+        into="",
+        into_name="",
+    )
 
 
 def hash_of(content: Content, uid: str) -> str:
@@ -141,10 +158,10 @@ def hash_of(content: Content, uid: str) -> str:
 
 
 def said_in(typed: str, *, field: str) -> str:
-    """Return what one side says to the other; raises ContentRefused where it is too long."""
-    if len(said := clean(typed).strip()) > LONGEST_TEXT:
-        raise ContentRefused(f"Expected at most {LONGEST_TEXT} letters, but got {len(said)}.", field=field)
-    return said
+    """Return a cleaned note or reason. Raise `ContentRefused` if it is too long."""
+    if len(text := clean(typed).strip()) > LONGEST_TEXT:
+        raise ContentRefused(f"Expected at most {LONGEST_TEXT} letters, but got {len(text)}.", field=field)
+    return text
 
 
 def member_provinces(holder: Document) -> list[str]:
@@ -153,7 +170,7 @@ def member_provinces(holder: Document) -> list[str]:
 
 
 def _locked_holder(uow: UnitOfWork, province: Document) -> Document:
-    """Return the plan that holds the offers. Its closing, answers and other offers wait for this transaction."""
+    """Lock and return the plan that holds the offers, so that its cut-off, answers and other offers must wait."""
     holder = get_offer_holder(uow.session, province, uow.now)
     uow.session.refresh(holder, with_for_update=True)
     return holder
@@ -169,10 +186,13 @@ def _ensure_projects(content: Content, uids: Sequence[str]) -> None:
             raise OfferNameless(uid=uid)
 
 
-def _stands(before: Offered, sha256: str, note: str, serves: str) -> bool:
-    row = before.row
-    waits = before.state in {State.OPEN, State.LATE} and (row.note, row.provinces) == (note, serves)
-    return row.sha256 == sha256 and (waits or row.state in IN_THE_PLAN)
+def _stands(previous_offer: Offered, sha256: str, note: str, served_provinces: str) -> bool:
+    row = previous_offer.row
+    is_pending = previous_offer.state in {State.OPEN, State.LATE} and (row.note, row.provinces) == (
+        note,
+        served_provinces,
+    )
+    return row.sha256 == sha256 and (is_pending or row.state in IN_THE_PLAN)
 
 
 def _as_input(uow: UnitOfWork, province: Document, cluster: Document) -> None:
@@ -180,11 +200,11 @@ def _as_input(uow: UnitOfWork, province: Document, cluster: Document) -> None:
     keep_offered(uow.session, province, **listed(offers), actor=uow.actor, now=uow.now)
 
 
-def _as_addendum(uow: UnitOfWork, province: Document, cluster: Document, made: Sequence[Offer]) -> bool:
-    """Let offers be a late input of their province; tells whether the cluster gets a task by it."""
-    sent, message = add_addendum(uow.session, province, **listed(made), actor=uow.actor, now=uow.now)
-    for row in made:
-        row.input_id = sent.id
+def _as_addendum(uow: UnitOfWork, province: Document, cluster: Document, new_offers: Sequence[Offer]) -> bool:
+    """Record offers as their province's addendum, and return whether the cluster gets a task for it."""
+    addendum, message = add_addendum(uow.session, province, **listed(new_offers), actor=uow.actor, now=uow.now)
+    for row in new_offers:
+        row.input_id = addendum.id
     uow.session.flush()
     if message is not None:
         with uow.as_system():

@@ -1,1 +1,1 @@
-"""Which parts and projects of a plan belong to an office."""
+"""Determines which parts and projects of a plan belong to an office."""

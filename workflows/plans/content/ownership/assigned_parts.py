@@ -1,4 +1,7 @@
-"""Which parts of a plan are given to offices: an office reads its part, and changes it while its task is open."""
+"""Tracks the parts of a plan that are assigned to offices.
+
+An office can read its part, and can change it while its task is open.
+"""
 
 from __future__ import annotations
 
@@ -22,42 +25,52 @@ PROPOSE: Final = "propose"
 """The step of an action plan in which an office may write the projects that it leads."""
 _MAX_ASKED: Final = 1000
 NOBODY: Final = ""
-"""The position of a part whose run, or whose plan's run, was stopped, until the worker takes it back."""
+"""The position of a part whose process instance, or whose plan's, was stopped. The worker later withdraws the part."""
 
 
 @dataclass(frozen=True, slots=True)
 class Assigned:
-    """An object, with all below it, that a position is to write."""
+    """An object, including its descendants, that a position is assigned to write."""
 
     uid: str
     position: str
     run: str
-    task: Task | None  # None: the office has handed it in
+    task: Task | None  # None once the office has submitted the part
 
 
 def assigned_parts(read: UnitOfWork, document: Document, *, to: Collection[str] | None = None) -> dict[str, Assigned]:
-    """Return the parts that are given to offices, or to one of some positions, by their uid."""
-    wanted = select(ContentAssignment).where(ContentAssignment.document_id == document.id).limit(MOST_ASSIGNED)
-    whose = ContentAssignment.position != NOBODY if to is None else ContentAssignment.position.in_(to)
-    rows = read.session.scalars(wanted.where(whose)).all()
-    given = {row.uid: Assigned(row.uid, row.position, row.run, _open_task(read, row)) for row in rows}
-    return given | _asked_for_proposals(read, document, to) if document.is_action_plan else given
+    """Return the assigned parts by uid, optionally only those assigned to the positions in `to`."""
+    query = select(ContentAssignment).where(ContentAssignment.document_id == document.id).limit(MOST_ASSIGNED)
+    position_condition = ContentAssignment.position != NOBODY if to is None else ContentAssignment.position.in_(to)
+    rows = read.session.scalars(query.where(position_condition)).all()
+    parts = {row.uid: Assigned(row.uid, row.position, row.run, _open_task(read, row)) for row in rows}
+    return parts | _asked_for_proposals(read, document, to) if document.is_action_plan else parts
 
 
 def _asked_for_proposals(read: UnitOfWork, document: Document, to: Collection[str] | None) -> dict[str, Assigned]:
     """Return an entry without an object for each position that was asked. An open task replaces an ended one."""
     steps = select(Step.groups).filter_by(document_id=document.id, element_id=PROPOSE).limit(_MAX_ASKED)
-    asked: dict[str, Task | None] = {one: None for groups in read.session.scalars(steps) for one in groups.split(",")}
-    wanted = TaskFilter(business_key=document.plan_key, element_id=PROPOSE, candidate_groups=to)
-    asked |= {one: task for task in read.tasks.find(wanted, limit=_MAX_ASKED) for one in task.candidate_groups}
-    found = (Assigned(f"{PROPOSE}:{one}", one, task.instance_id if task else "", task) for one, task in asked.items())
-    return {one.uid: one for one in found if one.position and (to is None or one.position in to)}
+    tasks_by_position: dict[str, Task | None] = {
+        position: None for groups in read.session.scalars(steps) for position in groups.split(",")
+    }
+    task_filter = TaskFilter(business_key=document.plan_key, element_id=PROPOSE, candidate_groups=to)
+    tasks_by_position |= {
+        position: task for task in read.tasks.find(task_filter, limit=_MAX_ASKED) for position in task.candidate_groups
+    }
+    parts = (
+        Assigned(f"{PROPOSE}:{position}", position, task.instance_id if task else "", task)
+        for position, task in tasks_by_position.items()
+    )
+    return {part.uid: part for part in parts if part.position and (to is None or part.position in to)}
 
 
 def take_back_parts(uow: UnitOfWork, document: Document, uids: Collection[str] | None, *, reason: str) -> None:
-    """End the tasks of those of some objects, or of all, that are given to offices; the caller has asked the policy."""
-    wanted = select(ContentAssignment).where(ContentAssignment.document_id == document.id).limit(MOST_ASSIGNED)
-    for row in [row for row in uow.session.scalars(wanted) if uids is None or row.uid in uids]:
+    """Withdraw the assignments of some objects, or of all if `uids` is None, and end their tasks.
+
+    The caller must have checked the actor's permission.
+    """
+    query = select(ContentAssignment).where(ContentAssignment.document_id == document.id).limit(MOST_ASSIGNED)
+    for row in [row for row in uow.session.scalars(query) if uids is None or row.uid in uids]:
         stop_instance(uow, row.run, reason)
         uow.session.delete(row)
     uow.session.flush()

@@ -1,4 +1,4 @@
-"""Tells an office when somebody else lowers the money of its projects, or removes one that has any."""
+"""Notifies an office when somebody else reduces its projects' money, or removes a project that has money."""
 
 from __future__ import annotations
 
@@ -31,23 +31,23 @@ _NOT_SERVED: Final = frozenset({Kind.SECTION, Kind.NEED, Kind.PROJECT, Kind.ACTI
 
 
 def asked_by_year(money: Iterable[Mapping[str, Any]] | None) -> Counter[int]:
-    """Return the satang that the money of an activity, as JSON has it, asks for."""
-    asked: Counter[int] = Counter()
-    for one in money or ():
-        if one["stage"] == Stage.ASKED:
-            asked[one["year"]] += one["satang"]
-    return asked
+    """Return the requested satang by year from the JSON form of an activity's money."""
+    requested: Counter[int] = Counter()
+    for amount in money or ():
+        if amount["stage"] == Stage.ASKED:
+            requested[amount["year"]] += amount["satang"]
+    return requested
 
 
 class Cuts:
-    """What one command does to the money of projects."""
+    """Collects the reductions that one command makes to the money of projects."""
 
     def __init__(self) -> None:
         self._lost: Counter[str | None] = Counter()  # satang, by project
         self._gone: dict[str, ContentObject] = {}
 
     def note(self, row: ContentObject, field: str, old: Any, new: Any) -> None:
-        """Count a line of the log."""
+        """Record how one entry of the change log affects a project's money."""
         if row.kind == Kind.ACTIVITY and field == "money":
             self._lost[row.parent] += asked_by_year(old).total() - asked_by_year(new).total()
         elif row.kind == Kind.ACTIVITY and not field and None in (old, new):
@@ -57,30 +57,41 @@ class Cuts:
             self._gone[row.uid] = row
 
     def tell(self, uow: UnitOfWork, document_id: int, frame: Frame, rows: Mapping[str, ContentObject]) -> None:
-        """Tell each office once a day of a project; typing saves too often for a message to name an amount."""
-        cut = [row for uid in +self._lost if uid and (row := rows.get(uid) or self._gone.get(uid))]
-        if not cut or not (offices := _other_offices(uow, document_id)):
+        """Notify each affected office, once a day for a project.
+
+        The message names no amount, because typing saves too often.
+        """
+        # The unary plus keeps only the positive counts.
+        reduced_rows = [row for uid in +self._lost if uid and (row := rows.get(uid) or self._gone.get(uid))]
+        if not reduced_rows or not (offices := _other_offices(uow, document_id)):
             return
-        projects = [cast("Item[Project]", item_of(row)) for row in cut]
-        around = [item_of(row) for row in rows.values() if row.kind not in _NOT_SERVED]
-        plan = Content(frame, (*around, *(one for one in projects if one.uid in rows)))
-        for position, given in offices.items():
-            share = Share.of(uow.session, plan, given)
-            if own := [one for one in projects if share.owns(one)]:
-                facts = {"business_key": frame.plan, "group": position, "as": "concerned", "count": len(own)}
-                facts["name"] = shortened(own[0].body.name, _NAMED)
-                key = f"cut:{document_id}:{own[0].uid}:{len(own)}:{uow.now.astimezone(BANGKOK).date()}"
-                people = sorted({one.person for one in holders_of_any(uow.session, [position], uow.now)})
-                notices = [Notice(person_id=one, kind=MessageKind.PLAN_CUT, key=key, facts=facts) for one in people]
-                notify(uow.session, [one for one in notices if one.person_id != uow.actor.id], now=uow.now)
+        projects = [cast("Item[Project]", item_of(row)) for row in reduced_rows]
+        link_targets = [item_of(row) for row in rows.values() if row.kind not in _NOT_SERVED]
+        plan = Content(frame, (*link_targets, *(project for project in projects if project.uid in rows)))
+        for position, parts in offices.items():
+            share = Share.of(uow.session, plan, parts)
+            if office_projects := [project for project in projects if share.owns(project)]:
+                facts = {
+                    "business_key": frame.plan,
+                    "group": position,
+                    "as": "concerned",
+                    "count": len(office_projects),
+                }
+                facts["name"] = shortened(office_projects[0].body.name, _NAMED)
+                key = f"cut:{document_id}:{office_projects[0].uid}:{len(office_projects)}:{uow.now.astimezone(BANGKOK).date()}"
+                people = sorted({holder.person for holder in holders_of_any(uow.session, [position], uow.now)})
+                notices = [
+                    Notice(person_id=person_id, kind=MessageKind.PLAN_CUT, key=key, facts=facts) for person_id in people
+                ]
+                notify(uow.session, [notice for notice in notices if notice.person_id != uow.actor.id], now=uow.now)
 
 
 def _other_offices(uow: UnitOfWork, document_id: int) -> dict[str, dict[str, Assigned]]:
     """Return by position the parts of the offices for which the actor does not write."""
-    own = uow.actor.capacity.partition("#")[0].partition("@")[2]
-    wanted = select(ContentAssignment).filter_by(document_id=document_id).where(ContentAssignment.position != NOBODY)
-    found: dict[str, dict[str, Assigned]] = {}
-    for row in uow.session.scalars(wanted.limit(MOST_ASSIGNED)):
-        if split_group(row.position)[1] != own:
-            found.setdefault(row.position, {})[row.uid] = Assigned(row.uid, row.position, row.run, None)
-    return found
+    actor_unit = uow.actor.capacity.partition("#")[0].partition("@")[2]
+    query = select(ContentAssignment).filter_by(document_id=document_id).where(ContentAssignment.position != NOBODY)
+    parts_by_position: dict[str, dict[str, Assigned]] = {}
+    for row in uow.session.scalars(query.limit(MOST_ASSIGNED)):
+        if split_group(row.position)[1] != actor_unit:
+            parts_by_position.setdefault(row.position, {})[row.uid] = Assigned(row.uid, row.position, row.run, None)
+    return parts_by_position

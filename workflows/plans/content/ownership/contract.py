@@ -1,4 +1,4 @@
-"""The action of the process `plan-part`, and what its diagram must keep."""
+"""Defines the action of the process `plan-part`, and the rules that its diagram must follow."""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""What of a plan is an office's: the parts that it was given, and its projects; the one rule for pages and lists."""
+"""Determines an office's share of a plan, which is its assigned parts and its projects.
+
+The editing pages and the list imports both use this rule.
+"""
 
 from __future__ import annotations
 
@@ -23,26 +26,31 @@ _HOMES: Final = (Kind.ISSUE, Kind.GUIDELINE)
 
 @dataclass(frozen=True, slots=True)
 class Share:
-    """Its projects are those in its parts, those that it leads, and those that serve its parts and no other leads."""
+    """The parts and projects of a plan that belong to one office.
+
+    The office owns the projects inside its parts, the projects that it leads, and the projects that link to its parts
+    and have no other lead office.
+    """
 
     office: Party
-    parts: frozenset[str]  # as they were given
-    within: frozenset[str]  # they and what is below them
+    parts: frozenset[str]  # the uids of the assigned parts
+    within: frozenset[str]  # the assigned parts and their descendants
     projects: frozenset[str] = frozenset()
-    home: Link | None = None  # its one issue or guideline: new indicators stand below it, new projects serve it
-    handed_in: frozenset[str] = frozenset()  # its other parts, and the projects that it had through them
+    # the office's only issue or guideline, to which its new indicators and projects go
+    home: Link | None = None
+    handed_in: frozenset[str] = frozenset()  # the submitted parts, and the projects owned through them
 
     @classmethod
     def of(
-        cls, session: Session, plan: Content, given: Mapping[str, Assigned], handed_in: Collection[str] = ()
+        cls, session: Session, plan: Content, assigned: Mapping[str, Assigned], handed_in: Collection[str] = ()
     ) -> Share:
-        """Return what some parts, at least one, come to; the plan may lack its chapters and activities."""
-        unit = get_unit(session, split_group(min(one.position for one in given.values()))[1])
-        within = _within(plan, given)
-        tops = (plan.items[uid] for uid in given if uid in plan.items and plan.items[uid].parent not in within)
-        homes = [Link(kind=one.body.kind, uid=one.uid) for one in tops if one.body.kind in _HOMES]
+        """Return the share for one or more assigned parts. `plan` need not include chapters and activities."""
+        unit = get_unit(session, split_group(min(part.position for part in assigned.values()))[1])
+        within = _within(plan, assigned)
+        roots = (plan.items[uid] for uid in assigned if uid in plan.items and plan.items[uid].parent not in within)
+        homes = [Link(kind=root.body.kind, uid=root.uid) for root in roots if root.body.kind in _HOMES]
         office = Party(name=unit.name_th, unit=unit.code)
-        share = cls(office, frozenset(given), within, home=homes[0] if len(homes) == 1 else None)
+        share = cls(office, frozenset(assigned), within, home=homes[0] if len(homes) == 1 else None)
         if handed_in:
             share = replace(
                 share, handed_in=replace(share, within=_within(plan, handed_in)).projects_in(plan) | {*handed_in}
@@ -50,54 +58,57 @@ class Share:
         return replace(share, projects=share.projects_in(plan))
 
     def projects_in(self, plan: Content) -> frozenset[str]:
-        """Return the projects of a plan that it owns."""
-        return frozenset(one.uid for one in plan.every(Project) if self.owns(one))
+        """Return the uids of the projects that the office owns."""
+        return frozenset(project.uid for project in plan.every(Project) if self.owns(project))
 
     def owns(self, project: Item[Project]) -> bool:
-        """Tell whether a project, as it is or would be, is the office's."""
+        """Return whether the office owns a project, which may be stored or only proposed."""
         if not self.within.isdisjoint((project.uid, project.parent)) or self.office.unit in _leads(project.body):
             return True
         return not _leads(project.body) and any(link.uid in self.within for link in project.body.links)
 
     def is_of_another(self, project: Item[Project]) -> bool:
-        """Tell whether a project names another office in charge, and is not this one's."""
+        """Return whether a project has another lead office and is not owned by this one."""
         return bool(_leads(project.body)) and not self.owns(project)
 
     def keeping(self, item: Item[Body], *, is_new: bool = False) -> Body:
-        """Return what an object says; the office leads a project that it begins, or that would else not be its own."""
+        """Return an object's body, changed so that a project belongs to the office.
+
+        The office becomes a lead of a new project that has none, and of any project that it would otherwise not own.
+        """
         body = item.body
         if not isinstance(body, Project):
             return body
-        is_placed = any(one.kind is Kind.ISSUE or (one.uid and one.kind is Kind.GUIDELINE) for one in body.links)
+        is_placed = any(link.kind is Kind.ISSUE or (link.uid and link.kind is Kind.GUIDELINE) for link in body.links)
         if is_new and self.home is not None and item.parent is None and not is_placed:
             body = replace(body, links=(*body.links, self.home))
-        is_unled = is_new and all(one.part is not Part.LEADS for one in body.parties)
+        is_unled = is_new and all(party.part is not Part.LEADS for party in body.parties)
         if self.owns(cast("Item[Project]", item)) and not is_unled:
             return body
         return replace(body, parties=(self.office, *body.parties))
 
     def has(self, plan: Content, uid: str) -> bool:
-        """Tell whether an object is the office's, or stands below one that is."""
+        """Return whether an object or one of its ancestors belongs to the office."""
         item = plan.items.get(uid)
         while item is not None and item.uid not in self.within and item.uid not in self.projects:
             item = plan.above(item)
         return item is not None
 
     def to_choose_from(self, plan: Content) -> Content:
-        """Return its own with the sets in which that stands, and all that a project can serve."""
+        """Return the office's own objects, their project sets, and every object to which a project can link."""
         sets = {plan.items[uid].parent for uid in self.projects if uid in plan.items}
-        kept: dict[str | None, Item[Body]] = {}
+        visible: dict[str | None, Item[Body]] = {}
         for item in plan.items.values():
-            above = plan.above(item)
-            is_offered = item.body.kind in _SERVED and not (above and isinstance(above.body, Project | Activity))
+            parent = plan.above(item)
+            is_offered = item.body.kind in _SERVED and not (parent and isinstance(parent.body, Project | Activity))
             if is_offered or self.has(plan, item.uid) or (isinstance(item.body, ProjectSet) and item.uid in sets):
-                kept[item.uid] = item if item.parent in kept else replace(item, parent=None)
-        return Content(plan.frame, kept.values())
+                visible[item.uid] = item if item.parent in visible else replace(item, parent=None)
+        return Content(plan.frame, visible.values())
 
 
 def _within(plan: Content, uids: Collection[str]) -> frozenset[str]:
-    return frozenset(one.uid for uid in uids if uid in plan.items for one in plan.within(uid))
+    return frozenset(item.uid for uid in uids if uid in plan.items for item in plan.within(uid))
 
 
 def _leads(project: Project) -> set[str]:
-    return {one.unit for one in project.parties if one.part is Part.LEADS and one.unit}
+    return {party.unit for party in project.parties if party.part is Part.LEADS and party.unit}

@@ -25,12 +25,12 @@ _LONGEST: Final = 600
 
 @dataclass(slots=True)
 class Money:
-    """What a row says of money, in satang."""
+    """The amounts in a row, in satang."""
 
     years: dict[int, int | None] = field(default_factory=dict)
     total: int | None = None
     unreadable: dict[str, str] = field(default_factory=dict)
-    """What stands in cells that cannot be read, by field: `money.2028`, `total`."""
+    """The text of unreadable cells, by field name such as `money.2028` or `total`."""
 
     @property
     def is_told(self) -> bool:
@@ -64,38 +64,44 @@ def sum_of(parts: Iterable[Money]) -> Money:
 
 
 def one_amount(value: Value, scale: int) -> int | None:
-    """Return money that is not negative; `2.500` baht is none, as its point may part the thousands."""
+    """Return a cell's amount in satang, or None if it is negative or unreadable.
+
+    `2.500` baht counts as unreadable, because the point may be a thousands separator.
+    """
     if isinstance(value, str) and scale == 1 and GROUPED_BY_POINT.fullmatch(canonical(value)):
         return None
     amount = read_money(value, scale=scale)
-    if amount is None and isinstance(value, str) and (found := _WITH_REMARK.fullmatch(value)):
-        return one_amount(found["amount"], scale)  # The funding source follows the amount.
+    if amount is None and isinstance(value, str) and (match := _WITH_REMARK.fullmatch(value)):
+        return one_amount(match["amount"], scale)  # The funding source follows the amount.
     return amount if amount is not None and amount >= 0 else None
 
 
 def several_amounts(text: str, scale: int) -> Money | None:
-    """Return the money of `รวม 5 ล้านบาท (ปี 2571: 1 ล้านบาท, ปี 2572-2575 ปีละ 1 ล้านบาท)`; None if any of it is unclear."""
+    """Return the amounts in a text that lists several, or None if any part is unclear.
+
+    An example is `รวม 5 ล้านบาท (ปี 2571: 1 ล้านบาท, ปี 2572-2575 ปีละ 1 ล้านบาท)`.
+    """
     text = canonical(text)
     if len(text) > _LONGEST or _PIECE.sub("", text) or _NEGATIVE.fullmatch(text):
         return None
-    pieces = [(found.lastgroup, found[0]) for found in _PIECE.finditer(text) if found.lastgroup]
-    told = [(kind, words) for kind, words in pieces if kind in ("years", "amount")]
-    if told and told[-1][0] == "years":  # each year stands behind its amount
-        told.reverse()
-    is_rate = any(kind == "each" for kind, _words in pieces)
+    tokens = [(match.lastgroup, match[0]) for match in _PIECE.finditer(text) if match.lastgroup]
+    value_tokens = [(kind, token) for kind, token in tokens if kind in ("years", "amount")]
+    if value_tokens and value_tokens[-1][0] == "years":  # each year follows its amount
+        value_tokens.reverse()
+    is_rate = any(kind == "each" for kind, _token in tokens)
     money, years = Money(), list[int]()
-    for kind, words in told:
+    for kind, token in value_tokens:
         if kind == "years":
             if years:
                 return None
-            years = split_years(words)[0]
+            years = split_years(token)[0]
             continue
-        amount = one_amount(words.strip(), scale)
+        amount = one_amount(token.strip(), scale)
         if amount is None or money.years.keys() & years:
             return None
         if len(years) == 1 or (years and is_rate):
             money.years |= dict.fromkeys(years, amount)
-        elif money.total is None and (years or not is_rate or len(told) > 1):
+        elif money.total is None and (years or not is_rate or len(value_tokens) > 1):
             money.total = amount
         else:
             return None
@@ -103,11 +109,11 @@ def several_amounts(text: str, scale: int) -> Money | None:
     return Money(dict(sorted(money.years.items())), money.total) if money.is_told else None
 
 
-def _plus(one: int | None, other: int | None) -> int | None:
-    return other if one is None else one + (other or 0)
+def _plus(first: int | None, second: int | None) -> int | None:
+    return second if first is None else first + (second or 0)
 
 
 def sums_of(money: Money) -> Mapping[int | str, int]:
-    """Return what a row adds to totals: by year, as its `total`, and as the sum of its `years`."""
+    """Return a row's contribution to totals, keyed by each year, `total` and `years` (the sum of the years)."""
     years: dict[int | str, int] = {year: amount or 0 for year, amount in money.years.items()}
     return {**years, "total": money.amount, "years": money.of_years}

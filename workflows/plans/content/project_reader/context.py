@@ -1,4 +1,4 @@
-"""What the titles and the name of a sheet say about all of its projects: year, office, district and issue."""
+"""Reads the year, office and district that a sheet's titles or name give for all its projects."""
 
 from __future__ import annotations
 
@@ -24,8 +24,8 @@ def year_in(title: str) -> int | None:
     text = _SHORT_YEAR.sub("ปี ", _DATED.sub("", canonical(title)))
     if not _CALLS_YEAR.search(text):
         return None
-    found = (split_years(part)[0] for part in (" ".join(_FISCAL.findall(text)), text))
-    return next((years[0] for years in found if len(years) == 1), None)
+    candidates = (split_years(part)[0] for part in (" ".join(_FISCAL.findall(text)), text))
+    return next((years[0] for years in candidates if len(years) == 1), None)
 
 
 def office_in(title: str) -> str | None:
@@ -37,7 +37,7 @@ def office_in(title: str) -> str | None:
 
 def district_in(title: str, areas: Areas) -> str | None:
     """Return the code of the district or tambon that a title names without doubt."""
-    found = [areas.certain_area(title, may_be_bare=False)]
-    if not title.isdecimal() and not (bare := areas.by_name(title, (DISTRICT,))).doubt:
-        found.append(bare.area)
-    return next((area for area in found if area and area.isdecimal()), None)
+    candidates = [areas.certain_area(title, may_be_bare=False)]
+    if not title.isdecimal() and not (name_match := areas.by_name(title, (DISTRICT,))).doubt:
+        candidates.append(name_match.area)
+    return next((area for area in candidates if area and area.isdecimal()), None)

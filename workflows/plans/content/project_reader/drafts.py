@@ -1,4 +1,4 @@
-"""Combines the rows of one project into its line."""
+"""Combines the spreadsheet rows of one project into a `ProjectLine`."""
 
 from __future__ import annotations
 
@@ -38,12 +38,12 @@ class Draft:
 
     @property
     def at(self) -> Place:
-        """Its first row."""
+        """The position of the project's first row."""
         return self.entries[0].cells.at
 
     @property
     def years(self) -> list[int]:
-        """The years that its rows name or tick."""
+        """The years that the project's rows name or tick."""
         return sorted({year for entry in self.entries for year in entry.years})
 
     def combine(self) -> tuple[list[Check], list[Finding]]:
@@ -52,42 +52,46 @@ class Draft:
         if not rest:
             self.texts, self.money = {**self.groups, **head.texts}, head.money
             return [], []
-        paid = [one for one in rest if one.money.is_told]
-        first_part = next((at for at, one in enumerate(rest) if _is_part(one, head, paid)), len(rest))
+        rows_with_money = [entry for entry in rest if entry.money.is_told]
+        first_part = next(
+            (index for index, entry in enumerate(rest) if _is_part(entry, head, rows_with_money)), len(rest)
+        )
         lines, parts = [head, *rest[:first_part]], rest[first_part:]
         self.texts = {**self.groups, **_joined(lines, parts)}
-        self.money = sum_of(one.money for one in lines)
-        amounts = _without_breakdowns([one for one in parts if one.money.is_told or one.money.unreadable])
-        of_parts = sum_of(amounts)
+        self.money = sum_of(entry.money for entry in lines)
+        amounts = _without_breakdowns([entry for entry in parts if entry.money.is_told or entry.money.unreadable])
+        parts_money = sum_of(amounts)
         is_marked = bool(parts) and is_sub_item(parts[0], head)
-        is_sum = self.money.amount == of_parts.amount and (len(amounts) > 1 or any(one.activity for one in parts))
+        is_sum = self.money.amount == parts_money.amount and (
+            len(amounts) > 1 or any(entry.activity for entry in parts)
+        )
         if not self.money.amount or not (is_marked or (is_sum and not head.activity)):
-            self.money.add(of_parts)
+            self.money.add(parts_money)
             return [], []
         if is_sum and not self.money.of_years:
-            self.money.years = of_parts.years
+            self.money.years = parts_money.years
         source, name = CellRef(self.at.sheet, self.at.row), self.texts.get(heads.NAME, "")
-        whole = Total(source=source, text=name, money=self.money, scale=head.scale, spans=[(0, len(amounts))])
-        return Ledger(amounts, is_partial=True).verify([whole])
+        project_total = Total(source=source, text=name, money=self.money, scale=head.scale, spans=[(0, len(amounts))])
+        return Ledger(amounts, is_partial=True).verify([project_total])
 
     def line(self, areas: Areas, findings: list[Finding]) -> ProjectLine:
-        """Return the finished project, and report what is odd about it."""
-        at, texts = self.at, self.texts
+        """Return the finished project, and append its problems to `findings`."""
+        position, texts = self.at, self.texts
         if heads.NAME not in texts:
-            findings.append(Finding(code=Code.MISSING, at=at, field=heads.NAME))
+            findings.append(Finding(code=Code.MISSING, at=position, field=heads.NAME))
         if not self.money.unreadable:
-            findings += _money_findings(at, self.money)
+            findings += _money_findings(position, self.money)
         place = _place(texts)
-        named = areas.in_text(place or texts.get(heads.NAME, ""), may_be_bare=place is not None)
-        if self.district and (named.area is None or named.doubt):
+        area_match = areas.in_text(place or texts.get(heads.NAME, ""), may_be_bare=place is not None)
+        if self.district and (area_match.area is None or area_match.doubt):
             completed = f"{place or ''} {full_name(self.district)}".strip()
-            within = areas.in_text(completed)
-            if not within.doubt or (named.area is None and areas.certain_area(completed)):
-                place, named = completed, within
-        if place and named.doubt:
-            findings.append(Finding(code=named.doubt, at=at, field=PLACE, text=place))
+            district_match = areas.in_text(completed)
+            if not district_match.doubt or (area_match.area is None and areas.certain_area(completed)):
+                place, area_match = completed, district_match
+        if place and area_match.doubt:
+            findings.append(Finding(code=area_match.doubt, at=position, field=PLACE, text=place))
         return ProjectLine(
-            at=at,
+            at=position,
             set=texts.get(heads.SET),
             name=texts.get(heads.NAME, ""),
             programme=texts.get(heads.PROGRAMME),
@@ -95,7 +99,9 @@ class Draft:
             indicator=texts.get(heads.INDICATOR),
             unit=texts.get(heads.UNIT),
             place=place,
-            area=named.area if place else _implied_area(texts.get(heads.NAME, ""), texts.get(heads.UNIT, ""), areas),
+            area=area_match.area
+            if place
+            else _implied_area(texts.get(heads.NAME, ""), texts.get(heads.UNIT, ""), areas),
             money=self.money.years,
             total=self.money.total,
             source=texts.get(heads.SOURCE),
@@ -103,12 +109,12 @@ class Draft:
         )
 
 
-def _is_part(entry: Entry, head: Entry, paid: Sequence[Entry]) -> bool:
-    """Tell an activity from a further line of the project, which may carry the project's only amount."""
+def _is_part(entry: Entry, head: Entry, rows_with_money: Sequence[Entry]) -> bool:
+    """Return whether a row is an activity, rather than a continuation that may carry the project's only amount."""
     if is_sub_item(entry, head):
         return not (entry.is_wrapped and entry.name.startswith("-"))  # A name can wrap within "from - to".
     is_described = bool(entry.name or entry.activity) and not entry.years
-    return is_described and entry.money.is_told and (head.money.is_told or len(paid) > 1)
+    return is_described and entry.money.is_told and (head.money.is_told or len(rows_with_money) > 1)
 
 
 def _without_breakdowns(parts: Sequence[Entry]) -> list[Money]:
@@ -123,6 +129,7 @@ def _without_breakdowns(parts: Sequence[Entry]) -> list[Money]:
 
 
 def _depth(part: Entry) -> tuple[bool, bool, int]:
+    """Return a key that is greater for a more deeply nested activity."""
     return part.name.startswith(("-", "•", "งบ")), "กิจกรรมย่อย" in part.name, (part.number or "").count(".")
 
 
@@ -131,16 +138,19 @@ def _joined(lines: Sequence[Entry], parts: Sequence[Entry]) -> dict[str, str]:
     pieces = {name: [text] for name, text in lines[0].texts.items()}
     for entry in lines[1:]:
         for name, text in entry.own_texts.items():
-            known = pieces.setdefault(name, [])
-            if not text.endswith(CONTINUED) and text not in (*known[:1], *known[-1:]):
-                known.append(text)
+            field_pieces = pieces.setdefault(name, [])
+            if not text.endswith(CONTINUED) and text not in (*field_pieces[:1], *field_pieces[-1:]):
+                field_pieces.append(text)
     is_unbroken = True  # The project's other columns can continue beside a list of activities.
     for entry in parts:
         is_unbroken = is_unbroken and entry.is_wrapped
         for name, text in entry.own_texts.items():
-            known = pieces.setdefault(name, [text])
-            if (name in heads.BRIEF or (is_unbroken and name != heads.NAME)) and text not in (*known[:1], *known[-1:]):
-                known.append(text)
+            field_pieces = pieces.setdefault(name, [text])
+            if (name in heads.BRIEF or (is_unbroken and name != heads.NAME)) and text not in (
+                *field_pieces[:1],
+                *field_pieces[-1:],
+            ):
+                field_pieces.append(text)
     return {name: ("\n" if name in heads.BRIEF else " ").join(texts) for name, texts in pieces.items() if texts}
 
 
@@ -156,12 +166,12 @@ def _money_findings(at: Place, money: Money) -> Iterator[Finding]:
         yield Finding(code=Code.JUMP, at=at, field=f"money.{year}", text=format_whole_baht(money.years[year] or 0))
 
 
-def _place(said: Mapping[str, str]) -> str | None:
-    """Return the place in one text; a name out of a column of its own gets the word for its level."""
+def _place(texts: Mapping[str, str]) -> str | None:
+    """Join the place columns into one text, adding prefixes such as the word for district where they are missing."""
     parts = [
-        text if CALLED.search(text) or (field == heads.VILLAGE and not text[0].isdigit()) else f"{called}{text}"
-        for field, called in heads.PARTS_OF_PLACE.items()
-        if (text := said.get(field))
+        text if CALLED.search(text) or (field == heads.VILLAGE and not text[0].isdigit()) else f"{prefix}{text}"
+        for field, prefix in heads.PARTS_OF_PLACE.items()
+        if (text := texts.get(field))
     ]
     return " ".join(parts) or None
 

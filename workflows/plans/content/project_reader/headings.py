@@ -1,4 +1,4 @@
-"""The headings of lists of projects: of their columns, and of the groups in which projects stand."""
+"""Recognises the column headings and the group headings in lists of projects."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ GUIDELINE, POINT = "guideline", "point"
 BRIEF: Final = ("reason", "objectives", "output", "outcome", "target_group")
 """The texts of the form จ.1-1."""
 GROUPS: Final = (ISSUE, PROGRAMME, SET)
-"""From the largest to the smallest."""
+"""The levels by which projects are grouped, from the largest to the smallest."""
 PARTS_OF_PLACE: Final = {PLACE: "", VILLAGE: "หมู่ที่ ", OF_TAMBON: "ตำบล", OF_DISTRICT: "อำเภอ", OF_PROVINCE: "จังหวัด"}
 TEXTS: Final = (NAME, *GROUPS, INDICATOR, UNIT, SOURCE, *PARTS_OF_PLACE, GUIDELINE, POINT, *BRIEF)
 LABELS: Final = (*TEXTS, ACTIVITY)
@@ -115,7 +115,7 @@ _OF_GROUP: Final = re.compile(
 
 
 def is_enough(fields: Collection[str]) -> bool:
-    """Tell whether headings are those of projects: their names with money, or with two things more."""
+    """Return whether columns form a list of projects, which needs names and either money or two other fields."""
     has_money = any(field in (MONEY, TOTAL) or field.startswith(OF_YEAR) for field in fields)
     if NAME in fields:
         return has_money or len({*fields} & {*TEXTS, YEAR} - {*BRIEF}) > 2  # noqa: PLR2004
@@ -123,9 +123,12 @@ def is_enough(fields: Collection[str]) -> bool:
 
 
 def group_of(text: str) -> tuple[str, str] | None:
-    """Return which group a heading begins, `set`, `programme`, `issue`, `unit` or `other`, and its name as typed."""
-    found = _OF_GROUP.match(canonical(text))
-    if found is None:
+    """Return the level and typed name of the group that a heading begins, or None if it begins none.
+
+    The level is `set`, `programme`, `issue`, `unit` or `other`.
+    """
+    match = _OF_GROUP.match(canonical(text))
+    if match is None:
         return None
-    field = next(field for field in (*GROUPS, UNIT, "other") if found[field])
-    return field, text.partition(":")[2].strip() if found["colon"] else text
+    field = next(field for field in (*GROUPS, UNIT, "other") if match[field])
+    return field, text.partition(":")[2].strip() if match["colon"] else text

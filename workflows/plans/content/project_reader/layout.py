@@ -1,4 +1,4 @@
-"""Knows the columns of a table of projects, and reads the texts and the money of one row."""
+"""Identifies the columns of a table of projects, and reads the texts and the money of one row."""
 
 from __future__ import annotations
 
@@ -35,21 +35,23 @@ class Layout:
     def __init__(self, proposals: Proposals, rows: Rows) -> None:
         self.proposals, self._rows = proposals, rows
         self.money = select_money_columns(proposals)
-        self.money_columns = [one for same in self.money.amounts.values() for one in same]
-        self.year_at = {one.at: year for year, same in self.money.amounts.items() for one in same}
+        self.money_columns = [column for columns in self.money.amounts.values() for column in columns]
+        self.year_at = {column.at: year for year, columns in self.money.amounts.items() for column in columns}
         """The year of each money column."""
         self._ticks = self._tick_columns()
-        marks = {one.at for same in self._ticks.values() for one in same}
+        marks = {column.at for columns in self._ticks.values() for column in columns}
         figures = {*self.year_at, *self.money.ticks, *marks}
-        visible = [one for one in proposals.table.columns if not one.is_hidden and one.at not in figures]
+        visible = [column for column in proposals.table.columns if not column.is_hidden and column.at not in figures]
         fields = (*heads.LABELS, NUMBER, YEAR)
-        self.columns = {one.field: one.at for one in reversed(visible) if one.field and one.field in fields}
+        self.columns = {
+            column.field: column.at for column in reversed(visible) if column.field and column.field in fields
+        }
         self._find_name(visible)
         self.name = self.columns.get(heads.NAME, -1)
         self.province = self.columns.get(OF_PROVINCE, self._column_of_provinces(visible))
-        self.texts = {field: at for field, at in self.columns.items() if field in heads.TEXTS}
-        used = {at: field for field, at in self.columns.items() if field != heads.ACTIVITY}
-        self.taken = {*used, *figures, *(one.at for one in self.money.schedule)}
+        self.texts = {field: index for field, index in self.columns.items() if field in heads.TEXTS}
+        used = {index: field for field, index in self.columns.items() if field != heads.ACTIVITY}
+        self.taken = {*used, *figures, *(column.at for column in self.money.schedule)}
         self._record_meanings(used, marks)
 
     @property
@@ -59,7 +61,7 @@ class Layout:
         return self.name >= 0 and 2 * sum(read_number(cell) is not None for cell in cells) <= len(cells)
 
     def _record_meanings(self, used: Mapping[int, str], marks: set[int]) -> None:
-        meanings = {one.at: IGNORE for one in self.money.ignored if one.at not in marks} | dict(used)
+        meanings = {ignored.at: IGNORE for ignored in self.money.ignored if ignored.at not in marks} | dict(used)
         for column in self.money_columns:
             year = self.year_at[column.at]
             undated = heads.TOTAL if column.field == heads.TOTAL else heads.MONEY
@@ -68,42 +70,49 @@ class Layout:
 
     def _tick_columns(self) -> dict[str, list[Column]]:
         """Return the columns whose own heading is the answer, such as each funder below แหล่งงบประมาณ."""
-        below: defaultdict[str, list[Column]] = defaultdict(list)
+        by_field: defaultdict[str, list[Column]] = defaultdict(list)
         for column in self.proposals.table.columns:
             field = heads.field_of(plain_heading(column.levels[0])) if len(column.levels) > 1 else None
             if field and field in _TICKED and not column.is_hidden and not column.is_chosen:
-                below[field].append(column)
+                by_field[field].append(column)
         return {
-            field: same
-            for field, same in below.items()
-            if len(same) > 1
-            and are_marks(cell for one in same for cell in self.proposals.sample(one.at) if not read_number(cell))
+            field: columns
+            for field, columns in by_field.items()
+            if len(columns) > 1
+            and are_marks(
+                cell for column in columns for cell in self.proposals.sample(column.at) if not read_number(cell)
+            )
         }
 
     def _find_name(self, visible: Sequence[Column]) -> None:
-        names = [one for one in visible if one.field == heads.NAME]
-        detail = next((one for one in visible if one.field == heads.ACTIVITY), None)
+        names = [column for column in visible if column.field == heads.NAME]
+        detail = next((column for column in visible if column.field == heads.ACTIVITY), None)
         if len(names) > 1 and "สำคัญ" in names[0].heading:  # A flagship project is a set of those beside it.
             self.columns = {heads.SET: names[0].at, **self.columns, heads.NAME: names[1].at}
         elif detail and not names:
             self.columns[heads.NAME] = self.columns.pop(heads.ACTIVITY)
         elif detail and self._is_umbrella(names[0], detail):
-            options = {letters(one.at): one for one in (detail, names[0])}
-            value = self.proposals.ask(
-                "repeated_project_names", Aspect.NAME_COLUMN, letters(detail.at), self.proposals.heading_of(names[0]),
-                options=options, text=names[0].heading, other=detail.heading,
-            )  # fmt: skip
-            if options[value] is detail:
+            options = {letters(column.at): column for column in (detail, names[0])}
+            answer = self.proposals.ask(
+                "repeated_project_names",
+                Aspect.NAME_COLUMN,
+                letters(detail.at),
+                self.proposals.heading_of(names[0]),
+                options=options,
+                text=names[0].heading,
+                other=detail.heading,
+            )
+            if options[answer] is detail:
                 self.columns.setdefault(heads.SET, names[0].at)
                 self.columns[heads.NAME] = self.columns.pop(heads.ACTIVITY)
 
     def _is_umbrella(self, name: Column, detail: Column) -> bool:
-        """Tell whether a few names repeat, while another column tells the rows apart."""
+        """Return whether a few names repeat, while another column distinguishes the rows."""
         names, details = self.proposals.sample(name.at), self.proposals.sample(detail.at)
         return 0 < 3 * len({*names}) <= 2 * min(len(names), len({*details})) and not name.is_chosen
 
     def _column_of_provinces(self, visible: Sequence[Column]) -> int:
-        for column in (one for one in visible if one.field in (None, heads.UNIT)):
+        for column in (candidate for candidate in visible if candidate.field in (None, heads.UNIT)):
             cells = self.proposals.sample(column.at)
             if 2 * sum(is_province(cell.removeprefix("จังหวัด")) for cell in cells) > len(cells):
                 return column.at
@@ -114,21 +123,22 @@ class Layout:
         if NUMBER not in self.columns:
             return self.number_in_name(cells)
         text = cells.texts.get(self.columns[NUMBER])
-        found = _NUMBER.fullmatch(canonical(text)) if text else None
-        return found[1].removesuffix(".00").removesuffix(".0") if found else None
+        match = _NUMBER.fullmatch(canonical(text)) if text else None
+        return match[1].removesuffix(".00").removesuffix(".0") if match else None
 
     def number_in_name(self, cells: Cells) -> str | None:
         """Return the running number that begins a row's name."""
-        found = _NUMBER_IN_NAME.match(canonical(cells.texts.get(self.name, "")[:30]))
-        return found[1].removesuffix(".0") if found else None
+        match = _NUMBER_IN_NAME.match(canonical(cells.texts.get(self.name, "")[:30]))
+        return match[1].removesuffix(".0") if match else None
 
     def read_texts(self, cells: Cells, findings: list[Finding]) -> dict[str, str]:
         """Return the texts of a data row by field, including those of merged cells and tick columns."""
         texts = {
-            name: self._rows.text(cells, at, name, in_lines=name in heads.BRIEF) for name, at in self.texts.items()
+            name: self._rows.text(cells, index, name, in_lines=name in heads.BRIEF)
+            for name, index in self.texts.items()
         }
         for field, columns in self._ticks.items():
-            answers = ticked({one.levels[-1]: cells.texts.get(one.at, "") for one in columns})
+            answers = ticked({column.levels[-1]: cells.texts.get(column.at, "") for column in columns})
             if len(answers) > 1:
                 if answer := self.proposals.correction(cells.at.row, columns[0].at, (*answers, KEEP)):
                     texts[field] = answer
@@ -142,20 +152,24 @@ class Layout:
     def read_money(self, cells: Cells, scales: Mapping[int, int]) -> Money:
         """Return the amounts in a row's own cells, so that a merged amount counts once."""
         money = Money(dict.fromkeys(year for year in self.money.amounts if year is not None))
-        for at, year in self.year_at.items():
-            value = cells.values.get(at)
+        for index, year in self.year_at.items():
+            value = cells.values.get(index)
             if says_nothing(value):
                 continue
-            if (amount := one_amount(value, scales[at])) is not None:
+            if (amount := one_amount(value, scales[index])) is not None:
                 if year is None:
                     money.total = (money.total or 0) + amount
                 else:
                     money.years[year] = (money.years[year] or 0) + amount
-            elif year is None and (several := several_amounts(shown(value), scales[at])) is not None:
-                money.years |= {k: v for k, v in several.years.items() if money.years.get(k) is None}
+            elif year is None and (several := several_amounts(shown(value), scales[index])) is not None:
+                money.years |= {
+                    listed_year: satang
+                    for listed_year, satang in several.years.items()
+                    if money.years.get(listed_year) is None
+                }
                 money.add(Money(total=several.total))
-            elif not _WITHOUT_BUDGET.fullmatch(cells.texts[at]):
-                money.unreadable["total" if year is None else f"money.{year}"] = cells.texts[at]
+            elif not _WITHOUT_BUDGET.fullmatch(cells.texts[index]):
+                money.unreadable["total" if year is None else f"money.{year}"] = cells.texts[index]
         return money
 
     def read_years(self, cells: Cells, money: Money) -> list[int]:
@@ -164,5 +178,5 @@ class Layout:
             if not (years := split_years(text)[0]):
                 money.unreadable[YEAR] = text
             return years
-        marks = {str(year): cells.texts[at] for at, year in self.money.ticks.items() if at in cells.texts}
+        marks = {str(year): cells.texts[index] for index, year in self.money.ticks.items() if index in cells.texts}
         return [int(year) for year in ticked(marks)] if marks else []

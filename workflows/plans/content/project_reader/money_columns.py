@@ -49,25 +49,29 @@ class MoneyColumns:
 
 def select_money_columns(proposals: Proposals) -> MoneyColumns:
     """Return the money columns. Enacted money is used only if there is no planned money, and payments never are."""
-    candidates = [one for one in proposals.table.columns if not one.is_hidden and _may_be_money(one, proposals)]
+    candidates = [
+        column for column in proposals.table.columns if not column.is_hidden and _may_be_money(column, proposals)
+    ]
     if not candidates:
-        unknown = (one for one in proposals.table.columns if one.field is None and not one.is_hidden)
-        candidates = [one for one in unknown if named_scale(one.heading)]
-    schedule = [one for one in candidates if is_schedule(one) and not one.is_chosen]
-    columns = [one for one in candidates if one not in schedule]
+        unknown = (column for column in proposals.table.columns if column.field is None and not column.is_hidden)
+        candidates = [column for column in unknown if named_scale(column.heading)]
+    schedule = [column for column in candidates if is_schedule(column) and not column.is_chosen]
+    columns = [column for column in candidates if column not in schedule]
     ticks = _year_ticks(columns, proposals)
-    columns = [one for one in columns if one.at not in ticks and (one.is_chosen or _is_budget(one))]
-    planned = [one for one in columns if one.is_chosen or not _is_enacted(one)]
-    if any(proposals.sample(one.at) for one in planned):
+    columns = [column for column in columns if column.at not in ticks and (column.is_chosen or _is_budget(column))]
+    planned = [column for column in columns if column.is_chosen or not _is_enacted(column)]
+    if any(proposals.sample(column.at) for column in planned):
         columns = planned
     by_year: defaultdict[int | None, list[Column]] = defaultdict(list)
     for column in columns:
         by_year[year_of(column)].append(column)
-    amounts = _combine({year: _alternatives(same, proposals) for year, same in by_year.items()}, proposals)
-    if not amounts and (paid_in := [one for one in schedule if not are_marks(proposals.sample(one.at))]):
-        amounts = {None: paid_in}
-    used = {*ticks, *(one.at for same in amounts.values() for one in same)}
-    return MoneyColumns(amounts, ticks, schedule, [one for one in candidates if one.at not in used])
+    amounts = _combine(
+        {year: _alternatives(year_columns, proposals) for year, year_columns in by_year.items()}, proposals
+    )
+    if not amounts and (instalments := [column for column in schedule if not are_marks(proposals.sample(column.at))]):
+        amounts = {None: instalments}
+    used = {*ticks, *(column.at for year_columns in amounts.values() for column in year_columns)}
+    return MoneyColumns(amounts, ticks, schedule, [column for column in candidates if column.at not in used])
 
 
 def year_of(column: Column) -> int | None:
@@ -82,17 +86,19 @@ def _may_be_money(column: Column, proposals: Proposals) -> bool:
     if column.field == REMARK or column.is_chosen:
         return False
     if column.field is None:
-        bare = plain_heading(split_years(column.heading)[1])
-        is_headed = bool(year_of(column) and named_scale(column.heading)) or heads.field_of(bare) == heads.MONEY
+        undated_heading = plain_heading(split_years(column.heading)[1])
+        is_headed = (
+            bool(year_of(column) and named_scale(column.heading)) or heads.field_of(undated_heading) == heads.MONEY
+        )
     else:  # A funder's name below the heading of the money.
-        above = {heads.field_of(plain_heading(level)) for level in column.levels[:-1]}
-        is_headed = not above.isdisjoint((heads.MONEY, heads.SOURCE))
+        parent_fields = {heads.field_of(plain_heading(level)) for level in column.levels[:-1]}
+        is_headed = not parent_fields.isdisjoint((heads.MONEY, heads.SOURCE))
     cells = proposals.sample(column.at) if is_headed else []
     return not are_marks(cells) and 2 * sum(read_money(cell) is not None for cell in cells) > len(cells)
 
 
 def is_schedule(column: Column) -> bool:
-    """Tell whether a column is a month or a quarter."""
+    """Return whether a column is a month or a quarter."""
     return any(
         _SCHEDULE.fullmatch(plain := plain_heading(split_years(level)[1])) and not plain.isdecimal()
         for level in column.levels
@@ -100,12 +106,13 @@ def is_schedule(column: Column) -> bool:
 
 
 def _is_budget(column: Column) -> bool:
-    own = column.levels[-1] if column.levels else ""
-    is_called_money = named_scale(own) or heads.field_of(plain_heading(own)) == heads.MONEY
-    if not is_called_money and _NO_MONEY.search(own if named_scale(column.heading) else column.heading):
+    """Return whether a column holds a budget, and not a quantity, payment or balance."""
+    lowest_heading = column.levels[-1] if column.levels else ""
+    is_called_money = named_scale(lowest_heading) or heads.field_of(plain_heading(lowest_heading)) == heads.MONEY
+    if not is_called_money and _NO_MONEY.search(lowest_heading if named_scale(column.heading) else column.heading):
         return False
-    is_named_stage = _REQUESTED.search(own) or _ENACTED.search(own)
-    return not _NO_BUDGET.search(plain_heading(own if is_named_stage else column.heading))
+    is_named_stage = _REQUESTED.search(lowest_heading) or _ENACTED.search(lowest_heading)
+    return not _NO_BUDGET.search(plain_heading(lowest_heading if is_named_stage else column.heading))
 
 
 def _is_enacted(column: Column) -> bool:
@@ -114,10 +121,10 @@ def _is_enacted(column: Column) -> bool:
 
 
 def _year_ticks(columns: Sequence[Column], proposals: Proposals) -> dict[int, int]:
-    """Year columns are ticked if they hold only marks and another column has the amount."""
-    years = {one.at: year for one in columns if (year := year_of(one))}
-    cells = [cell for at in years for cell in proposals.sample(at)]
-    has_amount = any(proposals.sample(one.at) for one in columns if one.at not in years)
+    """Return the year of each tick column. Such columns hold only marks, while another column has the amount."""
+    years = {column.at: year for column in columns if (year := year_of(column))}
+    cells = [cell for index in years for cell in proposals.sample(index)]
+    has_amount = any(proposals.sample(column.at) for column in columns if column.at not in years)
     marks = [cell for cell in cells if not cell.isdecimal()] if {*cells} != {"1"} else cells
     is_ticked = marks and 2 * len(marks) > len(cells) and are_marks(cells)
     return years if has_amount and is_ticked else {}
@@ -127,61 +134,73 @@ def _alternatives(columns: Sequence[Column], proposals: Proposals) -> Sequence[C
     """Return the columns of one year that remain after the user's choice and the year's own total are considered."""
     if len(columns) == 1:
         return columns
-    filled = [one for one in columns if proposals.sample(one.at)] or columns[:1]
-    filled = [one for one in filled if not are_marks(proposals.sample(one.at))] or filled
-    filled = [one for one in filled if any(map(str.isdigit, "".join(proposals.sample(one.at))))] or filled
-    totals = [one for one in filled if one.field == heads.TOTAL]
-    grand = [one for one in totals if len(one.levels) == min(len(total.levels) for total in totals)]
-    whole = [one for one in filled if not _is_share(one)]
-    is_broken_down = len(filled) - len(whole) > 1
-    return [one for one in filled if one.is_chosen] or grand or (is_broken_down and whole) or filled
+    filled = [column for column in columns if proposals.sample(column.at)] or columns[:1]
+    filled = [column for column in filled if not are_marks(proposals.sample(column.at))] or filled
+    filled = [column for column in filled if any(map(str.isdigit, "".join(proposals.sample(column.at))))] or filled
+    totals = [column for column in filled if column.field == heads.TOTAL]
+    grand_totals = [column for column in totals if len(column.levels) == min(len(total.levels) for total in totals)]
+    whole_amounts = [column for column in filled if not _is_share(column)]
+    is_broken_down = len(filled) - len(whole_amounts) > 1
+    return (
+        [column for column in filled if column.is_chosen]
+        or grand_totals
+        or (is_broken_down and whole_amounts)
+        or filled
+    )
 
 
 def _is_share(column: Column) -> bool:
+    """Return whether a column holds the share of one funding source or expense category."""
     heading = plain_heading(column.heading)
     return bool(heading.startswith("แหล่ง") or _CATEGORY.search(heading))
 
 
 def _combine(by_year: ByYear, proposals: Proposals) -> ByYear:
     """Add several columns of one year only if the file confirms that they are parts of one amount."""
-    rivals = [same for same in by_year.values() if len(same) > 1]
-    if not rivals:
+    competing = [year_columns for year_columns in by_year.values() if len(year_columns) > 1]
+    if not competing:
         return by_year
     options = {
-        FIRST: {year: same[:1] for year, same in by_year.items()},
-        LAST: {year: same[-1:] for year, same in by_year.items()},
+        FIRST: {year: year_columns[:1] for year, year_columns in by_year.items()},
+        LAST: {year: year_columns[-1:] for year, year_columns in by_year.items()},
         SUM: by_year,
     }
-    columns = [one.at for same in by_year.values() for one in same]
+    columns = [column.at for year_columns in by_year.values() for column in year_columns]
     rows = [
-        {at: amount for at in columns if at < len(row.values) and (amount := read_money(row.values[at]))}
+        {index: amount for index in columns if index < len(row.values) and (amount := read_money(row.values[index]))}
         for row in proposals.table.rows
     ]
     confirmed = [name for name, option in options.items() if _matches_row_totals(option, rows)]
-    overlap = any(sum(one.at in row for one in same) > 1 for row in rows for same in rivals)
-    are_copies = all(len({row.get(one.at) for one in same}) == 1 for row in rows for same in rivals)
-    source = proposals.heading_of(rivals[0][1])
+    overlap = any(sum(column.at in row for column in year_columns) > 1 for row in rows for year_columns in competing)
+    are_copies = all(
+        len({row.get(column.at) for column in year_columns}) == 1 for row in rows for year_columns in competing
+    )
+    source = proposals.heading_of(competing[0][1])
     if confirmed:
-        value = proposals.decide(Aspect.MONEY_COLUMNS, confirmed[0], source, options=options, origin=Origin.CHECKED)
-    elif not overlap or all(_are_named(_CATEGORY, same) for same in rivals):
-        value = proposals.decide(Aspect.MONEY_COLUMNS, SUM, source, options=options)
-    elif are_copies and not _are_named(_FUNDER, rivals[0]):
-        value = proposals.decide(Aspect.MONEY_COLUMNS, FIRST, source, options=options)
+        choice = proposals.decide(Aspect.MONEY_COLUMNS, confirmed[0], source, options=options, origin=Origin.CHECKED)
+    elif not overlap or all(_are_named(_CATEGORY, year_columns) for year_columns in competing):
+        choice = proposals.decide(Aspect.MONEY_COLUMNS, SUM, source, options=options)
+    elif are_copies and not _are_named(_FUNDER, competing[0]):
+        choice = proposals.decide(Aspect.MONEY_COLUMNS, FIRST, source, options=options)
     else:
-        guess = SUM if _are_named(_FUNDER, rivals[0]) else FIRST
-        named = ", ".join(one.heading for one in rivals[0])
-        value = proposals.ask("several_money_columns", Aspect.MONEY_COLUMNS, guess, source, options=options, text=named)
-    return options[value]
+        guess = SUM if _are_named(_FUNDER, competing[0]) else FIRST
+        headings = ", ".join(column.heading for column in competing[0])
+        choice = proposals.ask(
+            "several_money_columns", Aspect.MONEY_COLUMNS, guess, source, options=options, text=headings
+        )
+    return options[choice]
 
 
-def _are_named(kind: re.Pattern[str], columns: Sequence[Column]) -> bool:
-    """Tell whether each column's heading names a different expense category, or a different funder."""
-    names = {tuple(kind.findall(plain_heading(one.heading))) for one in columns}
+def _are_named(pattern: re.Pattern[str], columns: Sequence[Column]) -> bool:
+    """Return whether each column's heading names a different expense category, or a different funder."""
+    names = {tuple(pattern.findall(plain_heading(column.heading))) for column in columns}
     return len(names - {()}) == len(columns)
 
 
 def _matches_row_totals(option: ByYear, rows: Sequence[Mapping[int, int]]) -> bool:
     totals = option.get(None, ())
-    parts = [one.at for year, same in option.items() if year for one in same]
+    parts = [column.at for year, year_columns in option.items() if year for column in year_columns]
     stated = [row for row in rows if totals[0].at in row] if len(totals) == 1 else []
-    return bool(stated) and all(abs(row[totals[0].at] - sum(row.get(at, 0) for at in parts)) <= 1 for row in stated)
+    return bool(stated) and all(
+        abs(row[totals[0].at] - sum(row.get(index, 0) for index in parts)) <= 1 for row in stated
+    )

@@ -1,4 +1,4 @@
-"""Follows the headings and totals of a sheet, to know the groups of each project and the rows of each total."""
+"""Tracks the headings and totals of a sheet, to find the groups of each project and the rows of each total."""
 
 from __future__ import annotations
 
@@ -44,11 +44,14 @@ class Outline:
                 self._context[heads.ISSUE] = (group[1], CellRef(sheet))
 
     def _learn(self, text: str, source: CellRef, year_key: str = YEAR) -> None:
-        found = {year_key: year_in(text), heads.UNIT: office_in(text), AREA: district_in(text, self._areas)}
-        known = {key: value for key, (value, _source) in self._context.items()}
-        new = {key: (str(value), source) for key, value in found.items() if value and str(value) != known.get(key)}
-        if new:
-            self._context = self._context | new
+        """Record the year, office and district that a title gives for the projects below it."""
+        detected = {year_key: year_in(text), heads.UNIT: office_in(text), AREA: district_in(text, self._areas)}
+        current = {key: value for key, (value, _source) in self._context.items()}
+        changed = {
+            key: (str(value), source) for key, value in detected.items() if value and str(value) != current.get(key)
+        }
+        if changed:
+            self._context = self._context | changed
             self._since["title"] = len(self._drafts)
 
     def new_page(self) -> None:
@@ -60,11 +63,11 @@ class Outline:
         if entry.is_subtotal:  # Arithmetic has already found and checked its rows.
             self._since["subtotal"] = len(self._drafts)
             return
-        at, level = entry.cells.at, _ALL
+        position, level = entry.cells.at, _ALL
         texts = {} if entry.group else entry.cells.texts
         for column, text in texts.items():
             if not heads.group_of(text):
-                self._learn(text, CellRef(at.sheet, at.row, column))
+                self._learn(text, CellRef(position.sheet, position.row, column))
         for level, name in filter(None, (entry.group, *map(heads.group_of, texts.values()))):
             self._begin(level, _TRAILING_FIGURES.sub("", name.removesuffix(CONTINUED).strip()))
         total = self._figures(entry)
@@ -73,9 +76,10 @@ class Outline:
             self._above(level, total)
 
     def _above(self, level: str, total: Total) -> None:
+        """Record a total that precedes its rows, so that its range can be set when its group ends."""
         count = len(self._drafts)
-        for pending, earlier, first in self._pending[-len(_LEVELS) :]:
-            if pending == level:
+        for pending_level, earlier, first in self._pending[-len(_LEVELS) :]:
+            if pending_level == level:
                 earlier.spans.append((first, count))
         total.may_cover_file = level == _ALL
         self._pending.append((level, total, count))
@@ -84,13 +88,13 @@ class Outline:
         if self._groups.get(level) == name:
             return
         self.close(level)
-        count, began = len(self._drafts), self._since.get(level)
-        for smaller in _LEVELS[_LEVELS.index(level) + 1 :]:
-            since = self._since.get(smaller, 0)
+        count, previous_start = len(self._drafts), self._since.get(level)
+        for inner_level in _LEVELS[_LEVELS.index(level) + 1 :]:
+            inner_start = self._since.get(inner_level, 0)
             # Offices and districts are listed within the other groups as often as around them.
-            is_within = level not in (OF_DISTRICT, heads.UNIT) or self._is_inside(smaller, level)
-            if began is not None and since < count and is_within:
-                self._groups.pop(smaller, None)
+            is_within = level not in (OF_DISTRICT, heads.UNIT) or self._is_inside(inner_level, level)
+            if previous_start is not None and inner_start < count and is_within:
+                self._groups.pop(inner_level, None)
         self._groups[level], self._since[level] = name, count
 
     def _is_inside(self, inner: str, outer: str) -> bool:
@@ -98,24 +102,24 @@ class Outline:
         return inner in order and outer in order and order.index(inner) >= order.index(outer)
 
     def close(self, level: str = _ALL) -> None:
-        """End a group and those within it, so that the totals above them know their rows."""
+        """End a group and the groups within it, and set the range of rows for the totals above them."""
         ended = set(_LEVELS[_LEVELS.index(level) :])
         if level in (OF_DISTRICT, heads.UNIT):
-            ended = {one for one in ended if self._is_inside(one, level)}
-        ended |= {one for one in (OF_DISTRICT, heads.UNIT) if self._is_inside(one, level)}
+            ended = {candidate for candidate in ended if self._is_inside(candidate, level)}
+        ended |= {candidate for candidate in (OF_DISTRICT, heads.UNIT) if self._is_inside(candidate, level)}
         while self._pending and self._pending[-1][0] in ended:
             _level, total, first = self._pending.pop()
             total.spans.append((first, len(self._drafts)))
             self._totals.append(total)
 
     def spans(self) -> list[Span]:
-        """Return the runs of projects that a total in the current row can cover."""
+        """Return the ranges of projects that a total in the current row can cover."""
         return [(first, len(self._drafts)) for first in {*self._since.values()}]
 
     def total(self, entry: Entry) -> Total:
         """Record a total row."""
         total, count = self._figures(entry), len(self._drafts)
-        level = next((one for one in reversed(_LEVELS) if self._since.get(one) == count), None)
+        level = next((candidate for candidate in reversed(_LEVELS) if self._since.get(candidate) == count), None)
         if level and not CARRIED.match(total.text):
             self._above(level, total)
             total.may_cover_file = count == self._since[_ALL]
@@ -124,7 +128,7 @@ class Outline:
             if count > self._since[_ALL] and total.money.amount == self._running[count] - self._running[count - 1] > 0:
                 total.spans.append((count - 1, count))
             self._totals.append(total)
-        if self._since.get("total") != count:  # Several total rows in a row cover the same projects.
+        if self._since.get("total") != count:  # Consecutive total rows cover the same projects.
             self._since["previous total"], self._since["total"] = self._since.get("total", 0), count
         return total
 
@@ -139,11 +143,11 @@ class Outline:
         """Begin a project. A group in `written_once` also applies to the projects below it."""
         self._groups |= {group: entry.texts[group] for group in written_once if group in entry.texts}
         draft = Draft([entry], self._groups | entry.subtotal_groups, self._context)
-        before = self._drafts[-1] if self._drafts else None
-        texts, earlier = entry.texts, before.entries[0].texts if before else {}
+        previous = self._drafts[-1] if self._drafts else None
+        texts, previous_texts = entry.texts, previous.entries[0].texts if previous else {}
         for group in _LEVELS[1:]:
             name = texts.get(group) or draft.groups.get(group)
-            if before is None or name != (earlier.get(group) or before.groups.get(group)):
+            if previous is None or name != (previous_texts.get(group) or previous.groups.get(group)):
                 self._since[f"same {group}"] = len(self._drafts)
         self._since.pop("previous total", None)
         if entry.number == "1":
@@ -160,34 +164,42 @@ class Outline:
             self._running[count] += entry.money.amount
 
     def is_sum(self, amount: int) -> bool:
-        """Tell whether an amount is the sum of a run of projects that ends here with one that has money."""
+        """Return whether an amount is the sum of a range of projects that ends here, at a project with money."""
         sums, end = self._running, len(self._drafts)
         firsts = (first for first in self._since.values() if first in sums and first < end - 1)
         return sums[end] > sums[end - 1] and any(sums[end] - sums[first] == amount for first in firsts)
 
     def _figures(self, entry: Entry, *, is_note: bool = False) -> Total:
-        """Return the amounts, counts and sentences of a row that is no project."""
+        """Return the amounts, counts and sentences of a row that is not a project."""
         cells, year_at = entry.cells, entry.layout.year_at
         label = next((text for text in cells.texts.values() if any(map(str.isalpha, text))), "")
         numbers = {
-            at: number
-            for at, text in cells.texts.items()
-            if at in year_at and (number := read_number(_COUNTED.sub("", text))) is not None
+            column: number
+            for column, text in cells.texts.items()
+            if column in year_at and (number := read_number(_COUNTED.sub("", text))) is not None
         }
-        sentence = " ".join(text for at, text in cells.texts.items() if at not in numbers or not entry.money.is_told)
+        sentence = " ".join(
+            text for column, text in cells.texts.items() if column not in numbers or not entry.money.is_told
+        )
         source = CellRef(cells.at.sheet, cells.at.row, max(numbers, default=next(iter(cells.texts))))
         total = Total(source=source, text=label, scale=entry.scale, statement=statement_in(sentence, is_note=is_note))
         if is_note:
             return total
-        total.year_columns = {year_at[at]: at for at in numbers}
-        most = (len(self._drafts) + len(entry.layout.proposals.table.rows)) * len(year_at) * 10
-        is_count = _COUNTS.fullmatch(canonical(label[:60])) or any(_COUNTED.search(cells.texts[at]) for at in numbers)
+        total.year_columns = {year_at[column]: column for column in numbers}
+        max_count = (len(self._drafts) + len(entry.layout.proposals.table.rows)) * len(year_at) * 10
+        is_count = _COUNTS.fullmatch(canonical(label[:60])) or any(
+            _COUNTED.search(cells.texts[column]) for column in numbers
+        )
         is_tiny = 0 < entry.money.amount < SMALL <= self._running[len(self._drafts)] // 10
         is_count = is_count or (is_tiny and not label)
-        if numbers and is_count and all(one == int(one) and one <= most for one in numbers.values()):
-            total.counts, total.statement = {year_at[at]: int(one) for at, one in numbers.items()}, None
+        if numbers and is_count and all(count == int(count) and count <= max_count for count in numbers.values()):
+            total.counts, total.statement = {year_at[column]: int(count) for column, count in numbers.items()}, None
         else:
             total.money = entry.money
-        if (counted := cells.texts.get(entry.layout.name, "")).isdecimal() and len(counted) <= len("999") and label:
-            total.counts[None] = int(counted)
+        if (
+            (count_text := cells.texts.get(entry.layout.name, "")).isdecimal()
+            and len(count_text) <= len("999")
+            and label
+        ):
+            total.counts[None] = int(count_text)
         return total

@@ -34,28 +34,28 @@ _LABEL: Final = re.compile(
     r"|(?:รวม|จำนวน)\D*\d+ ?โครงการ|รวม(?:ทั้งสิ้น|เป็นเงิน|งบ).*บาท|ข้อมูล ?ณ"
 )
 _ORDINAL: Final = re.compile(r"\d+[.)]|[ก-จ]\.|\D{,30}(?:ที่ ?\d|:)")
-_SHORTEST_PAGE: Final = 10  # rows
+_SHORTEST_PAGE: Final = 10
 _FEWEST_LINES: Final = 4
 
 Merges = Mapping[int, Sequence[tuple[int, int]]]
 
 
 def mark_printed_lines(entries: Sequence[Entry], merges: Merges) -> None:
-    """Make page numbers notes, and set `is_wrapped` if wrapped lines are usual in the table."""
+    """Mark page numbers as notes, and set `is_wrapped` if wrapped lines are common in the table."""
     pages = _page_numbers(entries)
-    lines = set(_wrapped_lines(entries, pages, merges))
-    names = (one.cells.texts.get(one.layout.name, "") for one in entries if one.cells.at.row in lines)
+    wrapped_rows = set(_wrapped_lines(entries, pages, merges))
+    names = (entry.cells.texts.get(entry.layout.name, "") for entry in entries if entry.cells.at.row in wrapped_rows)
     if sum(not ACTIVITY.match(name) for name in names) < max(_FEWEST_LINES, len(entries) // 10):
-        lines = set()
+        wrapped_rows = set()
     follows_false_note = False
     for entry in entries:
         cells, was_note = entry.cells, entry.role is RowRole.NOTE
         if entry.layout.proposals.chosen_role(cells.at.row):
             continue
         if cells.at.row in pages:
-            entry.role, entry.is_page_number, follows_false_note = RowRole.NOTE, True, was_note and bool(lines)
-        elif cells.at.row in lines:
-            values = {at: value for at, value in cells.values.items() if at not in entry.layout.year_at}
+            entry.role, entry.is_page_number, follows_false_note = RowRole.NOTE, True, was_note and bool(wrapped_rows)
+        elif cells.at.row in wrapped_rows:
+            values = {column: value for column, value in cells.values.items() if column not in entry.layout.year_at}
             entry.cells = replace(cells, values=values)  # A note below an amount is not money.
             entry.role, entry.is_wrapped, follows_false_note = RowRole.DATA, True, was_note
         elif follows_false_note and was_note and not _begins_note([*cells.texts.values()]):
@@ -73,19 +73,22 @@ def _page_numbers(entries: Sequence[Entry]) -> set[int]:
     pages: set[int] = set()
     seen: dict[tuple[int, int], int] = {}
     for entry in entries:
-        *footer, (at, text) = entry.cells.texts.items()
-        if not all(is_page_title(one) for _at, one in footer) or not (found := _PAGE.fullmatch(canonical(text))):
+        *footer, (column, text) = entry.cells.texts.items()
+        if not all(is_page_title(footer_text) for _column, footer_text in footer) or not (
+            match := _PAGE.fullmatch(canonical(text))
+        ):
             continue
-        row, number = entry.cells.at.row, int(found[1])
+        row, number = entry.cells.at.row, int(match[1])
         if text.startswith("หน้า") or not (text[0].isdigit() or text[-1].isdigit()):
             pages.add(row)
-        elif row - (before := seen.get((at, number - 1), row)) >= _SHORTEST_PAGE or before in pages:
-            pages |= {before, row}
-        seen[at, number] = row
+        elif row - (previous_row := seen.get((column, number - 1), row)) >= _SHORTEST_PAGE or previous_row in pages:
+            pages |= {previous_row, row}
+        seen[column, number] = row
     return pages
 
 
 def _wrapped_lines(entries: Sequence[Entry], pages: set[int], merges: Merges) -> Iterator[int]:
+    """Yield the numbers of the rows that continue the texts of the row above."""
     above: Entry | None = None
     next_row: int | None = None  # None after a page break
     headings: set[str] = set()
@@ -97,7 +100,7 @@ def _wrapped_lines(entries: Sequence[Entry], pages: set[int], merges: Merges) ->
             next_row = None
         if row in pages or (len(texts) == 1 and first.removesuffix(CONTINUED).strip() in headings):
             continue
-        has_money = any(at in texts and not _FUNDING.fullmatch(texts[at]) for at in layout.year_at)
+        has_money = any(column in texts and not _FUNDING.fullmatch(texts[column]) for column in layout.year_at)
         if has_money or layout.number(entry.cells):
             if layout.columns.get(NUMBER) not in texts and is_total_label(first):
                 next_row = next_row if CARRIED.match(first) else row  # A project can continue on the next page.
@@ -122,20 +125,21 @@ def _wrapped_lines(entries: Sequence[Entry], pages: set[int], merges: Merges) ->
 
 
 def _is_below(entry: Entry, above: Entry, merges: Merges) -> bool:
-    own, other = entry.cells, above.cells
+    """Return whether a row has no running number, and uses only the columns and merged cells of the row above."""
+    cells, cells_above = entry.cells, above.cells
     return (
-        own.texts.keys() <= other.texts.keys()
-        and entry.layout.columns.get(NUMBER) not in own.texts
-        and {*merges.get(own.at.row, ())} <= {*merges.get(other.at.row, ())}
+        cells.texts.keys() <= cells_above.texts.keys()
+        and entry.layout.columns.get(NUMBER) not in cells.texts
+        and {*merges.get(cells.at.row, ())} <= {*merges.get(cells_above.at.row, ())}
     )
 
 
 def _is_label(entry: Entry, following: Entry | None, plain_levels: set[str]) -> bool:
-    """Tell whether a row is a note, a total or a heading even in the position of a wrapped line."""
-    (at, text), *others = entry.cells.texts.items()
+    """Return whether a row is a note, a total or a heading even in the position of a wrapped line."""
+    (column, text), *others = entry.cells.texts.items()
     if len(others) <= 1 and _LABEL.match(canonical(text)) and not (others and text == "หมายเหตุ"):
         return True
-    if at > entry.layout.name:
+    if column > entry.layout.name:
         return False
     if (group := heads.group_of(text)) and (_ORDINAL.match(text) or (group[0] in plain_levels and not others)):
         return True

@@ -54,20 +54,24 @@ _FIGURES: Final = figures_kind(heads.field_of, heads.is_enough, heads.LABELS, _F
 
 
 def sheets_to_skip(lines: Sequence[ProjectLine], interpreter: Interpreter) -> set[str]:
-    """Return the sheets that repeat others, and ask where the names of the projects do not prove it."""
+    """Return the sheets that repeat others. Ask the user where the project names do not prove it."""
     sheets: defaultdict[str, list[ProjectLine]] = defaultdict(list)
     for line in lines:
         sheets[line.at.sheet or ""].append(line)
     if len(sheets) == 1:
         return set()
     skipped = _named_summaries(lines) or repeated_sheets((line.at, _identity(line)) for line in lines)
-    others = {name: own for name, own in sheets.items() if name not in skipped}
+    others = {name: sheet_lines for name, sheet_lines in sheets.items() if name not in skipped}
     doubts = [(name, "read", "similar_sheets") for name in _versions(others)]
-    for name, value, reason in doubts or [(name, "skip", "summary_sheet") for name in _sums(others)]:
+    for name, default, reason in doubts or [(name, "skip", "summary_sheet") for name in _sums(others)]:
         proposal = Choice(
-            aspect=Aspect.SHEET, sheet=name, value=value, origin=Origin.ASSUMED,
-            source=CellRef(name, sheets[name][0].at.row), options=VALUES[Aspect.SHEET],
-        )  # fmt: skip
+            aspect=Aspect.SHEET,
+            sheet=name,
+            value=default,
+            origin=Origin.ASSUMED,
+            source=CellRef(name, sheets[name][0].at.row),
+            options=VALUES[Aspect.SHEET],
+        )
         if interpreter.ask(proposal, reason, text=name).value == "skip":
             skipped.add(name)
     return {name for name in skipped if chosen(interpreter.given, Aspect.SHEET, sheet=name) != "read"}
@@ -78,37 +82,41 @@ def _identity(line: ProjectLine) -> Hashable:
 
 
 def _named_summaries(lines: Sequence[ProjectLine]) -> set[str]:
-    """Return the sheets that are called summaries, and name nothing but projects and groups of the others."""
-    called = {sheet for sheet in {line.at.sheet for line in lines} if sheet and OF_ALL.search(sheet)}
-    others = [line for line in lines if line.at.sheet not in called]
-    known = {text for line in others for text in (line.name, line.set, line.programme, line.issue, line.at.sheet)}
-    return called - {line.at.sheet for line in lines if line.name not in known}
+    """Return the sheets that are named as summaries and list only projects and groups from other sheets."""
+    summaries = {sheet for sheet in {line.at.sheet for line in lines} if sheet and OF_ALL.search(sheet)}
+    others = [line for line in lines if line.at.sheet not in summaries]
+    known_names = {text for line in others for text in (line.name, line.set, line.programme, line.issue, line.at.sheet)}
+    return summaries - {line.at.sheet for line in lines if line.name not in known_names}
 
 
 def _versions(sheets: BySheet) -> Iterator[str]:
     """Yield the sheets that share most of their projects with others."""
-    keys = {name: {(_identity(line), line.unit) for line in own} for name, own in sheets.items()}
-    seen = Counter(key for own in keys.values() for key in own)
-    for name, own in keys.items():
-        shared = sum(seen[key] > 1 for key in own)
-        if shared >= _FEWEST_SHARED and 2 * shared > len(own):
+    keys = {name: {(_identity(line), line.unit) for line in lines} for name, lines in sheets.items()}
+    seen = Counter(key for sheet_keys in keys.values() for key in sheet_keys)
+    for name, sheet_keys in keys.items():
+        shared = sum(seen[key] > 1 for key in sheet_keys)
+        if shared >= _FEWEST_SHARED and 2 * shared > len(sheet_keys):
             yield name
 
 
 def _sums(sheets: BySheet) -> Iterator[str]:
     """Yield the sheet whose few rows have as much money as all other sheets together, in the same years."""
-    sums = {name: sum(line.satang for line in own) for name, own in sheets.items()}
-    years = {name: {year for line in own for year in line.money} for name, own in sheets.items()}
-    seen = Counter(year for own in years.values() for year in own)
-    whole, count = sum(sums.values()), sum(map(len, sheets.values()))
-    for name, own in sheets.items():
-        if 2 * sums[name] == whole > 0 and 3 * len(own) <= count and all(seen[year] > 1 for year in years[name]):
+    sums = {name: sum(line.satang for line in lines) for name, lines in sheets.items()}
+    years = {name: {year for line in lines for year in line.money} for name, lines in sheets.items()}
+    seen = Counter(year for sheet_years in years.values() for year in sheet_years)
+    grand_total, count = sum(sums.values()), sum(map(len, sheets.values()))
+    for name, lines in sheets.items():
+        if (
+            2 * sums[name] == grand_total > 0
+            and 3 * len(lines) <= count
+            and all(seen[year] > 1 for year in years[name])
+        ):
             yield name
 
 
 @dataclass(frozen=True, slots=True)
 class ProjectList:
-    """What a file says of projects."""
+    """The projects that were read from a file, with the reader's findings."""
 
     lines: Sequence[ProjectLine]
     findings: Sequence[Finding]
@@ -127,31 +135,31 @@ def read_projects(
 
     Args:
         content: The file.
-        province: Whose list it is: `TH-52`, or a cluster.
+        province: The code of the province, such as `TH-52`, or of the cluster that owns the list.
         members: The provinces of a cluster.
-        said: What a person has said of its columns.
+        said: The fields that a user has assigned to columns.
         choices: The choices that override the detected interpretation.
 
     Raises:
-        FileUnreadable: It is no such list; `reason` says why.
+        FileUnreadable: The file is not a list of projects. The error's `reason` says why.
     """
     areas = Areas(province, members)
     with collector_paused():
         opened = open_file(content) if isinstance(content, bytes) else content
         if not choices and not said and is_budget_extract(opened):
             raise no_table("projects", (), looks_like="budget")
-        found = interpret(opened, with_said(opened, TABLE_KIND, said, choices), partial(_read, areas=areas))
-        return ProjectList(found.lines, [*found.findings, *pairs(found.lines, areas)], found.interpretation)
+        reading = interpret(opened, with_said(opened, TABLE_KIND, said, choices), partial(_read, areas=areas))
+        return ProjectList(reading.lines, [*reading.findings, *pairs(reading.lines, areas)], reading.interpretation)
 
 
 def _are_numbered_across_sheets(drafts: Sequence[Draft]) -> bool:
-    """Tell whether the other sheets fill every gap in the running numbers of a sheet."""
-    numbers = {one.entries[0].number for one in drafts}
-    return len({one.at.sheet for one in drafts}) > 1 and numbers == {str(at + 1) for at in range(len(drafts))}
+    """Return whether the other sheets fill every gap in the running numbers of a sheet."""
+    numbers = {draft.entries[0].number for draft in drafts}
+    return len({draft.at.sheet for draft in drafts}) > 1 and numbers == {str(index + 1) for index in range(len(drafts))}
 
 
 def _read(opened: Opened, interpreter: Interpreter, *, areas: Areas) -> Reading[ProjectLine]:
-    """Make one pass. Totals are checked last, because one can cover several sheets."""
+    """Read all sheets once. Totals are checked last, because a total can cover several sheets."""
     drafts: list[Draft] = []
     totals: list[Total] = []
 
@@ -162,12 +170,14 @@ def _read(opened: Opened, interpreter: Interpreter, *, areas: Areas) -> Reading[
     lines, findings = read_figures(opened, interpreter, TABLE_KIND, read_sheet, kind="projects")
     if _are_numbered_across_sheets(drafts):
         interpreter.checks = [
-            replace(one, stated=one.read) if one.kind is CheckKind.RUNNING_NUMBERS else one
-            for one in interpreter.checks
+            replace(check, stated=check.read) if check.kind is CheckKind.RUNNING_NUMBERS else check
+            for check in interpreter.checks
         ]
     repeated = sheets_to_skip(lines, interpreter)
     if totals := [total for total in totals if total.source.sheet not in repeated]:
-        checks, mismatches = Ledger([None if one.at.sheet in repeated else one.money for one in drafts]).verify(totals)
+        checks, mismatches = Ledger([None if draft.at.sheet in repeated else draft.money for draft in drafts]).verify(
+            totals
+        )
         interpreter.checks += checks
         findings += mismatches
         confirm_units(totals, interpreter)
@@ -181,15 +191,19 @@ def _detect(sheet: Sheet) -> list[Table]:
     rows = {row.number: row for row in sheet.rows}
     pages: list[Table] = []
     for table in map(_with_whole_headings, _without_false_headers(_FIGURES.detect(sheet), rows)):
-        before = pages[-1] if pages else table
+        previous_table = pages[-1] if pages else table
         pages.append(table)
-        if table.span or table.columns == before.columns:
+        if table.span or table.columns == previous_table.columns:
             continue
         header = [rows[number] for number in table.header_rows]
-        if same := _repeated_header(header, table.rows, [rows[number] for number in before.header_rows], before):
-            below = [row for row in (*header, *table.rows) if row.number > same[-1]]
-            pages[-2] = replace(before, rows=[*before.rows, *(row for row in header if row.number < same[0])])
-            pages[-1] = replace(table, columns=before.columns, header_rows=same, rows=below)
+        if repeated_rows := _repeated_header(
+            header, table.rows, [rows[number] for number in previous_table.header_rows], previous_table
+        ):
+            below = [row for row in (*header, *table.rows) if row.number > repeated_rows[-1]]
+            pages[-2] = replace(
+                previous_table, rows=[*previous_table.rows, *(row for row in header if row.number < repeated_rows[0])]
+            )
+            pages[-1] = replace(table, columns=previous_table.columns, header_rows=repeated_rows, rows=below)
     return pages
 
 
@@ -197,6 +211,7 @@ TABLE_KIND: Final = replace(_FIGURES, detect=_detect, worded=(heads.UNIT,))
 
 
 def _without_false_headers(tables: Sequence[Table], rows: Mapping[int, Row]) -> list[Table]:
+    """Join each table whose header is really data to the table before it."""
     pages: list[tuple[Table, list[Row], list[int]]] = []
     for table in tables:
         if pages and not table.span and _has_false_header(table, pages[-1][0]):
@@ -208,25 +223,30 @@ def _without_false_headers(tables: Sequence[Table], rows: Mapping[int, Row]) -> 
 
 
 def _repeated_header(
-    header: Sequence[Row], below: Sequence[Row], earlier: Sequence[Row], before: Table
+    header: Sequence[Row], below: Sequence[Row], previous_header: Sequence[Row], previous_table: Table
 ) -> tuple[int, ...]:
     """Return the rows that repeat an earlier header, unless the other rows add a unit or a year to its money."""
-    known = [row.values for row in earlier]
-    same = tuple(row.number for row in (*header, *below[: len(known) - 1]) if row.values in known)
-    others = [row for row in header if row.number not in same]
-    added = (text for column in _money_columns(before) for text in _texts(others, column.at))
+    header_values = [row.values for row in previous_header]
+    repeated_rows = tuple(
+        row.number for row in (*header, *below[: len(header_values) - 1]) if row.values in header_values
+    )
+    others = [row for row in header if row.number not in repeated_rows]
+    added = (text for column in _money_columns(previous_table) for text in _texts(others, column.at))
     is_changed = any(declared_scale(text) or _YEAR.search(text) for text in added)
-    return same if len(same) == len(known) and not is_changed else ()
+    return repeated_rows if len(repeated_rows) == len(header_values) and not is_changed else ()
 
 
-def _has_false_header(table: Table, before: Table) -> bool:
-    """Within a numbered list, a real header also heads the numbers, or it has amounts of its own below it."""
-    numbers = before.of_field(NUMBER)
+def _has_false_header(table: Table, previous_table: Table) -> bool:
+    """Return whether a table's header is really data of the numbered list before it.
+
+    A real header also covers the column of running numbers, or has its own amounts below it.
+    """
+    numbers = previous_table.of_field(NUMBER)
     if not numbers or table.columns[0].at <= numbers[0] or table.of_field(NUMBER):
         return False
-    if {one.field for one in before.columns} - {NUMBER} <= {one.field for one in table.columns}:
+    if {column.field for column in previous_table.columns} - {NUMBER} <= {column.field for column in table.columns}:
         return False
-    shared = {one.at for one in _money_columns(before)} if _texts(table.rows, numbers[0]) else set()
+    shared = {column.at for column in _money_columns(previous_table)} if _texts(table.rows, numbers[0]) else set()
     for column in _money_columns(table):
         if column.at in shared and column.field == heads.MONEY and named_scale(column.heading) in (None, 1):
             continue  # It is a note on the funding of the amount above.
@@ -237,32 +257,33 @@ def _has_false_header(table: Table, before: Table) -> bool:
 
 
 def _money_columns(table: Table) -> list[Column]:
-    return [one for one in table.columns if (one.field or "").startswith((heads.MONEY, heads.TOTAL, OF_YEAR))]
+    return [column for column in table.columns if (column.field or "").startswith((heads.MONEY, heads.TOTAL, OF_YEAR))]
 
 
-def _texts(rows: Sequence[Row], at: int) -> list[str]:
-    return [shown(row.values[at]) for row in rows if at < len(row.values) and not says_nothing(row.values[at])]
+def _texts(rows: Sequence[Row], index: int) -> list[str]:
+    return [shown(row.values[index]) for row in rows if index < len(row.values) and not says_nothing(row.values[index])]
 
 
 def _with_whole_headings(table: Table) -> Table:
     """Move the first rows of a table into its header while they only complete headings, as `(บาท)` or หลัก does."""
     while len(table.rows) > 1:
         row = table.rows[0]
-        texts = {at: text for at, value in enumerate(row.values) if (text := tidy(shown(value)))}
-        columns = {one.at: one for one in table.columns}
-        months = [at for at, text in texts.items() if is_schedule(Column(at, text, None, levels=(text,)))]
-        for at in (at for at in months if at - 1 in columns):  # A year is typed above its first month only.
-            columns.setdefault(at, replace(columns[at - 1], at=at))
-        longer = {at: _extended(one, texts[at]) for at, one in columns.items() if at in texts}
+        texts = {index: text for index, value in enumerate(row.values) if (text := tidy(shown(value)))}
+        columns = {column.at: column for column in table.columns}
+        months = [index for index, text in texts.items() if is_schedule(Column(index, text, None, levels=(text,)))]
+        for index in (index for index in months if index - 1 in columns):  # A year is typed above its first month only.
+            columns.setdefault(index, replace(columns[index - 1], at=index))
+        extended = {index: _extended(column, texts[index]) for index, column in columns.items() if index in texts}
         fitting = sum(
-            bool(at in months or declared_scale(texts[at]) or _field(one.heading)) for at, one in longer.items()
+            bool(index in months or declared_scale(texts[index]) or _field(column.heading))
+            for index, column in extended.items()
         )
         is_plain = all(not any(map(str.isdigit, text)) and not text.isascii() for text in texts.values())
         if not is_plain or 2 * fitting < len(texts) or texts.keys() & {*table.of_field(heads.NAME)}:
             break
         table = replace(
             table,
-            columns=[longer.get(at, columns[at]) for at in sorted(columns)],
+            columns=[extended.get(at, columns[at]) for at in sorted(columns)],
             rows=table.rows[1:],
             header_rows=(*table.header_rows, row.number),
         )

@@ -21,38 +21,38 @@ _ONCE_PER_PROJECT: Final = frozenset({heads.UNIT, PLACE, OF_DISTRICT, heads.SOUR
 
 def mark_starts(entries: Sequence[Entry], proposals: Proposals) -> bool:
     """Set `starts_project` on the data rows of a table. Return whether running numbers should match the projects."""
-    data = [one for one in entries if one.role is RowRole.DATA]
+    data_rows = [entry for entry in entries if entry.role is RowRole.DATA]
     candidates = list(_candidates(entries))
     if not candidates:
         return False
     blocks = _numbered_blocks(candidates)
-    is_numbered = bool(candidates[0].number) or 2 * sum(bool(one.number) for one in candidates) > len(candidates)
+    is_numbered = bool(candidates[0].number) or 2 * sum(bool(entry.number) for entry in candidates) > len(candidates)
     if is_numbered:
-        amounts = _first_amounts(data)
-        unexplained = [one for block in blocks for one in _unexplained(block, amounts)]
-        fills_gaps = {id(one) for one in _in_gaps(blocks)}
-        doubtful = next((one for one in unexplained if id(one) not in fills_gaps), None)
-        by_amount = {id(one) for one in unexplained} | fills_gaps
+        amounts = _first_amounts(data_rows)
+        unexplained = [entry for block in blocks for entry in _unexplained(block, amounts)]
+        fills_gaps = {id(entry) for entry in _in_gaps(blocks)}
+        doubtful = next((entry for entry in unexplained if id(entry) not in fills_gaps), None)
+        by_amount = {id(entry) for entry in unexplained} | fills_gaps
         guess = AMOUNT if by_amount else NUMBER
     else:
-        by_amount = {id(one) for one in _starts_by_amount(candidates)}
+        by_amount = {id(entry) for entry in _starts_by_amount(candidates)}
         guess, doubtful = _guess_without_numbers(candidates, by_amount)
-    shown = doubtful or candidates[0]
-    source = CellRef(shown.cells.at.sheet, shown.cells.at.row, shown.layout.name)
+    example = doubtful or candidates[0]
+    source = CellRef(example.cells.at.sheet, example.cells.at.row, example.layout.name)
     if doubtful:
-        rule = proposals.ask("project_start", Aspect.RECORD_START, guess, source, options=_OPTIONS, text=shown.name)
+        rule = proposals.ask("project_start", Aspect.RECORD_START, guess, source, options=_OPTIONS, text=example.name)
     else:
         rule = proposals.decide(Aspect.RECORD_START, guess, source, options=_OPTIONS)
     for entry in candidates:
         entry.starts_project |= bool(entry.number) or rule == ROW or (rule == AMOUNT and id(entry) in by_amount)
     if rule == ROW != guess:
-        for entry in data:
+        for entry in data_rows:
             entry.starts_project |= bool(entry.name)
     return is_numbered and not doubtful
 
 
 def is_sub_item(entry: Entry, project: Entry) -> bool:
-    """Tell whether a row is marked as an activity of a project, by its number, its first word or its amount."""
+    """Return whether a row is marked as an activity of a project, by its number, its first word or its amount."""
     if entry.is_activity:
         return True
     if entry.number and project.number and entry.number.startswith(f"{project.number}."):
@@ -68,16 +68,16 @@ def is_sub_item(entry: Entry, project: Entry) -> bool:
     return is_marked and ACTIVITY.match(project.name) is None
 
 
-def mark_breakdowns(data: Sequence[Entry]) -> None:
+def mark_breakdowns(data_rows: Sequence[Entry]) -> None:
     """Mark the unnumbered rows that add up to the activity above them, within a numbered project."""
-    runs: list[list[Entry]] = []
-    for entry in data:
-        if entry.number or (runs and entry.money.amount and entry.name.startswith("กิจกรรม")):
-            runs.append([entry])
-        elif runs and entry.name and entry.money.amount:
-            runs[-1].append(entry)
-    for activity, *items in runs:
-        if not activity.number and activity.money.amount == sum(one.money.amount for one in items):
+    groups: list[list[Entry]] = []
+    for entry in data_rows:
+        if entry.number or (groups and entry.money.amount and entry.name.startswith("กิจกรรม")):
+            groups.append([entry])
+        elif groups and entry.name and entry.money.amount:
+            groups[-1].append(entry)
+    for activity, *items in groups:
+        if not activity.number and activity.money.amount == sum(entry.money.amount for entry in items):
             for item in items:
                 item.is_breakdown = len(items) > 1 or not item.name.startswith("โครงการ")
 
@@ -88,7 +88,7 @@ def _candidates(entries: Sequence[Entry]) -> Iterator[Entry]:
     numbered: Entry | None = None
     groups: dict[str, str] = {}
     years: set[int] = set()
-    has_numbers = any(one.number for one in entries)
+    has_numbers = any(entry.number for entry in entries)
     for entry in entries:
         if entry.group and CONTINUED not in entry.group[1] and groups.get(entry.group[0]) != entry.group[1]:
             head = numbered = None
@@ -104,7 +104,7 @@ def _candidates(entries: Sequence[Entry]) -> Iterator[Entry]:
 
 
 def _lacks_name(entry: Entry, *, is_numbered: bool) -> bool:
-    """Tell whether a row without a name is a project all the same."""
+    """Return whether a row without a name is nevertheless a project."""
     if entry.number:
         return bool(entry.own_texts or entry.money.amount or entry.money.unreadable)
     return entry.money.is_told and bool(entry.own_texts) and not (is_numbered or entry.activity)
@@ -123,6 +123,7 @@ def _continues(entry: Entry, head: Entry) -> bool:
 
 
 def _is_next_year(entry: Entry, head: Entry, years: set[int]) -> bool:
+    """Return whether a row repeats the project `head` with an amount for a new year."""
     if YEAR not in entry.layout.columns or not entry.money.is_told or not entry.years or years & {*entry.years}:
         return False
     return all(head.texts.get(field) == text for field, text in entry.texts.items())
@@ -138,11 +139,11 @@ def _numbered_blocks(candidates: Sequence[Entry]) -> list[list[Entry]]:
     return blocks
 
 
-def _first_amounts(data: Sequence[Entry]) -> dict[int, int]:
+def _first_amounts(data_rows: Sequence[Entry]) -> dict[int, int]:
     """Return the first amount at or below each numbered row, by the number of that row."""
     amounts: dict[int, int] = {}
     row = 0
-    for entry in data:
+    for entry in data_rows:
         row = entry.cells.at.row if entry.number else row
         if entry.money.amount and (entry.number or not entry.name):
             amounts.setdefault(row, entry.money.amount)
@@ -152,22 +153,29 @@ def _first_amounts(data: Sequence[Entry]) -> dict[int, int]:
 def _unexplained(block: Sequence[Entry], amounts: dict[int, int]) -> list[Entry]:
     """Return the unnumbered rows that look like projects, unless the amounts show that they belong to the first."""
     head, *rest = block
-    paid = [one for one in rest if one.money.amount]
-    own = amounts.get(head.cells.at.row, head.money.amount)
-    if len(paid) > 1 and own == sum(one.money.amount for one in paid):
+    rows_with_money = [entry for entry in rest if entry.money.amount]
+    head_amount = amounts.get(head.cells.at.row, head.money.amount)
+    if len(rows_with_money) > 1 and head_amount == sum(entry.money.amount for entry in rows_with_money):
         return []
-    if not own and len(paid) == 1 and not CALLED_PROJECT.match(paid[0].name):
+    if not head_amount and len(rows_with_money) == 1 and not CALLED_PROJECT.match(rows_with_money[0].name):
         return []
-    named = (one for one in rest if CALLED_PROJECT.match(one.name) and not (one.money.amount or one.is_wrapped))
-    return [*paid, *(one for one in named if _has_money_cell(one) or _ONCE_PER_PROJECT & one.own_texts.keys())]
+    named = (
+        entry for entry in rest if CALLED_PROJECT.match(entry.name) and not (entry.money.amount or entry.is_wrapped)
+    )
+    return [
+        *rows_with_money,
+        *(entry for entry in named if _has_money_cell(entry) or _ONCE_PER_PROJECT & entry.own_texts.keys()),
+    ]
 
 
 def _in_gaps(blocks: Sequence[Sequence[Entry]]) -> Iterator[Entry]:
     """Yield the unnumbered rows for which the running numbers leave exactly enough room."""
-    for (head, *rest), (then, *_others) in pairwise(blocks):
-        if rest and head.number and then.number and f"{head.number}{then.number}".isdecimal():
-            rows = [one for one in rest if one.money.amount] or [one for one in rest if CALLED_PROJECT.match(one.name)]
-            if int(then.number) - int(head.number) == len(rows) + 1:
+    for (head, *rest), (next_head, *_others) in pairwise(blocks):
+        if rest and head.number and next_head.number and f"{head.number}{next_head.number}".isdecimal():
+            rows = [entry for entry in rest if entry.money.amount] or [
+                entry for entry in rest if CALLED_PROJECT.match(entry.name)
+            ]
+            if int(next_head.number) - int(head.number) == len(rows) + 1:
                 yield from rows
 
 
@@ -177,31 +185,34 @@ def _has_money_cell(entry: Entry) -> bool:
 
 def _starts_by_amount(candidates: Sequence[Entry]) -> Iterator[Entry]:
     """Yield the rows with an amount. A name that begins with โครงการ starts a project whose amount may follow later."""
-    waits = False
+    awaits_amount = False
     for entry in candidates:
         if CALLED_PROJECT.match(entry.name):
-            waits = not _has_money_cell(entry)
+            awaits_amount = not _has_money_cell(entry)
             yield entry
         elif _has_money_cell(entry):
-            if not waits:
+            if not awaits_amount:
                 yield entry
-            waits = False
+            awaits_amount = False
 
 
 def _guess_without_numbers(candidates: Sequence[Entry], by_amount: set[int]) -> tuple[str, Entry | None]:
-    """A name without an amount is a project without money or a wrapped line. Return the rule and a doubtful row."""
-    starts = [one for one in candidates if id(one) in by_amount]
-    others = [one for one in candidates if id(one) not in by_amount and not one.starts_project]
+    """Return the likely rule for where projects start, and a doubtful row to ask about, if any.
+
+    A name without an amount may be either a project without money or a wrapped line.
+    """
+    starts = [entry for entry in candidates if id(entry) in by_amount]
+    others = [entry for entry in candidates if id(entry) not in by_amount and not entry.starts_project]
     if not starts or not others:
         return ROW, None
-    usual = _ONCE_PER_PROJECT.intersection(*(one.texts for one in starts))
-    partial = [one for one in others if not usual <= one.texts.keys()]
-    known = {(field, one.texts[field]) for one in starts for field in usual}
-    are_called = all(CALLED_PROJECT.match(one.name) for one in starts)
+    common_fields = _ONCE_PER_PROJECT.intersection(*(entry.texts for entry in starts))
+    incomplete = [entry for entry in others if not common_fields <= entry.texts.keys()]
+    known_values = {(field, entry.texts[field]) for entry in starts for field in common_fields}
+    are_named_projects = all(CALLED_PROJECT.match(entry.name) for entry in starts)
     are_many = 2 * len(others) >= len(starts) > 1
-    if usual and not partial:
-        repeats_value = any((field, one.texts[field]) in known for one in others for field in usual)
+    if common_fields and not incomplete:
+        repeats_value = any((field, entry.texts[field]) in known_values for entry in others for field in common_fields)
         return ROW, others[0] if are_many and not repeats_value else None
-    if partial:
-        return AMOUNT, None if are_called and len(partial) == len(others) else partial[0]
-    return AMOUNT if are_called or are_many else ROW, others[0]
+    if incomplete:
+        return AMOUNT, None if are_named_projects and len(incomplete) == len(others) else incomplete[0]
+    return AMOUNT if are_named_projects or are_many else ROW, others[0]

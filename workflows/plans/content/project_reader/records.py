@@ -1,4 +1,4 @@
-"""What a list says of one project."""
+"""The record of one project that was read from a list."""
 
 from __future__ import annotations
 
@@ -10,28 +10,28 @@ from workflows.imports.readers.findings import Place
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ProjectLine:
-    """One project; texts are as typed, in one line."""
+    """One project from a list. Its texts are as typed, joined into one line."""
 
     at: Place
     set: str | None
     name: str
-    """Empty where the list has none (then a finding says so)."""
+    """Empty if the list gives no name, which a finding reports."""
     programme: str | None
     issue: str | None
     indicator: str | None
     unit: str | None
-    """Who carries it out."""
+    """The office that carries out the project."""
     place: str | None
     area: str | None
     money: Mapping[int, int | None]
     """Satang by fiscal year of the common era; None where nothing is written."""
     total: int | None
-    """As written."""
+    """The total as the list states it."""
     source: str | None
     more: Mapping[str, str] = field(default_factory=dict)
-    """Its guideline, coordinates and the texts of its brief, where the list has them."""
+    """The guideline, the coordinates and the texts of the brief, where the list has them."""
 
     @property
     def satang(self) -> int:
-        """The sum of its years, or else its written total."""
+        """The sum of the yearly amounts, or else the stated total."""
         return sum(filter(None, self.money.values())) or self.total or 0

@@ -1,4 +1,4 @@
-"""Tells the rows of a table of projects apart: data, headings of groups, titles, totals and notes."""
+"""Classifies the rows of a table of projects as data, group headings, titles, totals or notes."""
 
 from __future__ import annotations
 
@@ -53,19 +53,19 @@ class Entry:
     texts: dict[str, str] = field(default_factory=dict)
     years: Sequence[int] = ()
     shares_amount: bool = False
-    """Its money cell is merged with the one above."""
+    """Whether the row's money cell is merged with the one above."""
     starts_project: bool = False
     is_page_number: bool = False
     is_wrapped: bool = False
-    """It continues the texts of the row above."""
+    """Whether the row continues the texts of the row above."""
     is_breakdown: bool = False
-    """Its amount is included in that of the activity above."""
+    """Whether the row's amount is included in that of the activity above."""
     is_activity: bool = False
-    """Arithmetic shows that it is a part of the project above."""
+    """Whether the amounts show that the row is part of the project above."""
     is_subtotal: bool = False
-    """Arithmetic shows that it adds up other projects."""
+    """Whether the amounts show that the row is the sum of other projects."""
     subtotal_groups: dict[str, str] = field(default_factory=dict)
-    """The groups that the subtotals above it name."""
+    """The groups named by the subtotals above the row."""
 
     @property
     def name(self) -> str:
@@ -85,7 +85,7 @@ class Entry:
 
 
 def unit_declared_by(cells: Cells) -> int | None:
-    """Return the unit of a row that says nothing but `หน่วย : ล้านบาท`."""
+    """Return the scale of a row that only declares a currency unit, such as `หน่วย : ล้านบาท`."""
     texts = {*cells.texts.values()}
     text = texts.pop() if len(texts) == 1 else ""
     is_short = 0 < len(text) <= _LONGEST_DECLARATION and not CALLED_PROJECT.match(text) and text != "บาท"
@@ -93,12 +93,12 @@ def unit_declared_by(cells: Cells) -> int | None:
 
 
 def is_page_title(text: str) -> bool:
-    """Tell whether a text names a form, a plan or a fiscal year."""
+    """Return whether a text names a form, a plan or a fiscal year."""
     return bool(_TITLE.match(text) or (_YEAR_HEADING.match(text) and year_in(text)))
 
 
 def is_total_label(text: str) -> bool:
-    """Tell whether a text begins like the label of a total."""
+    """Return whether a text begins like the label of a total."""
     return bool(TOTAL.match(text) or CARRIED.match(text) or _TOTAL_LABEL.match(text))
 
 
@@ -113,24 +113,26 @@ class RowClassifier:
         self._first_child: dict[Place, str] = {}  # the name of row 2.1, by the place of row 2
         self._next: Entry | None = None  # the row below the current one, on the same page
         self._project: str | None = None  # the number of the last project
-        self._owners: set[str] = set()  # how the headings of offices begin
+        self._owners: set[str] = set()  # the first letters of the office headings seen so far
         self._open_row = -1  # the last row that a project's text can continue from
 
     def classify(self, entries: Sequence[Entry]) -> None:
         """Set the role of each entry that is not yet a title, and read the data rows."""
-        body = [one for one in entries if one.role is RowRole.DATA]
+        body = [entry for entry in entries if entry.role is RowRole.DATA]
         self._read_numbers(body)
-        numbered = [one for one in body if one.number]
-        self._is_numbered = 4 * len(numbered) > sum(one.money.is_told for one in body)
+        numbered = [entry for entry in body if entry.number]
+        self._is_numbered = 4 * len(numbered) > sum(entry.money.is_told for entry in body)
         self._first_child = {
-            one.cells.at: then.cells.texts.get(self._layout.name, "")
-            for one, then in pairwise(numbered)
-            if then.number == f"{one.number}.1"
+            entry.cells.at: next_entry.cells.texts.get(self._layout.name, "")
+            for entry, next_entry in pairwise(numbered)
+            if next_entry.number == f"{entry.number}.1"
         }
-        called = sum(bool(CALLED_PROJECT.match(name)) for name in self._first_child.values())
-        self._has_umbrellas = 4 * called >= len(self._first_child)
+        project_count = sum(bool(CALLED_PROJECT.match(name)) for name in self._first_child.values())
+        self._has_umbrellas = 4 * project_count >= len(self._first_child)
         page_starts = self._layout.proposals.page_starts
-        resumed = page_starts | {then.cells.at.row for one, then in pairwise(entries) if one.is_page_number}
+        resumed = page_starts | {
+            next_entry.cells.at.row for entry, next_entry in pairwise(entries) if entry.is_page_number
+        }
         for entry, following in zip_longest(body, body[1:]):
             row = entry.cells.at.row
             self._next = None if following is None or following.cells.at.row in page_starts else following
@@ -145,14 +147,14 @@ class RowClassifier:
                 self._open_row = -1 if entry.group and "(ต่อ)" not in entry.group[1] else row
 
     def _read_numbers(self, body: Sequence[Entry]) -> None:
-        """An activity's number can begin its name even if projects have a column for theirs."""
-        last = None
+        """Set each row's running number. An activity's number may begin its name, even if there is a number column."""
+        last_number = None
         for entry in body:
             entry.number = self._layout.number(entry.cells)
-            last = entry.number or last
-            if last and not entry.number and entry.money.is_told:
+            last_number = entry.number or last_number
+            if last_number and not entry.number and entry.money.is_told:
                 number = self._layout.number_in_name(entry.cells)
-                entry.number = number if number and number.startswith(f"{last}.") else None
+                entry.number = number if number and number.startswith(f"{last_number}.") else None
 
     def _is_activity(self, entry: Entry) -> bool:
         return bool(self._project and entry.number and entry.number.startswith(f"{self._project}."))
@@ -173,20 +175,26 @@ class RowClassifier:
     def _read(self, entry: Entry) -> None:
         cells, money, layout = entry.cells, entry.money, self._layout
         entry.texts = layout.read_texts(cells, self._findings)
-        entry.shares_amount = not money.is_told and any(self._rows.is_merged(cells, at) for at in layout.year_at)
+        entry.shares_amount = not money.is_told and any(
+            self._rows.is_merged(cells, column) for column in layout.year_at
+        )
         entry.years = layout.read_years(cells, money)
         if len(entry.years) == 1 and not money.years:
             money.years[entry.years[0]] = money.total
         for first, last in self._across.get(cells.at.row, ()):
-            years = [*dict.fromkeys(year for at in range(first, last + 1) if (year := layout.year_at.get(at)))]
+            years = [*dict.fromkeys(year for column in range(first, last + 1) if (year := layout.year_at.get(column)))]
             if len(years) > 1 and money.years[years[0]] == money.amount > 0:  # one amount, merged over several years
                 money.total, money.years[years[0]], entry.years = money.amount, None, years
 
     def _words(self, cells: Cells) -> Iterator[tuple[int, str]]:
+        """Yield the column and text of each cell with letters.
+
+        A money cell counts only if it is the row's sole text.
+        """
         is_alone = len({*cells.texts.values()}) == 1
-        for at, text in cells.texts.items():
-            if (is_alone or at not in self._layout.year_at) and any(map(str.isalpha, text)):
-                yield at, text
+        for column, text in cells.texts.items():
+            if (is_alone or column not in self._layout.year_at) and any(map(str.isalpha, text)):
+                yield column, text
 
     def _role(self, entry: Entry) -> RowRole:
         if self._begins_group(entry):
@@ -196,13 +204,13 @@ class RowClassifier:
         return self._role_by_words(entry)
 
     def _role_by_words(self, entry: Entry) -> RowRole:
-        cells, words = entry.cells, dict(self._words(entry.cells))
-        if not words:
+        cells, labels = entry.cells, dict(self._words(entry.cells))
+        if not labels:
             is_page = _PAGE_NUMBER.fullmatch(" ".join(cells.texts.values())) and entry.scale == 1 and not self._next
             return RowRole.NOTE if is_page else RowRole.DATA
-        at, text = next(iter(words.items()))
-        is_alone = len({*words.values()}) == 1
-        if (entry.number is None or (is_alone and text in ("รวม", "รวมทั้งสิ้น"))) and self._is_total(entry, words):
+        column, text = next(iter(labels.items()))
+        is_alone = len({*labels.values()}) == 1
+        if (entry.number is None or (is_alone and text in ("รวม", "รวมทั้งสิ้น"))) and self._is_total(entry, labels):
             return RowRole.TOTAL
         if entry.number is None and is_alone and entry.money.is_told and _DERIVED.match(text):
             return self._unused(cells)
@@ -213,70 +221,75 @@ class RowClassifier:
         has_activities = child.lstrip("0123456789.) ").startswith(("กิจกรรม", "ค่า"))
         if not is_alone or has_activities or self._rows.is_merged(cells, self._layout.name) or ACTIVITY.match(text):
             return RowRole.DATA
-        return self._role_of_lone_text(entry, at, text)
+        return self._role_of_lone_text(entry, column, text)
 
-    def _is_wide(self, cells: Cells, at: int) -> bool:
-        """Tell whether a cell is merged across another column that is in use."""
-        spans = (range(first + 1, last + 1) for first, last in self._across.get(cells.at.row, ()) if first == at)
+    def _is_wide(self, cells: Cells, column: int) -> bool:
+        """Return whether a cell is merged across another column that is in use."""
+        spans = (range(first + 1, last + 1) for first, last in self._across.get(cells.at.row, ()) if first == column)
         return any(not self._layout.taken.isdisjoint(span) for span in spans)
 
-    def _is_total(self, entry: Entry, words: Mapping[int, str]) -> bool:
-        """A project's text may also begin with รวม, so a total needs a figure or a bare label."""
-        at, text = next(iter(words.items()))
-        text, name = canonical(text), self._layout.name
-        if CARRIED.match(text) or (len(words) == 1 and SPELLED_AMOUNT.fullmatch(text.strip("()- "))):
+    def _is_total(self, entry: Entry, labels: Mapping[int, str]) -> bool:
+        """Return whether a row is a total.
+
+        A project may also begin with รวม, so a total needs a figure or bare label.
+        """
+        column, text = next(iter(labels.items()))
+        text, name_column = canonical(text), self._layout.name
+        if CARRIED.match(text) or (len(labels) == 1 and SPELLED_AMOUNT.fullmatch(text.strip("()- "))):
             return True
         total = TOTAL.fullmatch(text)
         if not total and not _TOTAL_LABEL.match(text):
             return False
         if not entry.money.is_told and not entry.money.unreadable:
             is_label = re.fullmatch(r"(?:ยอด|รวม|ทั้งสิ้น|ทั้งหมด|งบประมาณ|จำนวน|โครงการ| )+", text)
-            if is_label or at < name:
+            if is_label or column < name_column:
                 return True
             statement = statement_in(" ".join(entry.cells.texts.values()))
-            return statement is not None and (at == name or at not in self._layout.texts.values())
+            return statement is not None and (column == name_column or column not in self._layout.texts.values())
         if total is None or total["of"] is None or _OF_ALL.match(total["of"]):
             return True
-        return len(words) == 1 and (at != name or self._is_numbered or self._is_wide(entry.cells, at))
+        return len(labels) == 1 and (column != name_column or self._is_numbered or self._is_wide(entry.cells, column))
 
-    def _role_of_lone_text(self, entry: Entry, at: int, text: str) -> RowRole:
+    def _role_of_lone_text(self, entry: Entry, column: int, text: str) -> RowRole:
         cells, layout = entry.cells, self._layout
-        is_wide, is_parent = self._is_wide(cells, at), cells.at in self._first_child
+        is_wide, is_parent = self._is_wide(cells, column), cells.at in self._first_child
         follows_data = self._open_row == cells.at.row - 1
-        is_in_margin = is_wide or (at < layout.name and not (follows_data and at in layout.texts.values()))
+        is_in_margin = is_wide or (column < layout.name and not (follows_data and column in layout.texts.values()))
         if not entry.number and (is_in_margin or not follows_data or text.startswith("แบบ ")):
             is_project = entry.money.is_told and not _YEAR_HEADING.match(text)
             if is_page_title(text) and not is_project:
                 return RowRole.HEADING
-        restarts = self._next is not None and self._next.number == "1" and at == layout.name
+        restarts = self._next is not None and self._next.number == "1" and column == layout.name
         may_continue = follows_data and not (is_in_margin or restarts or entry.number)
-        group = self._group(entry, at, text, may_continue=may_continue)
+        group = self._group(entry, column, text, may_continue=may_continue)
         if group is None and not (is_in_margin or is_parent):
             stands_apart = self._is_numbered and not (entry.number or entry.money.is_told or may_continue)
-            if at != layout.name or not stands_apart:
+            if column != layout.name or not stands_apart:
                 return RowRole.DATA
         group = group or office_or_district(text)
         if group is None and (heads.SET in layout.columns or cells.at.row >= layout.proposals.last_row):
             return self._unused(cells)
-        is_counted = at == layout.name and entry.number and NUMBER in layout.columns
+        is_counted = column == layout.name and entry.number and NUMBER in layout.columns
         if (group is None or is_counted) and not is_parent:
             self._findings.append(unused_row(cells.at, [text], Code.HEADING_GUESSED))
         entry.group = group or (heads.SET, text)
         return RowRole.HEADING
 
-    def _group(self, entry: Entry, at: int, text: str, *, may_continue: bool) -> tuple[str, str] | None:
+    def _group(self, entry: Entry, column: int, text: str, *, may_continue: bool) -> tuple[str, str] | None:
         """Return the group that a lone text names. A wrapped line can begin with the same words as a heading."""
         layout, group, following = self._layout, heads.group_of(text), self._next
-        column = next((one for one in (*heads.GROUPS, OF_DISTRICT) if layout.columns.get(one) == at), None)
-        if column and (at < layout.name or not may_continue or group):
-            return column, text
+        level = next(
+            (candidate for candidate in (*heads.GROUPS, OF_DISTRICT) if layout.columns.get(candidate) == column), None
+        )
+        if level and (column < layout.name or not may_continue or group):
+            return level, text
         if may_continue and group and not entry.money.is_told:
             is_vague = group[0] == "other" and not re.search(r"\d|:|การพัฒนา", text)
-            return None if at > layout.name or is_vague else group
+            return None if column > layout.name or is_vague else group
         is_above_projects = (
             following is not None and following.money.is_told and not (entry.number and following.number)
         )
-        if not group and at == layout.name and is_above_projects and (entry.money.is_told or not may_continue):
+        if not group and column == layout.name and is_above_projects and (entry.money.is_told or not may_continue):
             return office_or_district(text) if _OWNER.fullmatch(text) else None
         return group
 

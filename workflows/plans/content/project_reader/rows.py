@@ -48,11 +48,11 @@ _CODE: Final = re.compile(r"0\d")
 _MEANT_AS_AMOUNT: Final = re.compile(r"\d|^#")
 
 _OFTEN: Final = 0.25
-"""If this share of the projects has no group, and no group is repeated, each is written once beside its first."""
+"""The share of blank cells from which a group column is read as naming each group only at its first project."""
 
 
 class SheetReader:
-    """Classifies the rows of one sheet, collects them into projects and completes those."""
+    """Classifies the rows of one sheet, collects them into projects and completes each project."""
 
     def __init__(
         self, sheet: Sheet, outline: Outline, areas: Areas, interpreter: Interpreter, findings: list[Finding]
@@ -63,19 +63,19 @@ class SheetReader:
         scale = declared_scale(sheet.name or "")
         self._unit: Declared | None = (scale, CellRef(sheet.name)) if scale else None
         self._title_texts: set[str] = set()
-        self._titles: list[Row] = []  # those still to be read, from the bottom up
+        self._titles: list[Row] = []  # the title rows that are still to be read, from the bottom up
 
     def lines(self, tables: Sequence[Table]) -> list[ProjectLine]:
-        """Return the projects."""
+        """Return the projects in the sheet's tables."""
         titles = self._title_texts = {text for table in tables for text in table.above}
         in_tables = {row.number for table in tables for row in table.rows}
         others = (row for row in reversed(self._sheet.rows) if row.number not in in_tables)
         self._titles = [row for row in others if titles.issuperset(self._cells(row).texts.values())]
         parts: list[tuple[Layout, list[Entry]]] = []
-        for _columns, same in groupby(
-            tables, lambda table: [(one.at, plain_heading(one.heading)) for one in table.columns]
+        for _columns, matching_tables in groupby(
+            tables, lambda table: [(column.at, plain_heading(column.heading)) for column in table.columns]
         ):
-            pages = list(same)
+            pages = list(matching_tables)
             layout = Layout(Proposals(pages, self._interpreter), self._rows)
             if layout.has_names:
                 parts.append((layout, self._entries(pages, layout)))
@@ -87,39 +87,41 @@ class SheetReader:
         self._read_money(parts)
         for layout, entries in parts:
             RowClassifier(layout, self._rows, self._across, self._findings).classify(entries)
-        self._findings += skip_summary([one for _layout, entries in parts for one in entries])
+        self._findings += skip_summary([entry for _layout, entries in parts for entry in entries])
         drafted = [(layout, self._drafts(entries, layout)) for layout, entries in parts]
         self._outline.close()
-        sections = section_subjects((title_year(one), one.at.row) for _layout, drafts in drafted for one in drafts)
+        sections = section_subjects(
+            (title_year(draft), draft.at.row) for _layout, drafts in drafted for draft in drafts
+        )
         return [line for layout, drafts in drafted for line in self._complete(drafts, layout, sections)]
 
     def _cells(self, row: Row, span: range | None = None) -> Cells:
         hidden = self._sheet.hidden_columns
-        own = ((at, value) for at, value in enumerate(row.values) if span is None or at in span)
-        texts = {at: text for at, value in own if at not in hidden and (text := tidy(shown(value)))}
-        return Cells(Place(self._sheet.name, row.number), {at: row.values[at] for at in texts}, texts)
+        values = ((column, value) for column, value in enumerate(row.values) if span is None or column in span)
+        texts = {column: text for column, value in values if column not in hidden and (text := tidy(shown(value)))}
+        return Cells(Place(self._sheet.name, row.number), {column: row.values[column] for column in texts}, texts)
 
     def _entries(self, pages: Sequence[Table], layout: Layout) -> list[Entry]:
         """Return the rows of a table in order, with its titles and notes."""
         entries = []
         for page in pages:
-            kept = {cells.at.row: cells for cells in self._rows.of(page, layout.taken, layout.year_at)}
+            cells_by_row = {cells.at.row: cells for cells in self._rows.of(page, layout.taken, layout.year_at)}
             for row in page.rows:
                 while self._titles and self._titles[-1].number < row.number:
                     entries.append(Entry(self._cells(self._titles.pop()), layout, role=RowRole.HEADING))
-                if cells := kept.get(row.number):
+                if cells := cells_by_row.get(row.number):
                     cells = layout.proposals.corrected(cells, (layout.name, *layout.year_at))
                     entries.append(
                         Entry(cells, layout, role=RowRole.HEADING if unit_declared_by(cells) else RowRole.DATA)
                     )
                 else:
                     entries.append(self._note_or_title(self._cells(row, page.span), layout))
-        entries = [one for one in entries if one.cells.texts]
+        entries = [entry for entry in entries if entry.cells.texts]
         mark_printed_lines(entries, self._across)
         return entries
 
     def _note_or_title(self, cells: Cells, layout: Layout) -> Entry:
-        """The titles of the next page can follow a note or a signature directly."""
+        """Classify a non-data row. The titles of the next page can follow a note or a signature directly."""
         text = " ".join(cells.texts.values())
         is_title = text in self._title_texts and (
             heads.group_of(text) or unit_declared_by(cells) or is_page_title(text)
@@ -127,20 +129,27 @@ class SheetReader:
         return Entry(cells, layout, role=RowRole.HEADING if is_title else RowRole.NOTE)
 
     def _read_money(self, parts: Sequence[tuple[Layout, Sequence[Entry]]]) -> None:
-        """Tables share the choice of a unit only if they have the same declaration and money headings."""
-        runs = [
-            ((unit[0] if unit else None, *(plain_heading(one.heading) for one in layout.money_columns)), unit, body)
+        """Read the amounts of all data rows.
+
+        Tables share the choice of a currency unit only if they have the same declaration and money headings.
+        """
+        row_groups = [
+            (
+                (unit[0] if unit else None, *(plain_heading(column.heading) for column in layout.money_columns)),
+                unit,
+                body,
+            )
             for layout, entries in parts
             for unit, body in self._by_unit(entries)
         ]
-        sections = section_subjects((key, body[0].cells.at.row) for key, _unit, body in runs)
-        for key, unit, body in runs:
-            layout, rows = body[0].layout, [one.cells for one in body]
+        sections = section_subjects((key, body[0].cells.at.row) for key, _unit, body in row_groups)
+        for key, unit, body in row_groups:
+            layout, rows = body[0].layout, [entry.cells for entry in body]
             scales = decide_scales(layout.money_columns, rows, unit, sections[key], layout.proposals)
             for entry in body:
                 entry.money, entry.scale = layout.read_money(entry.cells, scales), max(scales.values(), default=1)
-            is_stated = unit or any(named_scale(one.heading) for one in layout.money_columns)
-            if 0 < max(one.money.amount for one in body) < SMALL and not is_stated:
+            is_stated = unit or any(named_scale(column.heading) for column in layout.money_columns)
+            if 0 < max(entry.money.amount for entry in body) < SMALL and not is_stated:
                 self._findings.append(Finding(code=Code.SMALL_AMOUNTS, sheet=self._sheet.name))
 
     def _drafts(self, entries: Sequence[Entry], layout: Layout) -> list[Draft]:
@@ -156,7 +165,7 @@ class SheetReader:
             self._findings += findings
         if is_numbered and NUMBER in layout.columns:
             check_numbers(
-                self._interpreter, layout.proposals.table, layout.columns[NUMBER], [one.at.row for one in drafts]
+                self._interpreter, layout.proposals.table, layout.columns[NUMBER], [draft.at.row for draft in drafts]
             )
         self._findings += doubt_cells(drafts, layout)
         return drafts
@@ -167,7 +176,7 @@ class SheetReader:
         assign_years(drafts, layout, sections)
         assign_context(drafts, layout)
         foreign = other_provinces(drafts, layout, self._areas)
-        layout.proposals.ask_about_cells({at.row for at in foreign})
+        layout.proposals.ask_about_cells({position.row for position in foreign})
         for draft in drafts:
             if draft.at in foreign:
                 self._findings.append(unused_row(draft.at, [foreign[draft.at], draft.texts.get(heads.NAME, "")]))
@@ -176,7 +185,10 @@ class SheetReader:
                 yield draft.line(self._areas, self._findings)
 
     def _by_unit(self, entries: Sequence[Entry]) -> Iterator[tuple[Declared | None, list[Entry]]]:
-        """Yield the runs of rows that share a unit. A title applies to the rows below it, and a note to those above."""
+        """Yield the groups of rows that share a currency unit.
+
+        A unit in a title applies to the rows below it, and one in a note to the rows above.
+        """
         body: list[Entry] = []
         for entry in entries:
             if entry.role is RowRole.DATA:
@@ -192,14 +204,16 @@ class SheetReader:
     def _collect(self, entries: Sequence[Entry], layout: Layout) -> list[Draft]:
         """Give each row to its project, or to the outline."""
         outline, drafts = self._outline, list[Draft]()
-        once = [group for group in heads.GROUPS if self._is_written_once(entries, layout.columns.get(group))]
+        written_once = [group for group in heads.GROUPS if self._is_written_once(entries, layout.columns.get(group))]
         self._mark_closing_lines(entries, layout)
         for entry, following in zip_longest(entries, entries[1:]):
-            at = entry.cells.at
-            if at.row in layout.proposals.page_starts:
+            position = entry.cells.at
+            if position.row in layout.proposals.page_starts:
                 outline.new_page()
             if entry.role is RowRole.DATA and not entry.starts_project:
-                entry.role = layout.proposals.chosen_role(at.row) or self._role_without_text(entry, following, drafts)
+                entry.role = layout.proposals.chosen_role(position.row) or self._role_without_text(
+                    entry, following, drafts
+                )
             unreadable = entry.money.unreadable if entry.role is RowRole.DATA else {}
             if entry.role is RowRole.HEADING or entry.is_subtotal:
                 outline.heading(entry)
@@ -209,18 +223,23 @@ class SheetReader:
             elif entry.role is not RowRole.DATA:
                 outline.note(entry)
             elif entry.starts_project or not drafts:
-                drafts.append(outline.project(entry, once))
+                drafts.append(outline.project(entry, written_once))
             else:
                 outline.extend(drafts[-1], entry)
                 if entry.own_texts or entry.money.is_told or unreadable:
-                    self._findings.append(Finding(code=Code.JOINED, at=at, other=drafts[-1].at))
-            self._findings += [Finding(code=Code.UNREADABLE, at=at, field=k, text=v) for k, v in unreadable.items()]
-            if self._interpreter.roles.get(at) not in (RowRole.DATA, RowRole.REJECTED):  # Tables can be side by side.
-                self._interpreter.roles[at] = entry.role
+                    self._findings.append(Finding(code=Code.JOINED, at=position, other=drafts[-1].at))
+            self._findings += [
+                Finding(code=Code.UNREADABLE, at=position, field=field, text=text) for field, text in unreadable.items()
+            ]
+            if self._interpreter.roles.get(position) not in (
+                RowRole.DATA,
+                RowRole.REJECTED,
+            ):  # Tables can be side by side.
+                self._interpreter.roles[position] = entry.role
         return drafts
 
     def _mark_closing_lines(self, entries: Sequence[Entry], layout: Layout) -> None:
-        """Text below a total or a signer's name does not continue the last project of the page."""
+        """Mark text below a total or a signer's name as notes, so that it does not continue the last project."""
         is_closed = False
         for entry in entries:
             cells = entry.cells
@@ -236,7 +255,7 @@ class SheetReader:
                     self._findings.append(unused_row(cells.at, cells.texts.values()))
 
     def _role_without_text(self, entry: Entry, following: Entry | None, drafts: Sequence[Draft]) -> RowRole:
-        """A row of bare amounts is a total, more money for the project above it, or a project without a name."""
+        """Classify a row that has only amounts as a total, more money for the project above, or a nameless project."""
         if entry.own_texts or entry.activity or entry.years or heads.NAME in entry.texts:
             return RowRole.DATA
         if not entry.money.amount:
@@ -245,8 +264,8 @@ class SheetReader:
             return RowRole.TOTAL
         is_last = following is None or following.role in (RowRole.HEADING, RowRole.NOTE)
         is_bare = entry.cells.texts.keys() <= entry.layout.year_at.keys()
-        is_paid = any(one.money.amount for one in drafts[-1].entries)
-        if not (is_paid and is_bare and is_last):
+        has_money = any(project_row.money.amount for project_row in drafts[-1].entries)
+        if not (has_money and is_bare and is_last):
             return RowRole.DATA
         entry.starts_project = (
             SMALL <= entry.money.amount < drafts[-1].entries[0].money.amount
@@ -254,16 +273,19 @@ class SheetReader:
         return RowRole.DATA if entry.starts_project else RowRole.TOTAL
 
     def _is_written_once(self, entries: Sequence[Entry], column: int | None) -> bool:
+        """Return whether a group column names each group only once, beside its first project."""
         if column is None:
             return False
-        starts = (one.cells for one in entries if one.starts_project)
+        starts = (entry.cells for entry in entries if entry.starts_project)
         texts = [cells.texts.get(column) for cells in starts if not self._rows.is_merged(cells, column)]
-        return texts.count(None) >= _OFTEN * len(texts) and not any(a and a == b for a, b in pairwise(texts))
+        return texts.count(None) >= _OFTEN * len(texts) and not any(
+            text and text == next_text for text, next_text in pairwise(texts)
+        )
 
 
 def _declared_in(cells: Cells) -> Declared | None:
-    found = ((declared_scale(text), at) for at, text in cells.texts.items())
-    return next(((scale, CellRef(cells.at.sheet, cells.at.row, at)) for scale, at in found if scale), None)
+    scales = ((declared_scale(text), column) for column, text in cells.texts.items())
+    return next(((scale, CellRef(cells.at.sheet, cells.at.row, column)) for scale, column in scales if scale), None)
 
 
 def skip_summary(entries: Sequence[Entry]) -> list[Finding]:
@@ -274,52 +296,63 @@ def skip_summary(entries: Sequence[Entry]) -> list[Finding]:
             if entry.number == "1" and blocks[-1]:
                 blocks.append([])
             blocks[-1].append(entry)
-    whole, count = sum(one.money.amount for block in blocks for one in block), sum(map(len, blocks))
+    grand_total, count = sum(entry.money.amount for block in blocks for entry in block), sum(map(len, blocks))
     for block in (blocks[0], blocks[-1]):
-        if not 1 < len(block) <= count // 3 or 2 * sum(one.money.amount for one in block) != whole:
+        if not 1 < len(block) <= count // 3 or 2 * sum(entry.money.amount for entry in block) != grand_total:
             continue
-        if any(one.texts.keys() != {heads.NAME} or CALLED_PROJECT.match(one.name) for one in block):
+        if any(entry.texts.keys() != {heads.NAME} or CALLED_PROJECT.match(entry.name) for entry in block):
             continue
-        at = block[0].cells.at
-        value = block[0].layout.proposals.ask(
-            "summary_rows", Aspect.OTHER_TABLE, "skip", CellRef(at.sheet, at.row), subject=str(at.row),
+        position = block[0].cells.at
+        answer = block[0].layout.proposals.ask(
+            "summary_rows",
+            Aspect.OTHER_TABLE,
+            "skip",
+            CellRef(position.sheet, position.row),
+            subject=str(position.row),
             options=("skip", "read"),
-        )  # fmt: skip
-        if value == "skip":
+        )
+        if answer == "skip":
             for entry in block:
                 entry.role, entry.number = RowRole.NOTE, None
-            return [unused_row(one.cells.at, [one.name]) for one in block]
+            return [unused_row(entry.cells.at, [entry.name]) for entry in block]
     return []
 
 
 def ask_for_money_column(layout: Layout) -> None:
     """If no heading names money, ask about each unknown column of large numbers, or else about one of smaller ones."""
     proposals = layout.proposals
-    if any(not one.is_chosen for one in proposals.table.columns if one.at in layout.year_at):
+    if any(not column.is_chosen for column in proposals.table.columns if column.at in layout.year_at):
         return
     large, small = [], []
     for column in proposals.table.columns:
         cells = [] if column.field or column.is_hidden or "รหัส" in column.heading else proposals.sample(column.at)
         numbers = (read_money(cell) or 0 for cell in cells if not _CODE.match(cell))
-        amounts = [one for one in numbers if 0 < one < IMPOSSIBLE_BAHT * SATANG_PER_BAHT]
-        if 2 * sum(one >= 10 * SMALL for one in amounts) > len(cells):
+        amounts = [amount for amount in numbers if 0 < amount < IMPOSSIBLE_BAHT * SATANG_PER_BAHT]
+        if 2 * sum(amount >= 10 * SMALL for amount in amounts) > len(cells):
             large.append(column)
-        elif 2 * len(amounts) > len(cells) and any(one % SATANG_PER_BAHT or one >= SMALL // 10 for one in amounts):
+        elif 2 * len(amounts) > len(cells) and any(
+            amount % SATANG_PER_BAHT or amount >= SMALL // 10 for amount in amounts
+        ):
             small.append(column)  # These may be thousands or millions.
     for column in (large if layout.year_at else large or small)[:1]:
         proposals.ask(
-            "unknown_money_column", Aspect.COLUMN, IGNORE, proposals.heading_of(column),
-            subject=proposals.table.subject(column.at), options=(heads.MONEY, IGNORE), text=column.heading,
-        )  # fmt: skip
+            "unknown_money_column",
+            Aspect.COLUMN,
+            IGNORE,
+            proposals.heading_of(column),
+            subject=proposals.table.subject(column.at),
+            options=(heads.MONEY, IGNORE),
+            text=column.heading,
+        )
 
 
 def ask_about_rows(entries: Sequence[Entry]) -> None:
     """Ask about a few huge amounts, and about rows that are numbered like a project but were not read as one."""
-    paid = [one for one in entries if one.role is RowRole.DATA and one.money.amount]
-    huge = [one for one in paid if one.money.amount >= IMPOSSIBLE_BAHT * SATANG_PER_BAHT]
-    for entry in huge if 2 * len(huge) < len(paid) else ():
+    rows_with_money = [entry for entry in entries if entry.role is RowRole.DATA and entry.money.amount]
+    huge = [entry for entry in rows_with_money if entry.money.amount >= IMPOSSIBLE_BAHT * SATANG_PER_BAHT]
+    for entry in huge if 2 * len(huge) < len(rows_with_money) else ():
         _ask_role(entry, "huge_amount", RowRole.REJECTED)
-    listed = [one for one in entries if one.number or (one.role is RowRole.DATA and one.money.amount)]
+    listed = [entry for entry in entries if entry.number or (entry.role is RowRole.DATA and entry.money.amount)]
     for entry, following in zip_longest(listed, listed[1:]):
         number = entry.number or ""
         if entry.role in (RowRole.HEADING, RowRole.NOTE) and entry.money.amount and number.isdecimal():
@@ -329,30 +362,35 @@ def ask_about_rows(entries: Sequence[Entry]) -> None:
 
 
 def _ask_role(entry: Entry, reason: str, alternative: RowRole) -> None:
-    at = entry.cells.at
+    position = entry.cells.at
     entry.layout.proposals.ask(
-        reason, Aspect.ROW, entry.role, CellRef(at.sheet, at.row), subject=str(at.row),
-        options=(RowRole.DATA, alternative), text=format_whole_baht(entry.money.amount),
-    )  # fmt: skip
+        reason,
+        Aspect.ROW,
+        entry.role,
+        CellRef(position.sheet, position.row),
+        subject=str(position.row),
+        options=(RowRole.DATA, alternative),
+        text=format_whole_baht(entry.money.amount),
+    )
 
 
 def doubt_cells(drafts: Sequence[Draft], layout: Layout) -> list[Finding]:
     """Record missing names and tiny or unreadable amounts. If most are tiny, the unit is in doubt instead."""
     proposals = layout.proposals
-    tiny = [one for one in drafts if 0 < one.money.amount < SMALL // 10]
-    if 2 * len(tiny) > sum(bool(one.money.amount) for one in drafts):
+    tiny = [draft for draft in drafts if 0 < draft.money.amount < SMALL // 10]
+    if 2 * len(tiny) > sum(bool(draft.money.amount) for draft in drafts):
         tiny = []
-    for entry in (entry for one in tiny for entry in one.entries if entry.money.amount):
-        for at, year in layout.year_at.items():
-            if at in entry.cells.texts and (entry.money.years[year] if year else entry.money.total):
-                proposals.doubt("tiny_amount", entry.cells, at)
+    for entry in (entry for draft in tiny for entry in draft.entries if entry.money.amount):
+        for column, year in layout.year_at.items():
+            if column in entry.cells.texts and (entry.money.years[year] if year else entry.money.total):
+                proposals.doubt("tiny_amount", entry.cells, column)
     for draft in drafts:
         if heads.NAME not in draft.texts and draft.entries[0].number and draft.money.amount:
             proposals.offer_correction(draft.entries[0].cells, layout.name)
-        for entry in (one for one in draft.entries if one.money.unreadable and one.money.total is None):
-            for at in layout.year_at:
-                text = entry.cells.texts.get(at, "")
-                is_amount = _MEANT_AS_AMOUNT.search(text) or proposals.correction(entry.cells.at.row, at)
+        for entry in (row for row in draft.entries if row.money.unreadable and row.money.total is None):
+            for column in layout.year_at:
+                text = entry.cells.texts.get(column, "")
+                is_amount = _MEANT_AS_AMOUNT.search(text) or proposals.correction(entry.cells.at.row, column)
                 if is_amount and text in entry.money.unreadable.values():
-                    proposals.offer_correction(entry.cells, at)
-    return [Finding(code=Code.TINY_AMOUNT, at=one.at) for one in tiny]
+                    proposals.offer_correction(entry.cells, column)
+    return [Finding(code=Code.TINY_AMOUNT, at=draft.at) for draft in tiny]

@@ -30,56 +30,65 @@ def title_year(draft: Draft) -> str | None:
 
 def assign_years(drafts: Sequence[Draft], layout: Layout, sections: Mapping[Hashable, str]) -> None:
     """Give each amount without a year the year of its ticks, its title or the user's answer."""
-    undated = [one for one in drafts if not one.money.of_years and one.money.unreadable.keys() <= {"total"}]
-    has_years = any(one.money.of_years or one.years for one in drafts)
-    for draft in (one for one in undated if len(one.years) == 1):
+    undated = [draft for draft in drafts if not draft.money.of_years and draft.money.unreadable.keys() <= {"total"}]
+    has_years = any(draft.money.of_years or draft.years for draft in drafts)
+    for draft in (draft for draft in undated if len(draft.years) == 1):
         draft.money.years[draft.years[0]] = draft.money.total
-    _divide([one for one in undated if len(one.years) > 1 and one.money.total], layout)
+    _divide([draft for draft in undated if len(draft.years) > 1 and draft.money.total], layout)
     by_title: defaultdict[Stated | None, list[Draft]] = defaultdict(list)
     scheduled = _year_in_headings(layout)
-    for draft in (one for one in undated if not one.years and (one.money.total or not one.money.years)):
+    for draft in (draft for draft in undated if not draft.years and (draft.money.total or not draft.money.years)):
         stated = draft.context.get(YEAR) or draft.context.get(SHEET_YEAR) or scheduled
         by_title[None if has_years and draft.money.years else stated].append(draft)
-    for stated, same in by_title.items():
-        section = sections[title_year(same[0])]
-        if year := read_typed_year(_period(stated, same, layout, section, has_years=has_years)[:4]):
-            for draft in same:
+    for stated, title_drafts in by_title.items():
+        section = sections[title_year(title_drafts[0])]
+        if year := read_typed_year(_period(stated, title_drafts, layout, section, has_years=has_years)[:4]):
+            for draft in title_drafts:
                 draft.money.years[year] = draft.money.total
 
 
 def _period(stated: Stated | None, drafts: Sequence[Draft], layout: Layout, section: str, *, has_years: bool) -> str:
-    """If other projects have their own years, one answer is unlikely to fit the rest. Findings name those instead."""
+    """Return the year to use for projects without one, asking the user if it is in doubt.
+
+    If other projects have their own years, one answer is unlikely to fit the rest. The user is then not asked, and
+    findings report the projects instead.
+    """
     proposals = layout.proposals
-    paid = next((one for one in drafts if one.money.total), None)
+    first_with_money = next((draft for draft in drafts if draft.money.total), None)
     if stated is not None:
-        named = drafts[0].context.get(SHEET_YEAR, stated)
-        if paid and named[0] != stated[0]:
-            return proposals.ask("two_budget_years", Aspect.PERIOD, *named, subject=section, origin=Origin.FILE)
+        sheet_year = drafts[0].context.get(SHEET_YEAR, stated)
+        if first_with_money and sheet_year[0] != stated[0]:
+            return proposals.ask("two_budget_years", Aspect.PERIOD, *sheet_year, subject=section, origin=Origin.FILE)
         return proposals.decide(Aspect.PERIOD, *stated, subject=section)
-    if paid is None:
+    if first_with_money is None:
         return NONE
-    source = _money_cell(paid, layout)
+    source = _money_cell(first_with_money, layout)
     if has_years:
         return proposals.decide(Aspect.PERIOD, NONE, source, subject=section)
     return proposals.ask("no_budget_year", Aspect.PERIOD, NONE, source, subject=section)
 
 
 def _year_in_headings(layout: Layout) -> Stated | None:
-    """The months of an action plan run from October to September, so the later year is the fiscal year.
+    """Return the fiscal year that the column headings name, with its cell.
+
+    The months of an action plan run from October to September, so the later year is the fiscal year.
 
     A single heading with a year and no cells below it is a caption beside the table.
     """
     proposals = layout.proposals
-    captions = [one for one in proposals.table.columns if year_in(one.heading) and not proposals.sample(one.at)]
+    captions = [
+        column for column in proposals.table.columns if year_in(column.heading) and not proposals.sample(column.at)
+    ]
     has_year_columns = sum(year is not None for year in layout.money.amounts) > 1
     columns = layout.money.schedule or (captions if len(captions) == 1 and not has_year_columns else ())
-    years = {year: one for one in columns for year in split_years(one.heading)[0]}
+    years = {year: column for column in columns for year in split_years(column.heading)[0]}
     if not years or max(years) - min(years) > 1:
         return None
     return str(max(years)), proposals.heading_of(years[max(years)])
 
 
 def _divide(drafts: Sequence[Draft], layout: Layout) -> None:
+    """Ask how a single amount applies to several years, and divide it. The first year gets any remainder."""
     if not drafts:
         return
     source, options = _money_cell(drafts[0], layout), (UNDIVIDED, EVENLY, REPEATED)
@@ -93,7 +102,7 @@ def _divide(drafts: Sequence[Draft], layout: Layout) -> None:
 
 
 def _money_cell(draft: Draft, layout: Layout) -> CellRef:
-    filled = (at for at in layout.year_at if at in draft.entries[0].cells.texts)
+    filled = (column for column in layout.year_at if column in draft.entries[0].cells.texts)
     return CellRef(draft.at.sheet, draft.at.row, next(filled, None))
 
 
@@ -101,14 +110,14 @@ def assign_context(drafts: Sequence[Draft], layout: Layout) -> None:
     """Apply the office, issue and district that only a title or the sheet's name states."""
     for field in (heads.UNIT, heads.ISSUE, AREA):
         by_title: defaultdict[Stated | None, list[Draft]] = defaultdict(list)
-        for draft in (one for one in drafts if field not in one.texts and field not in layout.columns):
+        for draft in (draft for draft in drafts if field not in draft.texts and field not in layout.columns):
             by_title[draft.context.get(field)].append(draft)
         aspect, subject = (Aspect.AREA, "") if field == AREA else (Aspect.CONTEXT, field)
-        for stated, same in by_title.items():
+        for stated, title_drafts in by_title.items():
             if stated is None and not layout.proposals.is_given(aspect, subject):
                 continue
             value = layout.proposals.decide(aspect, *(stated or (NONE, None)), subject=subject)
-            for draft in same:
+            for draft in title_drafts:
                 if field == AREA:
                     draft.district = value if value.isdecimal() else None
                 elif value != NONE:
@@ -119,16 +128,23 @@ def other_provinces(drafts: Sequence[Draft], layout: Layout, areas: Areas) -> Ma
     """Return the projects to skip because a column assigns them to another province or cluster, with its name."""
     if layout.province < 0:
         return {}
-    owners = {one.at: one.texts.get(OF_PROVINCE) or one.entries[0].cells.texts.get(layout.province) for one in drafts}
-    foreign = {at: name for at, name in owners.items() if name and _is_foreign(name, areas)}
+    owners = {
+        draft.at: draft.texts.get(OF_PROVINCE) or draft.entries[0].cells.texts.get(layout.province) for draft in drafts
+    }
+    foreign = {position: name for position, name in owners.items() if name and _is_foreign(name, areas)}
     if not foreign:
         return {}
-    at, name = next(iter(foreign.items()))
-    value = layout.proposals.ask(
-        "other_provinces", Aspect.OTHER_PROVINCES, _SKIP if len(foreign) < len(drafts) else "read",
-        CellRef(at.sheet, at.row, layout.province), options=(_SKIP, "read"), text=name, count=f"{len(foreign):,}",
-    )  # fmt: skip
-    return foreign if value == _SKIP else {}
+    position, name = next(iter(foreign.items()))
+    answer = layout.proposals.ask(
+        "other_provinces",
+        Aspect.OTHER_PROVINCES,
+        _SKIP if len(foreign) < len(drafts) else "read",
+        CellRef(position.sheet, position.row, layout.province),
+        options=(_SKIP, "read"),
+        text=name,
+        count=f"{len(foreign):,}",
+    )
+    return foreign if answer == _SKIP else {}
 
 
 def _is_foreign(name: str, areas: Areas) -> bool:

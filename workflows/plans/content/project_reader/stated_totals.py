@@ -1,4 +1,4 @@
-"""Counts and totals that a title, note or label states in a sentence: รวม 3 โครงการ เป็นเงิน 60,000 บาท."""
+"""Reads counts and totals from a sentence in a title, note or label, such as รวม 3 โครงการ เป็นเงิน 60,000 บาท."""
 
 from __future__ import annotations
 
@@ -33,23 +33,25 @@ class Statement:
     amounts: dict[int, int]
     """Each amount, with the difference that its rounding can explain. Both are in satang."""
     is_binding: bool
-    """It clearly describes the list. Any other statement, such as a budget ceiling, can only confirm a result."""
+    """Whether the sentence clearly describes the list. Others, such as a budget ceiling, can only confirm a result."""
 
 
 def statement_in(text: str, *, is_note: bool = False) -> Statement | None:
     """Return the count and the total that a text states, in figures and in words."""
     text = canonical(text)[:_LONGEST]
-    counted, figures, words = _COUNT.search(text), list(_AMOUNT.finditer(text)), SPELLED_AMOUNT.search(text)
+    count_match, figures, spelled = _COUNT.search(text), list(_AMOUNT.finditer(text)), SPELLED_AMOUNT.search(text)
     amounts = {}
     if figures:
-        largest = max(figures, key=lambda found: read_money(found[0]) or 0)  # The others are its parts.
+        largest = max(figures, key=lambda match: read_money(match[0]) or 0)  # The others are its parts.
         last_digit = (read_money(f"1 {largest['unit']}") or 0) // 10 ** len(largest["decimals"] or "")
         amounts[read_money(largest[0]) or 0] = last_digit // 2
-    if words and len(figures) <= 1:
-        amounts[read_money(words[0]) or 0] = 0
+    if spelled and len(figures) <= 1:
+        amounts[read_money(spelled[0]) or 0] = 0
     amounts.pop(0, None)
-    if not counted and not amounts:
+    if not count_match and not amounts:
         return None
-    sums_up = bool(_SUMS_UP.search(text) or (words and words[0] == text.strip("()- ")))
+    sums_up = bool(_SUMS_UP.search(text) or (spelled and spelled[0] == text.strip("()- ")))
     is_binding = (sums_up or not is_note) and not _ANOTHER_FIGURE.search(text)
-    return Statement(int(counted[counted.lastindex or 1].replace(",", "")) if counted else None, amounts, is_binding)
+    return Statement(
+        int(count_match[count_match.lastindex or 1].replace(",", "")) if count_match else None, amounts, is_binding
+    )

@@ -1,4 +1,7 @@
-"""Applies the search for subtotals to a project list. A sum of other rows is a group, a total or their project."""
+"""Finds the subtotals in a project list.
+
+A row that adds up other rows is their group heading, their total or the project to which they belong.
+"""
 
 from __future__ import annotations
 
@@ -32,22 +35,22 @@ def mark_subtotals(entries: Sequence[Entry], layout: Layout, checks: list[Check]
     scale = max((entry.scale for entry in entries), default=1)
     if not may_have_subtotals([amount for amount in map(_amount, records) if amount > 0], scale):
         return []
-    lines = {record[0].cells.at.row: record for record in records}
+    records_by_row = {record[0].cells.at.row: record for record in records}
     rows = [row for record in records if (row := _row(record, layout))]
     count = sum(isinstance(row, AmountRow) for row in rows)
     findings = []
     for subtotal in layout.proposals.subtotals(rows, scale):
-        record = lines[subtotal.head.row]
+        record = records_by_row[subtotal.head.row]
         head = record[0]
         if head.is_activity:
             for part in subtotal.parts:
-                lines[part.head.row][0].is_activity = lines[part.head.row][0].is_breakdown = True
-        elif _is_project(subtotal, lines):
+                records_by_row[part.head.row][0].is_activity = records_by_row[part.head.row][0].is_breakdown = True
+        elif _is_project(subtotal, records_by_row):
             for part in subtotal.parts:
-                lines[part.head.row][0].is_activity = True
+                records_by_row[part.head.row][0].is_activity = True
         else:
             is_total = subtotal.is_below or (subtotal.size == count and subtotal.has_groups)
-            findings += _set_aside(subtotal, lines, is_total=is_total)
+            findings += _set_aside(subtotal, records_by_row, is_total=is_total)
             checks.append(_check(subtotal, head, is_partial=subtotal.size < count))
     return findings
 
@@ -92,31 +95,37 @@ def _amount(record: Sequence[Entry]) -> int:
 
 
 def _row(record: Sequence[Entry], layout: Layout) -> AmountRow | Divider | None:
-    head, paid = record[0], _paid_rows(record)
-    if not paid:
+    """Convert a record to a row for the subtotal search, or return None if it plays no part."""
+    head, rows_with_money = record[0], _paid_rows(record)
+    if not rows_with_money:
         return Divider(head.money.amount) if head.money.amount or head.role is not RowRole.DATA else None
     if _amount(record) <= 0:
         return None
-    at, name = head.cells.at.row, shown(head.cells.values.get(layout.name))
+    row_number, name = head.cells.at.row, shown(head.cells.values.get(layout.name))
     return AmountRow(
-        row=at,
+        row=row_number,
         amount=_amount(record),
         others=[
-            sum(entry.money.years.get(year) or 0 for entry in paid) or None for year in layout.year_at.values() if year
+            sum(entry.money.years.get(year) or 0 for entry in rows_with_money) or None
+            for year in layout.year_at.values()
+            if year
         ],
         name=head.name,
         number=head.number or "",
-        is_bold=at in layout.proposals.table.sheet.bold_rows,
+        is_bold=row_number in layout.proposals.table.sheet.bold_rows,
         indent=(len(name) - len(name.lstrip())) // 2,
         details=_DETAILS.intersection(field for entry in record for field in entry.texts),
         may_be_subtotal=bool(head.name)
         and sum(bool(entry.money.amount) for entry in record) == 1
-        and not layout.proposals.chosen_role(at),
+        and not layout.proposals.chosen_role(row_number),
     )
 
 
-def _is_project(subtotal: Node, lines: Lines) -> bool:
-    """A row is the project of parts that are called activities, or that lack its number or details."""
+def _is_project(subtotal: Node, records_by_row: Lines) -> bool:
+    """Return whether a subtotal row is itself a project.
+
+    It is one if its parts are named as activities, or if they lack its number or details.
+    """
     row, parts = subtotal.head, [part.head for part in subtotal.parts]
     if subtotal.is_below:
         return False
@@ -124,31 +133,33 @@ def _is_project(subtotal: Node, lines: Lines) -> bool:
         return True
     if any(part.number for part in parts):
         return False
-    if not row.details and all(CALLED_PROJECT.match(lines[part.row][0].name) for part in parts):
+    if not row.details and all(CALLED_PROJECT.match(records_by_row[part.row][0].name) for part in parts):
         return False
     return bool(row.number) or all(row.details > part.details for part in parts)
 
 
-def _set_aside(subtotal: Node, lines: Lines, *, is_total: bool) -> list[Finding]:
-    """Make a row a total, or the heading of its parts. Further lines of its name go with it."""
-    head, *rest = lines[subtotal.head.row]
-    own = [head, *(entry for entry in rest if entry.is_wrapped or not CALLED_PROJECT.match(entry.name))]
-    name = " ".join(filter(None, (entry.name for entry in own)))
-    for entry in own:
+def _set_aside(subtotal: Node, records_by_row: Lines, *, is_total: bool) -> list[Finding]:
+    """Mark a row, with the continuation lines of its name, as a total or as the heading of its parts."""
+    head, *rest = records_by_row[subtotal.head.row]
+    subtotal_rows = [head, *(entry for entry in rest if entry.is_wrapped or not CALLED_PROJECT.match(entry.name))]
+    name = " ".join(filter(None, (entry.name for entry in subtotal_rows)))
+    for entry in subtotal_rows:
         entry.role, entry.is_subtotal = RowRole.TOTAL if is_total else RowRole.HEADING, True
     if is_total:
         return []
     head.group = office_or_district(name) or heads.group_of(name) or (heads.SET, name)
     for item in subtotal.items():
-        lines[item.row][0].subtotal_groups[head.group[0]] = head.group[1]
+        records_by_row[item.row][0].subtotal_groups[head.group[0]] = head.group[1]
     return [unused_row(head.cells.at, [name], Code.HEADING_GUESSED)]
 
 
 def _check(subtotal: Node, head: Entry, *, is_partial: bool) -> Check:
-    at = head.cells.at
+    position = head.cells.at
     return Check(
         kind=CheckKind.MONEY,
-        source=CellRef(at.sheet, at.row, max(head.layout.year_at.keys() & head.cells.texts.keys(), default=None)),
+        source=CellRef(
+            position.sheet, position.row, max(head.layout.year_at.keys() & head.cells.texts.keys(), default=None)
+        ),
         stated=to_baht(subtotal.head.amount),
         read=to_baht(sum(part.head.amount for part in subtotal.parts)),
         tolerance=to_baht(subtotal.rounding),

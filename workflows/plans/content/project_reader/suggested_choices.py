@@ -27,7 +27,7 @@ _MAX_CELL_TEXT: Final = 200
 
 
 class Proposals:
-    """Treats the printed pages of a table as one table, so that each choice is made once."""
+    """Proposes how to interpret a table. Its printed pages count as one table, so that each choice is made once."""
 
     def __init__(self, pages: Sequence[Table], interpreter: Interpreter) -> None:
         self._interpreter = interpreter
@@ -42,20 +42,20 @@ class Proposals:
         self._samples: dict[int, list[str]] = {}
         self._doubts: list[tuple[str, CellRef, str, Sequence[str]]] = []
 
-    def sample(self, at: int) -> list[str]:
+    def sample(self, column: int) -> list[str]:
         """Return the first texts of a column, without empty cells and dashes."""
-        if at not in self._samples:
-            values = (row.values[at] for row in self.table.rows if 0 <= at < len(row.values))
+        if column not in self._samples:
+            values = (row.values[column] for row in self.table.rows if 0 <= column < len(row.values))
             filled = (tidy(shown(value)) for value in values if not says_nothing(value))
-            self._samples[at] = list(islice(filled, SAMPLE_SIZE))
-        return self._samples[at]
+            self._samples[column] = list(islice(filled, SAMPLE_SIZE))
+        return self._samples[column]
 
     def heading_of(self, column: Column) -> CellRef:
         """Return the cell of a column's heading."""
         return self.table.heading_cell(column.at)
 
     def is_given(self, aspect: Aspect, subject: str = "") -> bool:
-        """Tell whether the user has made a choice."""
+        """Return whether the user has made a choice."""
         return chosen(self._interpreter.given, aspect, subject, self._sheet) is not None
 
     def chosen_role(self, row: int) -> RowRole | None:
@@ -75,13 +75,13 @@ class Proposals:
         """Return a row with the user's corrections to some columns."""
         if not self._has_corrections:
             return cells
-        new = {
-            at: text
-            for at in columns
-            if (text := self.correction(cells.at.row, at)) and text != _proposed_text(cells, at)
+        corrections = {
+            column: text
+            for column in columns
+            if (text := self.correction(cells.at.row, column)) and text != _proposed_text(cells, column)
         }
-        self._corrected.update(CellRef(self._sheet, cells.at.row, at) for at in new)
-        return Cells(cells.at, {**cells.values, **new}, dict(sorted({**cells.texts, **new}.items())))
+        self._corrected.update(CellRef(self._sheet, cells.at.row, column) for column in corrections)
+        return Cells(cells.at, {**cells.values, **corrections}, dict(sorted({**cells.texts, **corrections}.items())))
 
     def doubt(self, reason: str, cells: Cells, column: int, options: Sequence[str] = ()) -> None:
         """Record a cell that the user should confirm or correct."""
@@ -100,9 +100,9 @@ class Proposals:
 
     def ask_about_cells(self, skipped_rows: Collection[int]) -> None:
         """Ask about each doubtful cell. Many are easier to correct in the file, so they share one question."""
-        if self._is_unit_open:  # Its answer changes which amounts are doubtful.
+        if self._is_unit_open:  # The answer about the currency unit changes which amounts are doubtful.
             return
-        doubts = [one for one in self._doubts if one[1].row not in skipped_rows]
+        doubts = [doubt for doubt in self._doubts if doubt[1].row not in skipped_rows]
         if len(doubts) > _MAX_CELL_QUESTIONS:
             self.ask("doubtful_cells", Aspect.CELL, KEEP, doubts[0][1], options=(KEEP,), count=f"{len(doubts):,}")
             return
@@ -133,9 +133,14 @@ class Proposals:
     ) -> str:
         """Propose a value and return the one to use. Without a source, the value is an assumption."""
         proposal = Choice(
-            aspect=aspect, value=value, sheet=self._sheet, subject=subject, source=source, options=tuple(options),
+            aspect=aspect,
+            value=value,
+            sheet=self._sheet,
+            subject=subject,
+            source=source,
+            options=tuple(options),
             origin=origin if source else Origin.ASSUMED,
-        )  # fmt: skip
+        )
         return _usable(self._interpreter.decide(proposal), value)
 
     def ask(
@@ -152,19 +157,24 @@ class Proposals:
     ) -> str:
         """Propose a doubtful value and return the one to use."""
         proposal = Choice(
-            aspect=aspect, value=value, sheet=self._sheet, subject=subject, source=source, options=tuple(options),
+            aspect=aspect,
+            value=value,
+            sheet=self._sheet,
+            subject=subject,
+            source=source,
+            options=tuple(options),
             origin=origin,
-        )  # fmt: skip
+        )
         self._is_unit_open |= aspect is Aspect.MONEY_UNIT and not self.is_given(aspect, subject)
         return _usable(self._interpreter.ask(proposal, reason, **facts), value)
 
 
 def section_subjects(starts: Iterable[tuple[Hashable, int]]) -> dict[Hashable, str]:
     """Return the subject for each distinct part of a sheet: its first row, or nothing if all parts are alike."""
-    first: dict[Hashable, int] = {}
+    first_rows: dict[Hashable, int] = {}
     for key, row in starts:
-        first.setdefault(key, row)
-    return {key: str(row) if len(first) > 1 else "" for key, row in first.items()}
+        first_rows.setdefault(key, row)
+    return {key: str(row) if len(first_rows) > 1 else "" for key, row in first_rows.items()}
 
 
 def _proposed_text(cells: Cells, column: int) -> str:
@@ -172,5 +182,5 @@ def _proposed_text(cells: Cells, column: int) -> str:
 
 
 def _usable(choice: Choice, proposed: str) -> str:
-    """A choice for the whole file can have a value that this table does not offer."""
+    """Return the chosen value, or the proposed one if a file-wide choice is not among this table's options."""
     return choice.value if not choice.options or choice.value in choice.options else proposed

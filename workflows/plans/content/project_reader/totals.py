@@ -39,6 +39,8 @@ class Total:
 
 @dataclass(frozen=True, slots=True)
 class _Comparison:
+    """A stated figure and the figure that was read for one span of projects."""
+
     stated: int
     read: int
     span: Span
@@ -52,7 +54,7 @@ class _Comparison:
 
 
 class Ledger:
-    """Running sums of projects, which give the sum of any span in constant time. None is a project to leave out."""
+    """Running sums of projects, which give the sum of any span in constant time. A None row is skipped."""
 
     def __init__(self, rows: Sequence[Money | None], *, is_partial: bool = False) -> None:
         self._all, self._is_partial = (0, len(rows)), is_partial
@@ -69,20 +71,20 @@ class Ledger:
             self._sums.append(sums)
 
     def verify(self, totals: Sequence[Total]) -> tuple[list[Check], list[Finding]]:
-        """Check each total against its nearest span. A wrong amount is also a finding."""
+        """Check each total against the span that matches it best. A wrong amount is also a finding."""
         checks, findings = [], []
         carried = 0  # A grand total may add up the subtotals as they are written.
         for total in totals:
             spans = [*([self._all] if total.may_cover_file else []), *sorted(set(total.spans))]
             spans = [(first, end) for first, end in spans if first < end]
-            for kind, found in self._compare(total, spans) if spans else ():
-                if kind is CheckKind.MONEY and found.error:
-                    if found.stated - found.read == carried and found.span[0] == spans[0][0]:
+            for kind, comparison in self._compare(total, spans) if spans else ():
+                if kind is CheckKind.MONEY and comparison.error:
+                    if comparison.stated - comparison.read == carried and comparison.span[0] == spans[0][0]:
                         continue
-                    carried += found.stated - found.read
-                    findings.append(self._mismatch(total, found))
-                source = total.source if found.column is None else replace(total.source, column=found.column)
-                checks.append(self._check(kind, source, found))
+                    carried += comparison.stated - comparison.read
+                    findings.append(self._mismatch(total, comparison))
+                source = total.source if comparison.column is None else replace(total.source, column=comparison.column)
+                checks.append(self._check(kind, source, comparison))
         return checks, findings
 
     def _compare(self, total: Total, spans: Sequence[Span]) -> Iterator[tuple[CheckKind, _Comparison]]:
@@ -91,13 +93,13 @@ class Ledger:
         for year, count in total.counts.items():
             yield CheckKind.COUNT, self._count(count, year, spans)
         if statement := total.statement:
-            found = [(CheckKind.COUNT, self._count(statement.count, None, spans))] if statement.count else []
-            found += [
+            comparisons = [(CheckKind.COUNT, self._count(statement.count, None, spans))] if statement.count else []
+            comparisons += [
                 (CheckKind.MONEY, self._amount(*stated, spans))
                 for stated in statement.amounts.items()
                 if stated[0] != total.money.amount
             ]
-            yield from (one for one in found if statement.is_binding or not one[1].error)
+            yield from (one for one in comparisons if statement.is_binding or not one[1].error)
 
     def _sum(self, key: int | str, span: Span) -> int:
         return self._sums[span[1]][key] - self._sums[span[0]][key]
@@ -106,74 +108,76 @@ class Ledger:
         return [key for key in self._sums[-1] if isinstance(key, int)]
 
     def _count(self, stated: int, year: int | None, spans: Sequence[Span]) -> _Comparison:
-        """Local plans count a project once for each year in which it has money."""
-        keys = [f"count {one}" for one in ([year] if year else self._years())]
+        """Compare a stated number of projects. Local plans count a project once for each year in which it has money."""
+        keys = [f"count {counted_year}" for counted_year in ([year] if year else self._years())]
         plain = [_Comparison(stated, self._sum("count", span), span) for span in spans]
         yearly = [
             _Comparison(stated, sum(self._sum(key, span) for key in keys), span, is_one_year=True) for span in spans
         ]
-        usual, other = (yearly, plain) if year else (plain, yearly)
-        return _nearest([*usual, *(one for one in other if not one.error)])
+        preferred, fallbacks = (yearly, plain) if year else (plain, yearly)
+        return _nearest([*preferred, *(comparison for comparison in fallbacks if not comparison.error)])
 
     def _amount(self, stated: int, tolerance: int, spans: Sequence[Span]) -> _Comparison:
-        """A sentence may give the total of a single year."""
-        whole = [_Comparison(stated, self._sum("total", span), span, tolerance) for span in spans]
+        """Compare an amount from a sentence, which may be the total of all years or of a single year."""
+        overall = [_Comparison(stated, self._sum("total", span), span, tolerance) for span in spans]
         yearly = (
-            _Comparison(stated, self._sum(y, span), span, tolerance, is_one_year=True)
+            _Comparison(stated, self._sum(year, span), span, tolerance, is_one_year=True)
             for span in spans
-            for y in self._years()
+            for year in self._years()
         )
-        return _nearest([*whole, *(one for one in yearly if not one.error)])
+        return _nearest([*overall, *(comparison for comparison in yearly if not comparison.error)])
 
     def _money(self, total: Total, span: Span) -> _Comparison:
         """Compare a row's total, or the first of its years that differs."""
-        money, slack = total.money, _rounding(total, span)
+        money, tolerance = total.money, _rounding(total, span)
         years = [
-            _Comparison(amount, self._sum(year, span), span, slack, len(money.years) > 1, total.year_columns.get(year))
+            _Comparison(
+                amount, self._sum(year, span), span, tolerance, len(money.years) > 1, total.year_columns.get(year)
+            )
             for year, amount in money.years.items()
             if amount is not None
         ]
         if money.total is None and len(years) == 1 and money.of_years == self._sum("total", span):
             return _Comparison(money.of_years, money.of_years, span)  # The sum of all years is in one year's column.
         if money.total is None:
-            read = sum(one.read for one in years)
-            whole = _Comparison(money.of_years, read, span, slack * len(years), read != self._sum("years", span))
+            read = sum(comparison.read for comparison in years)
+            overall = _Comparison(money.of_years, read, span, tolerance * len(years), read != self._sum("years", span))
         else:
-            whole, by_year = (
-                _Comparison(money.total, self._sum(key, span), span, slack, column=total.year_columns.get(None))
+            overall, by_year = (
+                _Comparison(money.total, self._sum(key, span), span, tolerance, column=total.year_columns.get(None))
                 for key in ("total", "years")
             )
-            if whole.error and by_year.error:
-                return whole
-            whole = _nearest([whole, by_year])
-        return next((one for one in years if one.error), whole)
+            if overall.error and by_year.error:
+                return overall
+            overall = _nearest([overall, by_year])
+        return next((comparison for comparison in years if comparison.error), overall)
 
-    def _check(self, kind: CheckKind, source: CellRef, found: _Comparison) -> Check:
+    def _check(self, kind: CheckKind, source: CellRef, comparison: _Comparison) -> Check:
         unit = SATANG_PER_BAHT if kind is CheckKind.MONEY else 1
         return Check(
             kind=kind,
             source=source,
-            stated=Decimal(found.stated) / unit,
-            read=Decimal(found.read) / unit,
-            tolerance=Decimal(found.tolerance) / unit,
+            stated=Decimal(comparison.stated) / unit,
+            read=Decimal(comparison.read) / unit,
+            tolerance=Decimal(comparison.tolerance) / unit,
             is_partial=self._is_partial
-            or found.is_one_year
-            or self._sum("count", found.span) < self._sums[-1]["count"],
+            or comparison.is_one_year
+            or self._sum("count", comparison.span) < self._sums[-1]["count"],
         )
 
-    def _mismatch(self, total: Total, found: _Comparison) -> Finding:
+    def _mismatch(self, total: Total, comparison: _Comparison) -> Finding:
         return Finding(
             code=Code.TOTAL_MISMATCH,
             at=Place(total.source.sheet, total.source.row or 1),
-            kind=Code.UNREADABLE if self._sum("unreadable", found.span) else None,
+            kind=Code.UNREADABLE if self._sum("unreadable", comparison.span) else None,
             text=total.text,
-            difference=found.stated - found.read,
-            computed=found.read,
+            difference=comparison.stated - comparison.read,
+            computed=comparison.read,
         )
 
 
 def _nearest(candidates: Sequence[_Comparison]) -> _Comparison:
-    return min(candidates, key=lambda one: one.error)
+    return min(candidates, key=lambda comparison: comparison.error)
 
 
 def _rounding(total: Total, span: Span) -> int:

@@ -35,21 +35,25 @@ def decide_scales(
     columns: Sequence[Column], rows: Sequence[Cells], declared: Declared | None, section: str, proposals: Proposals
 ) -> dict[int, int]:
     """Return each column's unit in baht. A heading takes precedence over a title or note."""
-    own = {one.at: (scale, proposals.heading_of(one)) for one in columns if (scale := _own_scale(one))}
-    common = next(iter(own.values()), None)
-    common = declared if declared and len(own) < len(columns) else common
-    others = {at: unit for at, unit in own.items() if common and unit[0] != common[0]}
-    shared = [one.at for one in columns if one.at not in others]
+    heading_units = {
+        column.at: (scale, proposals.heading_of(column)) for column in columns if (scale := _own_scale(column))
+    }
+    common = next(iter(heading_units.values()), None)
+    common = declared if declared and len(heading_units) < len(columns) else common
+    differing = {index: unit for index, unit in heading_units.items() if common and unit[0] != common[0]}
+    shared = [column.at for column in columns if column.at not in differing]
     scales = dict.fromkeys(shared, _decide(shared, rows, common, section, proposals)) if shared else {}
-    return scales | {at: _decide([at], rows, unit, letters(at) + section, proposals) for at, unit in others.items()}
+    return scales | {
+        index: _decide([index], rows, unit, letters(index) + section, proposals) for index, unit in differing.items()
+    }
 
 
 def confirm_units(totals: Sequence[Total], interpreter: Interpreter) -> None:
-    """An assumed unit is confirmed by a matching total that names its own, as in เป็นเงิน 60,000 บาท."""
+    """Confirm an assumed unit if a matching total states its own unit, as in เป็นเงิน 60,000 บาท."""
     stated = {total.source for total in totals if total.statement and total.statement.amounts}
-    checks = [one for one in interpreter.checks if one.kind is CheckKind.MONEY and one.source in stated]
-    failed = {one.source.sheet for one in checks if not one.agrees}
-    proofs = {one.source.sheet: one.source for one in checks if one.source.sheet not in failed}
+    checks = [check for check in interpreter.checks if check.kind is CheckKind.MONEY and check.source in stated]
+    failed = {check.source.sheet for check in checks if not check.agrees}
+    proofs = {check.source.sheet: check.source for check in checks if check.source.sheet not in failed}
     for choice in interpreter.result(Outcome(0)).choices if proofs else ():
         if choice.aspect is Aspect.MONEY_UNIT and choice.origin is Origin.ASSUMED and choice.sheet in proofs:
             interpreter.decide(replace(choice, origin=Origin.CHECKED, source=proofs[choice.sheet]))
@@ -62,33 +66,36 @@ def _own_scale(column: Column) -> int | None:
 def _decide(
     columns: Sequence[int], rows: Sequence[Cells], declared: Declared | None, subject: str, proposals: Proposals
 ) -> int:
-    """Ask if the unit makes the median amount implausible. Amounts with a unit of their own are no evidence."""
+    """Return the unit of some columns in baht, asking the user if it makes the median amount implausible.
+
+    Amounts that state their own unit are not used as evidence.
+    """
     scale, source = declared or (1, None)
     cells = [
-        (CellRef(row.at.sheet, row.at.row, at), row.values[at])
-        for at in columns
-        for row in islice((one for one in rows if at in one.values), SAMPLE_SIZE)
+        (CellRef(row.at.sheet, row.at.row, column), row.values[column])
+        for column in columns
+        for row in islice((candidate for candidate in rows if column in candidate.values), SAMPLE_SIZE)
     ]
-    numbers = [(number, at) for at, value in cells if (number := read_number(in_unit(value, scale))) and number > 0]
+    numbers = [(number, cell) for cell, value in cells if (number := read_number(in_unit(value, scale))) and number > 0]
     options = _SCALES if scale in _SCALES.values() else {**_SCALES, str(scale): scale}
     name = next(name for name, baht in options.items() if baht == scale)
     if not numbers:
-        source = source or next((at for at, _value in cells), None)
+        source = source or next((cell for cell, _value in cells), None)
         return options[proposals.decide(Aspect.MONEY_UNIT, name, source, subject=subject, options=options)]
-    typical = median_high(number for number, _at in numbers)
+    typical = median_high(number for number, _cell in numbers)
     baht = typical * scale
     # A small number below a heading in millions is what a list of large projects looks like.
     is_large = baht >= IMPOSSIBLE_BAHT or (scale > 1 and baht >= _UNUSUAL_BAHT and typical * SATANG_PER_BAHT >= SMALL)
     if not is_large and baht >= (SMALL // SATANG_PER_BAHT if declared else _LEAST_UNDECLARED):
         return options[proposals.decide(Aspect.MONEY_UNIT, name, source, subject=subject, options=options)]
-    value = proposals.ask(
+    answer = proposals.ask(
         "amounts_too_large" if is_large else "amounts_too_small",
         Aspect.MONEY_UNIT,
         "baht" if baht >= IMPOSSIBLE_BAHT else name,
-        source or next(at for number, at in numbers if number == typical),
+        source or next(cell for number, cell in numbers if number == typical),
         subject=subject,
         options=options,
         origin=Origin.FILE if declared else Origin.ASSUMED,
         text=format_trimmed(baht),
     )
-    return options[value]
+    return options[answer]

@@ -15,12 +15,12 @@ Activities = Sequence[Item[Activity]]
 
 def requested(activities: Activities, year: int | None = None) -> list[Money]:
     """Return the requested amounts of one year, or of all years."""
-    return [one for activity in activities for one in activity.body.money if _is_requested(one, year)]
+    return [amount for activity in activities for amount in activity.body.money if _is_requested(amount, year)]
 
 
 def total_of(activities: Activities, year: int | None = None) -> int:
     """Return the sum of the requested amounts."""
-    return sum(one.satang for one in requested(activities, year))
+    return sum(amount.satang for amount in requested(activities, year))
 
 
 def rounded(satang: Fraction, step: int) -> int:
@@ -31,27 +31,27 @@ def rounded(satang: Fraction, step: int) -> int:
 def apportion(total: int, weights: Sequence[int], step: int = 1) -> list[int]:
     """Split a multiple of `step` in proportion to the weights. The largest remainders get the steps left over."""
     weights = weights if any(weights) else [1] * len(weights)
-    steps, whole = total // step, sum(weights)
-    shares = [divmod(steps * weight, whole) for weight in weights]
+    steps, total_weight = total // step, sum(weights)
+    shares = [divmod(steps * weight, total_weight) for weight in weights]
     left_over = steps - sum(share for share, _remainder in shares)
-    raised = set(sorted(range(len(shares)), key=lambda at: -shares[at][1])[:left_over])
-    return [(share + (at in raised)) * step for at, (share, _remainder) in enumerate(shares)]
+    raised = set(sorted(range(len(shares)), key=lambda index: -shares[index][1])[:left_over])
+    return [(share + (index in raised)) * step for index, (share, _remainder) in enumerate(shares)]
 
 
 def with_totals(activities: Activities, totals: Mapping[int, int | None], step: int = 1) -> list[Item[Activity]]:
     """Scale the existing amounts of some years so that they add up to each year's total. None removes them."""
     shares = {
-        year: iter(apportion(total or 0, [one.satang for one in requested(activities, year)], step))
+        year: iter(apportion(total or 0, [amount.satang for amount in requested(activities, year)], step))
         for year, total in totals.items()
     }
     changed = []
     for activity in activities:
         money = []
-        for one in activity.body.money:
-            if one.stage is not Stage.ASKED or one.year not in totals:
-                money.append(one)
-            elif totals[one.year] is not None:
-                money.append(replace(one, satang=next(shares[one.year])))
+        for amount in activity.body.money:
+            if amount.stage is not Stage.ASKED or amount.year not in totals:
+                money.append(amount)
+            elif totals[amount.year] is not None:
+                money.append(replace(amount, satang=next(shares[amount.year])))
         changed.append(replace(activity, body=replace(activity.body, money=tuple(money))))
     return changed
 

@@ -19,24 +19,24 @@ if TYPE_CHECKING:
 
 
 class Saved(NamedTuple):
-    """The first and last log entry of a step, as `history.undo` takes them."""
+    """The range of change log entries that one step wrote, in the form that `history.undo` expects."""
 
     first: int
     last: int
 
 
 class Batch:
-    """A plan that is locked until the transaction ends. An office sees only the projects that it may change."""
+    """Edits a plan, which is locked until the transaction ends. An office sees only the projects that it may change."""
 
     def __init__(self, uow: UnitOfWork, plan_key: str) -> None:
         self._uow = uow
         self._document, self.share = writable_share(uow, plan_key, holds=True)
-        whole = content_of(uow.session, self._document)
-        self.content = self.share.to_choose_from(whole) if self.share else whole
+        full_content = content_of(uow.session, self._document)
+        self.content = self.share.to_choose_from(full_content) if self.share else full_content
 
     def write(self, items: Iterable[Item[Body]], label: Mapping[str, object] | None = None) -> Saved | None:
         """Add, change and move objects, with a label for the undo list. Return None if nothing differs."""
-        copy, before = WorkingCopy(self._uow, self._document, share=self.share), self._last_entry()
+        copy, previous_entry = WorkingCopy(self._uow, self._document, share=self.share), self._last_entry()
         for item in items:
             old = self.content.items.get(item.uid)
             if old is None:
@@ -47,16 +47,16 @@ class Batch:
                     copy.move(item.uid, item.parent)
         copy.save()
         last = self._last_entry()
-        if label and last > before:
+        if label and last > previous_entry:
             Log(self._uow.session, self._document.id).label(last, label)
-        return Saved(before + 1, last) if last > before else None
+        return Saved(previous_entry + 1, last) if last > previous_entry else None
 
     def remove(self, uid: str) -> Saved:
         """Remove an object with its parts."""
-        copy, before = WorkingCopy(self._uow, self._document, share=self.share), self._last_entry()
+        copy, previous_entry = WorkingCopy(self._uow, self._document, share=self.share), self._last_entry()
         copy.remove(uid)
         copy.save()
-        return Saved(before + 1, self._last_entry())
+        return Saved(previous_entry + 1, self._last_entry())
 
     def _last_entry(self) -> int:
         newest = select(func.max(ContentChange.id)).where(ContentChange.document_id == self._document.id)

@@ -1,4 +1,4 @@
-"""What the content of a plan comes to: its money by set, issue and source, and its totals for a list of files."""
+"""Sums a plan's money by project set, issue and source, and calculates the totals shown in lists of files."""
 
 from __future__ import annotations
 
@@ -30,17 +30,17 @@ _OF_A_YEAR: Final = "money."
 _STATED: Final = "total"
 _OWN_TOTAL: Final = '"stated_total":'
 SIGNS_OF_UNREAD: Final = (f'"field":"{_OF_A_YEAR}', f'"field":"{_STATED}"', _OWN_TOTAL)
-"""A canonical file that has none of these leaves no amount out."""
+"""If a canonical file contains none of these strings, its sums include every amount."""
 
 
 @dataclass(frozen=True, slots=True)
 class Totals:
-    """How many projects a content has, what they ask for, and in how many chapters something is written."""
+    """A plan's number of projects, its requested money and its number of chapters with text."""
 
     projects: int
     satang: int
     chapters: int
-    unread: int  # amounts that `satang` leaves out
+    unread: int  # the number of amounts that `satang` omits
 
 
 _known: Final = Cache[str, Totals](_MOST_KNOWN)
@@ -51,34 +51,34 @@ def _is_written(chapter: Mapping[str, Any]) -> bool:
 
 
 def totals_of(session: Session, file_id: int, sha256: str) -> Totals | None:
-    """Return the totals of a file of content, which is read once for its hash; None where it cannot be read."""
+    """Return the totals of a content file, cached by its hash, or None if the file cannot be read."""
     if (totals := _known.get(sha256)) is not None:
         return totals
     file = session.get(PlanFile, file_id)
     if file is None:
         return None
     try:
-        written = bytes_of(session, file)
+        file_bytes = bytes_of(session, file)
     except SealBroken:
         return None
-    objects = orjson.loads(written)["objects"]  # no objects are made of them: an agenda lists a hundred plans
+    objects = orjson.loads(file_bytes)["objects"]  # no objects are made of them: an agenda lists a hundred plans
     totals = Totals(
-        projects=sum(one["kind"] == Kind.PROJECT for one in objects),
+        projects=sum(entry["kind"] == Kind.PROJECT for entry in objects),
         satang=asked_in(objects).total(),
-        chapters=sum(_is_written(one["body"]) for one in objects if one["kind"] == Kind.SECTION),
-        unread=unread_in_file(written).total(),
+        chapters=sum(_is_written(entry["body"]) for entry in objects if entry["kind"] == Kind.SECTION),
+        unread=unread_in_file(file_bytes).total(),
     )
-    _known.put(hashlib.sha256(written).hexdigest(), totals)  # a draft may have changed since it was listed
+    _known.put(hashlib.sha256(file_bytes).hexdigest(), totals)  # a draft may have changed since it was listed
     return totals
 
 
 def asked_in(entries: Iterable[Mapping[str, Any]]) -> Counter[int]:
-    """Return the satang that objects ask for by year, as a canonical file has them."""
+    """Return the requested satang by year in the entries of a canonical file."""
     years: Counter[int] = Counter()
-    asked = str(Stage.ASKED)
-    for one in entries:
-        for amount in one["body"].get("money", ()):
-            if amount["stage"] == asked:
+    requested_stage = str(Stage.ASKED)
+    for entry in entries:
+        for amount in entry["body"].get("money", ()):
+            if amount["stage"] == requested_stage:
                 years[amount["year"]] += amount["satang"]
     return years
 
@@ -96,49 +96,57 @@ def unread_in_budget(content: Content, uid: str) -> int:
 
 
 def unread_amounts(content: Content, uid: str | None = None) -> int:
-    """Count the amounts of an object or the plan that are in no sum, because they are no numbers or have no year."""
+    """Count the amounts of an object or the plan that no sum includes, because they are unreadable or have no year."""
     return unread_by_project(content, uid).total()
 
 
 def unread_by_project(content: Content, uid: str | None = None) -> Counter[str]:
-    """Count them by project; a project's total only where it has no other."""
-    of_years: Counter[str] = Counter()
+    """Count by project the amounts that no sum includes. A stated total counts only if there is no other amount."""
+    yearly_counts: Counter[str] = Counter()
     items: Iterable[Item[Body]] = content.within(uid) if uid else content.every(Project)
-    stated = {one.uid for one in items if isinstance(one.body, Project) and one.body.stated_total}
-    for item in [one for one in content.within(uid) if one.body.typed] if uid else content.with_typed:
+    stated = {item.uid for item in items if isinstance(item.body, Project) and item.body.stated_total}
+    for item in [part for part in content.within(uid) if part.body.typed] if uid else content.with_typed:
         project = item.parent if isinstance(item.body, Activity) and item.parent else item.uid
-        of_years.update(project for one in item.body.typed if one.field.startswith(_OF_A_YEAR))
-        stated.update(project for one in item.body.typed if one.field == _STATED)
-    return of_years | Counter(one for one in stated if not any(content.money(one).values()))
+        yearly_counts.update(project for typed_value in item.body.typed if typed_value.field.startswith(_OF_A_YEAR))
+        stated.update(project for typed_value in item.body.typed if typed_value.field == _STATED)
+    return yearly_counts | Counter(
+        project_uid for project_uid in stated if not any(content.money(project_uid).values())
+    )
 
 
-def unread_in_file(written: bytes) -> Counter[str]:
-    """Count the same in a canonical file, which is read only where it may have any."""
-    return unread_by_project(from_file(written)) if may_have_unread(written) else Counter()
+def unread_in_file(file_bytes: bytes) -> Counter[str]:
+    """Return `unread_by_project` for a canonical file, which is parsed only if it may have such amounts."""
+    return unread_by_project(from_file(file_bytes)) if may_have_unread(file_bytes) else Counter()
 
 
-def may_have_unread(written: bytes) -> bool:
-    """Tell whether a canonical file, or a part of one, may have such an amount."""
-    if _OWN_TOTAL.encode() in written:
+def may_have_unread(file_bytes: bytes) -> bool:
+    """Return whether a canonical file, or a part of one, may have an amount that no sum includes."""
+    if _OWN_TOTAL.encode() in file_bytes:
         return True
-    return b'"typed":[' in written and any(sign.encode() in written for sign in SIGNS_OF_UNREAD)
+    return b'"typed":[' in file_bytes and any(marker.encode() in file_bytes for marker in SIGNS_OF_UNREAD)
 
 
 def money_by_set(content: Content) -> list[tuple[str | None, int]]:
-    """Return the satang of each set by its name, then under None that of the projects in none."""
-    loose = [sum(content.money(one.uid).values()) for one in content.parts(None, Project)]
-    sets = [(one.body.name, sum(content.money(one.uid).values())) for one in content.every(ProjectSet)]
-    return [*sets, *([(None, sum(loose))] if loose else [])]
+    """Return each project set's name and satang. The projects outside any set follow under the name None."""
+    ungrouped = [sum(content.money(project.uid).values()) for project in content.parts(None, Project)]
+    sets = [
+        (project_set.body.name, sum(content.money(project_set.uid).values()))
+        for project_set in content.every(ProjectSet)
+    ]
+    return [*sets, *([(None, sum(ungrouped))] if ungrouped else [])]
 
 
 def money_by_issues(content: Content, typed: Callable[[str], str]) -> list[tuple[str | None, int]]:
     """Return the satang by issue; a project that serves several counts once, under all their names together.
 
-    `typed` words a name that was only typed, and is no issue of the plan.
+    `typed` returns the label for a typed name that matches no issue of the plan.
     """
     sums: Counter[str] = Counter()
     for project in content.every(Project):
-        names = {typed(one) if isinstance(one, str) else label_of(content, one) for one in issues_of(content, project)}
+        names = {
+            typed(issue) if isinstance(issue, str) else label_of(content, issue)
+            for issue in issues_of(content, project)
+        }
         sums[" + ".join(sorted(names - {""}))] += sum(content.money(project.uid).values())
     positions = {issue.label: position for position, issue in enumerate(numbered_issues(content).values())}
     ordered = sorted(sums, key=lambda name: (not name, positions.get(name, len(positions))))
@@ -146,9 +154,9 @@ def money_by_issues(content: Content, typed: Callable[[str], str]) -> list[tuple
 
 
 def money_by_source(content: Content) -> list[tuple[str | None, int]]:
-    """Return the satang by whom they are asked of, the most first; under None those that name nobody."""
+    """Return the requested satang by funding source, the largest first. Amounts without a source come last, as None."""
     sums: Counter[str] = Counter()
-    for amount in (one for activity in content.every(Activity) for one in activity.body.money):
+    for amount in (money for activity in content.every(Activity) for money in activity.body.money):
         if amount.stage is Stage.ASKED:
             sums[amount.source.strip()] += amount.satang
-    return [(name or None, satang) for name, satang in sorted(sums.most_common(), key=lambda one: not one[0])]
+    return [(name or None, satang) for name, satang in sorted(sums.most_common(), key=lambda pair: not pair[0])]
