@@ -15,7 +15,8 @@ class ContentObject(Base):
     """One object of the working copy of a plan."""
 
     __tablename__ = "content_object"
-    __table_args__ = (Index("ix_content_object_standing", "document_id", "unseen", "revision"),)  # whether it changed
+    # The index is used to check whether a working copy has changed.
+    __table_args__ = (Index("ix_content_object_standing", "document_id", "unseen", "revision"),)
 
     document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), primary_key=True)
     uid: Mapped[Txt] = mapped_column(primary_key=True)

@@ -49,7 +49,8 @@ def with_money(
     source = line.text(SOURCE) or str(outcome.before.get(SOURCE) or "")
     expense = next((request.expense for request in requests), "")
     for year, value in line.of_years(MONEY).items():
-        cell_name, year_requests = f"{MONEY}.{year}", [request for request in requests if request.year == year]
+        cell_name = f"{MONEY}.{year}"
+        year_requests = [request for request in requests if request.year == year]
         project = replace(
             project, typed=outcome.keep_typed(project.typed, cell_name, _unreadable(value, cell_name, outcome))
         )

@@ -39,7 +39,8 @@ _LONGEST_CELL: Final = 32_000
 
 def project_cells(content: Content, project: Item[Project]) -> dict[str, Value]:
     """Return the cells of a project's row. Several names in one cell are separated by line breaks."""
-    body, parent = project.body, content.above(project)
+    body = project.body
+    parent = content.above(project)
     links = {
         str(kind): "\n".join(_link_name(content, link) for link in body.links if link.kind is kind) for kind in _LINKED
     }
@@ -105,11 +106,11 @@ class ProjectLines:
         The same name in another place is a different project. If no place matches, a project matches when it or the row
         has no place.
         """
-        place, spellings = line.text("place"), self._spellings(line)
+        place = line.text("place")
+        spellings = self._spellings(line)
         candidates = [(project, _place_key(project)) for project in self._named[key_of(line.text("name"))]]
-        return [one for one, its in candidates if its in spellings] or [
-            one for one, its in candidates if not (its and place)
-        ]
+        in_same_place = [project for project, place_key in candidates if place_key in spellings]
+        return in_same_place or [project for project, place_key in candidates if not (place_key and place)]
 
     def namesakes(self, line: Line) -> list[Item[Project]]:
         """Return the projects with a row's name in any place, unless a different office leads them."""
@@ -132,34 +133,38 @@ class ProjectLines:
 
         Without a place, a similar name counts only together with the same money.
         """
-        money, name = asked_by_year(line.of_years(MONEY)), line.text("name")
-        for place in sorted(its for its in self._spellings(line) if its in self._alike):
-            bits, near = bits_of(triples_of(name)), chain(self._alike.get((place, money), ()), self._alike[place])
-            free = islice((traits for traits in near if traits[0].uid not in excluded_uids), _MOST_RANKED)
-            there = {
-                one.uid: (len(money & its) > 1, (bits & its_bits).bit_count(), its == money, one)
-                for one, area, its, its_bits in free
-                if place or area == line.area
-            }.values()
-            for shares_years, _alike, is_equal, one in nlargest(_MOST_COMPARED, there, key=itemgetter(0, 1, 2)):
-                old = one.body.name
-                is_supported = (
-                    (is_equal or not name_other_villages(old, name)) if place or line.area else is_equal and bool(money)
-                )
-                may_be = shares_years or (is_supported and may_be_renamed(old, name))
-                if may_be and "unit" not in self.outcome(line, one).changed:
-                    yield one
+        money = asked_by_year(line.of_years(MONEY))
+        name = line.text("name")
+        for place in sorted(spelling for spelling in self._spellings(line) if spelling in self._alike):
+            name_bits = bits_of(triples_of(name))
+            nearby = chain(self._alike.get((place, money), ()), self._alike[place])
+            candidates = islice((traits for traits in nearby if traits[0].uid not in excluded_uids), _MOST_RANKED)
+            scores: dict[str, tuple[bool, int, bool, Item[Project]]] = {}
+            for project, area, project_money, project_bits in candidates:
+                if place or area == line.area:
+                    shares_years = len(money & project_money) > 1
+                    similarity = (name_bits & project_bits).bit_count()
+                    scores[project.uid] = (shares_years, similarity, project_money == money, project)
+            best_scores = nlargest(_MOST_COMPARED, scores.values(), key=itemgetter(0, 1, 2))
+            for shares_years, _similarity, has_same_money, project in best_scores:
+                old_name = project.body.name
+                if place or line.area:
+                    is_supported = has_same_money or not name_other_villages(old_name, name)
+                else:
+                    is_supported = has_same_money and bool(money)
+                is_plausible = shares_years or (is_supported and may_be_renamed(old_name, name))
+                if is_plausible and "unit" not in self.outcome(line, project).changed:
+                    yield project
 
     @cached_property
     def _alike(self) -> dict[Hashable, list[_Traits]]:
         """The traits of the plan's projects, indexed both by place and by the pair of place and yearly amounts."""
         index: dict[Hashable, list[_Traits]] = {}
         for project in self._content.every(Project):
-            area, money = (
-                next((location.area for location in project.body.places), None),
-                asked_by_year(self._content.money(project.uid)),
-            )
-            place, traits = _place_key(project), (project, area, money, bits_of(triples_of(project.body.name)))
+            area = next((location.area for location in project.body.places), None)
+            money = asked_by_year(self._content.money(project.uid))
+            place = _place_key(project)
+            traits = (project, area, money, bits_of(triples_of(project.body.name)))
             for key in (place, (place, money)):
                 index.setdefault(key, []).append(traits)
         return index
@@ -172,7 +177,8 @@ class ProjectLines:
         """Return the changes that a row makes to an existing project, or the new project that it creates."""
         project = known or Item(uid=new_uid(), body=Project())
         outcome = Outcome(project.uid, project_cells(self._content, known) if known else {})
-        body, parent = project.body, project.parent
+        body = project.body
+        parent = project.parent
         if (set_name := line.text("set")) and key_of(set_name) != key_of(str(outcome.before.get("set") or "")):
             project_set = self._sets.setdefault(key_of(set_name), Item(uid=new_uid(), body=ProjectSet(name=set_name)))
             parent = project_set.uid
@@ -214,10 +220,8 @@ class ProjectLines:
                 if kind is not Kind.INDICATOR and kind not in self.lacking:
                     outcome.doubts[kind] = (Doubt.KEPT_AS_TYPED, "")
                 return existing or Link(kind=kind, typed=typed)
-            same_link, guess = (
-                next((one for one in old_links if one.uid == target.uid), None),
-                Guess(kind, typed, target.uid, target.body.name),
-            )
+            same_link = next((link for link in old_links if link.uid == target.uid), None)
+            guess = Guess(kind, typed, target.uid, target.body.name)
             if is_guessed and same_link is None and not outcome.accepts(guess, self._confirmed):
                 return existing or Link(kind=kind, typed=typed)
             return same_link or Link(
@@ -228,17 +232,15 @@ class ProjectLines:
             line,
             kind,
             old_links,
-            lambda one: (_link_name(self._content, one), one.typed),
+            lambda link: (_link_name(self._content, link), link.typed),
             resolve_link,
             outcome=outcome,
         )
-        others = [one for one in body.links if one not in old_links]
-        served = {one.uid for one in others if one.uid}
-        return (
-            body
-            if links == old_links
-            else replace(body, links=(*others, *(one for one in links if one.uid not in served)))
-        )
+        other_links = [link for link in body.links if link not in old_links]
+        linked_uids = {link.uid for link in other_links if link.uid}
+        if links == old_links:
+            return body
+        return replace(body, links=(*other_links, *(link for link in links if link.uid not in linked_uids)))
 
     def _led(self, line: Line, body: B, outcome: Outcome) -> B:
         old_leads: list[Party] = [party for party in body.parties if party.part is Part.LEADS]
@@ -253,11 +255,9 @@ class ProjectLines:
         leads: list[Party] = _listed(
             line, "unit", old_leads, lambda lead: (_party_name(lead),), resolve_party, outcome=outcome
         )
-        return (
-            body
-            if leads == old_leads
-            else replace(body, parties=(*leads, *(one for one in body.parties if one not in old_leads)))
-        )
+        if leads == old_leads:
+            return body
+        return replace(body, parties=(*leads, *(party for party in body.parties if party not in old_leads)))
 
     def _placed(self, line: Line, body: B, outcome: Outcome) -> B:
         def resolve_place(typed: str, existing: Place | None) -> Place:
@@ -305,7 +305,8 @@ def _with_point(line: Line, body: Project, outcome: Outcome) -> Project:
     """Return the project with the row's coordinates set on its first place."""
     if not line.text(POINT):
         return body
-    first_place, point = next(iter(body.places), Place()), read_point(line.text(POINT))
+    first_place = next(iter(body.places), Place())
+    point = read_point(line.text(POINT))
     outcome.before = {**outcome.before, POINT: point_words(first_place)}
     if point is None:
         outcome.doubts[POINT] = (Doubt.NO_POINT, "")

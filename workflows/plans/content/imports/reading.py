@@ -142,8 +142,11 @@ def _projects(file: Opened, frame: Frame, members: Collection[str], column_field
     continuation_cells: defaultdict[Place | None, list[tuple[str, Value]]] = defaultdict(list)
     for finding in (finding for finding in project_list.findings if finding.code is Code.JOINED):
         continuation_cells[finding.other] += unreadable_cells[finding.at].items()
-    lines, has_year = [], any(frame.fiscal_year in line.money for line in project_list.lines)
-    year_cell, skipped_rows, dated_rows = f"{MONEY}.{frame.fiscal_year}", list[Place](), set[Place]()
+    lines = []
+    has_year = any(frame.fiscal_year in line.money for line in project_list.lines)
+    year_cell = f"{MONEY}.{frame.fiscal_year}"
+    skipped_rows = list[Place]()
+    dated_rows = set[Place]()
     for line in project_list.lines:
         cells: dict[str, Value] = {name: getattr(line, name) for name in _TEXTS}
         cells |= line.more
@@ -186,7 +189,8 @@ def _for_one_year(cells: dict[str, Value], year: int, *, has_column: bool) -> di
 
     From a list of several years only that year is taken. An amount without a year counts for that year.
     """
-    year_cell, yearly_cells = f"{MONEY}.{year}", {name for name in cells if name.startswith(f"{MONEY}.")}
+    year_cell = f"{MONEY}.{year}"
+    yearly_cells = {name for name in cells if name.startswith(f"{MONEY}.")}
     if has_column and yearly_cells - {year_cell}:
         return {name: value for name, value in cells.items() if name == year_cell or name not in {TOTAL, *yearly_cells}}
     return cells if yearly_cells or cells[TOTAL] is None else cells | {year_cell: cells[TOTAL], TOTAL: None}
@@ -196,7 +200,9 @@ def _with_further(amount: Value, text: str) -> Value:
     """Return a project's cell with a continuation row's amount appended as text, if rounding would lose digits."""
     if not would_be_cut(text) or (isinstance(amount, int) and amount >= SMALL):
         return amount
-    return f"{to_baht(amount) if isinstance(amount, int) else amount} + {text}" if amount else text
+    if not amount:
+        return text
+    return f"{to_baht(amount) if isinstance(amount, int) else amount} + {text}"
 
 
 def _indicators(file: Opened, frame: Frame, members: Collection[str], column_fields: Said, choices: Choices) -> Listed:
@@ -217,7 +223,8 @@ def _indicators(file: Opened, frame: Frame, members: Collection[str], column_fie
         lines.append(
             Line(kind=ListKind.INDICATORS, at=line.at, cells=cells, area=line.area, provisional=line.provisional)
         )
-    findings = [one for one in indicator_list.findings if one.code is not Code.AREA_GUESSED]  # its cell tells it
+    # A guessed area is reported at its cell instead.
+    findings = [finding for finding in indicator_list.findings if finding.code is not Code.AREA_GUESSED]
     return Listed(lines, findings, interpretation=indicator_list.interpretation)
 
 

@@ -14,7 +14,9 @@ from workflows.plans.content.imports.lines import MONEY, TOTAL, Line, Value, com
 from workflows.plans.content.objects.codec import dumps
 from workflows.plans.content.objects.merging import years_conflict
 
-_ROW, _NAME, _VALUE = 12, 4, 6
+_ROW = 12
+_NAME = 4
+_VALUE = 6
 _CELL: Final = _NAME + _VALUE
 
 
@@ -62,9 +64,8 @@ def conflicting_years(line: Line, plan_cells: Mapping[str, Value]) -> dict[str, 
     """Return the row's amounts for all years if they cannot be merged with the plan's year by year."""
     exported_hashes = _cell_marks(line.stamp)
     years = (name for name in (*line.cells, *plan_cells) if name.startswith(f"{MONEY}."))
-    names = [
-        name for name in years if name in line.cells or _mark(name, _NAME) not in exported_hashes
-    ]  # not deleted columns
+    # Ignore the years whose columns were deleted from the workbook.
+    names = [name for name in years if name in line.cells or _mark(name, _NAME) not in exported_hashes]
     base = {name: exported_hashes.get(_mark(name, _NAME)) for name in names}
     file_hashes, plan_hashes = (
         {name: _mark(text, _VALUE) for name in names if (text := compared(side.get(name)))}

@@ -51,7 +51,8 @@ from workflows.plans.content.objects.name_matching import is_of_the_plan
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.project_reader.headings import POINT
 
-_UID, _STAMP = "uid", "stamp"
+_UID = "uid"
+_STAMP = "stamp"
 _OURS: Final = {REMOVE: "ลบออกจากแผน (พิมพ์ ลบ)", _UID: "รหัสในระบบ (ห้ามแก้ไข)", _STAMP: "รุ่นของแถว (ห้ามแก้ไข)"}
 _SHEETS: Final = {ListKind.PROJECTS: "โครงการ", ListKind.INDICATORS: "ตัวชี้วัด", ListKind.ACTIVITIES: "กิจกรรม"}
 _CHOICES: Final = "รายการให้เลือก"
@@ -168,7 +169,8 @@ def returned_tables(rejected_rows: Sequence[tuple[Line, str]], *, heading: str) 
         columns = _columns(kind, {name for line, _reasons in rows_of_kind for name in line.cells})
         stamped_rows = (({**line.cells, _UID: line.uid, _STAMP: line.stamp}, reasons) for line, reasons in rows_of_kind)
         rows = [[reasons, *(_written(cells.get(name)) for name in columns)] for cells, reasons in stamped_rows]
-        tables += [Table(_SHEETS[kind], [heading, *columns.values()], rows)] if rows else []
+        if rows:
+            tables.append(Table(_SHEETS[kind], [heading, *columns.values()], rows))
     return tables
 
 

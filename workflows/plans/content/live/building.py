@@ -78,7 +78,9 @@ def number_table(labels: Sequence[str], group: str, columns: Sequence[str], rows
 
 def period_text(period: str) -> str:
     """Return "2565", "ไตรมาส 4/2565", "ธ.ค. 2565" or "5 ธ.ค. 2565"."""
-    year, part, day = to_buddhist_year(int(period[:4])), period[5:7], period[8:]
+    year = to_buddhist_year(int(period[:4]))
+    part = period[5:7]
+    day = period[8:]
     if part.isdecimal():
         return f"{day.lstrip('0')} {SHORT_MONTHS[int(part) - 1]} {year}".strip()
     return f"ไตรมาส {part[1]}/{year}" if part else str(year)

@@ -63,7 +63,15 @@ def data_result(dataset: Dataset, unit: str, live: Live) -> Result:
     if last_period not in periods:
         return UNAVAILABLE
     visible_values = {(value.series, value.period): value for value in values if value.period in periods}
-    selection = _Selection(live.query, unit, dataset.description.unit, main, series, periods, visible_values)
+    selection = _Selection(
+        query=live.query,
+        home=unit,
+        unit=dataset.description.unit,
+        main=main,
+        series=series,
+        periods=periods,
+        values=visible_values,
+    )
     caption = f"{dataset.description.title} {selection.scope()} {span_text(periods, main.period_kind)}"
     sources = [value.source.name for value in visible_values.values()]
     if calculation:  # Each figure lists the sources of all its inputs.
@@ -78,9 +86,11 @@ def data_result(dataset: Dataset, unit: str, live: Live) -> Result:
 
 def _latest(values: Sequence[PublicValue], main: ReleasedSeries) -> str:
     """Prefer the latest period in which the main series and another one can be compared."""
-    known = [one for one in values if one.number is not None or one.status == HIDDEN]
-    own, others = ({one.period for one in known if (one.series is main) == wanted} for wanted in (True, False))
-    return max(own & others or own or others, default="")
+    reported = [value for value in values if value.number is not None or value.status == HIDDEN]
+    main_periods = {value.period for value in reported if value.series is main}
+    other_periods = {value.period for value in reported if value.series is not main}
+    shared_periods = main_periods & other_periods
+    return max(shared_periods or main_periods or other_periods, default="")
 
 
 @dataclass(frozen=True, slots=True)
@@ -88,7 +98,7 @@ class _Selection:
     """The series, periods and values that one live block draws."""
 
     query: str
-    home: str
+    home: str  # the code of the plan's province or cluster
     unit: str  # the unit of measurement
     main: ReleasedSeries
     series: Sequence[ReleasedSeries]
@@ -125,8 +135,10 @@ class _Selection:
         if view == View.LINE:
             lines = (Line(self._label(series), tuple(self._points(series))) for series in self.series)
             return LineChart(title, tuple(lines), self.unit, self._breaks())
-        latest = [(one, *self._value(one, self.periods[-1])) for one in self.series]
-        areas = [Area(it.area, self._label(it), number, self._stands_out(it), note) for it, number, note in latest]
+        areas: list[Area] = []
+        for series in self.series:
+            number, note = self._value(series, self.periods[-1])
+            areas.append(Area(series.area, self._label(series), number, self._stands_out(series), note))
         if view == View.MAP:
             return AreaMap(title, tuple(areas), self.unit, self.home if self.query == "districts" else "")
         if self.query == "districts":
@@ -142,7 +154,8 @@ class _Selection:
 
     def _breaks(self) -> tuple[Break, ...]:
         kind = self.main.period_kind
-        start, end = first_day(self.periods[0], kind), last_day(self.periods[-1], kind)
+        start = first_day(self.periods[0], kind)
+        end = last_day(self.periods[-1], kind)
         breaks = {(dt.date.fromisoformat(day), cause) for series in self.series for day, cause in series.breaks.items()}
         return tuple(Break(day, _BREAKS[cause]) for day, cause in sorted(breaks) if start < day <= end)
 
@@ -162,4 +175,6 @@ class _Selection:
 
     def _text(self, series: ReleasedSeries, period: str) -> str:
         number, note = self._value(series, period)
-        return note if number is None else format_trimmed(number) + (f" ({note})" if note else "")
+        if number is None:
+            return note
+        return format_trimmed(number) + (f" ({note})" if note else "")

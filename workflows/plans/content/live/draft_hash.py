@@ -36,6 +36,8 @@ def refresh_draft(session: Session, file: PlanFile, now: dt.datetime) -> None:
         return
     file_bytes = bytes_of(session, file)
     if (sha256 := hashlib.sha256(file_bytes).hexdigest()) != file.sha256:
-        file.sha256, file.size, file.copied = sha256, len(file_bytes), False
+        file.sha256 = sha256
+        file.size = len(file_bytes)
+        file.copied = False
         session.flush()
         files_changed(session, session.get_one(Edition, file.edition_id), now=now)

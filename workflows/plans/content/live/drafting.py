@@ -39,7 +39,8 @@ class Drafted(NamedTuple):
 def draft_data_chapter(uow: UnitOfWork, plan_key: str) -> Drafted:
     """Add live blocks for up to `MAX_MEASURES` measures that the plan does not show yet, released ones first."""
     with writing(uow, plan_key) as copy:
-        session, unit = uow.session, copy.frame.unit
+        session = uow.session
+        unit = copy.frame.unit
         measures = list_measures(session, not_shown(copy.content()), limit=MAX_MEASURES + 1)
         cited = cited_measures(session, unit, [measure.id for measure in measures])
         blocks: dict[str, list[Block]] = {"profile": [], "comparison": []}
@@ -112,7 +113,8 @@ def _append(copy: WorkingCopy, blocks: Mapping[str, Sequence[Block]]) -> dict[st
 def _chapter(copy: WorkingCopy, content: Content, number: str) -> Item[Section]:
     """Find a standard chapter by its title or its original id, or else add it."""
     title = rows_for("chapters.csv", copy.frame, level=copy.frame.level, number=number)[0]["title"]
-    uid, parent_number = uid_of(copy.frame.plan, number), number.rpartition(".")[0]
+    uid = uid_of(copy.frame.plan, number)
+    parent_number = number.rpartition(".")[0]
     if matches := [chapter for chapter in content.every(Section) if title in chapter.body.name or chapter.uid == uid]:
         return min(matches, key=lambda chapter: (title not in chapter.body.name, len(chapter.body.name)))
     new_chapter = Item(

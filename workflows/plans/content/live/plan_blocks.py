@@ -81,9 +81,11 @@ def plan_result(content: Content, live: Live) -> Result:
     """Run a query on all projects, or on those of its `issue`."""
     if has_lost_issue(content, live):
         return UNAVAILABLE
-    issue, frame = parameter(live, "issue"), content.frame
+    issue = parameter(live, "issue")
+    frame = content.frame
     projects = [project for project in content.every(Project) if not issue or issue in issue_ids_of(content, project)]
-    groups, heading = _groups(content, projects, live.query), _HEADINGS.get(live.query, "")
+    groups = _groups(content, projects, live.query)
+    heading = _HEADINGS.get(live.query, "")
     total = _sum(_TOTAL, groups)
     years = sorted({*frame.years, *total.money})
     subject = f"งบประมาณที่เสนอขอ จำแนกตาม{heading}" if heading else "บัญชีโครงการและงบประมาณ"
@@ -105,7 +107,8 @@ def plan_result(content: Content, live: Live) -> Result:
 
 def _money(content: Content, project: Item[Project]) -> Counter[int]:
     """Return a project's satang by year, or its stated total if it has no yearly amounts."""
-    money, stated = content.money(project.uid), project.body.stated_total
+    money = content.money(project.uid)
+    stated = project.body.stated_total
     return Counter({_UNDATED: stated} if stated and not any(money.values()) else money)
 
 
@@ -128,7 +131,10 @@ def _notes(content: Content, projects: Sequence[Item[Project]], total: Counter[i
 
 def _groups(content: Content, projects: Sequence[Item[Project]], query: str) -> list[_Group]:
     if query == "projects":
-        return [_Group(one.body.name, "", _money(content, one), {one.uid}) for one in projects]
+        return [
+            _Group(label=project.body.name, money=_money(content, project), projects={project.uid})
+            for project in projects
+        ]
     if query == "money_by_year":
         return _years(content, projects)
     groups: defaultdict[str, _Group] = defaultdict(_Group)
@@ -137,7 +143,8 @@ def _groups(content: Content, projects: Sequence[Item[Project]], query: str) -> 
             fallback_label = ("หลาย" if names else "ไม่ระบุ") + _HEADINGS[query]
             key, label = names.popitem() if len(names) == 1 else (fallback_label, fallback_label)
             group = groups[key]
-            group.label, group.area = group.label or label, key if f"TH-{key[:PROVINCE]}" == content.frame.unit else ""
+            group.label = group.label or label
+            group.area = key if f"TH-{key[:PROVINCE]}" == content.frame.unit else ""
             group.projects.add(project.uid)
             group.money.update(money)
     order = sorted(groups, key=lambda key: (content.places.get(key, len(content.items)), -groups[key].baht))
@@ -166,7 +173,8 @@ def _years(content: Content, projects: Sequence[Item[Project]]) -> list[_Group]:
     for project in projects:
         for year, satang in _money(content, project).items():
             groups[year].money[year] += satang
-            groups[year].projects.update([project.uid] if satang else [])
+            if satang:
+                groups[year].projects.add(project.uid)
     return [_sum(_year_text(year, "พ.ศ. "), [groups[year]]) for year in sorted(groups)]
 
 

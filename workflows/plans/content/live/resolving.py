@@ -42,7 +42,8 @@ def measure_of(live: Live | None) -> int:
 
 def resolve(session: Session, content: Content, blocks: Iterable[Block]) -> tuple[Block, ...]:
     """Return blocks of a working copy with their live results filled in, as sealing would store them."""
-    blocks, unit = tuple(blocks), content.frame.unit
+    blocks = tuple(blocks)
+    unit = content.frame.unit
     cited = cited_measures(session, unit, {measure_of(block.live) for block in blocks})
     return tuple(
         _resolved(session, unit, block, cited.get(measure_of(block.live)), lambda: content) for block in blocks

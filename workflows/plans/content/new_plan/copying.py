@@ -155,7 +155,8 @@ def detached(source: Content, uid: str) -> list[Item[Body]]:
     requests are dropped.
     """
     items = source.within(uid)
-    copied_uids, copies = {item.uid for item in items}, []
+    copied_uids = {item.uid for item in items}
+    copies = []
     for item in items:
         links = tuple(
             replace(link, uid=linked.uid if linked.uid in copied_uids else None, typed=linked.body.name)

@@ -136,7 +136,8 @@ def checked(body: B) -> B:
 def _without_result(block: Block) -> Block:
     if block.live is None:
         return block
-    caption, live = "" if block.live.automatic_caption else block.caption, replace(block.live, automatic_caption=False)
+    caption = "" if block.live.automatic_caption else block.caption
+    live = replace(block.live, automatic_caption=False)
     return replace(block, live=live, caption=caption, source="", table=None, chart="")
 
 
@@ -179,7 +180,8 @@ def _usual(kind: Any) -> list[tuple[str, object]]:
 @cache
 def _reader(hint: Any) -> _Reader:
     """Return the function that converts parsed JSON to the type of a type hint."""
-    origin, inner = get_origin(hint), get_args(hint)
+    origin = get_origin(hint)
+    inner = get_args(hint)
     if origin in (Union, UnionType):
         read_value = _reader(inner[0])
         return lambda value: None if value is None else read_value(value)
@@ -191,8 +193,14 @@ def _reader(hint: Any) -> _Reader:
         return partial(_row, _record(hint)) if hint is Row else _record(hint)
     if issubclass(hint, StrEnum):
         members = {str(member): member for member in hint}
-        return lambda value: (isinstance(value, str) and members.get(value)) or _from_text(hint, value)
-    return _text if hint is str else partial(_of, bool) if hint is bool else partial(_from_text, hint)
+        return partial(_read_enum, hint, members)
+    scalar_readers: dict[type, _Reader] = {str: _text, bool: partial(_of, bool)}
+    return scalar_readers.get(hint) or partial(_from_text, hint)
+
+
+def _read_enum(kind: Any, members: Mapping[str, object], value: object) -> object:
+    member = members.get(value) if isinstance(value, str) else None
+    return member or _from_text(kind, value)
 
 
 def _record(kind: Any) -> _Reader:
@@ -206,8 +214,11 @@ def _record(kind: Any) -> _Reader:
         data: Mapping[str, object] = value if isinstance(value, dict) else _of(dict, value)
         if not required_fields <= data.keys() <= known_fields:
             name = min(map(str, (data.keys() - known_fields) | (required_fields - data.keys())))
-            raise _Unfit(*(("a value", "none") if name in required_fields else ("no such field", "one")), name)
-        arguments, name = {}, ""
+            if name in required_fields:
+                raise _Unfit("a value", "none", name)
+            raise _Unfit("no such field", "one", name)
+        arguments = {}
+        name = ""
         try:
             for name, field_value in data.items():
                 arguments[name] = readers[name](field_value)
@@ -236,10 +247,11 @@ def _cell_block(value: object) -> object:
 
 
 def _several(read_element: _Reader, value: object) -> tuple[object, ...]:
-    raw_elements, elements = _of(list, value), []
+    raw_elements = _of(list, value)
+    elements = []
     try:
         for raw_element in raw_elements:
-            elements.append(read_element(raw_element))  # noqa: PERF401 - how far it came names the one that is unfit
+            elements.append(read_element(raw_element))  # noqa: PERF401 - the length so far locates an invalid element
     except _Unfit as error:
         error.way.append(str(len(elements)))
         raise

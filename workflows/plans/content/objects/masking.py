@@ -56,4 +56,7 @@ def _joined_runs(runs: Sequence[Run]) -> Iterator[Run]:
     for _is_footnote, group in groupby(runs, key=lambda run: bool(run.footnote)):
         parts = list(group)
         text = "".join(run.text for run in parts)
-        yield from [Run(text=text)] if PUBLIC_OUTPUT.kinds_in(text) else parts
+        if PUBLIC_OUTPUT.kinds_in(text):
+            yield Run(text=text)
+        else:
+            yield from parts

@@ -48,7 +48,9 @@ def merge(
     merged: dict[str, T] = {}
     clashes: list[Clash[T]] = []
     for key in dict.fromkeys((*theirs, *yours)):
-        base_value, your_value, value = base.get(key), yours.get(key), theirs.get(key)
+        base_value = base.get(key)
+        your_value = yours.get(key)
+        value = theirs.get(key)
         if your_value not in (base_value, value):
             clash = Clash(key, your_value, value)
             if value == base_value or clash.is_chosen("yours", chosen):

@@ -90,7 +90,8 @@ class Surroundings:
         """Return the code of the only office that matches a name, which may be that of one of its divisions."""
         office_codes = set()
         for code, offices in self._offices.items():
-            province_name, parsed = provinces()[code].name_th, read_office(typed, code)
+            province_name = provinces()[code].name_th
+            parsed = read_office(typed, code)
             parent_office = offices.get(same_name(parsed.name, province=province_name)) if parsed.part else None
             office_codes.add(offices.get(same_name(typed, province=province_name), parent_office))
         office_codes.discard(None)

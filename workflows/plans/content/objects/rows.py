@@ -186,9 +186,14 @@ def cut_up(file: bytes) -> tuple[Frame, dict[str, Cut]]:
     head, *chunks = file.split(_ENTRY)
     if chunks:
         chunks[-1] = chunks[-1].rpartition(b"]")[0] + b","
-    ends = orjson.loads(b"[{%b]" % b",{".join(one[one.rindex(b'"kind":') : -1] for one in chunks)) if chunks else ()
-    cuts = {end["uid"]: Cut(end["uid"], end["kind"], end["parent"], one) for end, one in zip(ends, chunks, strict=True)}
-    return read(Frame, orjson.loads(head.rpartition(b',"objects":')[0] + b"}")["frame"]), cuts
+    # Keys are sorted, so each chunk ends with the kind, parent and uid.
+    tails = (chunk[chunk.rindex(b'"kind":') : -1] for chunk in chunks)
+    nodes = orjson.loads(b"[{%b]" % b",{".join(tails)) if chunks else ()
+    entries = {
+        node["uid"]: Cut(node["uid"], node["kind"], node["parent"], chunk)
+        for node, chunk in zip(nodes, chunks, strict=True)
+    }
+    return read(Frame, orjson.loads(head.rpartition(b',"objects":')[0] + b"}")["frame"]), entries
 
 
 def from_file(file: bytes) -> Content:
@@ -216,7 +221,8 @@ def item_in(entry: Mapping[str, Any]) -> Item[Body]:
 def _read_lately(file: bytes) -> Content:
     """Read a file, and reuse the objects and project checks that it shares with the plan's previously read file."""
     data = orjson.loads(file)
-    frame, entries = read(Frame, data["frame"]), data["objects"]
+    frame = read(Frame, data["frame"])
+    entries = data["objects"]
     previous, previous_items = _previous.get(frame) or (None, {})
     items = {}
     for entry in entries:

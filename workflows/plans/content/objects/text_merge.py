@@ -44,7 +44,9 @@ def merge_text(
     base: Sequence[Block], yours: Sequence[Block], theirs: Sequence[Block], chosen: Collection[str] = ()
 ) -> MergedText:
     """Apply your changes since `base` to their chapter. `chosen` holds the answers to earlier conflicts."""
-    base_blocks, your_blocks, their_blocks = by_id(base), by_id(yours), by_id(theirs)
+    base_blocks = by_id(base)
+    your_blocks = by_id(yours)
+    their_blocks = by_id(theirs)
     merged = merge(base_blocks, your_blocks, their_blocks, chosen)
     contested = {clash.key: _merge_block(base_blocks.get(clash.key), clash, chosen) for clash in merged.clashes}
     order = merged_order([*base_blocks], [*your_blocks], [*their_blocks])
@@ -57,11 +59,11 @@ def merge_text(
         return tuple(block for part in parts for block in part)
 
     return MergedText(
-        assemble("kept", merged.kept, order),
-        assemble("shown", merged.kept, order),
-        assemble("base", merged.kept, order),
-        assemble("behind", your_blocks, [*dict.fromkeys((*your_blocks, *contested))]),
-        [clash for one in contested.values() for clash in one.clashes],
+        kept=assemble("kept", merged.kept, order),
+        shown=assemble("shown", merged.kept, order),
+        base=assemble("base", merged.kept, order),
+        behind=assemble("behind", your_blocks, [*dict.fromkeys((*your_blocks, *contested))]),
+        clashes=[clash for block_merge in contested.values() for clash in block_merge.clashes],
     )
 
 
@@ -69,7 +71,8 @@ def candidates(base: Block, yours: Block, theirs: Block) -> Candidates:
     """Merge a block that both people changed. Tables and figures merge by field, and paragraphs do not merge."""
     if base.kind in TEXT_KINDS or not base.kind == yours.kind == theirs.kind:
         return Candidates(yours, theirs)
-    your_block, their_block = _by_field(base, yours, theirs), _by_field(base, theirs, yours)
+    your_block = _by_field(base, yours, theirs)
+    their_block = _by_field(base, theirs, yours)
     if not (base.table and yours.table and theirs.table):
         return Candidates(your_block, their_block)
     if table := merged_by_row(base.table, yours.table, theirs.table):
@@ -93,13 +96,15 @@ def candidates(base: Block, yours: Block, theirs: Block) -> Candidates:
 
 
 def _merge_block(base: Block | None, clash: Clash[Any], chosen: Collection[str]) -> MergedText:
-    yours, theirs = clash.yours, clash.theirs
+    yours = clash.yours
+    theirs = clash.theirs
     if base and yours and theirs:
         versions = candidates(base, yours, theirs)
         if versions.cells:
             return _by_cell(versions.theirs, yours, versions.cells, chosen)
         if base.table and versions.yours != versions.theirs:
-            your_lines, their_lines = describe(versions.yours), describe(versions.theirs)
+            your_lines = describe(versions.yours)
+            their_lines = describe(versions.theirs)
             clash = TableClash(
                 clash.key,
                 _lines_only_in(your_lines, their_lines),
@@ -108,8 +113,8 @@ def _merge_block(base: Block | None, clash: Clash[Any], chosen: Collection[str])
             )
         for name, block in (("yours", versions.yours), ("theirs", versions.theirs)):
             if versions.yours == versions.theirs or clash.choice(name) in chosen:
-                return MergedText((block,), (block,), (block,), (yours,), [])
-    return MergedText(_some(theirs), _some(yours), _some(base), _some(base), [clash])
+                return MergedText(kept=(block,), shown=(block,), base=(block,), behind=(yours,), clashes=[])
+    return MergedText(kept=_some(theirs), shown=_some(yours), base=_some(base), behind=_some(base), clashes=[clash])
 
 
 def _by_cell(merged: Block, yours: Block, tables: TableMerge, chosen: Collection[str]) -> MergedText:
@@ -117,7 +122,8 @@ def _by_cell(merged: Block, yours: Block, tables: TableMerge, chosen: Collection
     assert yours.table
     rows = {row.id: number for number, row in enumerate(merged.table.rows, 1)}
     columns = {column.id: number for number, column in enumerate(merged.table.columns, 1)}
-    your_cells, undecided = [], {}
+    your_cells = []
+    undecided = {}
     for cell in tables.cell_conflicts:
         versions = tables.yours.content.get(cell), tables.theirs.content.get(cell)
         clash = TableClash(cell_key(merged.id, *cell), *versions, merged.caption, rows[cell[0]], columns[cell[1]])
@@ -127,11 +133,11 @@ def _by_cell(merged: Block, yours: Block, tables: TableMerge, chosen: Collection
             undecided[cell] = clash
     stored_table = with_content(merged.table, tables.yours, your_cells)
     return MergedText(
-        (replace(merged, table=stored_table),),
-        (replace(merged, table=with_content(stored_table, tables.yours, undecided)),),
-        (replace(merged, table=with_content(stored_table, tables.base, undecided)),),
-        (replace(yours, table=with_content(yours.table, tables.base, undecided)),),
-        list(undecided.values()),
+        kept=(replace(merged, table=stored_table),),
+        shown=(replace(merged, table=with_content(stored_table, tables.yours, undecided)),),
+        base=(replace(merged, table=with_content(stored_table, tables.base, undecided)),),
+        behind=(replace(yours, table=with_content(yours.table, tables.base, undecided)),),
+        clashes=list(undecided.values()),
     )
 
 

@@ -89,7 +89,8 @@ class Content:
         """
         updated = Content(self.frame, ())
         updated.items = updated._items = self._items | dict(changed)
-        updated._parts, updated._kinds = self._parts.copy(), self._kinds.copy()
+        updated._parts = self._parts.copy()
+        updated._kinds = self._kinds.copy()
         for parent in {item.parent for item in changed.values()}:
             updated._parts[parent] = [changed.get(item.uid, item) for item in self._parts[parent]]
         for kind, items in updated._kinds.items():
@@ -141,12 +142,10 @@ class Content:
             if is_in_order:
                 results = inherited | {uid: calculate(self, cast("Item[Project]", self.items[uid])) for uid in stale}
             else:
-                results = {
-                    project.uid: inherited[project.uid]
-                    if project.uid in inherited and project.uid not in stale
-                    else calculate(self, project)
-                    for project in self.every(Project)
-                }
+                results = {}
+                for project in self.every(Project):
+                    is_reusable = project.uid in inherited and project.uid not in stale
+                    results[project.uid] = inherited[project.uid] if is_reusable else calculate(self, project)
             self._reckoned[calculate] = results
         return self._reckoned[calculate]
 
@@ -198,7 +197,8 @@ class Content:
 
     def _untouched(self, old: Content, changed: Iterable[str], *, is_in_order: bool = False) -> dict[object, _Begun]:
         """Return an earlier state's per-project results, marking those that the changed objects affect as stale."""
-        old_items, affected_uids = old.items, set()
+        old_items = old.items
+        affected_uids = set()
         for uid in changed:
             sides = [content for content in (old, self) if uid in content.items]
             projects = [project.uid for content in sides for project in _projects_at(content, uid)]

@@ -16,7 +16,8 @@ from workflows.plans.content.objects.name_matching import Names, is_of_the_plan,
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Kind, Link, Place
 
-OFFICE, PLACE = "unit", "place"
+OFFICE = "unit"
+PLACE = "place"
 MEANT: Final[Mapping[str, tuple[Kind, ...]]] = {
     Kind.ISSUE: (Kind.ISSUE,),
     Kind.PROGRAMME: (Kind.PROGRAMME, Kind.GUIDELINE),  # offices write either in this column
@@ -64,7 +65,8 @@ def as_named(content: Content) -> list[TypedName]:
             key = _key(field_name, text)
             typed_name = names_by_key.setdefault(key, TypedName(key, field_name, text, _bare(field_name, text), []))
             wordings[key].append(text)
-            typed_name.uids += [] if typed_name.uids[-1:] == [item.uid] else [item.uid]
+            if typed_name.uids[-1:] != [item.uid]:
+                typed_name.uids.append(item.uid)
     for typed_name in names_by_key.values():
         if typed_name.field == Kind.INDICATOR:
             keys = [key_of(text) for text in wordings[typed_name.key]]
@@ -98,11 +100,14 @@ def objects_for(content: Content, field_name: str) -> list[Item[Body]]:
 
 def best_guess(typed: TypedName, names: Mapping[str, str]) -> str | None:
     """Return the key of the name that is most similar to a typed one, or None if none is similar enough."""
-    matcher, best_similarity, best_key = SequenceMatcher(None, b=key_of(typed.stem), autojunk=False), _LIKELY, None
+    matcher = SequenceMatcher(None, b=key_of(typed.stem), autojunk=False)
+    best_similarity = _LIKELY
+    best_key = None
     for key, name in names.items():
         matcher.set_seq1(key_of(_bare(typed.field, name)))
         if matcher.quick_ratio() > best_similarity and (similarity := matcher.ratio()) > best_similarity:
-            best_similarity, best_key = similarity, key
+            best_similarity = similarity
+            best_key = key
     return best_key
 
 
@@ -118,7 +123,8 @@ def with_object(body: Body, typed: TypedName, target: Item[Body]) -> Body:
             continue
         has_figure = link.kind is Kind.INDICATOR and _FIGURE.search(link.typed) is not None
         keeps_own_figure = has_figure and key_of(link.typed) != key_of(target.body.name)
-        links += [link] if keeps_own_figure else []
+        if keeps_own_figure:
+            links.append(link)
         if all(other_link.uid != target.uid for other_link in (*body.links, *links)):
             links.append(
                 replace(link, kind=target.body.kind, uid=target.uid, typed="" if keeps_own_figure else link.typed)

@@ -88,7 +88,8 @@ def answer(uow: UnitOfWork, plan_key: str, offer_id: int, reply: Reply) -> str:
     """
     with writing(uow, plan_key) as copy:
         offered, project_offers = with_its_others(uow.session, copy.document, offer_id)
-        row, content = offered.row, copy.content()
+        row = offered.row
+        content = copy.content()
         if offered.state in VOID or counting(project_offers)[offered.key] is not offered or row.turn != reply.turn:
             raise OfferChanged(state=row.state)
         if reply.outcome not in ANSWERS:
@@ -106,7 +107,8 @@ def answer(uow: UnitOfWork, plan_key: str, offer_id: int, reply: Reply) -> str:
         ):
             raise OfferInThePlan(uid=copied_project.uid)
         accepted_row = next((offer.row for offer in reversed(project_offers) if offer.state in IN_THE_PLAN), None)
-        with_parts, is_repeat = reply.with_parts or reply.outcome == State.TAKEN, False
+        with_parts = reply.with_parts or reply.outcome == State.TAKEN
+        is_repeat = False
         former_project = (
             accepted_row.into if accepted_row is not None and (accepted_row.into != into or not with_parts) else ""
         )
@@ -135,11 +137,8 @@ def answer(uow: UnitOfWork, plan_key: str, offer_id: int, reply: Reply) -> str:
             and not parts_from(copy.part(into), into, row, project_offers)
         )
         _keep(uow, copy, row, State(reply.outcome), reason=reason, into=into, is_bare=is_bare, repeats=is_repeat)
-        return (
-            former_project
-            if former_project and any(left_in(copy.part(former_project), former_project, row, related_offers))
-            else ""
-        )
+        has_remnants = former_project and any(left_in(copy.part(former_project), former_project, row, related_offers))
+        return former_project if has_remnants else ""
 
 
 def _repeats(
@@ -212,7 +211,8 @@ def _drop_outdated(
     copy: WorkingCopy, row: Offer, project_offers: Sequence[Offered], into: str, *, kept: Collection[str]
 ) -> None:
     """Remove the parts of earlier offers that the offered project no longer has, because they would count twice."""
-    hashes, (project, *parts) = {one.row.sha256 for one in project_offers}, copy.part(into).within(into)
+    hashes = {offer.row.sha256 for offer in project_offers}
+    project, *parts = copy.part(into).within(into)
     for part in reversed(parts):
         origin = part.derived_from
         is_from_same_project = origin is not None and (
@@ -235,10 +235,14 @@ def _keep(
 ) -> None:
     """Store the answer and notify the province. `is_bare` marks a merge that added no parts."""
     project = copy.find(into) if into is not None else None
-    row.state, row.reason, row.turn = outcome, reason, row.turn + 1
-    row.into, row.into_name = (project.uid, " ".join(project.body.name.split())) if project else ("", "")
+    row.state = outcome
+    row.reason = reason
+    row.turn += 1
+    row.into = project.uid if project else ""
+    row.into_name = " ".join(project.body.name.split()) if project else ""
     if not repeats:  # The original time identifies what the answer added, and to which edition.
-        row.answered_at, row.answered_by = uow.now, uow.actor.id
+        row.answered_at = uow.now
+        row.answered_by = uow.actor.id
     uow.session.flush()
     copy.leaving.forget()
     if (readers := province_of(uow.session, copy.document, row)) is None:

@@ -24,7 +24,8 @@ def speaking_for(project: Body, part: Item[Body]) -> Item[Body]:
     """Return an activity with its project's places and offices where it has none, for use in another project."""
     if not (isinstance(project, Project) and isinstance(body := part.body, Activity)):
         return part
-    places, parties = body.places or project.places, body.parties or project.parties
+    places = body.places or project.places
+    parties = body.parties or project.parties
     return replace(part, body=replace(body, places=places, parties=parties))
 
 
@@ -123,7 +124,8 @@ def _not_brought(
     change_times: Mapping[str, Sequence[dt.datetime]],
 ) -> list[Item[Body]]:
     """Return the manually edited parts that a merge left unchanged, because it excluded activities and money."""
-    answer_times, edited_parts = {offer.answered_at for offer in answered}, []
+    answer_times = {offer.answered_at for offer in answered}
+    edited_parts = []
     for part in parts:
         earlier_changes = [
             changed_at
@@ -161,7 +163,8 @@ def take_out(session: Session, copy: WorkingCopy, row: Offer, offers: Sequence[O
 
     `offers` must contain the offers of the same provincial project, and those that went into the same cluster project.
     """
-    content, offered_parts = copy.part(row.into), _brought(session, row)
+    content = copy.part(row.into)
+    offered_parts = _brought(session, row)
     for part in reversed(parts_from(content, row.into, row, offers)):
         if _is_unchanged(part, offered_parts) and not copy.has_parts(part.uid):
             copy.remove(part.uid)

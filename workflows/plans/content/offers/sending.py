@@ -68,22 +68,26 @@ def offer(
         GainUntold: The note is empty.
         TooManyOffers: The province would exceed `MOST_OFFERS`.
     """
-    session, province = uow.session, writable(uow, plan_key)
-    cluster, content = _locked_holder(uow, province), content_of(session, province)
+    session = uow.session
+    province = writable(uow, plan_key)
+    cluster = _locked_holder(uow, province)
+    content = content_of(session, province)
     _ensure_projects(content, uids)
     if not (note := said_in(note, field="note")):
         raise GainUntold(field="note")
     served_provinces = " ".join(sorted({province.unit} | (set(provinces) & set(member_provinces(cluster)))))
     earlier_offers = offers_to(session, cluster, Offer.province == province.unit)
-    offers_by_project, (latest_number, is_draft) = counting(earlier_offers), last_number(session, province)
+    offers_by_project = counting(earlier_offers)
+    latest_number, is_draft = last_number(session, province)
+    edition = latest_number if is_draft else latest_number + 1
     new_offers = []
     for uid in dict.fromkeys(uids):
         previous_offer = offers_by_project.get((province.unit, uid))
         if previous_offer is None or not _stands(previous_offer, hash_of(content, uid), note, served_provinces):
-            row = sealed_offer(
-                uow, cluster, content, uid, before=previous_offer, edition=latest_number + (not is_draft)
-            )
-            row.note, row.provinces, row.sent_by = note, served_provinces, uow.actor.id
+            row = sealed_offer(uow, cluster, content, uid, before=previous_offer, edition=edition)
+            row.note = note
+            row.provinces = served_provinces
+            row.sent_by = uow.actor.id
             new_offers.append(row)
     if len(earlier_offers) + len(new_offers) > MOST_OFFERS:
         raise TooManyOffers(most=MOST_OFFERS)
@@ -115,7 +119,8 @@ def withdraw(uow: UnitOfWork, plan_key: str, offer_id: int) -> None:
         return
     if row.state != State.OPEN:
         raise OfferChanged(state=row.state)
-    row.state, row.turn = State.WITHDRAWN, row.turn + 1
+    row.state = State.WITHDRAWN
+    row.turn += 1
     if cluster is province:
         return
     if offered.addendum is not None:

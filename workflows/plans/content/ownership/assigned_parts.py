@@ -34,7 +34,7 @@ class Assigned:
 
     uid: str
     position: str
-    run: str
+    run: str  # the id of the process instance
     task: Task | None  # None once the office has submitted the part
 
 

@@ -78,7 +78,8 @@ class Cuts:
                     "count": len(office_projects),
                 }
                 facts["name"] = shortened(office_projects[0].body.name, _NAMED)
-                key = f"cut:{document_id}:{office_projects[0].uid}:{len(office_projects)}:{uow.now.astimezone(BANGKOK).date()}"
+                today = uow.now.astimezone(BANGKOK).date()
+                key = f"cut:{document_id}:{office_projects[0].uid}:{len(office_projects)}:{today}"
                 people = sorted({holder.person for holder in holders_of_any(uow.session, [position], uow.now)})
                 notices = [
                     Notice(person_id=person_id, kind=MessageKind.PLAN_CUT, key=key, facts=facts) for person_id in people

@@ -52,9 +52,8 @@ class Share:
         office = Party(name=unit.name_th, unit=unit.code)
         share = cls(office, frozenset(assigned), within, home=homes[0] if len(homes) == 1 else None)
         if handed_in:
-            share = replace(
-                share, handed_in=replace(share, within=_within(plan, handed_in)).projects_in(plan) | {*handed_in}
-            )
+            submitted_share = replace(share, within=_within(plan, handed_in))
+            share = replace(share, handed_in=submitted_share.projects_in(plan) | {*handed_in})
         return replace(share, projects=share.projects_in(plan))
 
     def projects_in(self, plan: Content) -> frozenset[str]:

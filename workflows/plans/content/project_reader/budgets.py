@@ -89,7 +89,8 @@ def several_amounts(text: str, scale: int) -> Money | None:
     if value_tokens and value_tokens[-1][0] == "years":  # each year follows its amount
         value_tokens.reverse()
     is_rate = any(kind == "each" for kind, _token in tokens)
-    money, years = Money(), list[int]()
+    money = Money()
+    years = list[int]()
     for kind, token in value_tokens:
         if kind == "years":
             if years:

@@ -50,13 +50,15 @@ class Draft:
         """Join texts and money. If the project has its own amount, its activities only break that amount down."""
         head, *rest = self.entries
         if not rest:
-            self.texts, self.money = {**self.groups, **head.texts}, head.money
+            self.texts = {**self.groups, **head.texts}
+            self.money = head.money
             return [], []
         rows_with_money = [entry for entry in rest if entry.money.is_told]
         first_part = next(
             (index for index, entry in enumerate(rest) if _is_part(entry, head, rows_with_money)), len(rest)
         )
-        lines, parts = [head, *rest[:first_part]], rest[first_part:]
+        lines = [head, *rest[:first_part]]
+        parts = rest[first_part:]
         self.texts = {**self.groups, **_joined(lines, parts)}
         self.money = sum_of(entry.money for entry in lines)
         amounts = _without_breakdowns([entry for entry in parts if entry.money.is_told or entry.money.unreadable])
@@ -70,13 +72,15 @@ class Draft:
             return [], []
         if is_sum and not self.money.of_years:
             self.money.years = parts_money.years
-        source, name = CellRef(self.at.sheet, self.at.row), self.texts.get(heads.NAME, "")
+        source = CellRef(self.at.sheet, self.at.row)
+        name = self.texts.get(heads.NAME, "")
         project_total = Total(source=source, text=name, money=self.money, scale=head.scale, spans=[(0, len(amounts))])
         return Ledger(amounts, is_partial=True).verify([project_total])
 
     def line(self, areas: Areas, findings: list[Finding]) -> ProjectLine:
         """Return the finished project, and append its problems to `findings`."""
-        position, texts = self.at, self.texts
+        position = self.at
+        texts = self.texts
         if heads.NAME not in texts:
             findings.append(Finding(code=Code.MISSING, at=position, field=heads.NAME))
         if not self.money.unreadable:
@@ -87,7 +91,8 @@ class Draft:
             completed = f"{place or ''} {full_name(self.district)}".strip()
             district_match = areas.in_text(completed)
             if not district_match.doubt or (area_match.area is None and areas.certain_area(completed)):
-                place, area_match = completed, district_match
+                place = completed
+                area_match = district_match
         if place and area_match.doubt:
             findings.append(Finding(code=area_match.doubt, at=position, field=PLACE, text=place))
         return ProjectLine(

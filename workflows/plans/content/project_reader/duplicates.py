@@ -59,9 +59,11 @@ def pairs(lines: Sequence[ProjectLine], areas: Areas) -> Iterator[Finding]:
 
 def identity_of(name: str, place: str, project_area: str | None, areas: Areas, office: str = "") -> Identity:
     """Return a project's identity, which does not depend on spelling."""
-    name, place = _BEGINNING.sub("", canonical(name)), canonical(place)
+    name = _BEGINNING.sub("", canonical(name))
+    place = canonical(place)
     area_match = areas.in_text(name, may_be_bare=False)
-    works, site = _bare(name, keeps_areas=area_match.doubt is not None), _bare(place, keeps_areas=False)
+    works = _bare(name, keeps_areas=area_match.doubt is not None)
+    site = _bare(place, keeps_areas=False)
     if project_area is None or areas.in_text(place).doubt is Code.UNKNOWN_AREA:
         site = _bare(place, keeps_areas=True)
     villages = frozenset(re.findall(r"\d+", " ".join(_VILLAGE.findall(f"{name} {place}"))))

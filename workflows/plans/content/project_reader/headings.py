@@ -18,17 +18,19 @@ from workflows.imports.readers.figures import (
 )
 from workflows.imports.readers.tables import OF_YEAR
 
-NAME, SET, PROGRAMME, ISSUE, INDICATOR, UNIT, SOURCE = (
-    "name",
-    "set",
-    "programme",
-    "issue",
-    "indicator",
-    "unit",
-    "source",
-)
-VILLAGE, MONEY, TOTAL, ACTIVITY = "village", "money", "total", "activity"
-GUIDELINE, POINT = "guideline", "point"
+NAME = "name"
+SET = "set"
+PROGRAMME = "programme"
+ISSUE = "issue"
+INDICATOR = "indicator"
+UNIT = "unit"
+SOURCE = "source"
+VILLAGE = "village"
+MONEY = "money"
+TOTAL = "total"
+ACTIVITY = "activity"
+GUIDELINE = "guideline"
+POINT = "point"
 BRIEF: Final = ("reason", "objectives", "output", "outcome", "target_group")
 """The texts of the form จ.1-1."""
 GROUPS: Final = (ISSUE, PROGRAMME, SET)

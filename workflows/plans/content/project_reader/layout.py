@@ -33,7 +33,8 @@ class Layout:
     """The meaning of the columns, from their headings and their cells."""
 
     def __init__(self, proposals: Proposals, rows: Rows) -> None:
-        self.proposals, self._rows = proposals, rows
+        self.proposals = proposals
+        self._rows = rows
         self.money = select_money_columns(proposals)
         self.money_columns = [column for columns in self.money.amounts.values() for column in columns]
         self.year_at = {column.at: year for year, columns in self.money.amounts.items() for column in columns}
@@ -108,7 +109,8 @@ class Layout:
 
     def _is_umbrella(self, name: Column, detail: Column) -> bool:
         """Return whether a few names repeat, while another column distinguishes the rows."""
-        names, details = self.proposals.sample(name.at), self.proposals.sample(detail.at)
+        names = self.proposals.sample(name.at)
+        details = self.proposals.sample(detail.at)
         return 0 < 3 * len({*names}) <= 2 * min(len(names), len({*details})) and not name.is_chosen
 
     def _column_of_provinces(self, visible: Sequence[Column]) -> int:

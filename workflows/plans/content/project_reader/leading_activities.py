@@ -91,7 +91,8 @@ def _reordered(entries: Sequence[Entry], projects: Sequence[tuple[Entry, Sequenc
     positions = {id(entry): index for index, entry in enumerate(entries)}
     reordered = list(entries)
     for project, activities in projects:
-        first_activity, project_index = positions[id(activities[0])], positions[id(project)]
+        first_activity = positions[id(activities[0])]
+        project_index = positions[id(project)]
         end = project_index + 1
         while end < len(entries) and entries[end].is_wrapped:
             end += 1

@@ -17,7 +17,9 @@ from workflows.imports.readers.values.years import split_years
 from workflows.plans.content.project_reader import headings as heads
 from workflows.plans.content.project_reader.suggested_choices import Proposals
 
-FIRST, LAST, SUM = "first", "last", "sum"
+FIRST = "first"
+LAST = "last"
+SUM = "sum"
 
 _NO_MONEY: Final = re.compile(r"เป้าหมาย|ผลผลิต|ตัวชี้วัด|ปริมาณ|หน่วยนับ|จำนวน(?!เงิน)|ร้อยละ|%|ระยะเวลา|รหัส|target")
 _NO_BUDGET: Final = re.compile(
@@ -141,12 +143,10 @@ def _alternatives(columns: Sequence[Column], proposals: Proposals) -> Sequence[C
     grand_totals = [column for column in totals if len(column.levels) == min(len(total.levels) for total in totals)]
     whole_amounts = [column for column in filled if not _is_share(column)]
     is_broken_down = len(filled) - len(whole_amounts) > 1
-    return (
-        [column for column in filled if column.is_chosen]
-        or grand_totals
-        or (is_broken_down and whole_amounts)
-        or filled
-    )
+    chosen = [column for column in filled if column.is_chosen]
+    if chosen or grand_totals:
+        return chosen or grand_totals
+    return whole_amounts if is_broken_down and whole_amounts else filled
 
 
 def _is_share(column: Column) -> bool:

@@ -31,7 +31,9 @@ class Outline:
     """The state of one sheet. Projects and totals are appended to the lists of the whole file."""
 
     def __init__(self, sheet: str | None, areas: Areas, drafts: list[Draft], totals: list[Total]) -> None:
-        self._areas, self._drafts, self._totals = areas, drafts, totals
+        self._areas = areas
+        self._drafts = drafts
+        self._totals = totals
         self._groups: dict[str, str] = {}
         self._since = {"file": 0, _ALL: len(drafts)}  # the first project of each open group
         self._pending: list[tuple[str, Total, int]] = []  # totals above their rows: level, total, first project
@@ -63,7 +65,8 @@ class Outline:
         if entry.is_subtotal:  # Arithmetic has already found and checked its rows.
             self._since["subtotal"] = len(self._drafts)
             return
-        position, level = entry.cells.at, _ALL
+        position = entry.cells.at
+        level = _ALL
         texts = {} if entry.group else entry.cells.texts
         for column, text in texts.items():
             if not heads.group_of(text):
@@ -88,14 +91,16 @@ class Outline:
         if self._groups.get(level) == name:
             return
         self.close(level)
-        count, previous_start = len(self._drafts), self._since.get(level)
+        count = len(self._drafts)
+        previous_start = self._since.get(level)
         for inner_level in _LEVELS[_LEVELS.index(level) + 1 :]:
             inner_start = self._since.get(inner_level, 0)
             # Offices and districts are listed within the other groups as often as around them.
             is_within = level not in (OF_DISTRICT, heads.UNIT) or self._is_inside(inner_level, level)
             if previous_start is not None and inner_start < count and is_within:
                 self._groups.pop(inner_level, None)
-        self._groups[level], self._since[level] = name, count
+        self._groups[level] = name
+        self._since[level] = count
 
     def _is_inside(self, inner: str, outer: str) -> bool:
         order = list(self._since)
@@ -118,7 +123,8 @@ class Outline:
 
     def total(self, entry: Entry) -> Total:
         """Record a total row."""
-        total, count = self._figures(entry), len(self._drafts)
+        total = self._figures(entry)
+        count = len(self._drafts)
         level = next((candidate for candidate in reversed(_LEVELS) if self._since.get(candidate) == count), None)
         if level and not CARRIED.match(total.text):
             self._above(level, total)
@@ -129,14 +135,16 @@ class Outline:
                 total.spans.append((count - 1, count))
             self._totals.append(total)
         if self._since.get("total") != count:  # Consecutive total rows cover the same projects.
-            self._since["previous total"], self._since["total"] = self._since.get("total", 0), count
+            self._since["previous total"] = self._since.get("total", 0)
+            self._since["total"] = count
         return total
 
     def note(self, entry: Entry) -> None:
         """Record the figures of a note."""
         total = self._figures(entry, is_note=True)
         if total.statement:
-            total.spans, total.may_cover_file = self.spans(), True
+            total.spans = self.spans()
+            total.may_cover_file = True
             self._totals.append(total)
 
     def project(self, entry: Entry, written_once: Sequence[str]) -> Draft:
@@ -144,7 +152,8 @@ class Outline:
         self._groups |= {group: entry.texts[group] for group in written_once if group in entry.texts}
         draft = Draft([entry], self._groups | entry.subtotal_groups, self._context)
         previous = self._drafts[-1] if self._drafts else None
-        texts, previous_texts = entry.texts, previous.entries[0].texts if previous else {}
+        texts = entry.texts
+        previous_texts = previous.entries[0].texts if previous else {}
         for group in _LEVELS[1:]:
             name = texts.get(group) or draft.groups.get(group)
             if previous is None or name != (previous_texts.get(group) or previous.groups.get(group)):
@@ -165,13 +174,15 @@ class Outline:
 
     def is_sum(self, amount: int) -> bool:
         """Return whether an amount is the sum of a range of projects that ends here, at a project with money."""
-        sums, end = self._running, len(self._drafts)
+        sums = self._running
+        end = len(self._drafts)
         firsts = (first for first in self._since.values() if first in sums and first < end - 1)
         return sums[end] > sums[end - 1] and any(sums[end] - sums[first] == amount for first in firsts)
 
     def _figures(self, entry: Entry, *, is_note: bool = False) -> Total:
         """Return the amounts, counts and sentences of a row that is not a project."""
-        cells, year_at = entry.cells, entry.layout.year_at
+        cells = entry.cells
+        year_at = entry.layout.year_at
         label = next((text for text in cells.texts.values() if any(map(str.isalpha, text))), "")
         numbers = {
             column: number
@@ -193,7 +204,8 @@ class Outline:
         is_tiny = 0 < entry.money.amount < SMALL <= self._running[len(self._drafts)] // 10
         is_count = is_count or (is_tiny and not label)
         if numbers and is_count and all(count == int(count) and count <= max_count for count in numbers.values()):
-            total.counts, total.statement = {year_at[column]: int(count) for column, count in numbers.items()}, None
+            total.counts = {year_at[column]: int(count) for column, count in numbers.items()}
+            total.statement = None
         else:
             total.money = entry.money
         if (

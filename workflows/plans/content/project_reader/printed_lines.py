@@ -49,15 +49,20 @@ def mark_printed_lines(entries: Sequence[Entry], merges: Merges) -> None:
         wrapped_rows = set()
     follows_false_note = False
     for entry in entries:
-        cells, was_note = entry.cells, entry.role is RowRole.NOTE
+        cells = entry.cells
+        was_note = entry.role is RowRole.NOTE
         if entry.layout.proposals.chosen_role(cells.at.row):
             continue
         if cells.at.row in pages:
-            entry.role, entry.is_page_number, follows_false_note = RowRole.NOTE, True, was_note and bool(wrapped_rows)
+            entry.role = RowRole.NOTE
+            entry.is_page_number = True
+            follows_false_note = was_note and bool(wrapped_rows)
         elif cells.at.row in wrapped_rows:
             values = {column: value for column, value in cells.values.items() if column not in entry.layout.year_at}
             entry.cells = replace(cells, values=values)  # A note below an amount is not money.
-            entry.role, entry.is_wrapped, follows_false_note = RowRole.DATA, True, was_note
+            entry.role = RowRole.DATA
+            entry.is_wrapped = True
+            follows_false_note = was_note
         elif follows_false_note and was_note and not _begins_note([*cells.texts.values()]):
             entry.role = RowRole.DATA
         else:
@@ -78,7 +83,8 @@ def _page_numbers(entries: Sequence[Entry]) -> set[int]:
             match := _PAGE.fullmatch(canonical(text))
         ):
             continue
-        row, number = entry.cells.at.row, int(match[1])
+        row = entry.cells.at.row
+        number = int(match[1])
         if text.startswith("หน้า") or not (text[0].isdigit() or text[-1].isdigit()):
             pages.add(row)
         elif row - (previous_row := seen.get((column, number - 1), row)) >= _SHORTEST_PAGE or previous_row in pages:
@@ -94,7 +100,9 @@ def _wrapped_lines(entries: Sequence[Entry], pages: set[int], merges: Merges) ->
     headings: set[str] = set()
     plain_levels: set[str] = set()  # the levels whose headings have no ordinal in this table
     for entry, following in zip_longest(entries, entries[1:]):
-        layout, row, texts = entry.layout, entry.cells.at.row, entry.cells.texts
+        layout = entry.layout
+        row = entry.cells.at.row
+        texts = entry.cells.texts
         first = next(iter(texts.values()))
         if row in pages or row in layout.proposals.page_starts:
             next_row = None
@@ -105,7 +113,8 @@ def _wrapped_lines(entries: Sequence[Entry], pages: set[int], merges: Merges) ->
             if layout.columns.get(NUMBER) not in texts and is_total_label(first):
                 next_row = next_row if CARRIED.match(first) else row  # A project can continue on the next page.
                 continue
-            above, next_row = entry if len(texts) > 1 else None, row + 1
+            above = entry if len(texts) > 1 else None
+            next_row = row + 1
         elif next_row is None and texts.keys() == {0} and is_page_title(first):
             next_row = row  # Further titles can follow.
         elif (
@@ -115,7 +124,8 @@ def _wrapped_lines(entries: Sequence[Entry], pages: set[int], merges: Merges) ->
             and _is_below(entry, above, merges)
             and not _is_label(entry, following, plain_levels)
         ):
-            above, next_row = entry, row + 1
+            above = entry
+            next_row = row + 1
             yield row
         elif group := heads.group_of(first):
             above = None
@@ -126,7 +136,8 @@ def _wrapped_lines(entries: Sequence[Entry], pages: set[int], merges: Merges) ->
 
 def _is_below(entry: Entry, above: Entry, merges: Merges) -> bool:
     """Return whether a row has no running number, and uses only the columns and merged cells of the row above."""
-    cells, cells_above = entry.cells, above.cells
+    cells = entry.cells
+    cells_above = above.cells
     return (
         cells.texts.keys() <= cells_above.texts.keys()
         and entry.layout.columns.get(NUMBER) not in cells.texts

@@ -104,7 +104,8 @@ def _sums(sheets: BySheet) -> Iterator[str]:
     sums = {name: sum(line.satang for line in lines) for name, lines in sheets.items()}
     years = {name: {year for line in lines for year in line.money} for name, lines in sheets.items()}
     seen = Counter(year for sheet_years in years.values() for year in sheet_years)
-    grand_total, count = sum(sums.values()), sum(map(len, sheets.values()))
+    grand_total = sum(sums.values())
+    count = sum(map(len, sheets.values()))
     for name, lines in sheets.items():
         if (
             2 * sums[name] == grand_total > 0

@@ -13,7 +13,9 @@ from workflows.plans.content.project_reader import headings as heads
 from workflows.plans.content.project_reader.row_kinds import ACTIVITY, CALLED_PROJECT, Entry
 from workflows.plans.content.project_reader.suggested_choices import Proposals
 
-ROW, NUMBER, AMOUNT = "row", "number", "amount"
+ROW = "row"
+NUMBER = "number"
+AMOUNT = "amount"
 CONTINUED: Final = "(ต่อ)"
 _OPTIONS: Final = (ROW, NUMBER, AMOUNT)
 _ONCE_PER_PROJECT: Final = frozenset({heads.UNIT, PLACE, OF_DISTRICT, heads.SOURCE})
@@ -45,7 +47,7 @@ def mark_starts(entries: Sequence[Entry], proposals: Proposals) -> bool:
         rule = proposals.decide(Aspect.RECORD_START, guess, source, options=_OPTIONS)
     for entry in candidates:
         entry.starts_project |= bool(entry.number) or rule == ROW or (rule == AMOUNT and id(entry) in by_amount)
-    if rule == ROW != guess:
+    if rule == ROW and guess != ROW:
         for entry in data_rows:
             entry.starts_project |= bool(entry.name)
     return is_numbered and not doubtful
@@ -99,7 +101,9 @@ def _candidates(entries: Sequence[Entry]) -> Iterator[Entry]:
             years.update(entry.years)
         elif entry.name or _lacks_name(entry, is_numbered=numbered is not None):
             entry.starts_project = head is None and (entry.money.is_told or not has_numbers)
-            head, numbered, years = entry, entry if entry.number else numbered, {*entry.years}
+            head = entry
+            numbered = entry if entry.number else numbered
+            years = {*entry.years}
             yield entry
 
 

@@ -108,7 +108,10 @@ class RowClassifier:
     def __init__(
         self, layout: Layout, rows: Rows, across: Mapping[int, Sequence[tuple[int, int]]], findings: list[Finding]
     ) -> None:
-        self._layout, self._rows, self._across, self._findings = layout, rows, across, findings
+        self._layout = layout
+        self._rows = rows
+        self._across = across
+        self._findings = findings
         self._is_numbered = self._has_umbrellas = False
         self._first_child: dict[Place, str] = {}  # the name of row 2.1, by the place of row 2
         self._next: Entry | None = None  # the row below the current one, on the same page
@@ -173,7 +176,9 @@ class RowClassifier:
         return entry.group is not None
 
     def _read(self, entry: Entry) -> None:
-        cells, money, layout = entry.cells, entry.money, self._layout
+        cells = entry.cells
+        money = entry.money
+        layout = self._layout
         entry.texts = layout.read_texts(cells, self._findings)
         entry.shares_amount = not money.is_told and any(
             self._rows.is_merged(cells, column) for column in layout.year_at
@@ -184,7 +189,9 @@ class RowClassifier:
         for first, last in self._across.get(cells.at.row, ()):
             years = [*dict.fromkeys(year for column in range(first, last + 1) if (year := layout.year_at.get(column)))]
             if len(years) > 1 and money.years[years[0]] == money.amount > 0:  # one amount, merged over several years
-                money.total, money.years[years[0]], entry.years = money.amount, None, years
+                money.total = money.amount
+                money.years[years[0]] = None
+                entry.years = years
 
     def _words(self, cells: Cells) -> Iterator[tuple[int, str]]:
         """Yield the column and text of each cell with letters.
@@ -204,7 +211,8 @@ class RowClassifier:
         return self._role_by_words(entry)
 
     def _role_by_words(self, entry: Entry) -> RowRole:
-        cells, labels = entry.cells, dict(self._words(entry.cells))
+        cells = entry.cells
+        labels = dict(self._words(entry.cells))
         if not labels:
             is_page = _PAGE_NUMBER.fullmatch(" ".join(cells.texts.values())) and entry.scale == 1 and not self._next
             return RowRole.NOTE if is_page else RowRole.DATA
@@ -214,7 +222,8 @@ class RowClassifier:
             return RowRole.TOTAL
         if entry.number is None and is_alone and entry.money.is_told and _DERIVED.match(text):
             return self._unused(cells)
-        name, child = cells.texts.get(self._layout.name, ""), self._first_child.get(cells.at, "")
+        name = cells.texts.get(self._layout.name, "")
+        child = self._first_child.get(cells.at, "")
         if name and not is_alone and self._has_umbrellas and CALLED_PROJECT.match(child):
             entry.group = heads.group_of(name) or (heads.SET, name)
             return RowRole.HEADING
@@ -234,7 +243,8 @@ class RowClassifier:
         A project may also begin with รวม, so a total needs a figure or bare label.
         """
         column, text = next(iter(labels.items()))
-        text, name_column = canonical(text), self._layout.name
+        text = canonical(text)
+        name_column = self._layout.name
         if CARRIED.match(text) or (len(labels) == 1 and SPELLED_AMOUNT.fullmatch(text.strip("()- "))):
             return True
         total = TOTAL.fullmatch(text)
@@ -251,8 +261,10 @@ class RowClassifier:
         return len(labels) == 1 and (column != name_column or self._is_numbered or self._is_wide(entry.cells, column))
 
     def _role_of_lone_text(self, entry: Entry, column: int, text: str) -> RowRole:
-        cells, layout = entry.cells, self._layout
-        is_wide, is_parent = self._is_wide(cells, column), cells.at in self._first_child
+        cells = entry.cells
+        layout = self._layout
+        is_wide = self._is_wide(cells, column)
+        is_parent = cells.at in self._first_child
         follows_data = self._open_row == cells.at.row - 1
         is_in_margin = is_wide or (column < layout.name and not (follows_data and column in layout.texts.values()))
         if not entry.number and (is_in_margin or not follows_data or text.startswith("แบบ ")):
@@ -277,7 +289,9 @@ class RowClassifier:
 
     def _group(self, entry: Entry, column: int, text: str, *, may_continue: bool) -> tuple[str, str] | None:
         """Return the group that a lone text names. A wrapped line can begin with the same words as a heading."""
-        layout, group, following = self._layout, heads.group_of(text), self._next
+        layout = self._layout
+        group = heads.group_of(text)
+        following = self._next
         level = next(
             (candidate for candidate in (*heads.GROUPS, OF_DISTRICT) if layout.columns.get(candidate) == column), None
         )

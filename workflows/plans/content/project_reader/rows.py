@@ -57,9 +57,13 @@ class SheetReader:
     def __init__(
         self, sheet: Sheet, outline: Outline, areas: Areas, interpreter: Interpreter, findings: list[Finding]
     ) -> None:
-        self._sheet, self._outline, self._areas = sheet, outline, areas
-        self._interpreter, self._findings = interpreter, findings
-        self._rows, self._across = Rows(sheet, findings, interpreter), across(sheet)
+        self._sheet = sheet
+        self._outline = outline
+        self._areas = areas
+        self._interpreter = interpreter
+        self._findings = findings
+        self._rows = Rows(sheet, findings, interpreter)
+        self._across = across(sheet)
         scale = declared_scale(sheet.name or "")
         self._unit: Declared | None = (scale, CellRef(sheet.name)) if scale else None
         self._title_texts: set[str] = set()
@@ -144,10 +148,12 @@ class SheetReader:
         ]
         sections = section_subjects((key, body[0].cells.at.row) for key, _unit, body in row_groups)
         for key, unit, body in row_groups:
-            layout, rows = body[0].layout, [entry.cells for entry in body]
+            layout = body[0].layout
+            rows = [entry.cells for entry in body]
             scales = decide_scales(layout.money_columns, rows, unit, sections[key], layout.proposals)
             for entry in body:
-                entry.money, entry.scale = layout.read_money(entry.cells, scales), max(scales.values(), default=1)
+                entry.money = layout.read_money(entry.cells, scales)
+                entry.scale = max(scales.values(), default=1)
             is_stated = unit or any(named_scale(column.heading) for column in layout.money_columns)
             if 0 < max(entry.money.amount for entry in body) < SMALL and not is_stated:
                 self._findings.append(Finding(code=Code.SMALL_AMOUNTS, sheet=self._sheet.name))
@@ -193,7 +199,7 @@ class SheetReader:
         for entry in entries:
             if entry.role is RowRole.DATA:
                 body.append(entry)
-            elif (unit := _declared_in(entry.cells)) and unit[0] != (self._unit or [0])[0]:
+            elif (unit := _declared_in(entry.cells)) and (self._unit is None or unit[0] != self._unit[0]):
                 if body and entry.role is RowRole.HEADING and entry.cells.at.row < self._sheet.rows[-1].number:
                     yield self._unit, body
                     body = []
@@ -203,7 +209,8 @@ class SheetReader:
 
     def _collect(self, entries: Sequence[Entry], layout: Layout) -> list[Draft]:
         """Give each row to its project, or to the outline."""
-        outline, drafts = self._outline, list[Draft]()
+        outline = self._outline
+        drafts = list[Draft]()
         written_once = [group for group in heads.GROUPS if self._is_written_once(entries, layout.columns.get(group))]
         self._mark_closing_lines(entries, layout)
         for entry, following in zip_longest(entries, entries[1:]):
@@ -267,9 +274,8 @@ class SheetReader:
         has_money = any(project_row.money.amount for project_row in drafts[-1].entries)
         if not (has_money and is_bare and is_last):
             return RowRole.DATA
-        entry.starts_project = (
-            SMALL <= entry.money.amount < drafts[-1].entries[0].money.amount
-        )  # too little for a total
+        # An amount below that of the last project is too small to be a total.
+        entry.starts_project = SMALL <= entry.money.amount < drafts[-1].entries[0].money.amount
         return RowRole.DATA if entry.starts_project else RowRole.TOTAL
 
     def _is_written_once(self, entries: Sequence[Entry], column: int | None) -> bool:
@@ -296,7 +302,8 @@ def skip_summary(entries: Sequence[Entry]) -> list[Finding]:
             if entry.number == "1" and blocks[-1]:
                 blocks.append([])
             blocks[-1].append(entry)
-    grand_total, count = sum(entry.money.amount for block in blocks for entry in block), sum(map(len, blocks))
+    grand_total = sum(entry.money.amount for block in blocks for entry in block)
+    count = sum(map(len, blocks))
     for block in (blocks[0], blocks[-1]):
         if not 1 < len(block) <= count // 3 or 2 * sum(entry.money.amount for entry in block) != grand_total:
             continue
@@ -313,7 +320,8 @@ def skip_summary(entries: Sequence[Entry]) -> list[Finding]:
         )
         if answer == "skip":
             for entry in block:
-                entry.role, entry.number = RowRole.NOTE, None
+                entry.role = RowRole.NOTE
+                entry.number = None
             return [unused_row(entry.cells.at, [entry.name]) for entry in block]
     return []
 
@@ -323,7 +331,8 @@ def ask_for_money_column(layout: Layout) -> None:
     proposals = layout.proposals
     if any(not column.is_chosen for column in proposals.table.columns if column.at in layout.year_at):
         return
-    large, small = [], []
+    large = []
+    small = []
     for column in proposals.table.columns:
         cells = [] if column.field or column.is_hidden or "รหัส" in column.heading else proposals.sample(column.at)
         numbers = (read_money(cell) or 0 for cell in cells if not _CODE.match(cell))
@@ -350,8 +359,9 @@ def ask_about_rows(entries: Sequence[Entry]) -> None:
     """Ask about a few huge amounts, and about rows that are numbered like a project but were not read as one."""
     rows_with_money = [entry for entry in entries if entry.role is RowRole.DATA and entry.money.amount]
     huge = [entry for entry in rows_with_money if entry.money.amount >= IMPOSSIBLE_BAHT * SATANG_PER_BAHT]
-    for entry in huge if 2 * len(huge) < len(rows_with_money) else ():
-        _ask_role(entry, "huge_amount", RowRole.REJECTED)
+    if 2 * len(huge) < len(rows_with_money):
+        for entry in huge:
+            _ask_role(entry, "huge_amount", RowRole.REJECTED)
     listed = [entry for entry in entries if entry.number or (entry.role is RowRole.DATA and entry.money.amount)]
     for entry, following in zip_longest(listed, listed[1:]):
         number = entry.number or ""

@@ -18,8 +18,11 @@ from workflows.plans.content.project_reader.context import year_in
 from workflows.plans.content.project_reader.drafts import Draft, Stated
 from workflows.plans.content.project_reader.layout import Layout
 
-AREA, SHEET_YEAR = "area", "sheet year"
-UNDIVIDED, EVENLY, REPEATED = "undivided", "evenly", "repeated"
+AREA = "area"
+SHEET_YEAR = "sheet year"
+UNDIVIDED = "undivided"
+EVENLY = "evenly"
+REPEATED = "repeated"
 _SKIP: Final = "skip"
 
 
@@ -91,10 +94,14 @@ def _divide(drafts: Sequence[Draft], layout: Layout) -> None:
     """Ask how a single amount applies to several years, and divide it. The first year gets any remainder."""
     if not drafts:
         return
-    source, options = _money_cell(drafts[0], layout), (UNDIVIDED, EVENLY, REPEATED)
+    source = _money_cell(drafts[0], layout)
+    options = (UNDIVIDED, EVENLY, REPEATED)
     rule = layout.proposals.ask("one_amount_several_years", Aspect.SEVERAL_YEARS, UNDIVIDED, source, options=options)
-    for draft in () if rule == UNDIVIDED else drafts:
-        money, years = draft.money, draft.years
+    if rule == UNDIVIDED:
+        return
+    for draft in drafts:
+        money = draft.money
+        years = draft.years
         money.total = money.amount * (len(years) if rule == REPEATED else 1)
         step = 1 if money.total % len(years) == 0 else SATANG_PER_BAHT
         share = money.total // (len(years) * step) * step

@@ -39,7 +39,9 @@ class Statement:
 def statement_in(text: str, *, is_note: bool = False) -> Statement | None:
     """Return the count and the total that a text states, in figures and in words."""
     text = canonical(text)[:_LONGEST]
-    count_match, figures, spelled = _COUNT.search(text), list(_AMOUNT.finditer(text)), SPELLED_AMOUNT.search(text)
+    count_match = _COUNT.search(text)
+    figures = list(_AMOUNT.finditer(text))
+    spelled = SPELLED_AMOUNT.search(text)
     amounts = {}
     if figures:
         largest = max(figures, key=lambda match: read_money(match[0]) or 0)  # The others are its parts.

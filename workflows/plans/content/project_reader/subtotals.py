@@ -62,14 +62,19 @@ def _records(entries: Sequence[Entry]) -> Iterator[list[Entry]]:
     for entry in entries:
         if entry.role is RowRole.DATA:
             if not record or not _continues(entry, record[0], has_amount=has_amount):
-                yield from [record] if record else []
-                record, has_amount = [], False
+                if record:
+                    yield record
+                record = []
+                has_amount = False
             record.append(entry)
             has_amount = has_amount or bool(entry.money.amount)
         elif entry.role is RowRole.TOTAL or entry.group:
-            yield from [record, [entry]] if record else [[entry]]
+            if record:
+                yield record
+            yield [entry]
             record = []
-    yield from [record] if record else []
+    if record:
+        yield record
 
 
 def _continues(entry: Entry, head: Entry, *, has_amount: bool) -> bool:
@@ -96,12 +101,14 @@ def _amount(record: Sequence[Entry]) -> int:
 
 def _row(record: Sequence[Entry], layout: Layout) -> AmountRow | Divider | None:
     """Convert a record to a row for the subtotal search, or return None if it plays no part."""
-    head, rows_with_money = record[0], _paid_rows(record)
+    head = record[0]
+    rows_with_money = _paid_rows(record)
     if not rows_with_money:
         return Divider(head.money.amount) if head.money.amount or head.role is not RowRole.DATA else None
     if _amount(record) <= 0:
         return None
-    row_number, name = head.cells.at.row, shown(head.cells.values.get(layout.name))
+    row_number = head.cells.at.row
+    name = shown(head.cells.values.get(layout.name))
     return AmountRow(
         row=row_number,
         amount=_amount(record),
@@ -126,7 +133,8 @@ def _is_project(subtotal: Node, records_by_row: Lines) -> bool:
 
     It is one if its parts are named as activities, or if they lack its number or details.
     """
-    row, parts = subtotal.head, [part.head for part in subtotal.parts]
+    row = subtotal.head
+    parts = [part.head for part in subtotal.parts]
     if subtotal.is_below:
         return False
     if Rank.GROUP < rank_of(row.name) < Rank.MAIN_ACTIVITY <= min(rank_of(part.name) for part in parts):
@@ -144,7 +152,8 @@ def _set_aside(subtotal: Node, records_by_row: Lines, *, is_total: bool) -> list
     subtotal_rows = [head, *(entry for entry in rest if entry.is_wrapped or not CALLED_PROJECT.match(entry.name))]
     name = " ".join(filter(None, (entry.name for entry in subtotal_rows)))
     for entry in subtotal_rows:
-        entry.role, entry.is_subtotal = RowRole.TOTAL if is_total else RowRole.HEADING, True
+        entry.role = RowRole.TOTAL if is_total else RowRole.HEADING
+        entry.is_subtotal = True
     if is_total:
         return []
     head.group = office_or_district(name) or heads.group_of(name) or (heads.SET, name)

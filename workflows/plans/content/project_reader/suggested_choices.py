@@ -90,7 +90,8 @@ class Proposals:
 
     def offer_correction(self, cells: Cells, column: int) -> None:
         """Let the user correct an unusable cell. A finding reports it, so it does not stop the other rows."""
-        cell, text = CellRef(self._sheet, cells.at.row, column), _proposed_text(cells, column)
+        cell = CellRef(self._sheet, cells.at.row, column)
+        text = _proposed_text(cells, column)
         if cell in self._corrected:  # The correction is unreadable, too.
             choice = Choice(aspect=Aspect.CELL, value=text, sheet=self._sheet, subject=cell.address, source=cell)
             self._interpreter.add_question(Question(choice=choice, reason="unreadable_amount"))

@@ -57,7 +57,8 @@ class Ledger:
     """Running sums of projects, which give the sum of any span in constant time. A None row is skipped."""
 
     def __init__(self, rows: Sequence[Money | None], *, is_partial: bool = False) -> None:
-        self._all, self._is_partial = (0, len(rows)), is_partial
+        self._all = (0, len(rows))
+        self._is_partial = is_partial
         self._sums: list[Counter[int | str]] = [Counter()]
         for money in rows:
             if money is None:
@@ -72,7 +73,8 @@ class Ledger:
 
     def verify(self, totals: Sequence[Total]) -> tuple[list[Check], list[Finding]]:
         """Check each total against the span that matches it best. A wrong amount is also a finding."""
-        checks, findings = [], []
+        checks = []
+        findings = []
         carried = 0  # A grand total may add up the subtotals as they are written.
         for total in totals:
             spans = [*([self._all] if total.may_cover_file else []), *sorted(set(total.spans))]
@@ -99,7 +101,9 @@ class Ledger:
                 for stated in statement.amounts.items()
                 if stated[0] != total.money.amount
             ]
-            yield from (one for one in comparisons if statement.is_binding or not one[1].error)
+            for kind, comparison in comparisons:
+                if statement.is_binding or not comparison.error:
+                    yield kind, comparison
 
     def _sum(self, key: int | str, span: Span) -> int:
         return self._sums[span[1]][key] - self._sums[span[0]][key]
@@ -129,10 +133,16 @@ class Ledger:
 
     def _money(self, total: Total, span: Span) -> _Comparison:
         """Compare a row's total, or the first of its years that differs."""
-        money, tolerance = total.money, _rounding(total, span)
+        money = total.money
+        tolerance = _rounding(total, span)
         years = [
             _Comparison(
-                amount, self._sum(year, span), span, tolerance, len(money.years) > 1, total.year_columns.get(year)
+                stated=amount,
+                read=self._sum(year, span),
+                span=span,
+                tolerance=tolerance,
+                is_one_year=len(money.years) > 1,
+                column=total.year_columns.get(year),
             )
             for year, amount in money.years.items()
             if amount is not None
@@ -141,7 +151,13 @@ class Ledger:
             return _Comparison(money.of_years, money.of_years, span)  # The sum of all years is in one year's column.
         if money.total is None:
             read = sum(comparison.read for comparison in years)
-            overall = _Comparison(money.of_years, read, span, tolerance * len(years), read != self._sum("years", span))
+            overall = _Comparison(
+                stated=money.of_years,
+                read=read,
+                span=span,
+                tolerance=tolerance * len(years),
+                is_one_year=read != self._sum("years", span),
+            )
         else:
             overall, by_year = (
                 _Comparison(money.total, self._sum(key, span), span, tolerance, column=total.year_columns.get(None))

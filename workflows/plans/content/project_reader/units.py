@@ -54,7 +54,9 @@ def confirm_units(totals: Sequence[Total], interpreter: Interpreter) -> None:
     checks = [check for check in interpreter.checks if check.kind is CheckKind.MONEY and check.source in stated]
     failed = {check.source.sheet for check in checks if not check.agrees}
     proofs = {check.source.sheet: check.source for check in checks if check.source.sheet not in failed}
-    for choice in interpreter.result(Outcome(0)).choices if proofs else ():
+    if not proofs:
+        return
+    for choice in interpreter.result(Outcome(0)).choices:
         if choice.aspect is Aspect.MONEY_UNIT and choice.origin is Origin.ASSUMED and choice.sheet in proofs:
             interpreter.decide(replace(choice, origin=Origin.CHECKED, source=proofs[choice.sheet]))
 

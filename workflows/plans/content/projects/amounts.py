@@ -31,7 +31,8 @@ def rounded(satang: Fraction, step: int) -> int:
 def apportion(total: int, weights: Sequence[int], step: int = 1) -> list[int]:
     """Split a multiple of `step` in proportion to the weights. The largest remainders get the steps left over."""
     weights = weights if any(weights) else [1] * len(weights)
-    steps, total_weight = total // step, sum(weights)
+    steps = total // step
+    total_weight = sum(weights)
     shares = [divmod(steps * weight, total_weight) for weight in weights]
     left_over = steps - sum(share for share, _remainder in shares)
     raised = set(sorted(range(len(shares)), key=lambda index: -shares[index][1])[:left_over])

@@ -36,7 +36,8 @@ class Batch:
 
     def write(self, items: Iterable[Item[Body]], label: Mapping[str, object] | None = None) -> Saved | None:
         """Add, change and move objects, with a label for the undo list. Return None if nothing differs."""
-        copy, previous_entry = WorkingCopy(self._uow, self._document, share=self.share), self._last_entry()
+        copy = WorkingCopy(self._uow, self._document, share=self.share)
+        previous_entry = self._last_entry()
         for item in items:
             old = self.content.items.get(item.uid)
             if old is None:
@@ -53,7 +54,8 @@ class Batch:
 
     def remove(self, uid: str) -> Saved:
         """Remove an object with its parts."""
-        copy, previous_entry = WorkingCopy(self._uow, self._document, share=self.share), self._last_entry()
+        copy = WorkingCopy(self._uow, self._document, share=self.share)
+        previous_entry = self._last_entry()
         copy.remove(uid)
         copy.save()
         return Saved(previous_entry + 1, self._last_entry())

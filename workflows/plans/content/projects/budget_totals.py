@@ -61,7 +61,8 @@ def totals_of(session: Session, file_id: int, sha256: str) -> Totals | None:
         file_bytes = bytes_of(session, file)
     except SealBroken:
         return None
-    objects = orjson.loads(file_bytes)["objects"]  # no objects are made of them: an agenda lists a hundred plans
+    # Use the raw JSON instead of building objects, because an agenda lists a hundred plans.
+    objects = orjson.loads(file_bytes)["objects"]
     totals = Totals(
         projects=sum(entry["kind"] == Kind.PROJECT for entry in objects),
         satang=asked_in(objects).total(),
