@@ -1,4 +1,4 @@
-"""What the room of plans refuses, and why."""
+"""The errors that the plans package raises."""
 
 from __future__ import annotations
 

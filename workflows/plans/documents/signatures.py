@@ -1,4 +1,4 @@
-"""Reads the signatures that were given online, for the documents that state them under the office seal."""
+"""Reads online signatures, for the documents that certify them with the office seal."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The name under which a file of an edition is saved: it says of which, and whether that is a draft."""
+"""Builds the download name of an edition's file, which shows the edition number and whether it is a draft."""
 
 from __future__ import annotations
 
@@ -15,14 +15,14 @@ _MARK: Final = re.compile(r" \((ร่าง)?ฉบับที่ \d+\)(?=\.\w
 
 
 def with_edition(session: Session, name: str, edition_id: int | None) -> str:
-    """Return "เล่มแผน (ฉบับที่ 1).pdf"; the name alone where a file is in no edition."""
+    """Add the edition to a file name, as in "เล่มแผน (ฉบับที่ 1).pdf". Without an edition, the name is unchanged."""
     if edition_id is None:
         return name
-    edition, ending = session.get_one(Edition, edition_id), PurePath(name).suffix
+    edition, suffix = session.get_one(Edition, edition_id), PurePath(name).suffix
     draft = "ร่าง" if edition.state == EditionState.DRAFT else ""
-    return f"{name.removesuffix(ending)} ({draft}ฉบับที่ {edition.number}){ending}"
+    return f"{name.removesuffix(suffix)} ({draft}ฉบับที่ {edition.number}){suffix}"
 
 
 def without_edition(name: str) -> str:
-    """Return such a name as it was before."""
+    """Remove the label that `with_edition` added to a file name."""
     return _MARK.sub("", name)

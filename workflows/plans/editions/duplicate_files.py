@@ -1,4 +1,4 @@
-"""Files of a draft that may have been meant to replace each other: found before it is sealed with all of them."""
+"""Finds files in a draft that may have been meant to replace each other, before the draft is sealed."""
 
 from __future__ import annotations
 
@@ -26,19 +26,21 @@ class NamedTwice(DomainError):
 
 
 def named_twice(session: Session, edition: Edition) -> list[str]:
-    """Return the names that several files of one kind have in a draft; what is sealed stays as it is."""
+    """Return the names that several files of the same role share in a draft. Sealed editions are not checked."""
     if edition.state != EditionState.DRAFT:
         return []
-    counted = Counter((file.role, file.name) for file in files_of(session, edition))
-    return [name for (_role, name), count in counted.items() if count > 1]
+    counts = Counter((file.role, file.name) for file in files_of(session, edition))
+    return [name for (_role, name), count in counts.items() if count > 1]
 
 
 def rival_books(files: Iterable[PlanFile]) -> tuple[str, ...]:
-    """Return the plan books of an edition that has several: volumes, or an old one left behind.
+    """Return the names of an edition's plan books if it has several, such as volumes or a forgotten old copy.
 
-    A PDF beside the file of the same name from which it was made is one book.
+    A PDF and its source file with the same name count as one book.
     """
     books = [file for file in files if file.role == FileRole.PLAN]
-    forms = Counter(file.media_type == PDF for file in books)
-    is_one = len({PurePath(file.name).stem.casefold() for file in books}) == 1 and max(forms.values()) == 1
-    return () if is_one else tuple(file.name for file in books)
+    count_by_format = Counter(file.media_type == PDF for file in books)
+    is_single_book = (
+        len({PurePath(file.name).stem.casefold() for file in books}) == 1 and max(count_by_format.values()) == 1
+    )
+    return () if is_single_book else tuple(file.name for file in books)

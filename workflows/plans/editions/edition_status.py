@@ -1,4 +1,4 @@
-"""What is true of an edition in one word: a signature is no resolution, and a return is neither."""
+"""Derives the status of an edition from its decisions, distinguishing signatures, resolutions and returns."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from workflows.plans.states import NATIONAL, DocumentState
 
 
 class Verdict(StrEnum):
-    """The last word on an edition; the first three are its states, too."""
+    """The status of an edition after its latest decision. The first three values are also edition states."""
 
     DRAFT = "draft"
     SUBMITTED = "submitted"
@@ -39,50 +39,56 @@ _BY_OUTCOME: Final = {
 
 
 def verdicts_on(session: Session, document: Document, editions: Iterable[Edition]) -> dict[int, Verdict]:
-    """Return the last word on each of some editions of a plan, by number."""
-    found = {edition.number: Verdict(edition.state) for edition in editions}
+    """Return the status of each of these editions of a plan, by edition number."""
+    verdicts = {edition.number: Verdict(edition.state) for edition in editions}
     for decision in DECISIONS.of(session, document.id):
         number, body, outcome = decision.edition_number, decision.body, decision.outcome
-        passed_screening = body == Body.CENTRAL_TEAM and outcome not in _BY_OUTCOME  # which is no resolution
-        if number is not None and number in found and not passed_screening:
-            found[number] = _BY_OUTCOME.get(Outcome(outcome), Verdict.DECIDED)
-    return found
+        passed_screening = body == Body.CENTRAL_TEAM and outcome not in _BY_OUTCOME  # not a resolution
+        if number is not None and number in verdicts and not passed_screening:
+            verdicts[number] = _BY_OUTCOME.get(Outcome(outcome), Verdict.DECIDED)
+    return verdicts
 
 
 def signature_on(session: Session, document: Document, edition: int | None) -> Decision | None:
-    """Return the signature of an edition, or the skip in its place, where that is its signer's last word."""
-    said = select(Decision).where(Decision.document_id == document.id, Decision.edition_number == edition)
-    last = session.scalar(said.where(Decision.body.in_(SIGNERS)).order_by(Decision.id.desc()).limit(1))
+    """Return the signer's latest decision on an edition, if it is a signature or a skipped signature."""
+    query = select(Decision).where(Decision.document_id == document.id, Decision.edition_number == edition)
+    last = session.scalar(query.where(Decision.body.in_(SIGNERS)).order_by(Decision.id.desc()).limit(1))
     return last if last is not None and last.outcome in {Outcome.SIGN, Outcome.SKIPPED} else None
 
 
 def unanswered_returns(session: Session, document: Document, edition: int) -> list[Decision]:
-    """Return each body's last word on the editions before one, where that was to return the plan; the newest first."""
-    before = (row for row in standing_decisions(session, document.id) if 0 < (row.edition_number or 0) < edition)
-    last_words = {decision.body: decision for decision in before}.values()
-    returns = (decision for decision in last_words if decision.outcome == Outcome.RETURN)
+    """Return each body's latest decision before an edition, if it returned the plan. The newest comes first."""
+    earlier_decisions = (
+        decision
+        for decision in standing_decisions(session, document.id)
+        if 0 < (decision.edition_number or 0) < edition
+    )
+    latest_decisions = {decision.body: decision for decision in earlier_decisions}.values()
+    returns = (decision for decision in latest_decisions if decision.outcome == Outcome.RETURN)
     return sorted(returns, key=lambda decision: decision.id, reverse=True)
 
 
 def last_outcomes(
     session: Session, documents: Iterable[Document], *, besides: Iterable[Outcome] = ()
 ) -> dict[int | None, str]:
-    """Return what a national body has said last on each plan that is under review or back with its unit."""
-    asked = [one.id for one in documents if one.state in (DocumentState.SUBMITTED, DocumentState.RETURNED)]
-    if not asked:
+    """Return the outcome of the latest national decision on each submitted or returned plan, by plan ID."""
+    document_ids = [
+        document.id for document in documents if document.state in (DocumentState.SUBMITTED, DocumentState.RETURNED)
+    ]
+    if not document_ids:
         return {}
-    stands = (
-        Decision.document_id.in_(asked),
+    conditions = (
+        Decision.document_id.in_(document_ids),
         Decision.body.in_(NATIONAL),
         Decision.outcome.not_in((Outcome.RECALLED, *besides)),
         STANDS,
     )
-    last = select(func.max(Decision.id)).where(*stands).group_by(Decision.document_id)
-    found = select(Decision.document_id, Decision.outcome).where(Decision.id.in_(last))
-    return {row.document_id: row.outcome for row in session.execute(found)}
+    latest_ids = select(func.max(Decision.id)).where(*conditions).group_by(Decision.document_id)
+    query = select(Decision.document_id, Decision.outcome).where(Decision.id.in_(latest_ids))
+    return {row.document_id: row.outcome for row in session.execute(query)}
 
 
 def last_rejection(session: Session, document: Document) -> Decision | None:
-    """Return the decision by which a body has last not approved a plan."""
+    """Return the latest decision that rejected a plan."""
     decisions = reversed(DECISIONS.of(session, document.id))
     return next((decision for decision in decisions if decision.outcome == Outcome.REJECT), None)

@@ -1,4 +1,4 @@
-"""Files of plans: attached to a draft edition or to the plan as a whole, taken out, found again."""
+"""Adds, removes and finds the files of a plan. A file belongs to one edition or to the plan as a whole."""
 
 from __future__ import annotations
 
@@ -36,44 +36,53 @@ def add_file(
     edition: Edition | None = None,
     supersedes: int | None = None,
 ) -> PlanFile:
-    """Attach a stored file to a draft edition, or to the plan as a whole; what is sent twice is there once.
+    """Attach a stored file to a draft edition or to the plan as a whole.
 
-    It takes the place of a file of its kind and name, unless that one has gone to a body with the plan as a whole.
-    Such a one stays as it is and counts no longer: the new file names it in `supersedes`.
+    Uploading the same file twice attaches it once. The new file replaces an existing file with the same role and name.
+    The exception is a file of the plan as a whole that was already submitted to a body: it is kept but no longer
+    counts, and the new file refers to it in `supersedes`.
 
     Raises:
-        EditionFrozen: The edition does not change any more.
-        NotUploaded: Files of this role are written.
+        EditionFrozen: The edition is sealed.
+        NotUploaded: Files of this role are generated.
     """
     ensure_uploaded(role)
     if edition is not None:
         ensure_draft(session, edition)
     else:
         session.refresh(document, with_for_update=True)
-    place = edition.id if edition is not None else None
-    clean = clean_name(name, KIND_OF_TYPE[stored.media_type])
-    same = [one for one in namesakes(session, document, place, clean) if one.role == role]
-    sealed = [one for one in same if edition is None and went_with_an_edition(session, one)]
-    alike = (one for one in same if one.sha256 == stored.sha256 and not one.copied and one not in sealed[:-1])
-    known = next((one for one in alike if supersedes in {None, one.supersedes}), None)
-    for one in same:
-        if one is not known and one not in sealed:
-            supersedes = supersedes or one.supersedes
-            remove_file(session, one, now=now)
-    if known is not None:
-        return known
+    edition_id = edition.id if edition is not None else None
+    cleaned_name = clean_name(name, KIND_OF_TYPE[stored.media_type])
+    same_name_files = [
+        existing for existing in namesakes(session, document, edition_id, cleaned_name) if existing.role == role
+    ]
+    sealed_files = [
+        existing for existing in same_name_files if edition is None and went_with_an_edition(session, existing)
+    ]
+    identical_files = (
+        existing
+        for existing in same_name_files
+        if existing.sha256 == stored.sha256 and not existing.copied and existing not in sealed_files[:-1]
+    )
+    duplicate = next((existing for existing in identical_files if supersedes in {None, existing.supersedes}), None)
+    for existing in same_name_files:
+        if existing is not duplicate and existing not in sealed_files:
+            supersedes = supersedes or existing.supersedes
+            remove_file(session, existing, now=now)
+    if duplicate is not None:
+        return duplicate
     file = PlanFile(
         document_id=document.id,
-        edition_id=place,
+        edition_id=edition_id,
         role=role,
-        name=clean,
+        name=cleaned_name,
         media_type=stored.media_type,
         size=stored.size,
         sha256=stored.sha256,
         uploaded_at=now if edition is not None else _after_sealing(session, document, now),
         uploaded_by=actor.id,
         capacity=actor.capacity,
-        supersedes=supersedes or (sealed[-1].id if sealed else None),
+        supersedes=supersedes or (sealed_files[-1].id if sealed_files else None),
     )
     session.add(file)
     session.flush()
@@ -83,37 +92,43 @@ def add_file(
 
 
 def namesakes(session: Session, document: Document, edition_id: int | None, name: str) -> list[PlanFile]:
-    """Return the files of an edition, or of the plan as a whole, that are called so, in capitals or not."""
-    here = select(PlanFile).where(PlanFile.document_id == document.id, PlanFile.edition_id == edition_id)
-    return [file for file in session.scalars(here.order_by(PlanFile.id)) if file.name.casefold() == name.casefold()]
+    """Return the files with this name, ignoring case, in an edition or in the plan as a whole."""
+    query = select(PlanFile).where(PlanFile.document_id == document.id, PlanFile.edition_id == edition_id)
+    return [file for file in session.scalars(query.order_by(PlanFile.id)) if file.name.casefold() == name.casefold()]
 
 
 @dataclass(frozen=True, slots=True)
 class Upload:
-    """What tells a file from another of its name."""
+    """The details that distinguish a file from another file with the same name."""
 
     name: str
     sha256: str
     uploaded_at: dt.datetime
 
     def came_after(self, signed_at: dt.datetime | None) -> bool:
-        """Tell whether a file of the plan as a whole is no part of what was signed at a moment."""
+        """Return whether the file was uploaded after a signature, and so is not part of what was signed."""
         return signed_at is not None and self.uploaded_at > signed_at
 
 
 def upload_of(file: PlanFile) -> Upload:
-    """Return it of a file."""
+    """Return the name, hash and upload time of a file."""
     return Upload(file.name, file.sha256, file.uploaded_at)
 
 
 def with_successors(files: Sequence[PlanFile]) -> list[tuple[PlanFile, tuple[Upload, ...]]]:
-    """Return files, each with those that supersede it; the superseded ones come last."""
-    named = [(file, tuple(upload_of(one) for one in files if one.supersedes == file.id)) for file in files]
-    return sorted(named, key=lambda pair: bool(pair[1]))
+    """Pair each file with the uploads that supersede it. Superseded files come last."""
+    pairs = [
+        (file, tuple(upload_of(successor) for successor in files if successor.supersedes == file.id)) for file in files
+    ]
+    return sorted(pairs, key=lambda pair: bool(pair[1]))
 
 
 def _after_sealing(session: Session, document: Document, now: dt.datetime) -> dt.datetime:
-    """Return when a file comes to the plan: an upload that has waited for a signature or a decision began before it."""
+    """Return the upload time to record for a file of the plan as a whole.
+
+    An upload may have begun before a signature or decision and then waited for its lock. Its time is moved past that
+    event, so that the file does not count as sealed by it.
+    """
     until = sealed_until(session, document)
     if until is None or (now >= until and now != document.submitted_at):
         return now
@@ -121,11 +136,11 @@ def _after_sealing(session: Session, document: Document, now: dt.datetime) -> dt
 
 
 def remove_file(session: Session, file: PlanFile, *, now: dt.datetime) -> None:
-    """Take a file out of a draft; its bytes stay, other editions may hold them.
+    """Remove a file from a draft. The stored bytes are kept, because other editions may use them.
 
     Raises:
-        EditionFrozen: The edition does not change any more, or the file went with one that was sent on.
-        NotUploaded: It is written from the plan's content.
+        EditionFrozen: The edition is sealed, or the file was submitted together with an edition.
+        NotUploaded: The file is generated from the plan's content.
     """
     ensure_uploaded(file.role)
     edition = session.get(Edition, file.edition_id) if file.edition_id is not None else None
@@ -140,14 +155,17 @@ def remove_file(session: Session, file: PlanFile, *, now: dt.datetime) -> None:
 
 
 def went_with_an_edition(session: Session, file: PlanFile) -> bool:
-    """Tell whether a file of the plan as a whole was there when the plan was sent on or decided on."""
+    """Return whether a file of the plan as a whole already existed when the plan was submitted or decided on."""
     until = sealed_until(session, session.get_one(Document, file.document_id, with_for_update=True))
     return until is not None and file.uploaded_at <= until
 
 
 def sealed_until(session: Session, document: Document) -> dt.datetime | None:
-    """Return when a plan was last sent on, signed or decided on: what was with it as a whole by then stays."""
-    acts = (
+    """Return when a plan was last submitted, signed or decided on.
+
+    Files of the plan as a whole that were uploaded by then can no longer be removed.
+    """
+    queries = (
         select(func.max(Edition.sealed_at)).where(Edition.document_id == document.id),
         select(func.max(Sending.at)).where(Sending.document_id == document.id),
         select(func.max(Decision.at)).where(Decision.document_id == document.id, Decision.edition_number.is_not(None)),
@@ -155,26 +173,28 @@ def sealed_until(session: Session, document: Document) -> dt.datetime | None:
             Step.document_id == document.id, Step.element_id == INVITING, Step.state == StepState.DONE
         ),
     )
-    moments: Sequence[dt.datetime | None] = session.execute(select(*(act.scalar_subquery() for act in acts))).one()
+    moments: Sequence[dt.datetime | None] = session.execute(
+        select(*(query.scalar_subquery() for query in queries))
+    ).one()
     return max(filter(None, (*moments, document.submitted_at)), default=None)
 
 
 def ensure_room(session: Session, document: Document, *, coming: int, quota: int) -> None:
-    """Refuse files that a plan has no room for; other uploads to it wait until this transaction ends.
+    """Check that new files fit in a plan's quota. Other uploads to the plan wait until the transaction ends.
 
     Args:
         session: The session.
         document: The plan.
-        coming: Bytes that are to be added.
-        quota: Bytes that all files of a plan may have together.
+        coming: The number of bytes to add.
+        quota: The maximum total size of a plan's files, in bytes.
 
     Raises:
-        FileRefused: There would be more.
+        FileRefused: The quota would be exceeded.
     """
     session.refresh(document, with_for_update=True)
     sizes = select(func.coalesce(func.sum(PlanFile.size), 0))
-    held = session.scalar(sizes.where(PlanFile.document_id == document.id, ~PlanFile.copied))
-    if int(held or 0) + coming > quota:
+    used_bytes = session.scalar(sizes.where(PlanFile.document_id == document.id, ~PlanFile.copied))
+    if int(used_bytes or 0) + coming > quota:
         raise FileRefused(
             f"Expected at most {quota} bytes of files with {document.plan_key}, but there would be more.",
             reason="quota",
@@ -183,16 +203,16 @@ def ensure_room(session: Session, document: Document, *, coming: int, quota: int
 
 
 def unused_of(session: Session, hashes: Sequence[str]) -> frozenset[str]:
-    """Return those of some hashes to which no file of any plan, of its data or of an approval request refers."""
-    used = (select(kind.sha256).where(kind.sha256.in_(hashes)) for kind in (PlanFile, ReturnFile, ApprovalFile))
-    return frozenset(hashes).difference(*map(session.scalars, used))
+    """Return the hashes that no file of a plan, a data return or an approval request refers to."""
+    queries = (select(model.sha256).where(model.sha256.in_(hashes)) for model in (PlanFile, ReturnFile, ApprovalFile))
+    return frozenset(hashes).difference(*map(session.scalars, queries))
 
 
 def get_file(session: Session, file_id: int) -> PlanFile:
     """Return a file's record.
 
     Raises:
-        PlanNotFound: There is none.
+        PlanNotFound: The file does not exist.
     """
     file = (
         session.get(PlanFile, file_id)

@@ -1,4 +1,4 @@
-"""Files of an edition that nobody uploads: a room above writes each when its edition is sealed."""
+"""Hooks for the generated files of an edition, which a higher-level package writes when the edition is sealed."""
 
 from __future__ import annotations
 
@@ -16,10 +16,10 @@ from workflows.plans.models import PlanFile
 from workflows.plans.states import WRITTEN
 
 Writer = Callable[[Session, PlanFile], None]
-"""Keeps the bytes of a draft's file for good, and lets the file name them."""
+"""Permanently stores the bytes of a draft's generated file, and makes the file record refer to them."""
 
 Examiner = Callable[[Session, PlanFile, SendingStep], Iterable[DomainError]]
-"""Answers for what such a file does not pass a step."""
+"""Returns the errors that prevent a generated file from passing a step."""
 
 Refresher = Callable[[Session, PlanFile, dt.datetime], None]
 """Updates the hash of a file that a new draft copied from a sealed edition."""
@@ -27,7 +27,7 @@ Refresher = Callable[[Session, PlanFile, dt.datetime], None]
 FILE_WRITERS: Final = Hook[Mapping[str, Writer]]("file writers")
 """The function that writes the files of each role."""
 FILE_EXAMINERS: Final = Hook[Mapping[str, Examiner]]("file examiners")
-"""The function that examines the files of each role before they are sent on or decided on."""
+"""The function that validates the files of each role before they are submitted or decided on."""
 FILE_REFRESHERS: Final = Hook[Mapping[str, Refresher]]("file refreshers")
 """The function that updates the copied files of each role."""
 
@@ -41,7 +41,7 @@ def refresh_copies(session: Session, files: Iterable[PlanFile], now: dt.datetime
 
 
 def objections_to(session: Session, files: Iterable[PlanFile], step: SendingStep) -> Iterator[DomainError]:
-    """Yield for what the written ones among the files of an edition do not pass a step."""
+    """Yield the errors that prevent the generated files among `files` from passing a step."""
     examiners = FILE_EXAMINERS.find() or {}
     for file in files:
         if file.role in examiners:
@@ -49,17 +49,17 @@ def objections_to(session: Session, files: Iterable[PlanFile], step: SendingStep
 
 
 def write_out(session: Session, files: Iterable[PlanFile]) -> None:
-    """Let those among the files of a draft be written that were not uploaded."""
+    """Store the bytes of the generated files among a draft's files."""
     for file in files:
         if file.role in WRITTEN:
             FILE_WRITERS.get()[file.role](session, file)
 
 
 def ensure_uploaded(role: str) -> None:
-    """Refuse to add, exchange or take out by hand a file that is written.
+    """Check that users may add, replace or remove files of this role.
 
     Raises:
-        NotUploaded: It is one.
+        NotUploaded: Files of this role are generated.
     """
     if role in WRITTEN:
         raise NotUploaded(role=str(role))

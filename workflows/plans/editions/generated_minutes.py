@@ -1,4 +1,4 @@
-"""Decides whether minutes that were recorded in the application stand in for an uploaded file.
+"""Decides whether minutes that were recorded in the application can replace an uploaded file.
 
 An edition needs the minutes of the last consultation that was opened on it or on an earlier edition. If it had no
 consultation, the minutes of the committee meeting that resolved on it count instead.
@@ -39,13 +39,13 @@ COMMITTEE_MEETINGS: Final = Hook[Callable[[Session, Collection[int]], Sequence[C
 
 
 def committee_meetings(session: Session, document_ids: Collection[int]) -> Sequence[CommitteeMeeting]:
-    """Return the committee meetings on some plans, the oldest first."""
+    """Return the committee meetings on the given plans, oldest first."""
     find = COMMITTEE_MEETINGS.find()
     return find(session, document_ids) if find else ()
 
 
 class GeneratedMinutes:
-    """The meetings of some plans. They are read on first use, for all of the plans at once."""
+    """Looks up the meetings and minutes of several plans. They are loaded on first use, for all plans at once."""
 
     def __init__(self, session: Session, document_ids: Collection[int]) -> None:
         self._session = session
@@ -62,22 +62,29 @@ class GeneratedMinutes:
         if rounds:
             # A round that was never held does not displace one that was held on the same edition.
             latest = rounds[0]
-            held = (consultation for consultation in rounds if consultation.held_on or consultation.paper_id)
-            return next((found for found in held if latest.edition_number in {None, found.edition_number}), latest)
+            held_rounds = (consultation for consultation in rounds if consultation.held_on or consultation.paper_id)
+            return next(
+                (
+                    held_round
+                    for held_round in held_rounds
+                    if latest.edition_number in {None, held_round.edition_number}
+                ),
+                latest,
+            )
         for meeting in reversed(self._committee_meetings):
             if meeting.document_id == document_id and meeting.edition and edition in {None, meeting.edition}:
                 return meeting
         return None
 
     def are_final(self, document_id: int, edition: int | None) -> bool:
-        """Tell whether that meeting has final minutes. A meeting recorded from paper has only its scan."""
+        """Return whether an edition's meeting has final minutes. A meeting recorded from paper has only a scan."""
         meeting = self.meeting_for(document_id, edition)
         if isinstance(meeting, Consultation):
             return meeting.held_on is not None and meeting.paper_id is None
         return meeting is not None and meeting.has_final_minutes
 
     def still_missing(self, roles: Collection[FileRole], document_id: int, edition: int | None) -> tuple[FileRole, ...]:
-        """Return the kinds of file that nobody has uploaded, without the minutes if generated ones count."""
+        """Return the missing file roles in `roles`, except the minutes if final generated minutes exist."""
         return tuple(role for role in roles if role is not FileRole.MINUTES or not self.are_final(document_id, edition))
 
     @cached_property

@@ -1,4 +1,4 @@
-"""Nobody consents to an edition whose content is no longer what was sealed."""
+"""Prevents the approval of an edition whose content has changed since it was sealed."""
 
 from __future__ import annotations
 
@@ -15,18 +15,21 @@ from workflows.plans.models import Document
 from workflows.plans.states import CONSENTING
 
 _NO_STEP: Final = SendingStep("", "")
-"""Of which no table asks anything, so that only the seal is looked at."""
+"""A step to which no rule applies, so that validation checks only the seal."""
 
 
 def ensure_intact(session: Session, document: Document, number: int | None) -> None:
-    """Raise what the room of content says of an edition with a broken seal."""
+    """Raise the content package's error if an edition's content no longer matches its seal."""
     edition = find_edition(session, document, number) if number and has_content(session, document.plan_key) else None
-    for refused in objections_to(session, files_of(session, edition) if edition else (), _NO_STEP):
-        raise refused
+    for error in objections_to(session, files_of(session, edition) if edition else (), _NO_STEP):
+        raise error
 
 
 def ensure_arrival_intact(session: Session, task: Task, outcome: str | None) -> None:
-    """Do so for a plan that has come to be screened: only the open task names it, not the event of its end."""
+    """Check the seal of an edition that a screening task is about to approve.
+
+    This needs the open task, because its completion event does not name the plan.
+    """
     if outcome in CONSENTING and "arrival" in task.variables:
         for key, number in editions_before(session, task).items():
             ensure_intact(session, get_document(session, key), number)

@@ -1,4 +1,4 @@
-"""Plan documents and their editions: open, add an edition, seal it, submit, publish, keep unchanged."""
+"""The lifecycle of plans and editions: opening, adding an edition, sealing, submitting and announcing."""
 
 from __future__ import annotations
 
@@ -41,22 +41,23 @@ _WITH_CYCLES: Final = (
     .where(Document.plan_key.in_(bindparam("keys")))
 )
 _FILES_OF_EDITION: Final = select(PlanFile).where(PlanFile.edition_id == bindparam("edition")).order_by(PlanFile.id)
+# The key in `Session.info` under which the results of `has_content` are cached.
 _WITH_CONTENT: Final = "plans_with_content"
 
 
 @once_per_reading
 def find_document(session: Session, plan_key: str) -> Document | None:
-    """Return a plan by its key, None where there is none; asked of every task, also of those that belong to no plan."""
+    """Return a plan by its key, or None. This is called for every task, including tasks without a plan."""
     if is_reading(session):
         return find_documents(session, [plan_key]).get(plan_key)
     session.flush()
-    found = _OF_KEY.row(session.connection(), {"key": plan_key})
-    session.info.setdefault(_WITH_CONTENT, {})[plan_key] = None if found is None else bool(found["content"])
-    return None if found is None else session.get(Document, found["id"])
+    row = _OF_KEY.row(session.connection(), {"key": plan_key})
+    session.info.setdefault(_WITH_CONTENT, {})[plan_key] = None if row is None else bool(row["content"])
+    return None if row is None else session.get(Document, row["id"])
 
 
 def find_documents(session: Session, plan_keys: Collection[str]) -> dict[str, Document]:
-    """Return plans by their keys, with one statement. Keys of anything else are left out."""
+    """Return plans by their keys, with one statement. Keys that identify no plan are skipped."""
     rows = _with_cycles(session, [key for key in plan_keys if "/" in key])
     with_content = session.info.setdefault(_WITH_CONTENT, {})
     for key in plan_keys:
@@ -71,21 +72,22 @@ def _with_cycles(session: Session, plan_keys: Collection[str]) -> dict[str, Row[
 
 
 def has_content(session: Session, plan_key: str) -> bool | None:
-    """Tell whether any edition of a plan has content, as the session has found it last; None where it is no plan.
+    """Return whether any edition of a plan has content, or None if the key identifies no plan.
 
-    That comes with the plan, so that one with only files costs no statement for what it does not have.
+    The result is cached from the session's last lookup of the plan, so a plan that has only uploaded files needs no
+    extra statement.
     """
     if plan_key not in session.info.get(_WITH_CONTENT, ()):
         find_document(session, plan_key)
-    known: bool | None = session.info[_WITH_CONTENT][plan_key]
-    return known
+    cached_result: bool | None = session.info[_WITH_CONTENT][plan_key]
+    return cached_result
 
 
 def get_document(session: Session, plan_key: str) -> Document:
     """Return a plan by its key.
 
     Raises:
-        PlanNotFound: There is none.
+        PlanNotFound: The plan does not exist.
     """
     document = find_document(session, plan_key)
     if document is None:
@@ -94,23 +96,23 @@ def get_document(session: Session, plan_key: str) -> Document:
 
 
 def ensure_at_work(document: Document) -> None:
-    """Refuse to change a plan that has come to its end.
+    """Check that a plan can still be changed.
 
     Raises:
-        PlanClosed: It has.
+        PlanClosed: The plan is in a final state.
     """
     if document.state in FINAL_STATES:
-        told = f"Expected a plan at work, but {document.plan_key} is {document.state}."
-        raise PlanClosed(told, state=document.state)
+        message = f"Expected a plan at work, but {document.plan_key} is {document.state}."
+        raise PlanClosed(message, state=document.state)
 
 
 def drafters_of(document: Document) -> str:
-    """Return the candidate group that writes a plan, keeps its files and answers remarks on it."""
+    """Return the candidate group that writes a plan, manages its files and answers remarks on it."""
     return _drafters(document.level, document.unit)
 
 
 def drafts_for(groups: Collection[str], level: str, unit: str) -> bool:
-    """Tell whether one of these positions writes the plans of a province or cluster."""
+    """Return whether one of these candidate groups writes the plans of a province or cluster."""
     return _drafters(level, unit) in groups
 
 
@@ -119,7 +121,7 @@ def _drafters(level: str, unit: str) -> str:
 
 
 def open_document(session: Session, document: Document, *, instance_id: str, now: dt.datetime) -> None:
-    """Tie a plan to its running process."""
+    """Link a plan to its process instance and mark it as being drafted."""
     document.process_instance_id = int(instance_id)
     document.opened_at = now
     adopt(session, document.unit, now)
@@ -138,19 +140,19 @@ def committee_of(document: Document) -> Body:
 
 
 def find_edition(session: Session, document: Document, number: int) -> Edition | None:
-    """Return an edition by its number, None where there is none."""
+    """Return an edition by its number, or None."""
     return next((edition for edition in EDITIONS.of(session, document.id) if edition.number == number), None)
 
 
 def last_edition(session: Session, document: Document) -> Edition | None:
-    """Return the edition with the highest number, None where there is none yet."""
+    """Return the edition with the highest number, or None if the plan has no edition yet."""
     editions = EDITIONS.of(session, document.id)
     return editions[-1] if editions else None
 
 
 @once_per_reading
 def last_number(session: Session, document: Document) -> tuple[int, bool]:
-    """Return the number of that edition, 0 where there is none, and whether it is a draft."""
+    """Return the number of the latest edition (0 if there is none) and whether it is a draft."""
     session.flush()
     last = _LAST.row(session.connection(), {"plan": document.id})
     return (0, False) if last is None else (last["number"], last["state"] == EditionState.DRAFT)
@@ -160,32 +162,32 @@ def get_edition(session: Session, document: Document, number: int) -> Edition:
     """Return an edition by its number.
 
     Raises:
-        PlanNotFound: There is none.
+        PlanNotFound: The edition does not exist.
     """
-    found = find_edition(session, document, number)
-    if found is None:
+    edition = find_edition(session, document, number)
+    if edition is None:
         raise PlanNotFound(f"Expected edition {number} of {document.plan_key}, but there is none.", edition=number)
-    return found
+    return edition
 
 
 def newest_draft(session: Session, document: Document) -> int | None:
-    """Return the number of the edition at work; None where there is none, or nothing is in it yet."""
+    """Return the number of the newest draft that has files, or None."""
     return max((draft.number for draft in drafts_with_files(session, document.id)), default=None)
 
 
 def drafts_with_files(session: Session, plan_id: int) -> list[Edition]:
     """Return the drafts of a plan that are not empty, the oldest first."""
     drafts = [edition for edition in EDITIONS.of(session, plan_id) if edition.state == EditionState.DRAFT]
-    filled = {file.edition_id for file in FILES.of(session, plan_id)} if drafts else set()
-    return [draft for draft in drafts if draft.id in filled]
+    edition_ids_with_files = {file.edition_id for file in FILES.of(session, plan_id)} if drafts else set()
+    return [draft for draft in drafts if draft.id in edition_ids_with_files]
 
 
 def add_edition(session: Session, document: Document, *, actor: Actor, now: dt.datetime, note: str = "") -> Edition:
-    """Make the next numbered edition, a draft without files."""
-    last = session.scalar(select(func.max(Edition.number)).where(Edition.document_id == document.id)) or 0
+    """Create the next numbered edition as a draft without files."""
+    highest_number = session.scalar(select(func.max(Edition.number)).where(Edition.document_id == document.id)) or 0
     edition = Edition(
         document_id=document.id,
-        number=last + 1,
+        number=highest_number + 1,
         state=EditionState.DRAFT,
         note=note,
         hash=hash_of([]),
@@ -200,10 +202,10 @@ def add_edition(session: Session, document: Document, *, actor: Actor, now: dt.d
 
 
 def ensure_draft(session: Session, edition: Edition) -> None:
-    """Refuse to change what was sent on or decided; from now on nobody else seals it before this transaction ends.
+    """Check that an edition is a draft, and lock it so that nobody else seals it during this transaction.
 
     Raises:
-        EditionFrozen: It is no draft any more.
+        EditionFrozen: The edition has been submitted or decided on.
     """
     hold(session, edition)
     if edition.state != EditionState.DRAFT:
@@ -215,14 +217,14 @@ def ensure_draft(session: Session, edition: Edition) -> None:
 
 
 def hold(session: Session, edition: Edition) -> None:
-    """Keep others from adding files to an edition until the transaction ends: what is decided on is what is hashed."""
+    """Lock an edition until the transaction ends, so that nobody adds a file between hashing and deciding."""
     session.refresh(edition, with_for_update=True)
 
 
 def seal(
     session: Session, edition: Edition, state: EditionState, *, now: dt.datetime, with_papers: bool = True
 ) -> None:
-    """Seal an edition: it goes to a body, or one has decided on it. Files, their order and hash stay from then on."""
+    """Seal an edition that is submitted or decided on. Its files, their order and its hash are then fixed."""
     hold(session, edition)
     if edition.state in (EditionState.DECIDED, state):
         return
@@ -238,27 +240,27 @@ def seal(
 
 
 def files_changed(session: Session, edition: Edition, *, now: dt.datetime) -> None:
-    """Take down what the files of a draft come to now."""
+    """Update a draft's hash and modification time after its files have changed."""
     edition.hash = hash_of(files_of(session, edition))
     edition.changed_at = now
     session.flush()
 
 
 def files_of(session: Session, edition: Edition) -> Sequence[PlanFile]:
-    """Return the files of an edition in the order in which they came."""
+    """Return the files of an edition in the order in which they were added."""
     if not is_reading(session):  # A command would read the files of all editions again at each call.
         return session.scalars(_FILES_OF_EDITION, {"edition": edition.id}).all()
     return [file for file in FILES.of(session, edition.document_id) if file.edition_id == edition.id]
 
 
 def hash_of(files: Sequence[PlanFile]) -> str:
-    """Return the hash of an edition: over role, name and SHA-256 of each file."""
+    """Return the hash of an edition, which covers the role, name and SHA-256 of each file."""
     lines = sorted(f"{file.role}\t{file.name}\t{file.sha256}" for file in files)
     return hashlib.sha256("\n".join(lines).encode()).hexdigest()
 
 
 def submit(session: Session, document: Document, edition: Edition, signature: object, *, now: dt.datetime) -> None:
-    """Record that a plan was handed in with this edition, which does not change any more."""
+    """Record that a plan was submitted for national review, and seal the submitted edition."""
     seal(session, edition, EditionState.SUBMITTED, now=now)
     document.state = DocumentState.SUBMITTED
     document.submitted_at = now
@@ -275,7 +277,7 @@ def keep_unchanged(session: Session, document: Document, signature: object, *, n
 
 
 def end(session: Session, document: Document) -> None:
-    """Record that a plan that was not approved ends in this cycle; the one in force stays."""
+    """Record that a rejected plan has ended for this cycle. The plan in force remains valid."""
     document.state = DocumentState.REJECTED
     session.flush()
 

@@ -1,4 +1,4 @@
-"""Papers that stand beside a sealed edition: a room above prints them from its content, and answers for them here."""
+"""Hooks for the documents that a higher-level package generates from the content of a sealed edition."""
 
 from __future__ import annotations
 
@@ -14,26 +14,26 @@ from workflows.plans.models import Edition, PlanFile
 from workflows.plans.states import FileRole
 
 StandIns = Mapping[int, Collection[FileRole]]
-"""By the id of a file, the kinds of file that nobody has to upload beside it."""
+"""By the ID of a content file, the file roles that its generated documents fill, so that no upload is needed."""
 
 
 class Printer(Protocol):
-    """Who makes the papers; each verb gets files of the role `content`."""
+    """Generates the documents of an edition. Every method takes files with the role `content`."""
 
     def order(self, session: Session, file: PlanFile, now: dt.datetime) -> None:
-        """Let the papers of content be made that is being sealed."""
+        """Queue the generation of documents for content that is being sealed."""
         ...
 
     def ensure_ready(self, session: Session, file: PlanFile) -> None:
-        """Refuse a decision while they are still to come."""
+        """Raise an error if the documents are still being generated, which blocks a decision."""
         ...
 
     def listed(self, session: Session, file: PlanFile) -> Sequence[Mapping[str, object]]:
-        """Return those that are made, each with its hash."""
+        """Return the finished documents, each with its hash."""
         ...
 
     def stand_for(self, session: Session, files: Sequence[PlanFile]) -> StandIns:
-        """Return what each counts as in its edition: the plan book, the forms."""
+        """Return the roles that each file fills in its edition, such as the plan book and the forms."""
         ...
 
 
@@ -42,30 +42,34 @@ SIGNATURE_LISTENER: Final = Hook[Callable[[Session, Edition, dt.datetime], None]
 
 
 def order_papers(session: Session, files: Iterable[PlanFile], now: dt.datetime) -> None:
-    """Let the papers of an edition with these files be made; one without content has none."""
+    """Queue the generated documents of an edition with these files. An edition without content has none."""
     for file in _printed(files):
         CONTENT_PRINTER.get().order(session, file, now)
 
 
 def print_signed(session: Session, edition: Edition, now: dt.datetime) -> None:
-    """Order the documents that state an edition's new signature."""
+    """Queue the documents that show an edition's new signature."""
     if (listener := SIGNATURE_LISTENER.find()) is not None:
         listener(session, edition, now)
 
 
 def ensure_printed(session: Session, files: Iterable[PlanFile]) -> None:
-    """Refuse a decision on an edition whose papers are still to come."""
+    """Reject a decision on an edition whose documents are still being generated."""
     for file in _printed(files):
         CONTENT_PRINTER.get().ensure_ready(session, file)
 
 
 def printed_from(session: Session, files: Iterable[PlanFile]) -> list[Mapping[str, object]]:
-    """Return the papers of an edition as the audit trail names them."""
-    return [paper for file in _printed(files) for paper in CONTENT_PRINTER.get().listed(session, file)]
+    """Return the generated documents of an edition as they are recorded in the audit log."""
+    return [
+        generated_document
+        for file in _printed(files)
+        for generated_document in CONTENT_PRINTER.get().listed(session, file)
+    ]
 
 
 def stand_ins(session: Session, files: Iterable[PlanFile]) -> StandIns:
-    """Return what files of any editions count as, too."""
+    """Return the additional roles that content files fill. The files may belong to different editions."""
     return {file.id: roles for file, roles in _stand_ins(session, _printed(files)).items()}
 
 
@@ -75,12 +79,13 @@ def _stand_ins(session: Session, files: Collection[PlanFile]) -> dict[PlanFile, 
     return {file: roles[file.id] for file in files if file.id in roles}
 
 
-def roles_among(files: Iterable[PlanFile], also: StandIns) -> set[str]:
-    """Return the kinds that some files are, or count as."""
-    return {role for file in files for role in (file.role, *also.get(file.id, ()))}
+def roles_among(files: Iterable[PlanFile], substituted_roles: StandIns) -> set[str]:
+    """Return the roles that the files have, and those that their generated documents fill."""
+    return {role for file in files for role in (file.role, *substituted_roles.get(file.id, ()))}
 
 
 def _printed(files: Iterable[PlanFile]) -> list[PlanFile]:
+    """Return the content files, or nothing if no printer is registered."""
     if CONTENT_PRINTER.find() is None:
         return []
     return [file for file in files if file.role == FileRole.CONTENT]

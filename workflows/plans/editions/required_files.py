@@ -1,4 +1,4 @@
-"""What must be with an edition when a step sends it on: a table by process and step that administrators change."""
+"""The files that an edition must have when a step submits it. Administrators can change the rules for each step."""
 
 from __future__ import annotations
 
@@ -25,15 +25,15 @@ from workflows.plans.states import NAMING_PEOPLE, UPLOADED, FileRole, Level
 
 
 class Demand(StrEnum):
-    """How much a kind of file is asked for at a step."""
+    """How strictly a step requires a kind of file."""
 
-    REQUIRED = "required"  # nothing goes on without it
-    REASON = "reason"  # without it only with a reason
-    FREE = "free"  # as one likes
+    REQUIRED = "required"  # the step cannot be completed without the file
+    REASON = "reason"  # the file may be omitted with a reason
+    FREE = "free"  # the file is optional
 
 
 class SendingStep(NamedTuple):
-    """A step by which an edition goes on."""
+    """A process step that submits an edition."""
 
     process_id: str
     element_id: str
@@ -41,15 +41,15 @@ class SendingStep(NamedTuple):
 
 SIGNING: Final = "sign_submission"
 SIGNINGS: Final = frozenset({SIGNING, "sign_unchanged"})
-"""The signatures after which the centre hears from a unit."""
+"""The signing steps after which a unit reports to the national level."""
 COMMITTEE: Final = "committee_resolution"
 INVITING: Final = "sign_invitation"
 DECIDING: Final = frozenset({INVITING, COMMITTEE, SIGNING})
-"""The steps in which the unit itself decides on an edition, and can send it back to its writers."""
+"""The steps in which the unit itself decides on an edition and can return it to the planners."""
 OPINING: Final = ("consultation", "give_opinion")
-"""The step of each invited office; partners do not learn whose the others are."""
+"""The step in which each invited office gives its opinion. Partners are not shown who has the other such tasks."""
 MEETING: Final = SendingStep("consultation", "plan_meeting")
-"""It sends an edition on only where it puts another in the place of the one that came to the consultation."""
+"""This step submits an edition only if it replaces the edition that was sent to the consultation."""
 AMENDING: Final = SendingStep("consultation", "amend_draft")
 MINUTES: Final = (MEETING.process_id, "hold_meeting")
 ANSWERING: Final = (MEETING.process_id, "answer")
@@ -71,23 +71,23 @@ STEPS: Final = (
     RESOLVING,
     SendingStep(ACTION_PLAN, SIGNING),
 )
-"""The steps of the shipped processes for which something can be asked."""
+"""The steps of the built-in processes that can require files."""
 
 SENDING_STEPS: Final = tuple(step for step in STEPS if step.element_id != SIGNING and step not in {MEETING, RESOLVING})
-"""Those by which the writers of a plan always send an edition on."""
+"""The steps in which the planners always submit an edition."""
 
 _BOOK: Final = {FileRole.PLAN: Demand.REQUIRED}
 _SUBMITTED: Final = {FileRole.FORMS: Demand.REASON, FileRole.MINUTES: Demand.REASON}
 _SHIPPED: Final[Mapping[SendingStep, Mapping[FileRole, Demand]]] = {
     **dict.fromkeys((*SENDING_STEPS, MEETING), _BOOK),
     SendingStep("provincial-plan", SIGNING): {**_SUBMITTED, FileRole.SURVEY: Demand.REASON},
-    SendingStep("cluster-plan", SIGNING): _SUBMITTED,  # a cluster makes no survey
+    SendingStep("cluster-plan", SIGNING): _SUBMITTED,  # a cluster conducts no survey
 }
 
 
 @dataclass(frozen=True, slots=True)
 class Rule:
-    """What is asked for now; who has changed it, where somebody has."""
+    """The current requirement for one kind of file at a step, and who last changed it, if anyone."""
 
     demand: Demand
     changed_by: str = ""
@@ -122,7 +122,7 @@ _CHANGED: Final = Prepared(select(EnclosureRule.__table__).where(EnclosureRule.i
 
 @once_per_reading
 def _changed_rules(session: Session) -> dict[tuple[str, str, str], Rule]:
-    """Return what administrators have set, by process, element and kind of file."""
+    """Return the rules that administrators have set, by process, element and file role."""
     session.flush()
     return {
         (row["process_id"], row["element_id"], row["role"]): Rule(
@@ -133,16 +133,16 @@ def _changed_rules(session: Session) -> dict[tuple[str, str, str], Rule]:
 
 
 def rules_of(session: Session, step: SendingStep) -> dict[FileRole, Rule]:
-    """Return what a step asks for, by kind of file."""
-    changed, shipped = _changed_rules(session), _SHIPPED.get(step, {})
+    """Return the rules of a step, by file role."""
+    changed_rules, defaults = _changed_rules(session), _SHIPPED.get(step, {})
     return {
-        role: changed.get((step.process_id, step.element_id, role)) or Rule(shipped.get(role, Demand.FREE))
+        role: changed_rules.get((step.process_id, step.element_id, role)) or Rule(defaults.get(role, Demand.FREE))
         for role in UPLOADED
     }
 
 
 def signing_of(document: Document) -> SendingStep:
-    """Return the step at which a plan is signed and handed in."""
+    """Return the step at which a plan is signed and submitted."""
     if document.is_action_plan:
         return SendingStep(ACTION_PLAN, SIGNING)
     return SendingStep("cluster-plan" if document.level == Level.CLUSTER else "provincial-plan", SIGNING)
@@ -158,22 +158,27 @@ def change_rule(
     actor: Actor,
     now: dt.datetime,
 ) -> bool:
-    """Ask for a kind of file at a step more or less than until now; False when it is so already.
+    """Change how strictly a step requires a kind of file. Return False if the rule already has that value.
 
     Raises:
-        RuleChanged: What was `seen` is no longer asked for, and somebody else has changed it to a third.
+        RuleChanged: Someone else has changed the rule from `seen` to a value other than `demand`.
     """
     take_turns(session)
     guard(session, actor, "enclosures")
-    present = rules_of(session, step)[role].demand
-    if present is demand:
+    current = rules_of(session, step)[role].demand
+    if current is demand:
         return False
-    if seen not in {None, present}:
-        raise RuleChanged(f"Expected {role} to be {seen} at {step.element_id}, but it is {present}.", role=str(role))
+    if seen not in {None, current}:
+        raise RuleChanged(f"Expected {role} to be {seen} at {step.element_id}, but it is {current}.", role=str(role))
     row = EnclosureRule(
-        process_id=step.process_id, element_id=step.element_id, role=role, demand=demand, actor=actor.id,
-        capacity=actor.capacity, at=now,
-    )  # fmt: skip
+        process_id=step.process_id,
+        element_id=step.element_id,
+        role=role,
+        demand=demand,
+        actor=actor.id,
+        capacity=actor.capacity,
+        at=now,
+    )
     session.add(row)
     session.flush()
     return True
@@ -182,26 +187,32 @@ def change_rule(
 def missing_at(
     session: Session, step: SendingStep, document: Document, edition: Edition | None
 ) -> dict[FileRole, Demand]:
-    """Return what a step asks for and an edition lacks; what is with the plan as a whole counts for each."""
-    asked = {role: rule.demand for role, rule in rules_of(session, step).items() if rule.demand is not Demand.FREE}
-    if not asked:
+    """Return the file roles that a step requires and an edition lacks.
+
+    Files of the plan as a whole count for every edition.
+    """
+    demands = {role: rule.demand for role, rule in rules_of(session, step).items() if rule.demand is not Demand.FREE}
+    if not demands:
         return {}
-    places = {None, edition.id if edition else None}
-    files = [file for file in FILES.of(session, document.id) if file.edition_id in places]
-    there = roles_among(files, stand_ins(session, files))
-    absent = [role for role in asked if role not in there]
+    edition_ids = {None, edition.id if edition else None}
+    files = [file for file in FILES.of(session, document.id) if file.edition_id in edition_ids]
+    present_roles = roles_among(files, stand_ins(session, files))
+    absent_roles = [role for role in demands if role not in present_roles]
     minutes = generated_minutes(session, document.id)
     return {
-        role: asked[role] for role in minutes.still_missing(absent, document.id, edition.number if edition else None)
+        role: demands[role]
+        for role in minutes.still_missing(absent_roles, document.id, edition.number if edition else None)
     }
 
 
 def missing_ahead(session: Session, step: SendingStep, document: Document, edition: Edition) -> tuple[FileRole, ...]:
-    """Return what the signature will ask for and an edition lacks, for the steps before it: told, never refused.
+    """Return the file roles that an edition still lacks for signing, as a warning for the earlier steps.
 
-    The papers of meetings come with the meetings, which are still ahead of the first draft.
+    Meeting documents are not reported for the first draft, because the meetings have not been held yet.
     """
     if step not in SENDING_STEPS and step != SendingStep(signing_of(document).process_id, COMMITTEE):
         return ()
-    to_come = NAMING_PEOPLE if step.element_id == "draft" else ()
-    return tuple(role for role in missing_at(session, signing_of(document), document, edition) if role not in to_come)
+    not_yet_expected = NAMING_PEOPLE if step.element_id == "draft" else ()
+    return tuple(
+        role for role in missing_at(session, signing_of(document), document, edition) if role not in not_yet_expected
+    )

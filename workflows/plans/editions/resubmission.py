@@ -1,4 +1,4 @@
-"""An edition that was postponed or not approved comes to its body again as it is; what its unit adds goes beside it."""
+"""Supports resubmitting a postponed or rejected edition unchanged. The unit's additions are attached separately."""
 
 from __future__ import annotations
 
@@ -17,20 +17,23 @@ _WITH_THE_NATION: Final = (DocumentState.SUBMITTED, DocumentState.RETURNED)
 
 
 def is_answering(session: Session, document: Document) -> bool:
-    """Tell whether a unit may answer a national body, or has answered, and no other edition is asked of it."""
+    """Return whether a unit may answer, or has answered, a national postponement or rejection.
+
+    In that case no new edition is expected.
+    """
     if document.state not in _WITH_THE_NATION:
         return False
-    decided = select(Decision).where(Decision.document_id == document.id, STANDS)
-    last = session.scalar(decided.order_by(Decision.id.desc()).limit(1))
+    decisions = select(Decision).where(Decision.document_id == document.id, STANDS)
+    last = session.scalar(decisions.order_by(Decision.id.desc()).limit(1))
     if last is None or last.body not in NATIONAL or last.outcome not in {Outcome.DEFER, Outcome.REJECT}:
         return False
-    asked = select(Step.id).where(Step.document_id == document.id, Step.state == StepState.OPEN)
-    asked = asked.where(Step.element_id.in_((ANSWERS_REJECTION, ANSWERS_POSTPONEMENT)))
-    return document.state == DocumentState.SUBMITTED or session.scalar(asked.limit(1)) is not None
+    open_answer_steps = select(Step.id).where(Step.document_id == document.id, Step.state == StepState.OPEN)
+    open_answer_steps = open_answer_steps.where(Step.element_id.in_((ANSWERS_REJECTION, ANSWERS_POSTPONEMENT)))
+    return document.state == DocumentState.SUBMITTED or session.scalar(open_answer_steps.limit(1)) is not None
 
 
 def left_in_draft(session: Session, document: Document) -> list[str]:
-    """Return the names of the files that only a draft holds, so that no body reads them."""
+    """Return the names of the files that exist only in a draft, which no reviewing body can read."""
     edition = last_edition(session, document)
     if edition is None or edition.state != EditionState.DRAFT:
         return []

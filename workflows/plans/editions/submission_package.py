@@ -1,4 +1,4 @@
-"""The submission package: what belongs in it, what is there, and what is still missing, by name."""
+"""Works out which files belong in a plan's submission package, and which are still missing."""
 
 from __future__ import annotations
 
@@ -27,12 +27,12 @@ _NAMES = {
 _OF_A_CLUSTER = _NAMES | {FileRole.FORMS: "แบบ กจ.1 และแบบ กจ.1-1"}
 SIGNED_LETTER = "หนังสือนำส่งที่ลงนามแล้ว"
 ALSO_OF_THE_PLAN = frozenset({*NAMING_PEOPLE, FileRole.SURVEY})
-"""Members that may hang on the plan as a whole instead of on one edition."""
+"""The roles of package files that may be attached to the plan as a whole instead of to one edition."""
 
 
 @dataclass(frozen=True, slots=True)
 class Package:
-    """The files of a submission and the names of the members that are missing."""
+    """The files of a submission, and the names of the required documents that are missing."""
 
     files: tuple[PlanFile, ...]
     missing: tuple[str, ...]
@@ -40,35 +40,37 @@ class Package:
 
 
 def kept_with(session: Session, document: Document) -> Sequence[PlanFile]:
-    """Return the files of the plan as a whole in the order in which they came."""
+    """Return the files of the plan as a whole in the order in which they were added."""
     return [file for file in FILES.of(session, document.id) if file.edition_id is None]
 
 
 def asked_in_package(session: Session, document: Document) -> tuple[FileRole, ...]:
-    """Return the plan itself, and what the table of enclosures asks for at its signature."""
+    """Return the role of the plan book, and the file roles that the signing step requires."""
     rules = rules_of(session, signing_of(document))
     return tuple(role for role, rule in rules.items() if role is FileRole.PLAN or rule.demand is not Demand.FREE)
 
 
 def names_in(document: Document) -> Mapping[FileRole, str]:
-    """Return what letters and processes call the members of a plan's package."""
+    """Return the Thai name of each file role in a plan's package, as letters and processes use it."""
     if document.is_action_plan:
         return _NAMES | {FileRole.PLAN: "เล่มแผนปฏิบัติราชการประจำปี", FileRole.FORMS: "บัญชีลำดับความสำคัญของโครงการ"}
     return _OF_A_CLUSTER if document.level == Level.CLUSTER else _NAMES
 
 
-def missing_of(asked: Iterable[FileRole], files: Iterable[PlanFile], also: StandIns) -> tuple[FileRole, ...]:
-    """Return what is asked for and not among the files, nor what they `also` count as."""
-    there = roles_among(files, also)
-    return tuple(role for role in asked if role not in there)
+def missing_of(
+    required_roles: Iterable[FileRole], files: Iterable[PlanFile], substituted_roles: StandIns
+) -> tuple[FileRole, ...]:
+    """Return the required roles that neither the files nor their generated documents fill."""
+    present_roles = roles_among(files, substituted_roles)
+    return tuple(role for role in required_roles if role not in present_roles)
 
 
 def package_of(session: Session, document: Document, edition: Edition) -> Package:
-    """Return the package of an edition; a partial one names what it lacks."""
-    own, kept = files_of(session, edition), kept_with(session, document)
-    files = (*own, *(file for file in kept if file.role in ALSO_OF_THE_PLAN))
-    also = stand_ins(session, own)
-    missing = missing_of(asked_in_package(session, document), (*own, *kept), also)
+    """Return the submission package of an edition, with the names of any missing documents."""
+    edition_files, plan_files = files_of(session, edition), kept_with(session, document)
+    files = (*edition_files, *(file for file in plan_files if file.role in ALSO_OF_THE_PLAN))
+    substituted_roles = stand_ins(session, edition_files)
+    missing = missing_of(asked_in_package(session, document), (*edition_files, *plan_files), substituted_roles)
     missing = generated_minutes(session, document.id).still_missing(missing, document.id, edition.number)
     names = tuple(names_in(document)[role] for role in missing)
-    return Package(files, names, FileRole.PLAN in roles_among(own, also))
+    return Package(files, names, FileRole.PLAN in roles_among(edition_files, substituted_roles))

@@ -1,4 +1,4 @@
-"""Which edition of which plan a task decides on: an open one by its variables, one that is over by the records."""
+"""Finds the editions that a task decides on, from an open task's variables or an ended task's records."""
 
 from __future__ import annotations
 
@@ -17,59 +17,66 @@ from workflows.plans.editions.required_files import RESOLVING
 from workflows.plans.models import Cycle, Decision, Document
 from workflows.plans.records import EDITIONS, SENDINGS
 
-_MOST_PLANS: Final = 200  # of one meeting: all provinces and clusters are fewer
+_MOST_PLANS: Final = 200  # per meeting; more than all provinces and clusters together
 
 
 def editions_before(session: Session, task: Task) -> dict[str, int]:
-    """Return by plan the edition that lies or lay before a task; none where it belongs to those who write the plan."""
-    own = find_document(session, task.business_key) if task.business_key else None
-    if own is not None and drafters_of(own) in task.candidate_groups:
+    """Return the edition that a task decides or decided on, by plan key. The planners' own tasks have none."""
+    document = find_document(session, task.business_key) if task.business_key else None
+    if document is not None and drafters_of(document) in task.candidate_groups:
         return {}
-    if own is not None and own.is_action_plan and task.element_id == "propose":
+    if document is not None and document.is_action_plan and task.element_id == "propose":
         return {}
-    listed: Mapping[str, int | None]
-    if own is not None and task.ended_at is None and (task.process_id, task.element_id) == RESOLVING:
-        listed = {own.plan_key: last_number(session, own)[0] or None}
+    editions: Mapping[str, int | None]
+    if document is not None and task.ended_at is None and (task.process_id, task.element_id) == RESOLVING:
+        editions = {document.plan_key: last_number(session, document)[0] or None}
     elif task.ended_at is None:
-        listed = _named(task, own)
-    elif own is None:
-        listed = _decided(session, task.id, task.business_key, task.ended_at, task.completed_by)
+        editions = _named(task, document)
+    elif document is None:
+        editions = _decided(session, task.id, task.business_key, task.ended_at, task.completed_by)
     else:
-        decided = _decided(session, task.id, task.business_key, task.ended_at, task.completed_by)
-        listed = decided or {own.plan_key: sent_until(session, own, task.ended_at)}
-    return {key: edition for key, edition in listed.items() if key and edition is not None}
+        decided_editions = _decided(session, task.id, task.business_key, task.ended_at, task.completed_by)
+        editions = decided_editions or {document.plan_key: sent_until(session, document, task.ended_at)}
+    return {key: edition for key, edition in editions.items() if key and edition is not None}
 
 
-def _named(task: Task, own: Document | None) -> Mapping[str, int | None]:
-    """Return what an open task names: the edition of its own plan, that which came in, or all of a national item."""
-    known = task.variables
-    if own is not None:
-        return {own.plan_key: number(known, "edition")}
-    if arrival := mapping(known.get("arrival")):
-        return {text(mapping(known.get("plan")), "plan_key"): number(arrival, "edition")}
-    return {text(row, "plan_key"): number(row, "edition") for row in rows(known.get("plans"))}
+def _named(task: Task, document: Document | None) -> Mapping[str, int | None]:
+    """Return the editions that an open task's variables name.
+
+    These are the edition of the task's own plan, the edition submitted for screening, or all editions on a national
+    agenda item.
+    """
+    variables = task.variables
+    if document is not None:
+        return {document.plan_key: number(variables, "edition")}
+    if submission := mapping(variables.get("arrival")):
+        return {text(mapping(variables.get("plan")), "plan_key"): number(submission, "edition")}
+    return {text(row, "plan_key"): number(row, "edition") for row in rows(variables.get("plans"))}
 
 
 @once_per_reading
 def _decided(
     session: Session, task_id: str, key: str | None, ended_at: dt.datetime, person: str | None
 ) -> Mapping[str, int | None]:
-    """Return the decisions of a task, which keeps no variables; those that name no task by their moment and person."""
-    of_cycle = select(Cycle.id).where(Cycle.code == key)
-    then = (Decision.at == ended_at) & (Decision.actor == person)
-    found = session.execute(
+    """Return the editions on which an ended task decided. An ended task no longer has variables.
+
+    Decisions without a task ID are matched by time and person.
+    """
+    cycle_ids = select(Cycle.id).where(Cycle.code == key)
+    same_time_and_person = (Decision.at == ended_at) & (Decision.actor == person)
+    decision_rows = session.execute(
         select(Document.plan_key, Decision.edition_number)
         .join(Decision, Decision.document_id == Document.id)
-        .where((Document.plan_key == key) | Document.cycle_id.in_(of_cycle))
-        .where((Decision.task_id == task_id) | (Decision.task_id.is_(None) & then))
+        .where((Document.plan_key == key) | Document.cycle_id.in_(cycle_ids))
+        .where((Decision.task_id == task_id) | (Decision.task_id.is_(None) & same_time_and_person))
         .order_by(Decision.id)
         .limit(_MOST_PLANS)
     )
-    return {row.plan_key: row.edition_number for row in found}
+    return {row.plan_key: row.edition_number for row in decision_rows}
 
 
 def sent_until(session: Session, document: Document, moment: dt.datetime) -> int | None:
-    """Return the number of the edition that had been sent on last at a moment."""
+    """Return the number of the last edition that had been submitted by a given time."""
     if document.is_action_plan:
         sealed = (
             edition

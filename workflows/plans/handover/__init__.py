@@ -1,1 +1,1 @@
-"""What happens to an edition when a task sends it on or returns it."""
+"""Handles an edition when a task submits or returns it."""

@@ -1,4 +1,4 @@
-"""Added steps that send a plan back: no decision keeps that, but its path does."""
+"""Detects that a custom step returned a plan. Such a step records no decision, so the step history is used."""
 
 from __future__ import annotations
 
@@ -19,40 +19,47 @@ _PROCESSES: Final = frozenset(step.process_id for step in SENDING_STEPS)
 
 
 def is_added(process_id: str, element_id: str) -> bool:
-    """Tell whether a step is none of the shipped diagrams."""
+    """Return whether a step is absent from the built-in diagrams."""
     return (process_id, element_id) not in stages()
 
 
 def has_returned(step: Step, following: Step | None, *, was_sent: bool) -> bool:
-    """Tell whether it was chosen to send the plan back: by that name, or by one that led an edition to its writers."""
-    is_own_word = step.outcome not in {None, Outcome.APPROVE}
-    return step.outcome == Outcome.RETURN or (is_own_word and was_sent and _led_to_writers(step, following))
+    """Return whether a step returned the plan.
+
+    It did if its outcome is a return, or if a custom outcome led a submitted edition straight back to the planners.
+    """
+    is_custom_outcome = step.outcome not in {None, Outcome.APPROVE}
+    return step.outcome == Outcome.RETURN or (is_custom_outcome and was_sent and _led_to_writers(step, following))
 
 
 def is_sent_back(session: Session, document: Document) -> bool:
-    """Tell whether an added step has sent the plan back since its writers last sent it on.
+    """Return whether a custom step has returned the plan since the planners last submitted it.
 
-    It has where its outcome is a return, and, whatever its answers are called, where it led straight to the writers.
+    A step counts if its outcome is a return, or if it led straight to a drafting step, whatever its outcome.
     """
     following: Step | None = None
-    is_back = False
+    was_returned = False
     for step in reversed(STEPS.of(session, document.id)):
         if step.state == StepState.DONE:
             if (step.process_id, step.element_id) in SENDING_STEPS:
-                return is_back
+                return was_returned
             if _checks(step, document):
-                is_back |= step.outcome == Outcome.RETURN or _led_to_writers(step, following)
+                was_returned |= step.outcome == Outcome.RETURN or _led_to_writers(step, following)
         following = step
     return False
 
 
 def _checks(step: Step, document: Document) -> bool:
-    """Tell whether it may be a check whose word no decision records; the writers check their plan by a return only."""
-    is_own = drafters_of(document) in step.groups.split(",") and step.outcome != Outcome.RETURN
-    return step.process_id in _PROCESSES and step.element_id not in DECIDING and not is_own
+    """Return whether a step may be a review that records no decision.
+
+    A step of the planners themselves counts only if its outcome is a return.
+    """
+    is_planners_work = drafters_of(document) in step.groups.split(",") and step.outcome != Outcome.RETURN
+    return step.process_id in _PROCESSES and step.element_id not in DECIDING and not is_planners_work
 
 
 def _led_to_writers(step: Step, following: Step | None) -> bool:
+    """Return whether completing `step` immediately opened a drafting step of the same process."""
     if following is None or (following.process_id, following.element_id) not in _WRITING:
         return False
     return following.process_id == step.process_id and following.opened_at == step.done_at

@@ -1,4 +1,4 @@
-"""An edition begins with what was there: copies of the files of the last one, until each is exchanged."""
+"""Starts a new edition with copies of the previous edition's files, which remain until they are replaced."""
 
 from __future__ import annotations
 
@@ -24,7 +24,10 @@ from workflows.plans.states import UPLOADED, CycleKind, DocumentState, EditionSt
 DRAFT_LISTENER: Final = Hook[Callable[[UnitOfWork, Document], None]]("draft listener")
 """Updates a draft with what changed while the plan was sealed. A command that may begin an edition calls it."""
 _OVER_THE_YEARS: Final = frozenset(UPLOADED) - ALSO_OF_THE_PLAN
-"""Papers of meetings and surveys, like withheld files, stay in their year; content is carried over by its room."""
+"""The file roles that a revision copies from the plan in force.
+
+Meeting documents, surveys and withheld files stay with their year. The content package copies the content itself.
+"""
 
 
 def existing_draft(session: Session, document: Document) -> Edition | None:
@@ -35,8 +38,8 @@ def existing_draft(session: Session, document: Document) -> Edition | None:
 
 
 def working_edition(session: Session, document: Document, *, actor: Actor, now: dt.datetime) -> Edition:
-    """Return the draft that files may be added to; when the last edition is sealed, the next begins as its copy."""
-    session.refresh(document, with_for_update=True)  # two who begin it at once get the same
+    """Return the draft to which files can be added. If the last edition is sealed, start the next as its copy."""
+    session.refresh(document, with_for_update=True)  # concurrent requests must get the same draft
     last = _last(session, document)
     if last is not None and last.state == EditionState.DRAFT:
         return last
@@ -48,7 +51,9 @@ def working_edition(session: Session, document: Document, *, actor: Actor, now: 
 
 
 def begin_as_copy(session: Session, document: Document, *, actor: Actor, now: dt.datetime) -> Edition:
-    """Return the draft, begun as a copy of the last edition; the first of a revision as one of the plan in force.
+    """Return the draft, starting it as a copy of the last edition if necessary.
+
+    The first edition of a revision starts as a copy of the plan in force.
 
     Raises:
         PlanNotFound: There is nothing to copy.
@@ -60,27 +65,30 @@ def begin_as_copy(session: Session, document: Document, *, actor: Actor, now: dt
     if in_force is None:
         raise PlanNotFound(f"Expected an edition that {document.plan_key} can begin with, but there is none.")
     edition = add_edition(session, document, actor=actor, now=now)
-    lasting = (file for file in files_of(session, in_force) if file.role in _OVER_THE_YEARS)
+    reusable_files = (file for file in files_of(session, in_force) if file.role in _OVER_THE_YEARS)
     _copy(
-        session, [one for one in lasting if reads_file(Reader.PARTNER, one.role, withheld=one.withheld)], edition, now
+        session,
+        [file for file in reusable_files if reads_file(Reader.PARTNER, file.role, withheld=file.withheld)],
+        edition,
+        now,
     )
     return edition
 
 
 def edition_in_force(session: Session, document: Document) -> Edition | None:
-    """Return the edition that a revision revises: the one that its unit has announced last; None where none is here."""
+    """Return the edition on which a revision is based, which is the last that its unit announced, or None."""
     is_revision = session.get_one(Cycle, document.cycle_id).kind == CycleKind.REVISION
     return announced_last(session, document) if is_revision else None
 
 
 def announced_last(session: Session, document: Document) -> Edition | None:
     """Return the edition of the same family that the unit announced last in another cycle, if any."""
-    own = session.get_one(Cycle, document.cycle_id)
-    for earlier, cycle in reversed(plans_of_family(session, document.unit, own.kind)):
+    current_cycle = session.get_one(Cycle, document.cycle_id)
+    for earlier, cycle in reversed(plans_of_family(session, document.unit, current_cycle.kind)):
         if (
             earlier.state == DocumentState.ANNOUNCED
             and earlier.id != document.id
-            and cycle.fiscal_year <= own.fiscal_year
+            and cycle.fiscal_year <= current_cycle.fiscal_year
         ):
             decided = [edition for edition in EDITIONS.of(session, earlier.id) if edition.state == EditionState.DECIDED]
             if decided:
@@ -89,9 +97,16 @@ def announced_last(session: Session, document: Document) -> Edition | None:
 
 
 def counterpart(session: Session, edition: Edition, file: PlanFile) -> PlanFile | None:
-    """Return the file of a draft that is this one or its copy; None where it was exchanged or taken out since."""
-    same = (file.role, file.name, file.sha256)
-    return next((one for one in files_of(session, edition) if (one.role, one.name, one.sha256) == same), None)
+    """Return a file or its copy in a draft, or None if it has been replaced or removed."""
+    identity = (file.role, file.name, file.sha256)
+    return next(
+        (
+            draft_file
+            for draft_file in files_of(session, edition)
+            if (draft_file.role, draft_file.name, draft_file.sha256) == identity
+        ),
+        None,
+    )
 
 
 def _last(session: Session, document: Document) -> Edition | None:
@@ -100,14 +115,22 @@ def _last(session: Session, document: Document) -> Edition | None:
 
 
 def _copy(session: Session, files: Iterable[PlanFile], edition: Edition, now: dt.datetime) -> None:
-    """Let a draft hold the same bytes; who brought each file, and when, stays what it was."""
+    """Add copies of files to a draft. Each copy keeps the original's stored bytes, uploader and upload time."""
     session.add_all(
         PlanFile(
-            document_id=edition.document_id, edition_id=edition.id, role=file.role, name=file.name,
-            media_type=file.media_type, size=file.size, sha256=file.sha256, uploaded_at=file.uploaded_at,
-            uploaded_by=file.uploaded_by, capacity=file.capacity, copied=True,
+            document_id=edition.document_id,
+            edition_id=edition.id,
+            role=file.role,
+            name=file.name,
+            media_type=file.media_type,
+            size=file.size,
+            sha256=file.sha256,
+            uploaded_at=file.uploaded_at,
+            uploaded_by=file.uploaded_by,
+            capacity=file.capacity,
+            copied=True,
         )
         for file in files
-    )  # fmt: skip
+    )
     session.flush()
     files_changed(session, edition, now=now)

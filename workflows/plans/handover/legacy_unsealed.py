@@ -1,4 +1,4 @@
-"""Editions that an earlier release sent to a committee or a signer as drafts: they are sealed where they lie."""
+"""Seals the editions that an earlier release submitted to a committee or signer while they were still drafts."""
 
 from __future__ import annotations
 
@@ -20,31 +20,43 @@ if TYPE_CHECKING:
 
 
 def seal_what_was_sent(engine: ProcessEngine) -> None:
-    """Seal the drafts on which an open task decides; where there is none, nothing is written."""
+    """Seal the drafts on which an open task decides. If there are none, the database is only read."""
     with engine.reading() as read:
-        waiting = _drafts_beside_decisions(read.session)
-        before = [key for task, key, edition in waiting if number(read.tasks.get(task).variables, "edition") == edition]
-    for key in before:
+        candidates = _drafts_beside_decisions(read.session)
+        edition_ids = [
+            edition_id
+            for task_id, edition_id, edition_number in candidates
+            if number(read.tasks.get(task_id).variables, "edition") == edition_number
+        ]
+    for edition_id in edition_ids:
         with engine.unit_of_work() as uow:
-            _seal(uow.session, key, uow.now)
+            _seal(uow.session, edition_id, uow.now)
 
 
 def _drafts_beside_decisions(session: Session) -> list[tuple[str, int, int]]:
-    """Return task, and key and number of the draft, where writers have sent something on and no sending is kept."""
-    kept = select(Sending.id).where(Sending.document_id == Edition.document_id).exists()
-    found = session.execute(
+    """Return the task ID, edition ID and edition number of each draft whose plan awaits a decision.
+
+    Only plans that the planners submitted without a `Sending` record are included.
+    """
+    has_sending = select(Sending.id).where(Sending.document_id == Edition.document_id).exists()
+    rows = session.execute(
         select(Step.task_id, Edition.id, Edition.number, Edition.document_id)
         .join(Step, Step.document_id == Edition.document_id)
-        .where(Edition.state == EditionState.DRAFT, Step.state == StepState.OPEN, Step.element_id.in_(DECIDING), ~kept)
+        .where(
+            Edition.state == EditionState.DRAFT,
+            Step.state == StepState.OPEN,
+            Step.element_id.in_(DECIDING),
+            ~has_sending,
+        )
     ).all()
     return [
-        (task, key, edition)
-        for task, key, edition, plan in found
-        if sent_by_writers(session, session.get_one(Document, plan))
+        (task_id, edition_id, edition_number)
+        for task_id, edition_id, edition_number, document_id in rows
+        if sent_by_writers(session, session.get_one(Document, document_id))
     ]
 
 
-def _seal(session: Session, key: int, now: dt.datetime) -> None:
-    edition = session.get_one(Edition, key)
-    session.get_one(Document, edition.document_id, with_for_update=True)  # in the order in which uploads lock
+def _seal(session: Session, edition_id: int, now: dt.datetime) -> None:
+    edition = session.get_one(Edition, edition_id)
+    session.get_one(Document, edition.document_id, with_for_update=True)  # same lock order as uploads
     seal(session, edition, EditionState.SUBMITTED, now=now)

@@ -1,4 +1,7 @@
-"""Files that the signature asks for and a plan lacks. Whoever hands the plan to its signer explains them."""
+"""Handles files that the signing step requires and a plan lacks.
+
+Whoever submits the plan to its signer must explain why they are missing.
+"""
 
 from __future__ import annotations
 
@@ -33,7 +36,7 @@ BEFORE_SIGNATURE: Final = frozenset(
 
 
 def files_to_explain(session: Session, document: Document, edition: Edition | None) -> list[FileRole]:
-    """Return the missing kinds of file for which the signature accepts a reason."""
+    """Return the missing file roles for which the signing step accepts a reason."""
     missing = missing_at(session, signing_of(document), document, edition)
     return [role for role, demand in missing.items() if demand is Demand.REASON]
 
@@ -41,9 +44,9 @@ def files_to_explain(session: Session, document: Document, edition: Edition | No
 def explained_files(
     session: Session, document: Document, edition: Edition, event: engine.events.TaskCompleted
 ) -> list[FileRole]:
-    """Return the missing kinds of file that a hand-over explains.
+    """Return the missing file roles that a completed task explains.
 
-    A client that does not know the variable is not refused. It gives the reason with the signature instead.
+    A client that does not send the variable is accepted. It must give the reason at the signing step instead.
 
     Raises:
         EnclosuresMissing: The edition goes to its signer without some files, and the reason was left empty.
@@ -60,7 +63,7 @@ def explained_files(
 
 
 def carried_reason(session: Session, document: Document, edition: Edition) -> str:
-    """Return the reason from the last hand-over, if it covers all the files that the edition still lacks."""
+    """Return the reason from the last submission, if it covers all the files that the edition still lacks."""
     missing = files_to_explain(session, document, edition)
     if not missing:
         return ""

@@ -50,8 +50,8 @@ def check_list(
         DomainError: The list is empty, or something in it blocks this step.
     """
     if SendingStep(event.process_id, event.element_id) != RESOLVING:
-        for refused in objections_to(session, files_of(session, _with_projects(session, document)), RANKING):
-            raise refused
+        for error in objections_to(session, files_of(session, _with_projects(session, document)), RANKING):
+            raise error
     elif outcome not in _NOT_APPROVED:
         send_on(session, document, _with_projects(session, document), event, now)
     elif edition := last_edition(session, document):
@@ -59,9 +59,10 @@ def check_list(
 
 
 def _with_projects(session: Session, document: Document) -> Edition:
+    """Return the latest edition, or raise `NoProjects` if its content yields no plan book."""
     edition = last_edition(session, document)
-    printed = stand_ins(session, files_of(session, edition)).values() if edition else ()
-    if edition is None or not any(FileRole.PLAN in roles for roles in printed):
+    generated_roles = stand_ins(session, files_of(session, edition)).values() if edition else ()
+    if edition is None or not any(FileRole.PLAN in roles for roles in generated_roles):
         raise NoProjects
     return edition
 

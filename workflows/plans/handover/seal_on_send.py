@@ -1,4 +1,4 @@
-"""Editions that are sent on: sealed in the transaction that completes the step, and each sending kept."""
+"""Seals a submitted edition in the transaction that completes the step, and records each submission."""
 
 from __future__ import annotations
 
@@ -37,18 +37,18 @@ from workflows.plans.states import DocumentState, EditionState, FileRole, StepSt
 def send_on(
     session: Session, document: Document, edition: Edition, event: engine.events.TaskCompleted, now: dt.datetime
 ) -> None:
-    """Seal an edition that a completed step names: from now on others read it, and decide on it.
+    """Validate and seal the edition that a completed step submits, so that others can read and decide on it.
 
     Raises:
-        FileRefused: It has no files.
-        NamedTwice: Some of its files cannot be told apart.
-        EnclosuresMissing: It lacks what the step asks for.
-        ReasonRequired: It was returned, or there is a newer one, and nobody says why it goes on.
+        FileRefused: The edition has no files.
+        NamedTwice: Several files have the same role and name.
+        EnclosuresMissing: The edition lacks files that the step requires.
+        ReasonRequired: The edition was returned or is not the newest, and no reason was given for submitting it.
     """
-    hold(session, edition)  # what is checked is what is sealed
+    hold(session, edition)  # the files must not change between validation and sealing
     reason, step = _reason(event), SendingStep(event.process_id, event.element_id)
-    for refused in hindrances(session, step, document, edition, reason=reason):
-        raise refused
+    for error in hindrances(session, step, document, edition, reason=reason):
+        raise error
     missing = list(missing_at(session, step, document, edition))
     if explained := explained_files(session, document, edition, event):
         missing += [role for role in explained if role not in missing]
@@ -59,7 +59,7 @@ def send_on(
 def keep_omission_reason(
     session: Session, document: Document, event: engine.events.TaskCompleted, now: dt.datetime
 ) -> None:
-    """Record why the committee's secretary hands an edition to its signer without some files."""
+    """Record why the committee's secretary submits an edition to its signer without some files."""
     if OMISSION_REASON not in event.variables:
         return
     reason = text(event.variables, OMISSION_REASON)
@@ -71,75 +71,84 @@ def keep_omission_reason(
 def hindrances(
     session: Session, step: SendingStep, document: Document, edition: Edition, *, reason: str
 ) -> Iterator[DomainError]:
-    """Yield all for which an edition does not go on at a step; at its signature only missing files and content."""
-    is_written = step.element_id != SIGNING
-    files = files_of(session, edition) if is_written or has_content(session, document.plan_key) else ()
-    if is_written and not files:
+    """Yield every error that prevents a step from submitting an edition.
+
+    The signing step checks only the required files and the content.
+    """
+    is_before_signing = step.element_id != SIGNING
+    files = files_of(session, edition) if is_before_signing or has_content(session, document.plan_key) else ()
+    if is_before_signing and not files:
         yield FileRefused(f"Expected files in edition {edition.number}, but it has none.", edition=edition.number)
         return
-    if is_written and (names := named_twice(session, edition)):
+    if is_before_signing and (names := named_twice(session, edition)):
         yield NamedTwice(names)
     missing = missing_at(session, step, document, edition)
-    if missing and not reason and not is_written:
+    if missing and not reason and not is_before_signing:
         reason = carried_reason(session, document, edition)
     if missing and (not reason or Demand.REQUIRED in missing.values()):
         yield EnclosuresMissing(missing, document.level)
-    if is_written and not reason and (asked := reason_asked(session, document, edition)) is not None:
-        yield asked
+    if is_before_signing and not reason and (reason_error := reason_asked(session, document, edition)) is not None:
+        yield reason_error
     yield from objections_to(session, files, step)
 
 
 def reason_asked(session: Session, document: Document, edition: Edition) -> ReasonRequired | None:
-    """Return why an edition is sent on only with a reason, whatever files it has; None where it needs none."""
+    """Return the error to raise if an edition needs a reason to be submitted, regardless of missing files."""
     number = edition.number
     last = sent_last(session, document)
-    back = find_edition(session, document, last) if last is not None and is_sent_back(session, document) else None
-    if returned(session, document, edition) is not None or (back is not None and back.number == number):
-        told = f"Expected a reason why edition {number} goes unchanged to those who returned it, but got none."
-        return ReasonRequired(told, edition=number, why="returned")
+    returned_edition = (
+        find_edition(session, document, last) if last is not None and is_sent_back(session, document) else None
+    )
+    if returned(session, document, edition) is not None or (
+        returned_edition is not None and returned_edition.number == number
+    ):
+        message = f"Expected a reason why edition {number} goes unchanged to those who returned it, but got none."
+        return ReasonRequired(message, edition=number, why="returned")
     if last is not None and number < last:
-        told = f"Expected a reason why edition {number} goes on after the newer edition {last}, but got none."
-        return ReasonRequired(told, edition=number, last=last, why="older")
-    if _is_a_returned_copy(session, document, edition) or (back is not None and back.hash == edition.hash):
-        told = f"Expected a reason why edition {number} is but a copy of the one that was returned, but got none."
-        return ReasonRequired(told, edition=number, why="copy")
+        message = f"Expected a reason why edition {number} goes on after the newer edition {last}, but got none."
+        return ReasonRequired(message, edition=number, last=last, why="older")
+    if _is_a_returned_copy(session, document, edition) or (
+        returned_edition is not None and returned_edition.hash == edition.hash
+    ):
+        message = f"Expected a reason why edition {number} is but a copy of the one that was returned, but got none."
+        return ReasonRequired(message, edition=number, why="copy")
     if (newer := left_behind(session, edition)) is not None:
-        told = f"Expected a reason why edition {number} goes on and the newer draft {newer} does not, but got none."
-        return ReasonRequired(told, edition=number, last=newer, why="newer")
+        message = f"Expected a reason why edition {number} goes on and the newer draft {newer} does not, but got none."
+        return ReasonRequired(message, edition=number, last=newer, why="newer")
     return None
 
 
 def left_behind(session: Session, edition: Edition) -> int | None:
-    """Return the number of a newer draft that holds other files than an edition; None where there is none."""
+    """Return the number of a newer draft whose files differ from an edition's, or None."""
     newer = (draft for draft in drafts_with_files(session, edition.document_id) if draft.number > edition.number)
     return max((draft.number for draft in newer if draft.hash != edition.hash), default=None)
 
 
 def has_newer_draft(session: Session, document: Document, number: int | None) -> bool:
-    """Tell whether a draft would stay behind if the edition of this number went on."""
+    """Return whether submitting the edition with this number would leave a newer draft unsubmitted."""
     edition = find_edition(session, document, number) if number is not None else None
     return edition is not None and left_behind(session, edition) is not None
 
 
 def stays_in_consultation(session: Session, step: SendingStep, document: Document, edition: Edition) -> bool:
-    """Tell whether a meeting is called on the edition that came to it, so that nothing is sent on."""
+    """Return whether a meeting is called on the edition already in consultation, so nothing is submitted."""
     return step == MEETING and edition.state != EditionState.DRAFT and edition.number == sent_last(session, document)
 
 
 def hand_in(
     session: Session, document: Document, edition: Edition, event: engine.events.TaskCompleted, now: dt.datetime
 ) -> None:
-    """Let a signed edition leave the unit, and record what it lacks with the reason from the hand-over.
+    """Submit a signed edition for national review, and record its missing files with the reasons given.
 
     Raises:
-        EnclosuresMissing: It lacks a required file, or a file that neither the office nor the signer has explained.
+        EnclosuresMissing: A required file is missing, or neither the office nor the signer explained an omission.
     """
     reason = "\n".join(filter(None, (carried_reason(session, document, edition), _reason(event))))
     step = SendingStep(event.process_id, event.element_id)
-    for refused in hindrances(session, step, document, edition, reason=reason):
-        raise refused
+    for error in hindrances(session, step, document, edition, reason=reason):
+        raise error
     missing = missing_at(session, step, document, edition)
-    if document.submitted_at == now:  # without the plan itself it went back to its writers
+    if document.submitted_at == now:  # otherwise it went back to the planners for lack of a plan book
         _keep(session, document, edition, event, reason=reason, now=now, step=event.element_id, missing=missing)
 
 
@@ -154,8 +163,9 @@ def _keep(
     step: str,
     missing: Collection[FileRole] = (),
 ) -> None:
+    """Seal an edition, store a `Sending` record, and attest the submitted documents in the audit log."""
     seal(session, edition, EditionState.SUBMITTED, now=now)
-    last = next(_returns(session, document), None)
+    last_return = next(_returns(session, document), None)
     session.add(
         Sending(
             document_id=document.id,
@@ -165,7 +175,7 @@ def _keep(
             element_id=step,
             missing=",".join(missing),
             reason=reason,
-            answers=last.id if last is not None else None,
+            answers=last_return.id if last_return is not None else None,
             actor=event.actor,
             capacity=event.capacity,
             at=now,
@@ -176,7 +186,7 @@ def _keep(
 
 
 def sent_last(session: Session, document: Document) -> int | None:
-    """Return the number of the edition that was sent on last: the one on which a body decides now."""
+    """Return the number of the last submitted edition, which is the one on which a body now decides."""
     # In an action plan, a return or deferral seals an edition too.
     if not document.is_action_plan and (sendings := SENDINGS.of(session, document.id)):
         return sendings[-1].edition_number
@@ -185,32 +195,32 @@ def sent_last(session: Session, document: Document) -> int | None:
 
 
 def ensure_sent(session: Session, document: Document) -> None:
-    """Refuse a decision on a plan that a repair has led past its draft: its files could still be exchanged.
+    """Reject a decision on a plan that a repair moved past drafting, because its files could still change.
 
     Raises:
-        NothingSent: No edition is sealed, and none went on before editions were.
+        NothingSent: No edition is sealed, and none was submitted by a release that did not yet seal editions.
     """
     if sent_last(session, document) is None and not sent_by_writers(session, document):
         raise NothingSent
 
 
 def returned(session: Session, document: Document, edition: Edition) -> Decision | None:
-    """Return the last decision by which a body has returned an edition, or not approved it; None where none has."""
+    """Return the latest decision that returned or rejected an edition, or None."""
     return next(
         (decision for decision in _returns(session, document) if decision.edition_number == edition.number), None
     )
 
 
 def standing_return(session: Session, document: Document) -> Decision | None:
-    """Return the decision that sent a plan back, until its writers have sent an edition on again."""
-    last = next(_returns(session, document), None)
-    if last is None or (last.outcome == Outcome.REJECT and document.state != DocumentState.RETURNED):
-        return None  # a unit that objects, or lets its plan end, sends nothing
-    if any(sending.answers == last.id for sending in SENDINGS.of(session, document.id)):
+    """Return the decision that returned a plan, unless the planners have submitted an edition since."""
+    last_return = next(_returns(session, document), None)
+    if last_return is None or (last_return.outcome == Outcome.REJECT and document.state != DocumentState.RETURNED):
+        return None  # a unit that objects or lets its plan end submits nothing
+    if any(sending.answers == last_return.id for sending in SENDINGS.of(session, document.id)):
         return None
-    # Before sendings were kept, the path says that it went on.
-    went_on = any(step.done_at and step.done_at > last.at for step in sent_by_writers(session, document))
-    return None if went_on else last
+    # Older plans have no `Sending` records, so the step history shows whether they were resubmitted.
+    was_resubmitted = any(step.done_at and step.done_at > last_return.at for step in sent_by_writers(session, document))
+    return None if was_resubmitted else last_return
 
 
 def _returns(session: Session, document: Document) -> Iterator[Decision]:
@@ -221,14 +231,14 @@ def _returns(session: Session, document: Document) -> Iterator[Decision]:
 
 
 def remarks_of(session: Session, decision: Decision) -> Sequence[str]:
-    """Return the observations that came with a decision, in the order in which it has them."""
-    places = {point: place for place, point in enumerate(points_of(decision.remarks))}
-    found = select(Observation.text).where(Observation.decision_id == decision.id).order_by(Observation.id)
-    return sorted(session.scalars(found), key=lambda point: places.get(point, len(places)))
+    """Return the remarks that came with a decision, in the order in which the decision lists them."""
+    positions = {remark: position for position, remark in enumerate(points_of(decision.remarks))}
+    query = select(Observation.text).where(Observation.decision_id == decision.id).order_by(Observation.id)
+    return sorted(session.scalars(query), key=lambda remark: positions.get(remark, len(positions)))
 
 
 def _is_a_returned_copy(session: Session, document: Document, edition: Edition) -> bool:
-    """Tell whether it holds the very files that were returned: copied, or uploaded once more."""
+    """Return whether an edition has exactly the files of a returned edition, whether copied or uploaded again."""
     return any(decision.edition_hash == edition.hash for decision in _returns(session, document))
 
 
@@ -237,6 +247,6 @@ def _reason(event: engine.events.TaskCompleted) -> str:
 
 
 def sent_by_writers(session: Session, document: Document) -> list[Step]:
-    """Return the steps by which those who write a plan have sent an edition on."""
+    """Return the completed steps in which the planners submitted an edition."""
     done = (step for step in STEPS.of(session, document.id) if step.state == StepState.DONE)
     return [step for step in done if (step.process_id, step.element_id) in SENDING_STEPS]

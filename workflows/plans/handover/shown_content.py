@@ -1,4 +1,4 @@
-"""What a page showed to whoever decides on an edition or sends it on, compared with what stands there on arrival."""
+"""Detects that an edition changed between the display of a task page and the submission of its form."""
 
 from __future__ import annotations
 
@@ -24,35 +24,37 @@ from workflows.plans.records import EDITIONS, FILES
 from workflows.plans.states import EditionState, FileRole
 
 _PARTS: Final = 4
-_SHORT: Final = 16  # of the hash of one file: the page of a national meeting carries those of all plans
+_SHORT: Final = 16  # short, because a national meeting's page carries the file hashes of all plans
 _MOST_EDITIONS: Final = 200
 
 
 @dataclass(frozen=True, slots=True)
 class Shown:
-    """An edition of a plan as somebody saw it; `kept` are the hashes of the files of the plan as a whole."""
+    """An edition as a page showed it. `kept` holds the hashes of the files of the plan as a whole."""
 
     plan_key: str
     edition: int
     hash: str
     kept: tuple[str, ...]
-    beside_content: str = field(default="", compare=False)  # the hash of its other files; it only words a refusal
+    # hash of the non-content files; only for the error text
+    beside_content: str = field(default="", compare=False)
 
 
 @dataclass(frozen=True, slots=True)
 class Difference:
-    """What of a plan is no longer as it was shown: another edition, other files in it, or with the plan as a whole."""
+    """How a plan differs from what a page showed: in the edition, its files, or the files of the whole plan."""
 
     title: str
-    was: int | None  # None: the page did not say what it showed
-    now: int | None  # None: nothing is to be decided on any more
+    was: int | None  # the edition shown, or None if the page did not report one
+    now: int | None  # the current edition, or None if there is no longer anything to decide on
     since: dt.datetime | None
-    files: tuple[str, ...] = ()  # those that stand in the edition
-    same_edition: bool = False  # with the same files
-    only_content: bool = False  # has changed in it
-    added: tuple[tuple[str, dt.datetime], ...] = ()  # to the plan as a whole: name and moment
-    removed: int = 0  # from it
-    unread: tuple[tuple[str, dt.datetime], ...] = ()  # added, but not for this reader: kind and moment
+    files: tuple[str, ...] = ()  # the names of the edition's current files
+    same_edition: bool = False  # the edition and its files are unchanged
+    only_content: bool = False  # only the edition's content has changed
+    added: tuple[tuple[str, dt.datetime], ...] = ()  # name and upload time of new files of the whole plan
+    removed: int = 0  # the number of files removed from the whole plan
+    # role and upload time of new files that the user may not read
+    unread: tuple[tuple[str, dt.datetime], ...] = ()
 
 
 class ShownChanged(DomainError):
@@ -69,7 +71,7 @@ class ShownChanged(DomainError):
 
 
 def shown_by(session: Session, task: Task) -> tuple[Shown, ...]:
-    """Return the editions on which an open task decides; none where it belongs to those who write the plan."""
+    """Return the editions on which an open task decides. The planners' own tasks have none."""
     return _shown(session, *editions_before(session, task).items())
 
 
@@ -79,7 +81,7 @@ def _shown(session: Session, *numbers: tuple[str, int]) -> tuple[Shown, ...]:
 
 
 def offered_of(session: Session, plan_key: str) -> tuple[Shown, ...]:
-    """Return the editions among which those who write a plan choose the one that they send on."""
+    """Return the editions from which the planners choose the one to submit."""
     document = find_document(session, plan_key)
     newest = EDITIONS.of(session, document.id)[::-1][:_MOST_EDITIONS] if document else ()
     return _as_shown(session, [(plan_key, edition) for edition in newest])
@@ -88,20 +90,20 @@ def offered_of(session: Session, plan_key: str) -> tuple[Shown, ...]:
 def ensure_shown(
     session: Session, task: Task, seen: Collection[Shown], *, sends: int | None = None, capacity: str | None = None
 ) -> None:
-    """Refuse an act when not what its page showed stands there; until the transaction ends it stays so.
+    """Check that the editions still match what a task page showed, and lock them until the transaction ends.
 
     Args:
         session: The session.
         task: The open task.
-        seen: What its page carried.
-        sends: The edition that was chosen in its form, where it sends one on.
-        capacity: In which the refusal is read: it names no file that is withheld there.
+        seen: The editions as the page showed them.
+        sends: The number of the edition chosen in the form, if the task submits one.
+        capacity: The user's position. The error names no file that is withheld from that position.
 
     Raises:
-        ShownChanged: Something has changed; it says what, and since when.
+        ShownChanged: Something has changed. The error says what and when.
     """
-    if (changed := changed_since(session, task, seen, sends=sends, capacity=capacity, holds=True)) is not None:
-        raise changed
+    if (error := changed_since(session, task, seen, sends=sends, capacity=capacity, holds=True)) is not None:
+        raise error
 
 
 def changed_since(
@@ -113,31 +115,39 @@ def changed_since(
     capacity: str | None,
     holds: bool = False,
 ) -> ShownChanged | None:
-    """Return what is no longer as the page of a task showed it; `holds` keeps it so until the transaction ends."""
-    named = editions_before(session, task)
-    if not named and sends is not None and task.business_key:
-        named = {task.business_key: sends}
+    """Return an error that lists what has changed since a task page was shown, or None.
+
+    With `holds`, the editions are locked until the transaction ends.
+    """
+    edition_numbers = editions_before(session, task)
+    if not edition_numbers and sends is not None and task.business_key:
+        edition_numbers = {task.business_key: sends}
         seen = [shown for shown in seen if shown.edition == sends]
-    editions = _editions(session, named)
+    editions = _editions(session, edition_numbers)
     if holds:
         _hold(session, editions.values())
-    known = {shown.plan_key: shown for shown in seen}
-    standing = {shown.plan_key: shown for shown in _as_shown(session, editions.items())}
-    changed = [key for key in {**known, **standing} if known.get(key) != standing.get(key)]
-    differences = [_difference(session, key, known.get(key), standing.get(key), capacity) for key in changed]
+    seen_by_plan = {shown.plan_key: shown for shown in seen}
+    current_by_plan = {shown.plan_key: shown for shown in _as_shown(session, editions.items())}
+    changed_keys = [
+        key for key in {**seen_by_plan, **current_by_plan} if seen_by_plan.get(key) != current_by_plan.get(key)
+    ]
+    differences = [
+        _difference(session, key, seen_by_plan.get(key), current_by_plan.get(key), capacity) for key in changed_keys
+    ]
     return ShownChanged(differences) if differences else None
 
 
 def write_shown(shown: Collection[Shown]) -> str:
-    """Return editions as a page carries them."""
+    """Serialise the shown editions so that a page can send them back with its form."""
     return " ".join(
-        f"{one.plan_key}:{one.edition}:{one.hash}:{','.join(one.kept)}:{one.beside_content}" for one in shown
+        f"{snapshot.plan_key}:{snapshot.edition}:{snapshot.hash}:{','.join(snapshot.kept)}:{snapshot.beside_content}"
+        for snapshot in shown
     )
 
 
-def read_shown(written: str) -> tuple[Shown, ...]:
-    """Return the editions that a page carried; what is none is passed over, and is then missing."""
-    parts = (one.split(":") for one in written.split())
+def read_shown(serialised: str) -> tuple[Shown, ...]:
+    """Parse the output of `write_shown`. Malformed entries are skipped, and so count as not shown."""
+    parts = (one.split(":") for one in serialised.split())
     return tuple(
         Shown(part[0], int(part[1]), part[2], tuple(filter(None, part[3].split(","))), *part[_PARTS:])
         for part in parts
@@ -145,36 +155,40 @@ def read_shown(written: str) -> tuple[Shown, ...]:
     )
 
 
-def _editions(session: Session, named: Mapping[str, int]) -> dict[str, Edition]:
-    """Return editions by plan, in the order in which they are named."""
-    documents = find_documents(session, named)
+def _editions(session: Session, edition_numbers: Mapping[str, int]) -> dict[str, Edition]:
+    """Return the editions by plan key, in the order of `edition_numbers`."""
+    documents = find_documents(session, edition_numbers)
     editions = EDITIONS.of_each(session, [document.id for document in documents.values()])
     return {
         key: edition
         for key, document in documents.items()
         for edition in editions[document.id]
-        if edition.number == named[key]
+        if edition.number == edition_numbers[key]
     }
 
 
 def _as_shown(session: Session, editions: Collection[tuple[str, Edition]]) -> tuple[Shown, ...]:
-    """Return editions of plans with their files as they stand; one question for any number of them."""
+    """Return a snapshot of each edition with its current files. One query serves any number of editions."""
     if not editions:
         return ()
     plan_ids = {edition.document_id for _key, edition in editions}
     files: defaultdict[tuple[int, int | None], list[PlanFile]] = defaultdict(list)
     for file in chain.from_iterable(FILES.of_each(session, plan_ids).values()):
         files[file.document_id, file.edition_id].append(file)
-    shown = []
-    for key, one in editions:
-        own = files[one.document_id, one.id]
-        others = hash_of([file for file in own if file.role != FileRole.CONTENT])[:_SHORT]
-        shown.append(Shown(key, one.number, hash_of(own), _hashes(files[one.document_id, None]), others))
-    return tuple(shown)
+    snapshots = []
+    for key, edition in editions:
+        edition_files = files[edition.document_id, edition.id]
+        non_content_hash = hash_of([file for file in edition_files if file.role != FileRole.CONTENT])[:_SHORT]
+        snapshots.append(
+            Shown(
+                key, edition.number, hash_of(edition_files), _hashes(files[edition.document_id, None]), non_content_hash
+            )
+        )
+    return tuple(snapshots)
 
 
 def _hold(session: Session, editions: Collection[Edition]) -> None:
-    """Let uploads and removals wait, in the order in which they lock: the plan, then its draft."""
+    """Block uploads and removals by taking their locks in the same order: first the plan, then its draft."""
     plans = select(Document.id).where(Document.id.in_([edition.document_id for edition in editions]))
     session.execute(plans.order_by(Document.id).with_for_update(key_share=True))
     for edition in editions:
@@ -191,25 +205,26 @@ def _short_hash(file: PlanFile) -> str:
 
 
 def _difference(
-    session: Session, plan_key: str, was: Shown | None, now: Shown | None, capacity: str | None
+    session: Session, plan_key: str, shown: Shown | None, current: Shown | None, capacity: str | None
 ) -> Difference:
+    """Describe how a plan's current edition differs from the one shown, naming only files the user may read."""
     document = find_document(session, plan_key)
-    edition = find_edition(session, document, now.edition) if document is not None and now is not None else None
+    edition = find_edition(session, document, current.edition) if document is not None and current is not None else None
     title = document.title if document is not None else plan_key
-    if was is None or now is None or document is None or edition is None:
-        return Difference(title, was.edition if was else None, now.edition if now else None, since=None)
-    same = was.edition == now.edition
-    came = [file for file in kept_with(session, document) if _short_hash(file) not in was.kept]
-    named = read_by(capacity, document, came)
+    if shown is None or current is None or document is None or edition is None:
+        return Difference(title, shown.edition if shown else None, current.edition if current else None, since=None)
+    is_same_number = shown.edition == current.edition
+    added_files = [file for file in kept_with(session, document) if _short_hash(file) not in shown.kept]
+    readable_files = read_by(capacity, document, added_files)
     return Difference(
         title=title,
-        was=was.edition,
-        now=now.edition,
-        since=edition.changed_at if same else edition.sealed_at or edition.changed_at,
+        was=shown.edition,
+        now=current.edition,
+        since=edition.changed_at if is_same_number else edition.sealed_at or edition.changed_at,
         files=tuple(file.name for file in read_by(capacity, document, files_of(session, edition))),
-        same_edition=same and was.hash == now.hash,
-        only_content=same and was.hash != now.hash and was.beside_content == now.beside_content,
-        added=tuple((file.name, file.uploaded_at) for file in named),
-        unread=tuple((file.role, file.uploaded_at) for file in came if file not in named),
-        removed=len(set(was.kept) - set(now.kept)),
+        same_edition=is_same_number and shown.hash == current.hash,
+        only_content=is_same_number and shown.hash != current.hash and shown.beside_content == current.beside_content,
+        added=tuple((file.name, file.uploaded_at) for file in readable_files),
+        unread=tuple((file.role, file.uploaded_at) for file in added_files if file not in readable_files),
+        removed=len(set(shown.kept) - set(current.kept)),
     )

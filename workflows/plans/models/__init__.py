@@ -1,4 +1,4 @@
-"""The tables of plans (plan_*), one noun a file."""
+"""The database tables of plans (`plan_*`), with one module for each subject."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Remarks that a plan has left to a later edition."""
+"""Remarks that a plan has carried forward to a later edition."""
 
 from __future__ import annotations
 
@@ -10,13 +10,14 @@ from workflows.core.database.columns import Key, Moment, Ref, Txt
 
 
 class Carrying(Base):
-    """One time that a remark went on from a plan without an answer: why, and by whom."""
+    """Records that an unanswered remark was carried forward from a plan, why, and by whom."""
 
     __tablename__ = "plan_carrying"
 
     id: Mapped[Key]
-    observation_id: Mapped[Ref] = mapped_column(ForeignKey("plan_observation.id"), index=True)  # shown with the remark
-    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), index=True)  # what a plan has left
+    # listed by remark
+    observation_id: Mapped[Ref] = mapped_column(ForeignKey("plan_observation.id"), index=True)
+    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), index=True)  # listed by plan
     why: Mapped[Txt]
     reason: Mapped[Txt]
     actor: Mapped[Txt]

@@ -1,4 +1,4 @@
-"""What others owe a plan: the agencies their data, the member provinces their input to the cluster plan."""
+"""Input that other offices owe a plan: data from agencies, and member provinces' input to a cluster plan."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from workflows.core.database.columns import BIG, Key, Moment, Ref, Txt
 
 
 class DataReturn(Base):
-    """One agency's data for a plan: asked at the start, empty until it comes."""
+    """One agency's data for a plan. The row is created with the request, and is empty until the agency replies."""
 
     __tablename__ = "plan_data_return"
     __table_args__ = (UniqueConstraint("document_id", "unit"),)
@@ -25,11 +25,11 @@ class DataReturn(Base):
     source: Mapped[Txt]
     returned_at: Mapped[Moment | None]
     returned_by: Mapped[Txt | None]
-    paper_id: Mapped[int | None] = mapped_column(BIG)  # the PaperRecord that it was recorded from
+    paper_id: Mapped[int | None] = mapped_column(BIG)  # the PaperRecord, if recorded from paper
 
 
 class ClusterInput(Base):
-    """What a member province sent to the cluster; after the cut-off it is an addendum."""
+    """A member province's input to a cluster plan. After the cut-off date it counts as an addendum."""
 
     __tablename__ = "plan_cluster_input"
 
@@ -43,4 +43,4 @@ class ClusterInput(Base):
     late: Mapped[bool]
     state: Mapped[Txt]
     comment: Mapped[Txt]
-    paper_id: Mapped[int | None] = mapped_column(BIG)  # the PaperRecord that it was recorded from
+    paper_id: Mapped[int | None] = mapped_column(BIG)  # the PaperRecord, if recorded from paper

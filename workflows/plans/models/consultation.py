@@ -1,4 +1,4 @@
-"""A consultation: its rounds, who was invited, and who came."""
+"""The tables for consultation rounds, invitations and attendance."""
 
 from __future__ import annotations
 
@@ -18,9 +18,9 @@ class Consultation(Base):
     id: Mapped[Key]
     document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"))
     round: Mapped[int]
-    edition_number: Mapped[int | None]  # what was consulted on
-    amended_number: Mapped[int | None]  # what came out of it, where that is another
-    # one lookup for each task event
+    edition_number: Mapped[int | None]  # the edition under consultation
+    amended_number: Mapped[int | None]  # the resulting edition, if it is a different one
+    # Indexed because every task event looks it up.
     process_instance_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("bpm_process_instance.id"), index=True)
     meeting_date: Mapped[Day | None]
     place: Mapped[Txt]
@@ -30,21 +30,22 @@ class Consultation(Base):
     summary: Mapped[Txt]
     opened_at: Mapped[Moment]
     closed_at: Mapped[Moment | None]
-    window_opens_at: Mapped[Moment | None]  # since when the public reads the draft; None: it never did
-    window_closes_at: Mapped[Moment | None] = mapped_column(index=True)  # where the public may speak now
+    window_opens_at: Mapped[Moment | None]  # when the draft became public, or None if it never did
+    window_closes_at: Mapped[Moment | None] = mapped_column(index=True)  # indexed to find open comment periods
     shortened_at: Mapped[Moment | None]  # when the comment period was last shortened; see opinion_shortening
-    answered_at: Mapped[Moment | None]  # since when all have their answers, and none enters
-    published_at: Mapped[Moment | None]  # since when the public reads the answers, and they stay
-    paper_id: Mapped[int | None] = mapped_column(BIG)  # the PaperRecord that it was recorded from
+    answered_at: Mapped[Moment | None]  # when all opinions were answered; none can be added afterwards
+    published_at: Mapped[Moment | None]  # when the answers were published; they are then final
+    paper_id: Mapped[int | None] = mapped_column(BIG)  # the PaperRecord, if recorded from paper
 
 
 class Invitation(Base):
-    """One invited party; `unit` and `role` when it has an inbox here."""
+    """An invited party. `unit` and `role` are set if the party has an inbox in the application."""
 
     __tablename__ = "plan_invitation"
 
     id: Mapped[Key]
-    consultation_id: Mapped[Ref] = mapped_column(ForeignKey("plan_consultation.id"), index=True)  # read together
+    # listed by round
+    consultation_id: Mapped[Ref] = mapped_column(ForeignKey("plan_consultation.id"), index=True)
     sector: Mapped[Txt]
     name: Mapped[Txt]
     unit: Mapped[Txt | None] = mapped_column(index=True)  # which plans an office is consulted on
@@ -53,12 +54,13 @@ class Invitation(Base):
 
 
 class Attendance(Base):
-    """Who came to the meeting."""
+    """One participant's attendance at a consultation meeting."""
 
     __tablename__ = "plan_attendance"
 
     id: Mapped[Key]
-    consultation_id: Mapped[Ref] = mapped_column(ForeignKey("plan_consultation.id"), index=True)  # read together
+    # listed by round
+    consultation_id: Mapped[Ref] = mapped_column(ForeignKey("plan_consultation.id"), index=True)
     invitation_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("plan_invitation.id"))
     sector: Mapped[Txt]
     name: Mapped[Txt]

@@ -1,4 +1,4 @@
-"""A planning cycle, its units, and its due dates with every re-issue."""
+"""The tables for a planning cycle, its units, its due dates and their rescheduling."""
 
 from __future__ import annotations
 
@@ -10,25 +10,25 @@ from workflows.core.database.columns import BIG, Day, Key, Moment, Ref, Txt
 
 
 class Cycle(Base):
-    """One round: a new five-year plan, or the revised edition of a fiscal year."""
+    """One planning cycle, such as for a new five-year plan or for the revision of a fiscal year."""
 
     __tablename__ = "plan_cycle"
 
     id: Mapped[Key]
     code: Mapped[Txt] = mapped_column(unique=True)
     name: Mapped[Txt]
-    fiscal_year: Mapped[int]  # Buddhist era, as it is named
+    fiscal_year: Mapped[int]  # Buddhist Era, as in the cycle's name
     kind: Mapped[Txt]
     plan_from: Mapped[int]
     plan_to: Mapped[int]
     state: Mapped[Txt]
-    cabinet_verb: Mapped[Txt]  # the usual outcome of cabinet: who approves changed over the years
-    notice_days: Mapped[int]  # of the consultative meeting, calendar days
+    cabinet_verb: Mapped[Txt]  # the Cabinet's usual outcome; the approving body has changed over the years
+    notice_days: Mapped[int]  # the notice period of the consultation meeting, in calendar days
     circular_number: Mapped[Txt | None]
     circular_date: Mapped[Day | None]
-    ending_body: Mapped[Txt]  # who may end a plan by not approving it; the others send back, or pass on what they think
-    bundle: Mapped[int]  # of the national review: 0 before the first, then counted
-    gathering: Mapped[int]  # the bundle for which plans are taken in now, 0 while the intake is closed
+    ending_body: Mapped[Txt]  # the body whose rejection ends a plan; others return it or pass on an opinion
+    bundle: Mapped[int]  # the number of the latest national review batch, or 0 before the first
+    gathering: Mapped[int]  # the batch that now collects plans, or 0 while the intake is closed
     process_instance_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("bpm_process_instance.id"))
     opened_at: Mapped[Moment]
     opened_by: Mapped[Txt]
@@ -44,16 +44,16 @@ class CycleUnit(Base):
     level: Mapped[Txt]
     name: Mapped[Txt]
     region: Mapped[Txt]
-    cluster: Mapped[Txt | None]  # of a province, as it was when it came into the cycle
-    joining: Mapped[int] = mapped_column(server_default="0")  # 0: it began with the circular; later ones are counted
+    cluster: Mapped[Txt | None]  # a province's cluster at the time when it joined the cycle
+    joining: Mapped[int] = mapped_column(server_default="0")  # 0 from the circular; later additions count up
 
     def feeds(self, cluster: CycleUnit | None) -> bool:
-        """Tell whether this province is asked for input by a cluster; not by one that joined after its plan began."""
+        """Return whether a cluster asks this province for input. A cluster that joined the cycle later does not."""
         return cluster is not None and cluster.unit == self.cluster and cluster.joining <= self.joining
 
 
 class CycleDue(Base):
-    """Until when a step is due: for all units (`unit` empty), or for one."""
+    """The due date of a step, for one unit or, if `unit` is empty, for all units."""
 
     __tablename__ = "plan_cycle_due"
     __table_args__ = (UniqueConstraint("cycle_id", "step", "unit"),)
@@ -64,17 +64,17 @@ class CycleDue(Base):
     unit: Mapped[Txt]
     original_due: Mapped[Moment]
     due: Mapped[Moment]
-    # Of a unit whose own date was withdrawn: it goes with that of all again.
+    # True if the unit's own date was withdrawn, so that the date for all units applies again.
     follows: Mapped[bool] = mapped_column(server_default=false())
 
 
 class CycleReissue(Base):
-    """One re-issue of a due date, kept for good; it may come after the date has passed."""
+    """A permanent record of a rescheduled due date. A date can be rescheduled after it has passed."""
 
     __tablename__ = "plan_cycle_reissue"
 
     id: Mapped[Key]
-    due_id: Mapped[Ref] = mapped_column(ForeignKey("plan_cycle_due.id"), index=True)  # read with its due date
+    due_id: Mapped[Ref] = mapped_column(ForeignKey("plan_cycle_due.id"), index=True)  # listed by due date
     old_due: Mapped[Moment]
     new_due: Mapped[Moment]
     reason: Mapped[Txt]
@@ -82,4 +82,4 @@ class CycleReissue(Base):
     actor: Mapped[Txt]
     capacity: Mapped[Txt]
     at: Mapped[Moment]
-    withdraws: Mapped[int | None] = mapped_column(BIG)  # the re-issue that was taken back by this one
+    withdraws: Mapped[int | None] = mapped_column(BIG)  # the ID of the rescheduling that this one undoes

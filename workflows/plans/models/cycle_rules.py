@@ -10,12 +10,12 @@ from workflows.core.database.columns import Key, Moment, Ref, Txt
 
 
 class CycleRules(Base):
-    """One adoption of tables. A cycle's latest row applies."""
+    """Records that a cycle adopted a version of the decision tables. A cycle's latest row applies."""
 
     __tablename__ = "plan_cycle_rules"
 
     id: Mapped[Key]
     cycle_id: Mapped[Ref] = mapped_column(ForeignKey("plan_cycle.id"), index=True)
-    version: Mapped[int]  # of the process `action-plan`, whose files include the tables
+    version: Mapped[int]  # the version of the process `action-plan`, whose files include the tables
     actor: Mapped[Txt]
     at: Mapped[Moment]

@@ -1,4 +1,4 @@
-"""What the bodies decided, on which edition, and the remarks that a later edition must answer."""
+"""The tables for decisions on editions, skipped steps, and the remarks that a later edition must answer."""
 
 from __future__ import annotations
 
@@ -12,13 +12,14 @@ from workflows.core.database.columns import BIG, Day, Key, Moment, Ref, Txt
 
 
 class Decision(Base):
-    """One decision; append-only by trigger. It names the edition and the hash it was taken on."""
+    """A body's decision, with the edition and hash that it was made on. A trigger makes the table append-only."""
 
     __tablename__ = "plan_decision"
 
     id: Mapped[Key]
-    cycle_id: Mapped[Ref] = mapped_column(ForeignKey("plan_cycle.id"), index=True)  # its criteria; the board
-    document_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("plan_document.id"), index=True)  # the plan page
+    cycle_id: Mapped[Ref] = mapped_column(ForeignKey("plan_cycle.id"), index=True)  # for criteria and the board
+    # listed by plan
+    document_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("plan_document.id"), index=True)
     body: Mapped[Txt]
     subject: Mapped[Txt]
     outcome: Mapped[Txt]
@@ -30,80 +31,83 @@ class Decision(Base):
     actor: Mapped[Txt]
     capacity: Mapped[Txt]
     at: Mapped[Moment]
-    word: Mapped[Txt] = mapped_column(server_default="")  # what the outcome was called where it was chosen
-    remarks: Mapped[Txt] = mapped_column(server_default="")  # its observations as they were written, one a line
-    task_id: Mapped[Txt | None] = mapped_column(index=True)  # what a body has recorded in a task
-    corrects: Mapped[int | None] = mapped_column(BIG, index=True, unique=True)  # the version that this one replaces
-    correction: Mapped[Txt] = mapped_column(server_default="")  # why
-    fix_by: Mapped[Day | None]  # when a returned plan is to be back, or the remarks on a postponed one answered
-    paper_id: Mapped[int | None] = mapped_column(BIG)  # the PaperRecord that it was recorded from
+    word: Mapped[Txt] = mapped_column(server_default="")  # the outcome's label in the form
+    remarks: Mapped[Txt] = mapped_column(server_default="")  # the remarks as written, one per line
+    task_id: Mapped[Txt | None] = mapped_column(index=True)  # the task in which the decision was recorded
+    # the decision that this replaces
+    corrects: Mapped[int | None] = mapped_column(BIG, index=True, unique=True)
+    correction: Mapped[Txt] = mapped_column(server_default="")  # the reason for the correction
+    fix_by: Mapped[Day | None]  # the due date for resubmitting a returned plan, or answering a postponement
+    paper_id: Mapped[int | None] = mapped_column(BIG)  # the PaperRecord, if recorded from paper
 
 
 _LATER: Final = Decision.__table__.alias("later")
 STANDS: Final = ~exists().where(_LATER.c.corrects == Decision.id)
-"""Of decisions: no later version has replaced it."""
+"""The SQL condition that no correction has replaced a decision."""
 
 
 class LeftOutStep(Base):
-    """A step that a plan went on without; append-only by trigger."""
+    """A step that was skipped. A trigger makes the table append-only."""
 
     __tablename__ = "plan_left_out"
 
     id: Mapped[Key]
-    business_key: Mapped[Txt] = mapped_column(index=True)  # the plan, or the cycle where it is about all: the plan page
-    instance_id: Mapped[Ref]  # of a step that calls a process: the run that it had begun
-    task_id: Mapped[Txt]  # of all that ended by it, blanks between
+    # the plan's key, or the cycle's if all plans are affected
+    business_key: Mapped[Txt] = mapped_column(index=True)
+    instance_id: Mapped[Ref]  # for a step that calls a process, the called instance
+    task_id: Mapped[Txt]  # the IDs of all tasks that the skip ended, separated by spaces
     element_id: Mapped[Txt]
-    name: Mapped[Txt]  # of the step
+    name: Mapped[Txt]  # the step's name
     body: Mapped[Txt]  # role@unit
     reason: Mapped[Txt]
-    legal_basis: Mapped[Txt]  # empty where nobody decides there and no law asks for it
+    legal_basis: Mapped[Txt]  # empty if the step is neither a decision nor required by law
     asked_by: Mapped[Txt]
-    approved_by: Mapped[Txt]  # the same person where there is one administrator
+    approved_by: Mapped[Txt]  # the same as `asked_by` if there is only one administrator
     capacity: Mapped[Txt]
     at: Mapped[Moment]
 
 
 class Observation(Base):
-    """A remark of a reviewing body: who must answer it, in which edition, and the proof that it was done."""
+    """A reviewing body's remark, with who must answer it, in which edition, and the proof of the answer."""
 
     __tablename__ = "plan_observation"
-    __table_args__ = (Index("ix_plan_observation_unit_state", "unit", "state"),)  # the open ones of a drafter
+    __table_args__ = (Index("ix_plan_observation_unit_state", "unit", "state"),)  # for a unit's open remarks
 
     id: Mapped[Key]
-    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), index=True)  # the plan page
+    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), index=True)  # listed by plan
     decision_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("plan_decision.id"))
     unit: Mapped[Txt]
     body: Mapped[Txt]
     text: Mapped[Txt]
     owner: Mapped[Txt]  # role@unit
-    raised_on: Mapped[int | None]  # number of the edition
-    due_fiscal_year: Mapped[int]  # it is due in the first edition from this year on
+    raised_on: Mapped[int | None]  # the number of the edition on which the remark was made
+    due_fiscal_year: Mapped[int]  # the answer is due in the first edition from this year on
     state: Mapped[Txt]
     raised_at: Mapped[Moment]
     proof: Mapped[Txt]
-    closed_in: Mapped[int | None]  # number of the edition that answers it; of an open one: that was sent back
+    # the answering edition's number; if the remark is open, that edition was returned
+    closed_in: Mapped[int | None]
     closed_document_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("plan_document.id"))
     closed_at: Mapped[Moment | None]
     closed_by: Mapped[Txt | None]
     closed_capacity: Mapped[Txt | None]
-    about: Mapped[Txt | None]  # the uid of the object to which it was pinned
+    about: Mapped[Txt | None]  # the uid of the object to which the remark was pinned
 
 
 class Pin(Base):
-    """A remark on one object of an edition, as its body has it until it decides."""
+    """A draft remark on one object of an edition, which a reviewing body keeps until it decides."""
 
     __tablename__ = "plan_pin"
 
     id: Mapped[Key]
-    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), index=True)  # those of a decision
+    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), index=True)  # read when deciding
     edition: Mapped[int]
     body: Mapped[Txt]
-    task_id: Mapped[Txt] = mapped_column(index=True)  # whether a task that ends has any
+    task_id: Mapped[Txt] = mapped_column(index=True)  # looked up when a task ends
     uid: Mapped[Txt]
-    name: Mapped[Txt]  # of the object
+    name: Mapped[Txt]  # the object's name
     text: Mapped[Txt]
     actor: Mapped[Txt]
     capacity: Mapped[Txt]
     at: Mapped[Moment]
-    decision_id: Mapped[int | None] = mapped_column(BIG)  # that has taken it up; it may have been taken back since
+    decision_id: Mapped[int | None] = mapped_column(BIG)  # the decision that adopted it, possibly undone since

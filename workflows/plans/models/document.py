@@ -1,4 +1,4 @@
-"""A plan of one unit in one cycle, its numbered editions, their files, to whom they were sent, and from whom kept."""
+"""The tables for plans, their editions, their files, submissions, and files withheld from partners."""
 
 from __future__ import annotations
 
@@ -11,24 +11,24 @@ from workflows.plans.states import ReviewStage, is_action_key
 
 
 class Document(Base):
-    """The plan of a province or cluster in a cycle; `plan_key` is what its process is correlated by."""
+    """The plan of a province or cluster in a cycle. Its process is correlated by `plan_key`."""
 
     __tablename__ = "plan_document"
     __table_args__ = (UniqueConstraint("cycle_id", "unit"),)
 
     id: Mapped[Key]
     cycle_id: Mapped[Ref] = mapped_column(ForeignKey("plan_cycle.id"))
-    unit: Mapped[Txt] = mapped_column(index=True)  # a unit's plans over the years
+    unit: Mapped[Txt] = mapped_column(index=True)  # indexed to list a unit's plans over the years
     level: Mapped[Txt]
     plan_key: Mapped[Txt] = mapped_column(unique=True)
     title: Mapped[Txt]
     state: Mapped[Txt]
     review_stage: Mapped[Txt]
-    bundle: Mapped[int]  # number of the national bundle it came in, 0 before
-    # one lookup for each task event
+    bundle: Mapped[int]  # the number of the plan's national review batch, or 0 if it has none yet
+    # Indexed because every task event looks it up.
     process_instance_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("bpm_process_instance.id"), index=True)
     opened_at: Mapped[Moment | None]
-    inputs_closed_at: Mapped[Moment | None]  # of a cluster: since then an input is an addendum
+    inputs_closed_at: Mapped[Moment | None]  # a cluster's cut-off time; later input is an addendum
     submitted_at: Mapped[Moment | None]
     submission_number: Mapped[Txt | None]
     announced_on: Mapped[Day | None]
@@ -47,7 +47,7 @@ class Document(Base):
 
 
 class Edition(Base):
-    """A numbered edition; `hash` covers its files. Triggers refuse any change once it is sealed: no draft any more."""
+    """A numbered edition, whose `hash` covers its files. Triggers reject changes once it is sealed."""
 
     __tablename__ = "plan_edition"
     __table_args__ = (UniqueConstraint("document_id", "number"),)
@@ -57,42 +57,42 @@ class Edition(Base):
     number: Mapped[int]
     state: Mapped[Txt]
     note: Mapped[Txt]
-    hash: Mapped[Txt] = mapped_column(index=True)  # the page that checks a paper
+    hash: Mapped[Txt] = mapped_column(index=True)  # indexed for the page that verifies a printed document
     created_at: Mapped[Moment]
     created_by: Mapped[Txt]
     capacity: Mapped[Txt]
-    changed_at: Mapped[Moment | None]  # when its files became what they are
-    sealed_at: Mapped[Moment | None]  # when it first went to somebody who decides on it
+    changed_at: Mapped[Moment | None]  # when the edition's files last changed
+    sealed_at: Mapped[Moment | None]  # when the edition was first submitted for a decision
 
 
 class Sending(Base):
-    """One time that an edition was sent on, by those who write it or by whoever signs; append-only by trigger."""
+    """One submission of an edition by its planners or its signer. A trigger makes the table append-only."""
 
     __tablename__ = "plan_sending"
 
     id: Mapped[Key]
-    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), index=True)  # the plan page
+    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), index=True)  # listed by plan
     edition_number: Mapped[int]
     edition_hash: Mapped[Txt]
     process_id: Mapped[Txt]
     element_id: Mapped[Txt]
-    missing: Mapped[Txt]  # roles of the files that should have been there, comma-separated
-    reason: Mapped[Txt]  # why it went without them, or unchanged after it was returned
-    answers: Mapped[int | None] = mapped_column(BIG, ForeignKey("plan_decision.id"))  # the last return before it
+    missing: Mapped[Txt]  # the roles of the missing files, comma-separated
+    reason: Mapped[Txt]  # why the edition was submitted without those files, or unchanged after a return
+    answers: Mapped[int | None] = mapped_column(BIG, ForeignKey("plan_decision.id"))  # the preceding return
     actor: Mapped[Txt]
     capacity: Mapped[Txt]
     at: Mapped[Moment]
 
 
 class Withholding(Base):
-    """One time that a unit withheld bytes of its plan from partners, or let them be read again; the last counts."""
+    """Records that a unit withheld a file from partners or released it again. The latest row applies."""
 
     __tablename__ = "plan_withholding"
-    __table_args__ = (Index("ix_plan_withholding_document_id", "document_id", "sha256", "id"),)  # asked of each file
+    __table_args__ = (Index("ix_plan_withholding_document_id", "document_id", "sha256", "id"),)  # read per file
 
     id: Mapped[Key]
     document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"))
-    sha256: Mapped[Txt]  # so it holds for the copies in other editions
+    sha256: Mapped[Txt]  # identifies the file, so that copies in other editions are covered too
     name: Mapped[Txt]
     withholds: Mapped[bool]
     reason: Mapped[Txt]
@@ -102,23 +102,24 @@ class Withholding(Base):
 
 
 class PlanFile(Base):
-    """A file of an edition, or (without edition) of the plan as a whole; its bytes stand under their SHA-256."""
+    """A file of an edition or, without an edition, of the whole plan. The bytes are stored under their SHA-256."""
 
     __tablename__ = "plan_file"
 
     id: Mapped[Key]
     document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), index=True)  # listed on the plan page
-    edition_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("plan_edition.id"), index=True)  # hash, package
+    # read by edition
+    edition_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("plan_edition.id"), index=True)
     role: Mapped[Txt]
     name: Mapped[Txt]
     media_type: Mapped[Txt]
     size: Mapped[int] = mapped_column(BIG)
-    sha256: Mapped[Txt] = mapped_column(index=True)  # whether any file still has these bytes
+    sha256: Mapped[Txt] = mapped_column(index=True)  # indexed to find stored bytes that are no longer used
     uploaded_at: Mapped[Moment]
     uploaded_by: Mapped[Txt]
     capacity: Mapped[Txt]
-    copied: Mapped[bool] = mapped_column(server_default=false())  # from the edition before: it takes no more room
-    supersedes: Mapped[int | None] = mapped_column(BIG)  # a sealed file of the plan as a whole, which is never deleted
+    copied: Mapped[bool] = mapped_column(server_default=false())  # from an earlier edition; uses no quota
+    supersedes: Mapped[int | None] = mapped_column(BIG)  # the sealed file of the whole plan that this replaces
     withheld: Mapped[bool] = column_property(
         func.coalesce(
             select(Withholding.withholds)

@@ -1,4 +1,4 @@
-"""What must be with an edition when a step sends it on, as administrators have set it."""
+"""The administrators' rules on the files that an edition needs when a step submits it."""
 
 from __future__ import annotations
 
@@ -11,7 +11,10 @@ from workflows.core.database.running_command import FromRequest
 
 
 class EnclosureRule(Base, FromRequest):
-    """One setting for one kind of file at one step; append-only by trigger, the latest counts."""
+    """The requirement for one file role at one step.
+
+    A trigger makes the table append-only, and the latest row applies.
+    """
 
     __tablename__ = "plan_enclosure_rule"
     __table_args__ = (Index("ix_plan_enclosure_rule_step", "process_id", "element_id", "role", "id"),)

@@ -12,7 +12,7 @@ from workflows.core.database.columns import Day, Key, Moment, Ref, Txt
 
 
 class PackageKind(StrEnum):
-    """What a file carries."""
+    """The kind of data in an exchanged file."""
 
     OFFERS = "offers"
     ANSWERS = "answers"
@@ -52,5 +52,5 @@ class ReceivedFile(Base):
     edition: Mapped[int]  # 0 for offers and answers
     issued_at: Mapped[Moment]
     serial: Mapped[int]
-    sha256: Mapped[Txt]  # of the embedded data
-    content_sha256: Mapped[Txt]  # of an edition's reduced content in content_file
+    sha256: Mapped[Txt]  # the hash of the embedded data
+    content_sha256: Mapped[Txt]  # the hash of an edition's reduced content in content_file

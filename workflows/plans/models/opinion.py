@@ -1,4 +1,4 @@
-"""What was said on a draft, the groups in which it is answered, and what the answers changed."""
+"""The tables for opinions on a draft, the groups in which they are answered, and the effects of the answers."""
 
 from __future__ import annotations
 
@@ -13,43 +13,47 @@ from workflows.plans.states import OpinionState
 
 
 class OpinionGroup(Base):
-    """Opinions that get one answer."""
+    """A group of opinions that share one answer."""
 
     __tablename__ = "plan_opinion_group"
-    __table_args__ = ({"sqlite_autoincrement": True},)  # the page of a removed group never becomes that of another
+    __table_args__ = ({"sqlite_autoincrement": True},)  # a removed group's ID, and so its URL, is never reused
 
     id: Mapped[Key]
-    consultation_id: Mapped[Ref] = mapped_column(ForeignKey("plan_consultation.id"), index=True)  # read together
-    topic: Mapped[Txt]  # empty where a single opinion was answered in a form
+    # listed by round
+    consultation_id: Mapped[Ref] = mapped_column(ForeignKey("plan_consultation.id"), index=True)
+    topic: Mapped[Txt]  # empty if a single opinion was answered in a form
     about: Mapped[Txt | None]  # the uid of an object of the plan
-    owner: Mapped[Txt] = mapped_column(server_default="", index=True)  # the rounds of an office; empty: the drafters
+    # the answering office; empty for planners
+    owner: Mapped[Txt] = mapped_column(server_default="", index=True)
     disposition: Mapped[Txt | None]
     reason: Mapped[Txt] = mapped_column(server_default="")
     passed_to: Mapped[Txt] = mapped_column(server_default="")
-    reply: Mapped[Txt] = mapped_column(server_default="")  # of those to whom it was passed on
+    reply: Mapped[Txt] = mapped_column(server_default="")  # the reply from `passed_to`
     answered_at: Mapped[Moment | None]
     answered_by: Mapped[Txt | None]
-    revision: Mapped[int] = mapped_column(server_default="1")  # rises with its answer and its members
+    revision: Mapped[int] = mapped_column(server_default="1")  # incremented when the answer or members change
 
 
 class Opinion(Base):
-    """What was said, by which sector, on what; and the answer of its group."""
+    """One opinion, with its sector, its subject and the answer of its group."""
 
     __tablename__ = "plan_opinion"
     __table_args__ = (
-        Index("ix_plan_opinion_state", "consultation_id", "state", "id"),  # lists and the gate
-        Index("ix_plan_opinion_digest", "consultation_id", "digest"),  # the same text again
-        Index("ix_plan_opinion_alike", "consultation_id", "state", "alike"),  # near copies, and what is not compared
-        Index("ix_plan_opinion_once", "consultation_id", "once", unique=True),  # sent twice is one row
+        Index("ix_plan_opinion_state", "consultation_id", "state", "id"),  # for lists and validation
+        Index("ix_plan_opinion_digest", "consultation_id", "digest"),  # finds identical texts
+        # finds similar and uncompared opinions
+        Index("ix_plan_opinion_alike", "consultation_id", "state", "alike"),
+        Index("ix_plan_opinion_once", "consultation_id", "once", unique=True),  # prevents double submission
     )
 
     id: Mapped[Key]
-    consultation_id: Mapped[Ref] = mapped_column(ForeignKey("plan_consultation.id"), index=True)  # read together
-    sector: Mapped[Txt]  # empty where it was not said
+    # listed by round
+    consultation_id: Mapped[Ref] = mapped_column(ForeignKey("plan_consultation.id"), index=True)
+    sector: Mapped[Txt]  # empty if not stated
     speaker: Mapped[Txt]
-    on_what: Mapped[Txt]  # as typed, or what its object was called
+    on_what: Mapped[Txt]  # the subject as typed, or the name of the object commented on
     text: Mapped[Txt]
-    channel: Mapped[Txt]  # what brought it: before (an office's task), meeting (the minutes), site, keyed, list
+    channel: Mapped[Txt]  # the source: before (an office's task), meeting (the minutes), site, keyed or list
     given_at: Mapped[Moment]
     disposition: Mapped[Txt | None]
     reason: Mapped[Txt]
@@ -57,40 +61,43 @@ class Opinion(Base):
     answered_by: Mapped[Txt | None]
     way: Mapped[Txt] = mapped_column(server_default="meeting")
     state: Mapped[Txt] = mapped_column(server_default="in")
-    edition: Mapped[int | None]  # that it was given on
+    edition: Mapped[int | None]  # the number of the edition commented on
     about: Mapped[Txt | None]  # the uid of an object of that edition
-    passage: Mapped[int | None]  # which paragraph of it, from 1
-    area: Mapped[Txt] = mapped_column(server_default="")  # the code of a district or tambon
-    digest: Mapped[Txt] = mapped_column(server_default="")  # the same for the same words
-    alike: Mapped[Txt] = mapped_column(server_default="")  # the same for near copies; empty until it is compared
-    once: Mapped[Txt | None]  # by which the same sending, or line of a list, is known again
-    held_for: Mapped[Txt] = mapped_column(server_default="")  # codes of doubts, blanks between
-    burst: Mapped[Txt] = mapped_column(server_default="")  # shared by those that came in one flood; no address
-    ground: Mapped[Txt] = mapped_column(server_default="")  # the code of why it is withheld
+    passage: Mapped[int | None]  # the paragraph of that object, counted from 1
+    area: Mapped[Txt] = mapped_column(server_default="")  # the code of a district or subdistrict
+    digest: Mapped[Txt] = mapped_column(server_default="")  # equal for identical texts
+    alike: Mapped[Txt] = mapped_column(server_default="")  # equal for similar texts; empty until compared
+    once: Mapped[Txt | None]  # the idempotency key of a form submission or an imported row
+    # codes of the reasons for holding, space-separated
+    held_for: Mapped[Txt] = mapped_column(server_default="")
+    # shared by the opinions of one flood; not an IP address
+    burst: Mapped[Txt] = mapped_column(server_default="")
+    ground: Mapped[Txt] = mapped_column(server_default="")  # the code of the reason for withholding
     ground_note: Mapped[Txt] = mapped_column(server_default="")
-    public_text: Mapped[Txt | None]  # as a person has released it; the public reads no other
-    entered_by: Mapped[Txt | None]  # the official who keyed or imported it
-    group_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("plan_opinion_group.id"), index=True)  # its members
+    public_text: Mapped[Txt | None]  # the text that a person released, and the only one that the public sees
+    entered_by: Mapped[Txt | None]  # the official who typed or imported the opinion
+    # read by group
+    group_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("plan_opinion_group.id"), index=True)
 
 
 class Effect(Base):
-    """What an accepted group has changed."""
+    """A change that resulted from an accepted group of opinions."""
 
     __tablename__ = "opinion_effect"
 
     id: Mapped[Key]
-    group_id: Mapped[Ref] = mapped_column(ForeignKey("plan_opinion_group.id"), index=True)  # read with its group
+    group_id: Mapped[Ref] = mapped_column(ForeignKey("plan_opinion_group.id"), index=True)  # listed by group
     kind: Mapped[Txt]
     uid: Mapped[Txt | None]
     year: Mapped[int | None]
     observation_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("plan_observation.id"))
     text: Mapped[Txt]
-    proof: Mapped[Txt | None]  # JSON: what showed it when it was published
-    reported_loss: Mapped[Txt | None]  # `EffectStatus.loss` at the last hand-over; None before the first.
+    proof: Mapped[Txt | None]  # JSON: the evidence of the change at the time of publication
+    reported_loss: Mapped[Txt | None]  # `EffectStatus.loss` at the last submission; None before the first.
 
 
 IS_IN: Final = Opinion.state == OpinionState.IN
-"""Of opinions: it is to be answered."""
+"""The SQL condition that an opinion is admitted to the register and must be answered."""
 IS_COUNTED: Final = Opinion.state.in_((OpinionState.IN, OpinionState.HELD))
 """The opinions in a round's total. A held opinion counts as unanswered."""
 HAS_OPINIONS: Final = exists().where(Opinion.group_id == OpinionGroup.id, IS_IN).correlate(OpinionGroup)

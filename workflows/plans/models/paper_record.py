@@ -13,7 +13,7 @@ from workflows.organization.approvals.models import ApprovalFile, ApprovalReques
 
 
 class PaperKind(StrEnum):
-    """What a paper record is evidence of."""
+    """The kind of event that a paper record documents."""
 
     EXTERNAL_DECISION = "external_decision"  # a letter that reports decisions of national bodies
     TO_CLUSTER = "to_cluster"  # what a province sent to its external cluster
@@ -26,18 +26,21 @@ class PaperKind(StrEnum):
 
 
 class PaperRecord(Base):
-    """The source of the steps, decisions and inputs whose `paper_id` names it. Append-only by trigger."""
+    """The source of the steps, decisions and inputs whose `paper_id` refers to it.
+
+    A trigger makes the table append-only.
+    """
 
     __tablename__ = "plan_paper_record"
 
     id: Mapped[Key]
-    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), index=True)  # the plan page
+    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), index=True)  # listed by plan
     request_id: Mapped[Ref] = mapped_column(ForeignKey(ApprovalRequest.id))
     kind: Mapped[Txt]
     stage: Mapped[Txt]
     sender: Mapped[Txt]  # the code of the unit that wrote the paper
     reference: Mapped[Txt]  # the letter's number; before adoption, a description of the evidence
-    dated: Mapped[Day]  # the real date
+    dated: Mapped[Day]  # when the event happened, as opposed to when it was entered
     scan_id: Mapped[int | None] = mapped_column(BIG, ForeignKey(ApprovalFile.id))
     recorded_by: Mapped[Txt]
     capacity: Mapped[Txt]
@@ -46,12 +49,12 @@ class PaperRecord(Base):
 
 
 class WetSignatureConsent(Base):
-    """A signer allows or forbids recording their signatures from paper. The last row of a position counts."""
+    """Records whether a signer allows recording their signatures from paper. A position's latest row applies."""
 
     __tablename__ = "plan_wet_signature_consent"
 
     id: Mapped[Key]
-    position: Mapped[Txt] = mapped_column(index=True)  # asked for each signature
+    position: Mapped[Txt] = mapped_column(index=True)  # looked up for each signature
     person_id: Mapped[Txt]
     allowed: Mapped[bool]
     at: Mapped[Moment]

@@ -1,4 +1,4 @@
-"""Who read which file of a plan, and when; append-only until its time is over."""
+"""The log of who read which plan file and when. It is append-only until its retention period ends."""
 
 from __future__ import annotations
 
@@ -10,13 +10,13 @@ from workflows.core.database.columns import Key, Moment, Ref, Txt
 
 
 class FileRead(Base):
-    """One download or look; the file may have been taken out of its draft since, so its name and hash stand here."""
+    """One download or view. The file's name and hash are copied, because it may later be removed from its draft."""
 
     __tablename__ = "plan_file_read"
     __table_args__ = (
-        Index("ix_plan_file_read_document_id", "document_id", "id"),  # the list of a plan, newest first
-        Index("ix_plan_file_read_person_id", "person_id", "file_id", "at"),  # one's own; the parts of one reading
-        Index("ix_plan_file_read_at", "at"),  # what is over its time
+        Index("ix_plan_file_read_document_id", "document_id", "id"),  # lists a plan's reads, newest first
+        Index("ix_plan_file_read_person_id", "person_id", "file_id", "at"),  # a user's reads and partial reads
+        Index("ix_plan_file_read_at", "at"),  # finds expired records
     )
 
     id: Mapped[Key]
@@ -26,5 +26,5 @@ class FileRead(Base):
     sha256: Mapped[Txt]
     person_id: Mapped[Txt]
     capacity: Mapped[Txt]
-    way: Mapped[Txt]  # saved, shown
+    way: Mapped[Txt]  # "saved" (downloaded) or "shown" (viewed)
     at: Mapped[Moment]

@@ -10,10 +10,10 @@ from workflows.core.database.columns import BIG, Key, Moment, Ref, Txt
 
 
 class ReturnFile(Base):
-    """A file of one agency's data; it is no part of the plan, and its bytes stand under their SHA-256."""
+    """A file with one agency's data. It is not part of the plan. The bytes are stored under their SHA-256."""
 
     __tablename__ = "plan_return_file"
-    __table_args__ = (Index("ix_plan_return_file_document_id", "document_id", "unit"),)  # of a plan, of one agency
+    __table_args__ = (Index("ix_plan_return_file_document_id", "document_id", "unit"),)  # by plan and agency
 
     id: Mapped[Key]
     document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"))
@@ -21,7 +21,7 @@ class ReturnFile(Base):
     name: Mapped[Txt]
     media_type: Mapped[Txt]
     size: Mapped[int] = mapped_column(BIG)
-    sha256: Mapped[Txt] = mapped_column(index=True)  # whether any file still has these bytes
+    sha256: Mapped[Txt] = mapped_column(index=True)  # indexed to find stored bytes that are no longer used
     uploaded_at: Mapped[Moment]
     uploaded_by: Mapped[Txt]
     capacity: Mapped[Txt]

@@ -1,4 +1,4 @@
-"""The path a plan has gone: one row for each task, kept by following the engine's events."""
+"""A plan's step history, with one row for each task. It is updated from the engine's events."""
 
 from __future__ import annotations
 
@@ -10,26 +10,29 @@ from workflows.core.database.columns import BIG, Key, Moment, Ref, Txt
 
 
 class Step(Base):
-    """A task of a plan or cycle: since when, until when (first and now), by whom done, how late."""
+    """A task of a plan or cycle, with its original and current due dates, who completed it, and how late."""
 
     __tablename__ = "plan_step"
-    # The board, and re-issue of dates. What the finished steps of a stage come to stands in the index.
+    # The first index serves the board and rescheduling. It covers the totals of a stage's finished steps.
     __table_args__ = (
         Index("ix_plan_step_cycle_id_state", "cycle_id", "state", "document_id", "stage", "due", "working_days_late"),
-        Index("ix_plan_step_element", "process_id", "element_id", "state", "id"),  # how long the latest of a kind took
-        Index("ix_plan_step_capacity", "capacity", "done_at"),  # what was done by an acting order
+        # for a step's recent durations
+        Index("ix_plan_step_element", "process_id", "element_id", "state", "id"),
+        Index("ix_plan_step_capacity", "capacity", "done_at"),  # finds work done under an acting order
     )
 
     id: Mapped[Key]
     cycle_id: Mapped[Ref] = mapped_column(ForeignKey("plan_cycle.id"))
-    document_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("plan_document.id"), index=True)  # the plan page
+    # listed by plan
+    document_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("plan_document.id"), index=True)
     process_id: Mapped[Txt]
     element_id: Mapped[Txt]
     stage: Mapped[Txt]
     task_id: Mapped[Txt] = mapped_column(unique=True)
     name: Mapped[Txt]
     groups: Mapped[Txt]  # comma-separated
-    due_step: Mapped[Txt]  # of the cycle's calendar; empty when the date is not the cycle's
+    # the step in the cycle's calendar; empty if the due date does not come from the cycle
+    due_step: Mapped[Txt]
     state: Mapped[Txt]
     opened_at: Mapped[Moment]
     original_due: Mapped[Moment | None]
@@ -39,4 +42,4 @@ class Step(Base):
     capacity: Mapped[Txt | None]
     outcome: Mapped[Txt | None]
     working_days_late: Mapped[int | None]
-    paper_id: Mapped[int | None] = mapped_column(BIG)  # the PaperRecord that it was recorded from
+    paper_id: Mapped[int | None] = mapped_column(BIG)  # the PaperRecord, if recorded from paper

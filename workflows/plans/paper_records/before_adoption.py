@@ -1,4 +1,7 @@
-"""Starting mid-cycle: stages done before the adoption date are completed from their evidence, along the diagram."""
+"""Lets a unit start using the application in the middle of a cycle.
+
+The stages that were done before the adoption date are completed from their evidence, in the order of the diagram.
+"""
 
 from __future__ import annotations
 
@@ -49,19 +52,22 @@ _TASKS: Final[Mapping[str, tuple[str, ...]]] = {
 }
 """The tasks that recording a stage completes. After a consultation the plan waits for its amended draft."""
 NEEDS_FILE: Final = frozenset({"review_decision", "draft", "consultation", "committee", "submission"})
-"""For the other stages, a description of the evidence is enough."""
-_COLLECTIONS: Final = frozenset({"data_returns", "cluster_inputs"})  # they end by themselves where nobody is asked
+"""The stages whose evidence must be a file. For the other stages, a description is enough."""
+# these end automatically if no office is asked
+_COLLECTIONS: Final = frozenset({"data_returns", "cluster_inputs"})
 _FILED_AS: Final = {"survey": FileRole.SURVEY, "consultation": FileRole.MINUTES, "committee": FileRole.MINUTES}
 _OUTCOMES: Final = {
-    "decide_review": Outcome.REVISE, "sign_invitation": Outcome.SIGN, "committee_resolution": Outcome.APPROVE,
+    "decide_review": Outcome.REVISE,
+    "sign_invitation": Outcome.SIGN,
+    "committee_resolution": Outcome.APPROVE,
     "sign_submission": Outcome.SIGN,
-}  # fmt: skip
+}
 _NOTE: Final = "ดำเนินการก่อนเริ่มใช้ระบบ"
 
 
 @dataclass(frozen=True, slots=True)
 class DoneStage:
-    """A stage with its real date and its evidence."""
+    """A completed stage, with the date on which it was actually done and its evidence."""
 
     stage: str
     done_on: dt.date
@@ -84,74 +90,89 @@ class RecordEarlierWork(Command):
     def check(self, uow: UnitOfWork) -> Target:
         document = get_document(uow.session, self.plan_key)
         recording.ensure_position(uow, drafters_of(document))
-        ahead, given = [stage.code for stage in stages_ahead(uow, document)], [done.stage for done in self.stages]
-        if not ahead or not set(given) <= set(ahead):
+        remaining_codes, requested_codes = (
+            [stage.code for stage in stages_ahead(uow, document)],
+            [done_stage.stage for done_stage in self.stages],
+        )
+        if not remaining_codes or not set(requested_codes) <= set(remaining_codes):
             raise PlanMovedOn
-        if "committee" in given and self.edition_hash != present_hash(uow, document):
+        if "committee" in requested_codes and self.edition_hash != present_hash(uow, document):
             raise PlanMovedOn
-        if "consultation" not in given and "draft" in ahead and _is_revision(uow, document):
-            ahead.remove("consultation")  # a revision that keeps the substance needs none
-        if not given or given != ahead[: len(given)]:
-            raise StageMissing(field=f"{next((code for code in ahead if code not in given), ahead[0])}_date")
+        if "consultation" not in requested_codes and "draft" in remaining_codes and _is_revision(uow, document):
+            remaining_codes.remove("consultation")  # not needed if a revision does not change the substance
+        if not requested_codes or requested_codes != remaining_codes[: len(requested_codes)]:
+            raise StageMissing(
+                field=f"{next((code for code in remaining_codes if code not in requested_codes), remaining_codes[0])}_date"
+            )
         self._check_stages(uow, document)
         return Target(document.unit, subject_of(document), document.title)
 
     @override
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
         document = get_document(uow.session, self.plan_key)
-        for done in self.stages:
+        for done_stage in self.stages:
             paper = recording.store(
-                uow, request, document, kind=PaperKind.BEFORE_ADOPTION, stage=done.stage, sender=document.unit,
-                reference=done.reference or (done.file.name if done.file else ""), dated=done.done_on, scan=done.file,
-            )  # fmt: skip
-            if done.file is not None and done.stage in _FILED_AS:
-                name, role = f"{done.done_on.isoformat()} {done.file.name}", _FILED_AS[done.stage]
-                commands.attach_file(uow, self.plan_key, done.file.stored, name=name, role=role, to_edition=False)
-            if done.stage == "consultation":
-                under_way = (Consultation.document_id == document.id, Consultation.closed_at.is_(None))
-                uow.session.execute(update(Consultation).where(*under_way).values(paper_id=paper.id))
-            self._complete_stage(uow, document, done, paper)
+                uow,
+                request,
+                document,
+                kind=PaperKind.BEFORE_ADOPTION,
+                stage=done_stage.stage,
+                sender=document.unit,
+                reference=done_stage.reference or (done_stage.file.name if done_stage.file else ""),
+                dated=done_stage.done_on,
+                scan=done_stage.file,
+            )
+            if done_stage.file is not None and done_stage.stage in _FILED_AS:
+                name, role = f"{done_stage.done_on.isoformat()} {done_stage.file.name}", _FILED_AS[done_stage.stage]
+                commands.attach_file(uow, self.plan_key, done_stage.file.stored, name=name, role=role, to_edition=False)
+            if done_stage.stage == "consultation":
+                is_open_round = (Consultation.document_id == document.id, Consultation.closed_at.is_(None))
+                uow.session.execute(update(Consultation).where(*is_open_round).values(paper_id=paper.id))
+            self._complete_stage(uow, document, done_stage, paper)
 
     @override
     def lock(self, uow: UnitOfWork, /) -> None:
-        uow.session.refresh(get_document(uow.session, self.plan_key), with_for_update=True)  # as an upload does
+        # same lock as an upload
+        uow.session.refresh(get_document(uow.session, self.plan_key), with_for_update=True)
 
     @override
     def replaces(self, uow: UnitOfWork, /) -> Sequence[str]:
         return [f"{file.name}:{file.sha256}" for file in self.affected_files(uow)]
 
     def affected_files(self, read: UnitOfWork) -> Sequence[PlanFile]:
-        """Return the present files of the edition in which this record replaces the book."""
-        if not (self.amended_book or any(done.stage == "draft" for done in self.stages)):
+        """Return the current files of the edition whose plan book this record replaces."""
+        if not (self.amended_book or any(done_stage.stage == "draft" for done_stage in self.stages)):
             return ()
         edition = last_edition(read.session, get_document(read.session, self.plan_key))
         return files_of(read.session, edition) if edition is not None else ()
 
     @override
     def attachments(self) -> Sequence[Attachment]:
-        return [file for file in (*(done.file for done in self.stages), self.amended_book) if file is not None]
+        return [
+            file for file in (*(done_stage.file for done_stage in self.stages), self.amended_book) if file is not None
+        ]
 
     def _check_stages(self, uow: UnitOfWork, document: Document) -> None:
-        adopted = adopted_on(uow.session, document.unit, uow.now)
+        adoption_date = adopted_on(uow.session, document.unit, uow.now)
         dates = _recorded_dates(uow, document)
-        for done in self.stages:
-            # A survey runs beside the collection and analysis of data.
-            earliest = dates.get("work_plan") if done.stage == "survey" else max(dates.values(), default=None)
-            recording.ensure_date(uow, done.done_on, earliest=earliest, field=f"{done.stage}_date")
-            if done.done_on >= adopted:
-                raise NotBeforeAdoption(field=f"{done.stage}_date", limit=adopted)
-            if done.file is None and done.stage in NEEDS_FILE:
-                raise EvidenceMissing(field=f"{done.stage}_file")
-            if not done.reference.strip() and (done.file is None or done.stage == "submission"):
-                raise PaperIncomplete(field=f"{done.stage}_reference")
-            dates[done.stage] = done.done_on
+        for done_stage in self.stages:
+            # A survey runs in parallel with the collection and analysis of data.
+            earliest = dates.get("work_plan") if done_stage.stage == "survey" else max(dates.values(), default=None)
+            recording.ensure_date(uow, done_stage.done_on, earliest=earliest, field=f"{done_stage.stage}_date")
+            if done_stage.done_on >= adoption_date:
+                raise NotBeforeAdoption(field=f"{done_stage.stage}_date", limit=adoption_date)
+            if done_stage.file is None and done_stage.stage in NEEDS_FILE:
+                raise EvidenceMissing(field=f"{done_stage.stage}_file")
+            if not done_stage.reference.strip() and (done_stage.file is None or done_stage.stage == "submission"):
+                raise PaperIncomplete(field=f"{done_stage.stage}_reference")
+            dates[done_stage.stage] = done_stage.done_on
 
-    def _complete_stage(self, uow: UnitOfWork, document: Document, done: DoneStage, paper: PaperRecord) -> None:
+    def _complete_stage(self, uow: UnitOfWork, document: Document, done_stage: DoneStage, paper: PaperRecord) -> None:
         task = None
-        for element in _TASKS[done.stage]:
+        for element in _TASKS[done_stage.stage]:
             if (task := _open_task(uow, document, element)) is None:
                 continue
-            if book := self._book_for(element, done):
+            if book := self._book_for(element, done_stage):
                 _replace_book(uow, document, book)
             outcome = str(_OUTCOMES[element]) if element in _OUTCOMES else None
             answers = self._answers(element, paper, edition=last_number(uow.session, document)[0])
@@ -159,21 +180,22 @@ class RecordEarlierWork(Command):
             with uow.as_system():  # a called process normally starts and returns after the commit
                 for job in uow.woken:
                     uow.jobs.run(job, wait=True)
-        if task is None and done.stage not in _COLLECTIONS:
-            raise ProcessBlocked(field=f"{done.stage}_date")
+        if task is None and done_stage.stage not in _COLLECTIONS:
+            raise ProcessBlocked(field=f"{done_stage.stage}_date")
 
-    def _book_for(self, element: str, done: DoneStage) -> Attachment | None:
+    def _book_for(self, element: str, done_stage: DoneStage) -> Attachment | None:
+        """Return the plan book to attach before a task is completed, if any."""
         if element == "draft":
-            return self.amended_book if self._skips_consultation and self.amended_book else done.file
+            return self.amended_book if self._skips_consultation and self.amended_book else done_stage.file
         return self.amended_book if element == "amend_draft" else None
 
     @property
     def _skips_consultation(self) -> bool:
-        given = {done.stage for done in self.stages}
-        return "committee" in given and "consultation" not in given
+        stage_codes = {done_stage.stage for done_stage in self.stages}
+        return "committee" in stage_codes and "consultation" not in stage_codes
 
     def _answers(self, element: str, paper: PaperRecord, *, edition: int) -> Mapping[str, object]:
-        """Return what the evidence says in the terms of a task's form. Whatever is unknown stays empty."""
+        """Return the form values for a task, taken from the evidence. Unknown values are left empty."""
         answers: Mapping[str, Mapping[str, object]] = {
             "decide_review": {"meeting_date": paper.dated},
             "draft": {"edition": edition, "substance_changed": not self._skips_consultation},
@@ -198,41 +220,46 @@ def present_hash(read: UnitOfWork, document: Document) -> str:
 
 
 def stages_ahead(read: UnitOfWork, document: Document) -> list[Stage]:
-    """Return the stages that can still be recorded as done before adoption, from the plan's present one on."""
+    """Return the stages that can still be recorded as done before adoption, starting at the current stage."""
     if document.is_action_plan or document.state != DocumentState.DRAFTING or not _began_on_paper(read, document):
         return []
     path = stages_of(Level(document.level), read.session.get_one(Cycle, document.cycle_id).kind, feeds_cluster=False)
     stages = [stage for stage in path if stage.code in _TASKS]
     is_open = (Step.document_id == document.id, Step.state == StepState.OPEN)
-    waiting = set(read.session.scalars(select(Step.element_id).where(*is_open)))
-    first = next((index for index, stage in enumerate(stages) if waiting.intersection(_TASKS[stage.code])), None)
+    open_elements = set(read.session.scalars(select(Step.element_id).where(*is_open)))
+    first = next((index for index, stage in enumerate(stages) if open_elements.intersection(_TASKS[stage.code])), None)
     return stages[first:] if first is not None else []
 
 
 def _began_on_paper(read: UnitOfWork, document: Document) -> bool:
-    """Tell whether the cycle was under way at adoption, and nobody has been invited or has decided here since."""
+    """Return whether the cycle was under way at adoption, with no invitation or decision made online since."""
     session = read.session
-    circular = session.get_one(Cycle, document.cycle_id).circular_date
+    circular_date = session.get_one(Cycle, document.cycle_id).circular_date
     earlier_plan = select(Step.id).join(Document).where(Document.unit == document.unit, Document.id < document.id)
     earlier_plan = earlier_plan.where(plans_in_family(kind_of(session, document)))
-    is_older = circular is not None and circular < adopted_on(session, document.unit, read.now)
+    cycle_predates_adoption = circular_date is not None and circular_date < adopted_on(session, document.unit, read.now)
     earlier_work = select(PaperRecord.id).where(
         PaperRecord.document_id == document.id, PaperRecord.kind == PaperKind.BEFORE_ADOPTION
     )
-    decided = select(Decision.id).where(
-        Decision.document_id == document.id, Decision.subject == Subject.PLAN,
+    later_decisions = select(Decision.id).where(
+        Decision.document_id == document.id,
+        Decision.subject == Subject.PLAN,
         Decision.paper_id.is_(None) | Decision.paper_id.not_in(earlier_work),
-    )  # fmt: skip
-    invited = select(Consultation.id).where(
+    )
+    online_invitations = select(Consultation.id).where(
         Consultation.document_id == document.id, Consultation.meeting_date.is_not(None), Consultation.paper_id.is_(None)
     )
-    obstacles = (decided, invited) if is_older else (decided, invited, earlier_plan)
-    return not any(session.scalar(found.limit(1)) for found in obstacles)
+    obstacles = (
+        (later_decisions, online_invitations)
+        if cycle_predates_adoption
+        else (later_decisions, online_invitations, earlier_plan)
+    )
+    return not any(session.scalar(query.limit(1)) for query in obstacles)
 
 
 def _recorded_dates(read: UnitOfWork, document: Document) -> dict[str, dt.date]:
-    earlier = (PaperRecord.document_id == document.id, PaperRecord.kind == PaperKind.BEFORE_ADOPTION)
-    return {paper.stage: paper.dated for paper in read.session.scalars(select(PaperRecord).where(*earlier))}
+    conditions = (PaperRecord.document_id == document.id, PaperRecord.kind == PaperKind.BEFORE_ADOPTION)
+    return {paper.stage: paper.dated for paper in read.session.scalars(select(PaperRecord).where(*conditions))}
 
 
 def _is_revision(read: UnitOfWork, document: Document) -> bool:
@@ -240,13 +267,13 @@ def _is_revision(read: UnitOfWork, document: Document) -> bool:
 
 
 def _open_task(uow: UnitOfWork, document: Document, element: str) -> Task | None:
-    wanted = (Step.document_id == document.id, Step.state == StepState.OPEN, Step.element_id == element)
-    task_id = uow.session.scalar(select(Step.task_id).where(*wanted).limit(1))
+    conditions = (Step.document_id == document.id, Step.state == StepState.OPEN, Step.element_id == element)
+    task_id = uow.session.scalar(select(Step.task_id).where(*conditions).limit(1))
     return recording.open_task(uow, task_id)[0] if task_id is not None else None
 
 
 def _replace_book(uow: UnitOfWork, document: Document, book: Attachment) -> None:
-    """Add a book to the working edition, in place of the books that it copies from an earlier edition."""
+    """Add a plan book to the working edition, and remove the books copied from an earlier edition."""
     commands.attach_file(uow, document.plan_key, book.stored, name=book.name, role=FileRole.PLAN)
     edition = last_edition(uow.session, document)
     for file in files_of(uow.session, edition) if edition is not None else ():

@@ -1,4 +1,4 @@
-"""Why a paper record is refused. The fact `field` names the form field to correct."""
+"""The errors for rejected paper records. An error's `field` value names the form field to correct."""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""A letter reports what national bodies decided on a plan: the command, and the service task that stores it."""
+"""Records a letter that reports the decisions of national bodies on a plan.
+
+This module contains the command, and the service task that stores the decisions.
+"""
 
 from __future__ import annotations
 
@@ -36,6 +39,7 @@ from workflows.plans.states import CONSENTING, FORWARD, NATIONAL, ReviewStage
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
+# The type of the service task that `store_decisions` handles.
 WORK: Final = "review.record_letter"
 _PASSED: Final = {
     Body.CENTRAL_TEAM: ReviewStage.SCREENED,
@@ -44,17 +48,26 @@ _PASSED: Final = {
     Body.CABINET: ReviewStage.FINAL,
 }
 _SCREENING: Final = {
-    Outcome.APPROVE: "เห็นชอบ", Outcome.APPROVE_WITH_OBSERVATIONS: "เห็นชอบโดยมีข้อสังเกต", Outcome.RETURN: "ขอให้แก้ไข",
-}  # fmt: skip
+    Outcome.APPROVE: "เห็นชอบ",
+    Outcome.APPROVE_WITH_OBSERVATIONS: "เห็นชอบโดยมีข้อสังเกต",
+    Outcome.RETURN: "ขอให้แก้ไข",
+}
 _COMMITTEES: Final = {
-    Outcome.AGREE: "เห็นชอบ", Outcome.APPROVE_WITH_OBSERVATIONS: "เห็นชอบโดยมีข้อสังเกต",
-    Outcome.AGREE_IN_PRINCIPLE: "เห็นชอบในหลักการ", Outcome.RETURN: "ส่งกลับแก้ไข", Outcome.DEFER: "เลื่อน",
+    Outcome.AGREE: "เห็นชอบ",
+    Outcome.APPROVE_WITH_OBSERVATIONS: "เห็นชอบโดยมีข้อสังเกต",
+    Outcome.AGREE_IN_PRINCIPLE: "เห็นชอบในหลักการ",
+    Outcome.RETURN: "ส่งกลับแก้ไข",
+    Outcome.DEFER: "เลื่อน",
     Outcome.DISAGREE: "เสนอต่อโดยไม่เห็นด้วย",
-}  # fmt: skip
+}
 _CABINET: Final = {
-    Outcome.APPROVE: "อนุมัติ", Outcome.AGREE: "เห็นชอบ", Outcome.APPROVE_WITH_OBSERVATIONS: "อนุมัติโดยมีข้อสังเกต",
-    Outcome.NOTE: "รับทราบ", Outcome.RETURN: "ส่งกลับแก้ไข", Outcome.DEFER: "เลื่อน",
-}  # fmt: skip
+    Outcome.APPROVE: "อนุมัติ",
+    Outcome.AGREE: "เห็นชอบ",
+    Outcome.APPROVE_WITH_OBSERVATIONS: "อนุมัติโดยมีข้อสังเกต",
+    Outcome.NOTE: "รับทราบ",
+    Outcome.RETURN: "ส่งกลับแก้ไข",
+    Outcome.DEFER: "เลื่อน",
+}
 
 SCREENING_LETTER: Final = Hook[Callable[[Session, Document], str]]("screening letter")
 """Returns the number of a letter that a plan's screening results name and that is not recorded yet."""
@@ -62,7 +75,7 @@ SCREENING_LETTER: Final = Hook[Callable[[Session, Document], str]]("screening le
 
 @dataclass(frozen=True, slots=True)
 class ReportedDecision:
-    """What a letter says that one body decided."""
+    """One body's decision, as a letter reports it."""
 
     body: Body
     outcome: Outcome
@@ -90,13 +103,15 @@ class RecordDecisions(Command):
             raise PlanMovedOn
         recording.ensure_position(uow, drafters_of(document))
         recording.ensure_new(uow, document, self.letter, kind=PaperKind.EXTERNAL_DECISION, sender=NATION)
-        ahead, earliest = bodies_ahead(document), _last_event(uow, document)
+        remaining_bodies, earliest = bodies_ahead(document), _last_event(uow, document)
         if not self.decisions:
-            raise PaperIncomplete(field=f"{ahead[0]}_outcome")
+            raise PaperIncomplete(field=f"{remaining_bodies[0]}_outcome")
         for decision in self.decisions:
-            _check_decision(uow, document, decision, ahead)
+            _check_decision(uow, document, decision, remaining_bodies)
             recording.ensure_date(uow, decision.decided_on, earliest=earliest, field=f"{decision.body}_date")
-            ahead = ahead[ahead.index(decision.body) + 1 :] if decision.outcome in FORWARD else []
+            remaining_bodies = (
+                remaining_bodies[remaining_bodies.index(decision.body) + 1 :] if decision.outcome in FORWARD else []
+            )
             earliest = decision.decided_on
         recording.ensure_date(uow, self.letter.dated, earliest=earliest, field=DATE)
         if self.fix_by is not None and self.fix_by < self.letter.dated:
@@ -111,12 +126,16 @@ class RecordDecisions(Command):
         paper = recording.store_letter(uow, request, task, self.letter, kind=PaperKind.EXTERNAL_DECISION, sender=NATION)
         reported = [
             {
-                "body": str(one.body), "outcome": str(one.outcome), "meeting_date": one.decided_on,
-                "meeting_no": one.meeting_no, "observations": one.observations, "comment": one.reason,
+                "body": str(decision.body),
+                "outcome": str(decision.outcome),
+                "meeting_date": decision.decided_on,
+                "meeting_no": decision.meeting_no,
+                "observations": decision.observations,
+                "comment": decision.reason,
                 "fix_by": self.fix_by,
             }
-            for one in self.decisions
-        ]  # fmt: skip
+            for decision in self.decisions
+        ]
         recording.complete(uow, task, paper, {NUMBER: paper.reference, DATE: paper.dated, "decisions": reported})
 
     @override
@@ -133,17 +152,17 @@ def bodies_ahead(document: Document) -> list[Body]:
 
 def outcomes_of(session: Session, document: Document, body: Body) -> Mapping[Outcome, str]:
     """Return the outcomes that a body can give, each with the word that official letters use."""
-    usual = {Body.CENTRAL_TEAM: _SCREENING, Body.CABINET: _CABINET}.get(body, _COMMITTEES)
+    labels = {Body.CENTRAL_TEAM: _SCREENING, Body.CABINET: _CABINET}.get(body, _COMMITTEES)
     if body != session.get_one(Cycle, document.cycle_id).ending_body:
-        return usual
-    return {**{code: word for code, word in usual.items() if code != Outcome.DISAGREE}, Outcome.REJECT: "ไม่เห็นชอบ"}
+        return labels
+    return {**{code: word for code, word in labels.items() if code != Outcome.DISAGREE}, Outcome.REJECT: "ไม่เห็นชอบ"}
 
 
 def store_decisions(context: HandlerContext) -> Mapping[str, object]:
     """Store the decisions of a confirmed letter, and return the message that an online review would send.
 
     Raises:
-        LetterRequired: The task before was neither completed from a letter nor skipped by two administrators.
+        LetterRequired: The preceding task was neither completed from a letter nor skipped by two administrators.
     """
     session, letter = context.session, mapping(context.variables.get("letter"))
     document = get_document(session, text(context.variables, "plan_key"))
@@ -160,30 +179,32 @@ def store_decisions(context: HandlerContext) -> Mapping[str, object]:
         body = Body(text(values, "body"))
         about = decisions.About(cycle=cycle, body=body, document=document, edition=edition, paper=paper)
         source = {"words": outcomes_of(session, document, body), "task_id": context.after.id if context.after else None}
-        stored = decisions.record(session, about, {**values, **source}, actor=actor, now=context.now)
-        if stored.outcome != Outcome.DEFER:
-            document.review_stage = _PASSED[body] if stored.outcome in FORWARD else ReviewStage.AWAITED
-        review = message_of(stored, final=document.review_stage == ReviewStage.FINAL)
+        decision = decisions.record(session, about, {**values, **source}, actor=actor, now=context.now)
+        if decision.outcome != Outcome.DEFER:
+            document.review_stage = _PASSED[body] if decision.outcome in FORWARD else ReviewStage.AWAITED
+        review = message_of(decision, final=document.review_stage == ReviewStage.FINAL)
     return {"review": {**review, "circular": paper.reference if paper and review["final"] else None}}
 
 
-def _check_decision(uow: UnitOfWork, document: Document, decision: ReportedDecision, ahead: Sequence[Body]) -> None:
+def _check_decision(
+    uow: UnitOfWork, document: Document, decision: ReportedDecision, remaining_bodies: Sequence[Body]
+) -> None:
     body = decision.body
-    if body not in ahead or decision.outcome not in outcomes_of(uow.session, document, body):
+    if body not in remaining_bodies or decision.outcome not in outcomes_of(uow.session, document, body):
         raise OutcomeNotPossible(field=f"{body}_outcome")
     region = uow.session.get_one(CycleUnit, (document.cycle_id, document.unit)).region
     position = group(body, region if body is Body.REGIONAL_SUBCOMMITTEE else NATION)
     recording.ensure_external(uow, position, field=f"{body}_outcome")
     try:
         decisions.ensure_complete(decision.outcome, {"comment": decision.reason, "observations": decision.observations})
-    except (ReasonRequired, ObservationRequired) as missing:
-        missing.facts["field"] = f"{body}_{'reason' if isinstance(missing, ReasonRequired) else 'observations'}"
+    except (ReasonRequired, ObservationRequired) as error:
+        error.facts["field"] = f"{body}_{'reason' if isinstance(error, ReasonRequired) else 'observations'}"
         raise
 
 
 def _last_event(uow: UnitOfWork, document: Document) -> dt.date | None:
     """Return the date of the submission letter, or of the last national decision if that is later."""
-    submitted = next((dated for _number, dated in submission_letters(uow, document)), None)
-    national = (Decision.document_id == document.id, Decision.body.in_(NATIONAL), STANDS)
-    decided = uow.session.scalar(select(func.max(Decision.meeting_date)).where(*national))
-    return max(filter(None, (submitted, decided)), default=None)
+    submitted_on = next((dated for _number, dated in submission_letters(uow, document)), None)
+    conditions = (Decision.document_id == document.id, Decision.body.in_(NATIONAL), STANDS)
+    decided_on = uow.session.scalar(select(func.max(Decision.meeting_date)).where(*conditions))
+    return max(filter(None, (submitted_on, decided_on)), default=None)

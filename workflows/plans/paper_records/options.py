@@ -1,4 +1,4 @@
-"""Which open tasks of a plan a person can complete from paper, and with which command."""
+"""Finds the open tasks of a plan that a user can complete from paper, and the command for each."""
 
 from __future__ import annotations
 
@@ -51,12 +51,12 @@ def recordable(read: UnitOfWork, document: Document, groups: Collection[str]) ->
 
 def records_of(session: Session, document: Document) -> list[tuple[str, PaperRecord]]:
     """Return the records of a plan, newest first, each with the kind of its command."""
-    wanted = select(ApprovalRequest.kind, PaperRecord).join(PaperRecord).where(PaperRecord.document_id == document.id)
-    return [(kind, paper) for kind, paper in session.execute(wanted.order_by(PaperRecord.id.desc()).limit(_MOST_TASKS))]
+    query = select(ApprovalRequest.kind, PaperRecord).join(PaperRecord).where(PaperRecord.document_id == document.id)
+    return [(kind, paper) for kind, paper in session.execute(query.order_by(PaperRecord.id.desc()).limit(_MOST_TASKS))]
 
 
 def expire_requests(session: Session, event: object, now: dt.datetime) -> None:
-    """Close the request about a task that has ended without it. This is a listener of the engine."""
+    """Expire the approval request for a task that has ended in another way. This is an engine listener."""
     if (
         isinstance(event, engine.events.TaskCompleted | engine.events.TaskCancelled)
         and event.element_id in LETTER_TASKS

@@ -1,4 +1,4 @@
-"""What all paper records share: the checks of a letter, the stored record, and completing a task from it."""
+"""Shared functions of paper records: validating a letter, storing the record, and completing a task from it."""
 
 from __future__ import annotations
 
@@ -65,8 +65,8 @@ def open_task(uow: UnitOfWork, task_id: str) -> tuple[Task, Document]:
     """Lock an open task and return it with its plan, or raise `PlanMovedOn`."""
     try:
         task = uow.tasks.hold(task_id)
-    except TaskNotActive as ended:
-        raise PlanMovedOn from ended
+    except TaskNotActive as error:
+        raise PlanMovedOn from error
     if uow.instances.get(task.instance_id).state is not InstanceState.ACTIVE:
         raise PlanMovedOn
     return task, get_document(uow.session, task.business_key or "")
@@ -78,7 +78,7 @@ def ensure_position(uow: UnitOfWork, position: str) -> None:
 
 
 def ensure_external(uow: UnitOfWork, position: str, *, field: str) -> None:
-    """Refuse to record for a body that the installation serves and that has somebody in office here."""
+    """Reject a paper record for a body that this installation serves and whose position is filled."""
     if not is_external(uow.session, split_group(position)[1], uow.now) and filled(uow.session, [position], uow.now):
         raise BodyWorksHere(field=field)
 
@@ -92,32 +92,49 @@ def ensure_date(uow: UnitOfWork, date: dt.date, *, earliest: dt.date | None, fie
 
 
 def ensure_new(
-    uow: UnitOfWork, document: Document, letter: Letter, *only: ColumnElement[bool], kind: PaperKind, sender: str
+    uow: UnitOfWork, document: Document, letter: Letter, *conditions: ColumnElement[bool], kind: PaperKind, sender: str
 ) -> None:
-    """Refuse a letter without a number, or one that is on record. Offices restart their numbers each year."""
+    """Reject a letter that has no number or is already recorded. Offices restart their numbers each year."""
     if is_blank_letter_number(letter.number):
         raise PaperIncomplete(field=NUMBER)
     same_sender = (PaperRecord.document_id == document.id, PaperRecord.kind == kind, PaperRecord.sender == sender)
-    papers = uow.session.scalars(select(PaperRecord).where(*same_sender, *only))
-    known = [(paper.reference, paper.dated) for paper in papers]
+    papers = uow.session.scalars(select(PaperRecord).where(*same_sender, *conditions))
+    recorded_letters = [(paper.reference, paper.dated) for paper in papers]
     if kind is PaperKind.WET_SIGNATURE:
-        known += submission_letters(uow, document)
-    for reference, dated in known:
+        recorded_letters += submission_letters(uow, document)
+    for reference, dated in recorded_letters:
         if is_same_letter(reference, dated, letter.number, letter.dated):
             raise LetterRecordedAlready(field=NUMBER)
 
 
 def store(
-    uow: UnitOfWork, request: ApprovalRequest, document: Document, *, kind: PaperKind, stage: str, sender: str,
-    reference: str, dated: dt.date, scan: Attachment | None,
-) -> PaperRecord:  # fmt: skip
-    """Store a record of an approved request."""
+    uow: UnitOfWork,
+    request: ApprovalRequest,
+    document: Document,
+    *,
+    kind: PaperKind,
+    stage: str,
+    sender: str,
+    reference: str,
+    dated: dt.date,
+    scan: Attachment | None,
+) -> PaperRecord:
+    """Store the paper record for an approved request."""
     scans = {(file.name, file.sha256): file.id for file in files_of(uow.session, request)}
     paper = PaperRecord(
-        document_id=document.id, request_id=request.id, kind=kind, stage=stage, sender=sender,
-        reference=tidy(reference), dated=dated, scan_id=scans[scan.name, scan.stored.sha256] if scan else None,
-        recorded_by=request.asked_by, capacity=request.capacity, confirmed_by=request.answered_by, entered_at=uow.now,
-    )  # fmt: skip
+        document_id=document.id,
+        request_id=request.id,
+        kind=kind,
+        stage=stage,
+        sender=sender,
+        reference=tidy(reference),
+        dated=dated,
+        scan_id=scans[scan.name, scan.stored.sha256] if scan else None,
+        recorded_by=request.asked_by,
+        capacity=request.capacity,
+        confirmed_by=request.answered_by,
+        entered_at=uow.now,
+    )
     uow.session.add(paper)
     uow.session.flush()
     return paper
@@ -129,9 +146,16 @@ def store_letter(
     """Store the record of a letter that completes a task."""
     stage = uow.session.scalars(select(Step.stage).where(Step.task_id == task.id)).one()
     return store(
-        uow, request, get_document(uow.session, task.business_key or ""), kind=kind, stage=stage, sender=sender,
-        reference=letter.number, dated=letter.dated, scan=letter.scan,
-    )  # fmt: skip
+        uow,
+        request,
+        get_document(uow.session, task.business_key or ""),
+        kind=kind,
+        stage=stage,
+        sender=sender,
+        reference=letter.number,
+        dated=letter.dated,
+        scan=letter.scan,
+    )
 
 
 def complete(
@@ -148,13 +172,14 @@ def complete(
     Raises:
         ProcessBlocked: A step after the task failed.
     """
-    step = update(Step).where(Step.task_id == task.id)
-    uow.session.execute(step.values(paper_id=paper.id))
+    step_update = update(Step).where(Step.task_id == task.id)
+    uow.session.execute(step_update.values(paper_id=paper.id))
     entry = {"task": task.id, "paper": audited(uow.session, paper)}
     uow.history.attest(task.instance_id, RECORDED_FROM_PAPER, entry, element_id=task.element_id)
-    given = {**values, "outcome": outcome} if outcome else values
-    uow.tasks.complete(task.id, given, outcome=outcome, comment=comment)
+    variables = {**values, "outcome": outcome} if outcome else values
+    uow.tasks.complete(task.id, variables, outcome=outcome, comment=comment)
     if any(isinstance(event, engine.events.IncidentCreated) for event in uow.happened):
         raise ProcessBlocked
+    # Work that was done on paper in time, or before adoption, is not late just because it was entered late.
     if paper.kind == PaperKind.BEFORE_ADOPTION or (task.due_at is not None and paper.dated <= day_of(task.due_at)):
-        uow.session.execute(step.values(working_days_late=0))
+        uow.session.execute(step_update.values(working_days_late=0))

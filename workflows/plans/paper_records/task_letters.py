@@ -34,7 +34,7 @@ REPLIES: Final = frozenset({agency_files.RETURNING, OPINING})
 
 @dataclass(frozen=True)
 class TaskLetter(Command):
-    """A letter with the answers that it gives to a task."""
+    """A command that completes a task with the answers from a letter."""
 
     task_id: str
     letter: Letter
@@ -46,7 +46,7 @@ class TaskLetter(Command):
 
     @property
     def variables(self) -> dict[str, Any]:
-        """The answers with the letter's number and date, as the task is completed with them."""
+        """The variables with which the task is completed: the answers, and the letter's number and date."""
         return {**self.answers, NUMBER: self.letter.number, DATE: self.letter.dated}
 
 
@@ -73,10 +73,10 @@ class RecordReply(TaskLetter):
         task = uow.tasks.get(self.task_id)
         sender = unit_of(task.candidate_groups)
         paper = recording.store_letter(uow, request, task, self.letter, kind=PaperKind.AGENCY_REPLY, sender=sender)
-        if (owed := agency_files.return_of(uow.session, task)) is not None:
-            owed.paper_id = paper.id
-            for draft in agency_files.files_of(uow.session, owed):  # the agency never chose to send these
-                agency_files.detach(uow.session, owed, str(draft.id))
+        if (data_return := agency_files.return_of(uow.session, task)) is not None:
+            data_return.paper_id = paper.id
+            for draft in agency_files.files_of(uow.session, data_return):  # the agency never chose to send these
+                agency_files.detach(uow.session, data_return, str(draft.id))
         recording.complete(uow, task, paper, self.variables)
 
 
@@ -89,9 +89,9 @@ class RecordClusterLetter(TaskLetter):
     @override
     def check(self, uow: UnitOfWork) -> Target:
         task, document = recording.open_task(uow, self.task_id)
-        kind, sender, other = _parties(task, document)
+        kind, sender, external_unit = _parties(task, document)
         recording.ensure_position(uow, drafters_of(document))
-        if find_document(uow.session, plan_key(text(task.variables, "cycle"), other)) is not None:
+        if find_document(uow.session, plan_key(text(task.variables, "cycle"), external_unit)) is not None:
             raise BodyWorksHere(field=NUMBER)
         recording.ensure_date(uow, self.letter.dated, earliest=None, field=DATE)
         recording.ensure_new(uow, document, self.letter, kind=kind, sender=sender)
@@ -102,7 +102,7 @@ class RecordClusterLetter(TaskLetter):
     @override
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
         task, document = recording.open_task(uow, self.task_id)
-        kind, sender, _other = _parties(task, document)
+        kind, sender, _external_unit = _parties(task, document)
         paper = recording.store_letter(uow, request, task, self.letter, kind=kind, sender=sender)
         recording.complete(uow, task, paper, self.variables)
         is_input = kind is PaperKind.FROM_MEMBER

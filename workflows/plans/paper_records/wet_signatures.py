@@ -1,4 +1,4 @@
-"""A governor or cluster head signs on paper, and the committee's secretary records the signed scan."""
+"""Records wet signatures: a governor or cluster head signs on paper, and the committee's secretary enters the scan."""
 
 from __future__ import annotations
 
@@ -72,7 +72,7 @@ class RecordSignature(TaskLetter):
 
 
 def is_signature(task: Task, document: Document) -> bool:
-    """Tell whether a task is a letter that the head of the plan's unit signs."""
+    """Return whether a task asks the head of the plan's unit to sign a letter."""
     return task.element_id in SIGNED and _signer(document) in task.candidate_groups
 
 
@@ -82,14 +82,14 @@ def secretary_of(document: Document) -> str:
 
 
 def are_allowed(session: Session, document: Document, at: dt.datetime) -> bool:
-    """Tell whether the present signer allows wet signatures. Their consent does not pass to a successor."""
-    given = select(WetSignatureConsent).where(WetSignatureConsent.position == _signer(document))
-    last = session.scalar(given.order_by(WetSignatureConsent.id.desc()).limit(1))
+    """Return whether the current signer allows wet signatures. Consent does not pass to a successor."""
+    consents = select(WetSignatureConsent).where(WetSignatureConsent.position == _signer(document))
+    last = session.scalar(consents.order_by(WetSignatureConsent.id.desc()).limit(1))
     return last is not None and last.allowed and last.person_id in _in_office(session, document, at)
 
 
 def may_set(read: UnitOfWork, document: Document, actor: Actor, *, allowed: bool) -> bool:
-    """Tell whether somebody may allow or forbid wet signatures. Whoever only acts for the signer may forbid them."""
+    """Return whether a user may allow or forbid wet signatures. The signer's substitute may only forbid them."""
     if allowed:
         return actor.id in _in_office(read.session, document, read.now)
     return may_act_in(read.session, actor.id, [_signer(document)], read.now)
@@ -115,5 +115,5 @@ def _signer(document: Document) -> str:
 
 def _in_office(session: Session, document: Document, at: dt.datetime) -> list[str]:
     """Return the holder of the signing position or, while it is vacant, those who act in it."""
-    people = holders_of(session, _signer(document), at)
-    return [one.person for one in people if one.order is None] or [one.person for one in people]
+    holders = holders_of(session, _signer(document), at)
+    return [holder.person for holder in holders if holder.order is None] or [holder.person for holder in holders]

@@ -1,7 +1,8 @@
-"""What an act does to others, read off the act itself: whoever does it is told before, in numbers and names.
+"""Previews the effects of an action on other people, so that the user sees counts and names before confirming.
 
-There is no second logic that foretells. The act is done, what it has done is read from the engine's events and from the
-registers, and where nobody has been shown just this, the transaction is rolled back (`web.core.forms.confirm_effects`).
+There is no separate prediction logic. The action is really performed, and its effects are read from the engine's events
+and the database. If the user has not yet been shown exactly these effects, the transaction is rolled back
+(`web.core.forms.confirm_effects`).
 """
 
 from __future__ import annotations
@@ -35,105 +36,108 @@ from workflows.processes.calendar_steps import CALENDAR_NAMES
 if TYPE_CHECKING:
     from engine import Actor, Task, UnitOfWork
 
-_LISTED: Final = 1_000  # tasks of one run that stands still
+_LISTED: Final = 1_000  # per suspended instance or closed office
 _MOST_JOBS: Final = 2_000
 
 
 class Fate(StrEnum):
-    """What becomes of something that is somebody else's, the weightiest first."""
+    """The kinds of effect that an action can have on other people, with the most serious first."""
 
-    OVER = "over"  # a plan is not presented again in its cycle
-    ENDS = "ends"  # an open task is over, unfinished
-    CLOSED = "closed"  # what was still awaited from others is awaited no longer
+    OVER = "over"  # a plan will not be submitted again in its cycle
+    ENDS = "ends"  # an open task is cancelled
+    CLOSED = "closed"  # input from another office is no longer awaited
     UNANSWERED = "unanswered"  # an offer has no answer when its cluster closes the intake
-    LATER = "later"  # a plan that is not there goes into a further bundle
-    CARRIED = "carried"  # a remark on a plan, or an input to it, is left to the next edition
-    LEAVES = "leaves"  # somebody holds a position no longer
-    ALONE = "alone"  # nobody holds the position any more whose open task it is
-    RESTS = "rests"  # nobody can finish an open task
-    DATE = "date"  # a date of a calendar is another one
-    MOVES = "moves"  # an open task is due at another time
-    AGAIN = "again"  # what had ended is open again
+    LATER = "later"  # a plan that is not ready goes into a later batch
+    CARRIED = "carried"  # a remark on a plan, or an input to it, is carried to the next edition
+    LEAVES = "leaves"  # a person loses a position
+    ALONE = "alone"  # an open task's position no longer has a holder
+    RESTS = "rests"  # an open task cannot be completed while its instance is suspended
+    DATE = "date"  # a date in a cycle's calendar changes
+    MOVES = "moves"  # an open task's due date changes
+    AGAIN = "again"  # an ended task is reopened
 
 
 class Owed(StrEnum):
-    """What has still to happen to a plan that goes into a further bundle."""
+    """The step that a plan still needs before it can join a later batch."""
 
     SENDING = "sending"
     CORRECTION = "correction"
-    SCREENING = "screening"  # its unit has done its part, and has no date
+    SCREENING = "screening"  # the unit has done its part and has no due date
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Effect:
-    """Something of somebody's, and what becomes of it."""
+    """One effect of an action on someone else's task, plan, position or date."""
 
     fate: Fate
-    name: str  # of the task, or the plan
+    name: str  # the name of the affected task or plan
     unit: str = ""
-    groups: tuple[str, ...] = ()  # who may do it, where nobody has it
+    groups: tuple[str, ...] = ()  # the candidate groups, for a task without an assignee
     person: str | None = None
     subject: str | None = None  # business key
     due: dt.datetime | None = None
     new_due: dt.datetime | None = None
-    owed: Owed | None = None  # what `due` is the date of
-    key: str = ""  # tells it from others
-    is_typed: bool = field(default=False, repr=False)  # a task has a draft; typing on does not change the mark
+    owed: Owed | None = None  # the step to which `due` applies
+    key: str = ""  # distinguishes this effect from similar ones
+    is_typed: bool = field(default=False, repr=False)  # the task has a draft; excluded from `Effects.mark`
 
 
 @dataclass(frozen=True, slots=True)
 class Effects:
-    """All that an act does to others."""
+    """All the effects of an action on other people."""
 
     found: tuple[Effect, ...] = ()
     can_be_taken_back: bool = field(default=False, compare=False)
 
     @property
     def mark(self) -> str:
-        """Names what was shown: equal effects have one mark, and whoever confirms sends it."""
+        """A hash of the effects. The confirmation sends it back to show which effects the user saw."""
         return hashlib.sha256(repr(sorted(map(repr, self.found))).encode()).hexdigest()[:32]
 
     @property
     def counts(self) -> Mapping[Fate, int]:
-        """How many of each kind, the weightiest first."""
-        counted = Counter(one.fate for one in self.found)
-        return {fate: counted[fate] for fate in Fate if counted[fate]}
+        """The number of effects of each kind, with the most serious kind first."""
+        counts = Counter(effect.fate for effect in self.found)
+        return {fate: counts[fate] for fate in Fate if counts[fate]}
 
 
 Further = Callable[["UnitOfWork"], Iterable[Effect]]
-"""Reads in the transaction of an act what its events do not tell."""
+"""A function that reads, in an action's transaction, the effects that the engine's events do not show."""
 
 
 def effects_of(uow: UnitOfWork, *, since: int = 0, further: Further | None = None) -> Effects:
-    """Return what has been done to others in this transaction.
+    """Return the effects that this transaction has had on other people.
 
     Args:
-        uow: The transaction of the act.
-        since: How many events there were before it.
-        further: What else to read, beside what belongs to the step that was finished.
+        uow: The transaction of the action.
+        since: The number of events that occurred before the action.
+        further: Reads additional effects, besides those of the completed step.
     """
     events = uow.happened[since:]
-    found = [*_of_tasks(events, uow.actor), *_resting(uow, events)]
+    effects = [*_of_tasks(events, uow.actor), *_resting(uow, events)]
     for event in events:
         if isinstance(event, engine.events.TaskCompleted) and event.actor == uow.actor.id:
-            found += _BY_STEP.get((event.process_id, event.element_id), _nothing)(uow, event)
+            effects += _BY_STEP.get((event.process_id, event.element_id), _nothing)(uow, event)
     if further is not None:
-        found += further(uow)
-    return Effects(tuple(sorted(found, key=_order)))
+        effects += further(uow)
+    return Effects(tuple(sorted(effects, key=_order)))
 
 
-def _order(one: Effect) -> tuple[object, ...]:
-    """Sort the weightiest first, then by unit: of a province the second office before the tenth."""
-    return list(Fate).index(one.fate), len(one.unit), one.unit, one.name, one.key
+def _order(effect: Effect) -> tuple[object, ...]:
+    """Sort by seriousness, then by unit. Shorter codes come first, so that office 2 precedes office 10."""
+    return list(Fate).index(effect.fate), len(effect.unit), effect.unit, effect.name, effect.key
 
 
 def due_before(uow: UnitOfWork) -> frozenset[int]:
-    """Return the jobs that wait for a worker already, whatever the act does."""
+    """Return the jobs that are already waiting for a worker, independently of the action."""
     return frozenset(uow.jobs.due(_MOST_JOBS))
 
 
 def run_on(uow: UnitOfWork, *, besides: frozenset[int]) -> None:
-    """Do in a trial what follows an act at once in transactions of its own: messages, signals, times that are up."""
+    """Run, in a trial run, the jobs that would follow an action at once in their own transactions.
+
+    These are messages, signals and expired timers. The jobs in `besides` are skipped.
+    """
     seen = set(besides)
     for _ in range(_MOST_JOBS):
         waiting = [job for job in (*uow.woken, *uow.jobs.due(len(seen) + 1)) if job not in seen]
@@ -144,34 +148,39 @@ def run_on(uow: UnitOfWork, *, besides: frozenset[int]) -> None:
 
 
 def _of_tasks(events: Sequence[engine.events.Event], actor: Actor) -> Iterator[Effect]:
-    opened = {event.task_id for event in events if isinstance(event, engine.events.TaskCreated)}
-    moved: dict[str, Effect] = {}
-    ended: set[str] = set()
+    """Yield the cancelled, reopened and rescheduled tasks, ignoring tasks that the action itself created."""
+    created_ids = {event.task_id for event in events if isinstance(event, engine.events.TaskCreated)}
+    rescheduled: dict[str, Effect] = {}
+    cancelled_ids: set[str] = set()
     for event in events:
-        if not isinstance(event, engine.events.TaskEvent) or event.task_id in opened:
+        if not isinstance(event, engine.events.TaskEvent) or event.task_id in created_ids:
             continue
         if isinstance(event, engine.events.TaskCancelled) and not event.handed_on and not _is_own(event, actor):
-            ended.add(event.task_id)
+            cancelled_ids.add(event.task_id)
             if (event.process_id, event.element_id) not in CLOSING:
                 yield _effect(event, event.task_id, Fate.ENDS, event.due_at)
         elif isinstance(event, engine.events.TaskReopened) and not _is_own(event, actor):
             yield _effect(event, event.task_id, Fate.AGAIN, event.due_at)
         elif isinstance(event, engine.events.TaskDueChanged) and event.due_at != event.previous_due_at:
-            first = moved.get(event.task_id)
-            before = first.due if first is not None else event.previous_due_at
-            moved[event.task_id] = _effect(event, event.task_id, Fate.MOVES, before, event.due_at)
-    yield from (one for task, one in moved.items() if task not in ended and one.due != one.new_due)
+            earlier_change = rescheduled.get(event.task_id)
+            original_due = earlier_change.due if earlier_change is not None else event.previous_due_at
+            rescheduled[event.task_id] = _effect(event, event.task_id, Fate.MOVES, original_due, event.due_at)
+    yield from (
+        effect
+        for task_id, effect in rescheduled.items()
+        if task_id not in cancelled_ids and effect.due != effect.new_due
+    )
 
 
 def own_ended(uow: UnitOfWork) -> Iterator[Effect]:
-    """Yield the tasks of the actor's own that an act has withdrawn, for acts that do not say so by themselves."""
+    """Yield the actor's own tasks that an action cancelled, for actions where that is not obvious."""
     for event in uow.happened:
         if isinstance(event, engine.events.TaskCancelled) and not event.handed_on and _is_own(event, uow.actor):
             yield _effect(event, event.task_id, Fate.ENDS, event.due_at)
 
 
 def _effect(
-    of: Task | engine.events.TaskEvent,
+    task: Task | engine.events.TaskEvent,
     key: str,
     fate: Fate,
     due: dt.datetime | None,
@@ -179,11 +188,11 @@ def _effect(
 ) -> Effect:
     return Effect(
         fate=fate,
-        name=of.name,
-        unit=unit_of(of.candidate_groups),
-        groups=tuple(of.candidate_groups),
-        person=of.assignee,
-        subject=of.business_key,
+        name=task.name,
+        unit=unit_of(task.candidate_groups),
+        groups=tuple(task.candidate_groups),
+        person=task.assignee,
+        subject=task.business_key,
         due=due,
         new_due=new_due,
         key=key,
@@ -191,21 +200,21 @@ def _effect(
 
 
 def _is_own(event: engine.events.TaskEvent, actor: Actor) -> bool:
-    """Tell whether a task concerns nobody but who acts."""
+    """Return whether a task concerns only the actor."""
     if event.assignee is not None or not event.candidate_groups:
         return event.assignee == actor.id
     return actor.groups.issuperset(event.candidate_groups)
 
 
 def _resting(uow: UnitOfWork, events: Sequence[engine.events.Event]) -> Iterator[Effect]:
-    """Yield what nobody can finish while its run stands still."""
+    """Yield the tasks that cannot be completed because their instance was suspended."""
     for event in events:
         if isinstance(event, engine.events.InstanceSuspended):
             for task in uow.tasks.find(TaskFilter(instance_id=event.instance_id), limit=_LISTED):
                 yield _effect(task, task.id, Fate.RESTS, task.due_at)
 
 
-# -- what belongs to a step ------------------------------------------------------------------------------------------
+# Effects of particular steps
 
 
 def _nothing(_uow: UnitOfWork, _event: engine.events.TaskCompleted) -> Iterable[Effect]:
@@ -213,7 +222,7 @@ def _nothing(_uow: UnitOfWork, _event: engine.events.TaskCompleted) -> Iterable[
 
 
 def _left_out_of_bundle(uow: UnitOfWork, event: engine.events.TaskCompleted) -> Iterator[Effect]:
-    """Yield the plans that an intake closes without, each with what it still needs."""
+    """Yield the plans that are not ready when the intake closes, each with the step that it still needs."""
     cycle = find_cycle(uow.session, event.business_key or "")
     if cycle is None:
         return
@@ -233,33 +242,35 @@ def _left_out_of_bundle(uow: UnitOfWork, event: engine.events.TaskCompleted) -> 
 
 
 def _owed(uow: UnitOfWork, cycle: Cycle, plan: Document) -> tuple[Owed, dt.datetime | None]:
-    """Return what a plan needs to come into a bundle, and by when its unit has to do that."""
+    """Return the step that a plan needs before it can join a batch, and its unit's due date for that."""
     if plan.review_stage == ReviewStage.ARRIVED or plan.state == DocumentState.SUBMITTED:
         return Owed.SCREENING, None
-    if back := date_to_be_back(uow.session, plan.plan_key):
-        return Owed.CORRECTION, end_of(back)
+    if resubmit_by := date_to_be_back(uow.session, plan.plan_key):
+        return Owed.CORRECTION, end_of(resubmit_by)
     if last_return(uow.session, plan) is not None:
         correcting = (Step.document_id == plan.id, Step.element_id == "correct", Step.state == StepState.OPEN)
         return Owed.CORRECTION, uow.session.scalar(select(Step.due).where(*correcting).limit(1))
-    usual = due_row(uow.session, cycle, "submission", plan.unit)
-    return Owed.SENDING, usual.due if usual else None
+    submission_deadline = due_row(uow.session, cycle, "submission", plan.unit)
+    return Owed.SENDING, submission_deadline.due if submission_deadline else None
 
 
 def _of_closed_gathering(uow: UnitOfWork, event: engine.events.TaskCompleted) -> Iterator[Effect]:
-    """Yield the provinces that a cluster closes its intake without, and the offers that it has not answered."""
+    """Yield the provinces without input and the unanswered offers when a cluster closes its intake."""
     cluster = find_document(uow.session, event.business_key or "")
     if cluster is None:
         return
     key, cycle = cluster.plan_key, uow.session.get_one(Cycle, cluster.cycle_id)
     for member in missing_of(uow.session, cycle, cluster):
         yield Effect(fate=Fate.CLOSED, name=cluster.title, unit=member.unit, subject=key, key=key)
-    for one in counting(offers_to(uow.session, cluster)).values():
-        if one.waits:
-            yield Effect(fate=Fate.UNANSWERED, name=one.row.name, unit=one.row.province, key=f"offer:{one.row.id}")
+    for offer in counting(offers_to(uow.session, cluster)).values():
+        if offer.waits:
+            yield Effect(
+                fate=Fate.UNANSWERED, name=offer.row.name, unit=offer.row.province, key=f"offer:{offer.row.id}"
+            )
 
 
 def _of_ended_plan(uow: UnitOfWork, event: engine.events.TaskCompleted) -> Iterator[Effect]:
-    """Yield a plan that its unit lets end, with the unit's own tasks and all that is left to the next edition."""
+    """Yield a plan that its unit ends, the actor's cancelled tasks, and everything carried to the next edition."""
     plan = find_document(uow.session, event.business_key or "")
     if plan is None or plan.state != DocumentState.REJECTED:
         return
@@ -268,8 +279,10 @@ def _of_ended_plan(uow: UnitOfWork, event: engine.events.TaskCompleted) -> Itera
     carried = select(Observation).join(Carrying).where(Carrying.document_id == plan.id, Carrying.why == CarriedBy.END)
     for remark in uow.session.scalars(carried):
         yield Effect(fate=Fate.CARRIED, name=remark.text, unit=plan.unit, key=f"remark:{remark.id}")
-    for sent in uow.session.scalars(select(ClusterInput).where(ClusterInput.document_id == plan.id)):
-        yield Effect(fate=Fate.CARRIED, name=sent.projects, unit=sent.province, key=f"input:{sent.id}")
+    for cluster_input in uow.session.scalars(select(ClusterInput).where(ClusterInput.document_id == plan.id)):
+        yield Effect(
+            fate=Fate.CARRIED, name=cluster_input.projects, unit=cluster_input.province, key=f"input:{cluster_input.id}"
+        )
 
 
 _BY_STEP: Final[Mapping[tuple[str, str], Callable[..., Iterable[Effect]]]] = {
@@ -282,14 +295,21 @@ _BY_STEP: Final[Mapping[tuple[str, str], Callable[..., Iterable[Effect]]]] = {
 
 
 def of_closed_office(unit: str, uow: UnitOfWork) -> Iterator[Effect]:
-    """Yield who has just lost a position in an office, and the open tasks that nobody there can do any more."""
+    """Yield the appointments that closing an office has ended, and the open tasks left without a holder."""
     if get_unit(uow.session, unit).closed_at != uow.now:
-        return  # it was opened again
+        return  # the office was reopened
     positions = uow.session.scalars(select(Position.code).where(Position.unit == unit)).all()
-    ended = select(Holding).where(Holding.position.in_(positions), Holding.valid_to == uow.now)
-    for row in uow.session.scalars(ended.order_by(Holding.id)):
-        who, key = row.person_id, str(row.id)
-        yield Effect(fate=Fate.LEAVES, name=row.title, unit=unit, groups=(row.position,), person=who, key=key)
+    ended_appointments = select(Holding).where(Holding.position.in_(positions), Holding.valid_to == uow.now)
+    for appointment in uow.session.scalars(ended_appointments.order_by(Holding.id)):
+        person_id, key = appointment.person_id, str(appointment.id)
+        yield Effect(
+            fate=Fate.LEAVES,
+            name=appointment.title,
+            unit=unit,
+            groups=(appointment.position,),
+            person=person_id,
+            key=key,
+        )
     if positions:
         for task in uow.tasks.find(TaskFilter(candidate_groups=positions), limit=_LISTED):
             groups, due = task.candidate_groups, task.due_at
@@ -305,18 +325,25 @@ def of_closed_office(unit: str, uow: UnitOfWork) -> Iterator[Effect]:
 
 
 def of_reissue(code: str, uow: UnitOfWork) -> Iterator[Effect]:
-    """Yield the date of a cycle that an act has just given anew, and what has closed by that."""
+    """Yield the cycle date that an action has just rescheduled, and the intakes that closed as a result."""
     cycle = get_cycle(uow.session, code)
-    made = select(CycleReissue, CycleDue).join(CycleDue, CycleDue.id == CycleReissue.due_id)
-    made = made.where(CycleDue.cycle_id == cycle.id, CycleReissue.at == uow.now).order_by(CycleReissue.id.desc())
-    for row, date in uow.session.execute(made.limit(1)):
-        name, key = CALENDAR_NAMES.get(date.step, date.step), f"{date.step}:{date.unit}"
-        yield Effect(fate=Fate.DATE, name=name, unit=date.unit, due=row.old_due, new_due=row.new_due, key=key)
+    query = select(CycleReissue, CycleDue).join(CycleDue, CycleDue.id == CycleReissue.due_id)
+    query = query.where(CycleDue.cycle_id == cycle.id, CycleReissue.at == uow.now).order_by(CycleReissue.id.desc())
+    for rescheduling, deadline in uow.session.execute(query.limit(1)):
+        name, key = CALENDAR_NAMES.get(deadline.step, deadline.step), f"{deadline.step}:{deadline.unit}"
+        yield Effect(
+            fate=Fate.DATE,
+            name=name,
+            unit=deadline.unit,
+            due=rescheduling.old_due,
+            new_due=rescheduling.new_due,
+            key=key,
+        )
     yield from _closed_inputs(uow, cycle)
 
 
 def _closed_inputs(uow: UnitOfWork, cycle: Cycle) -> Iterator[Effect]:
-    """Yield the provinces for which their clusters wait no longer: the cut-off has come by the act itself."""
+    """Yield the provinces whose clusters stopped waiting because the action brought the cut-off date forward."""
     closed = select(Document).where(
         Document.cycle_id == cycle.id, Document.level == Level.CLUSTER, Document.inputs_closed_at == uow.now
     )

@@ -1,4 +1,4 @@
-"""Tells a unit that an added step has sent its plan back, as it is told when its committee does."""
+"""Notifies a unit when a custom step returns its plan, as happens when its committee returns it."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 
 def tell_of_returns(uow: UnitOfWork, tasks: Collection[Task]) -> dict[str, str]:
-    """Tell of those among tasks that were finished or taken back; returns the reasons of returns, by task."""
+    """Send or withdraw return notifications for completed or reopened tasks. Return the reasons by task ID."""
     reasons = {}
     for task in tasks:
         key = task.business_key if is_added(task.process_id, task.element_id) else None
@@ -25,9 +25,14 @@ def tell_of_returns(uow: UnitOfWork, tasks: Collection[Task]) -> dict[str, str]:
             continue
         withdraw_checked(uow.session, document, task.id, now=uow.now)
         checks = checks_of(uow, [document.plan_key])[document.plan_key] if task.state is TaskState.COMPLETED else []
-        if back := next((one for one in checks if one.task_id == task.id and one.is_return), None):
-            said = {"check": back.name, "outcome": back.outcome, "word": back.word, "reason": back.comment}
-            facts = {**said, "edition": back.edition, "next": Next.CORRECT}
+        if returning_check := next((check for check in checks if check.task_id == task.id and check.is_return), None):
+            check_facts = {
+                "check": returning_check.name,
+                "outcome": returning_check.outcome,
+                "word": returning_check.word,
+                "reason": returning_check.comment,
+            }
+            facts = {**check_facts, "edition": returning_check.edition, "next": Next.CORRECT}
             tell_checked(uow.session, document, task.id, facts, by=task.completed_by or "", now=uow.now)
-            reasons[task.id] = back.comment
+            reasons[task.id] = returning_check.comment
     return reasons

@@ -1,4 +1,4 @@
-"""Service-task types → verbs of the domain, in the engine's transaction."""
+"""Maps service task types to domain functions, which run in the engine's transaction."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ Answer = Mapping[str, object] | None
 
 
 class Handlers:
-    """The handlers of the shipped diagrams; `table` gives them their names."""
+    """The service task handlers of the built-in diagrams. `table` maps task types to them."""
 
     def __init__(self, parties: Parties) -> None:
         self._parties = parties
@@ -71,7 +71,7 @@ class Handlers:
     # --- the cycle
 
     def set_calendar(self, context: HandlerContext) -> Answer:
-        """Take the calendar from the criteria, and hand it back as it stands: without days off."""
+        """Store the calendar from the criteria, and return it with its dates moved off holidays."""
         cycle = _cycle(context)
         cycles.set_calendar(context.session, cycle, mapping(context.variables.get("criteria")).get("calendar"))
         return {"calendar": cycles.calendar_rows(context.session, cycle)}
@@ -91,7 +91,7 @@ class Handlers:
         return cycles.plans_to_start(context.session, cycle, opened)
 
     def apply_reissue(self, context: HandlerContext) -> Answer:
-        """Hand the calendar as it stands now back to the process."""
+        """Return the current calendar to the process."""
         return {"calendar": cycles.calendar_rows(context.session, _cycle(context))}
 
     def close_cycle(self, context: HandlerContext) -> Answer:
@@ -102,7 +102,7 @@ class Handlers:
     # --- a plan
 
     def open_plan(self, context: HandlerContext) -> Answer:
-        """Open a plan's file: whom it asks for data, and which provinces owe a cluster their input."""
+        """Open a plan, and return the agencies to ask for data or, for a cluster, its member provinces."""
         cycle, document = _plan(context)
         lifecycle.open_document(context.session, document, instance_id=context.instance_id, now=context.now)
         if document.level == Level.CLUSTER:
@@ -115,36 +115,41 @@ class Handlers:
         return {**mapping(self.ask_agencies(context)), "external_cluster": cluster}
 
     def ask_agencies(self, context: HandlerContext) -> Answer:
-        """Ask those for data who owe it today: offices may have come since the plan was opened."""
+        """Request data from the agencies that owe it today. Offices may have been added since the plan opened."""
         _, document = _plan(context)
         parties = self._parties.owing_data(context.session, document.unit, context.now)
-        asked = [party.row() for party in parties]
-        inputs.ask_for_data(context.session, document, asked)
-        return {"agencies": asked}
+        agencies = [party.row() for party in parties]
+        inputs.ask_for_data(context.session, document, agencies)
+        return {"agencies": agencies}
 
     def keep_return(self, context: HandlerContext) -> Answer:
-        """Keep an agency's data. If the diagram has skipped its task, the agency has still not answered."""
+        """Store an agency's data.
+
+        If the diagram skipped the agency's task, the agency counts as not having answered.
+        """
         _, document = _plan(context)
         unit = text(mapping(context.variables.get("agency")), "unit")
-        returned = context.variables.get("returned")
-        if returned is not None:
-            inputs.keep_return(context.session, document, unit, returned, actor=context.actor, now=context.now)
+        agency_data = context.variables.get("returned")
+        if agency_data is not None:
+            inputs.keep_return(context.session, document, unit, agency_data, actor=context.actor, now=context.now)
         return None
 
     def record_decision(self, context: HandlerContext) -> Answer:
         """Record a committee's resolution on a plan."""
         cycle, document = _plan(context)
         subject = code(Subject, context.headers.get("subject", Subject.PLAN))
-        wanted = number(context.variables, "edition") if subject is Subject.PLAN else None
+        edition_number = number(context.variables, "edition") if subject is Subject.PLAN else None
         body = code(Body, context.headers["body"])
-        if seals := document.is_action_plan and body in {Body.PROVINCE_COMMITTEE, Body.CLUSTER_COMMITTEE}:
-            body, wanted = lifecycle.committee_of(document), resolved_edition(context.session, document)
-        edition = lifecycle.get_edition(context.session, document, wanted) if wanted is not None else None
+        if seals_edition := document.is_action_plan and body in {Body.PROVINCE_COMMITTEE, Body.CLUSTER_COMMITTEE}:
+            body, edition_number = lifecycle.committee_of(document), resolved_edition(context.session, document)
+        edition = (
+            lifecycle.get_edition(context.session, document, edition_number) if edition_number is not None else None
+        )
         _record(context, decisions.About(cycle=cycle, body=body, subject=subject, document=document, edition=edition))
-        return {"edition": wanted} if seals else None
+        return {"edition": edition_number} if seals_edition else None
 
     def submit(self, context: HandlerContext) -> Answer:
-        """Hand a plan in; without the plan itself there is no package."""
+        """Submit a signed plan for national review. Raise a BPMN error if the package lacks the plan book."""
         cycle, document = _plan(context)
         edition = lifecycle.get_edition(context.session, document, _edition_number(context) or 0)
         about = decisions.About(cycle=cycle, body=lifecycle.signer_of(document), document=document, edition=edition)
@@ -152,9 +157,9 @@ class Handlers:
         if not package.has_plan:
             raise BpmnError("package_incomplete", "Expected the plan itself in the package, but there is no file.")
         signature = context.variables.get("signature")
-        left_out = mapping(signature).get("outcome") == Outcome.SKIPPED
-        signed = dict(mapping(signature)) | ({} if left_out else {"outcome": Outcome.SIGN})
-        decisions.record(context.session, about, signed, actor=signer, now=context.now)
+        is_skipped = mapping(signature).get("outcome") == Outcome.SKIPPED
+        decision_values = dict(mapping(signature)) | ({} if is_skipped else {"outcome": Outcome.SIGN})
+        decisions.record(context.session, about, decision_values, actor=signer, now=context.now)
         lifecycle.submit(context.session, document, edition, signature, now=context.now)
         print_signed(context.session, edition, context.now)
         if document.level == Level.CLUSTER:
@@ -170,19 +175,20 @@ class Handlers:
         return {"submission": {"edition": None, "missing": [], "unchanged": True}}
 
     def note_outcome(self, context: HandlerContext) -> Answer:
-        """Take what a national body let the plan know."""
+        """Apply a national body's decision to the plan."""
         _, document = _plan(context)
         review = mapping(context.variables.get("review"))
         ensure_review_recorded(context.session, document, review)
-        answered = context.headers.get("rejection") == "answered"  # else the plan ends with it
-        decisions.note_outcome(context.session, document, review, answered=answered)
+        # otherwise a rejection ends the plan
+        can_answer_rejection = context.headers.get("rejection") == "answered"
+        decisions.note_outcome(context.session, document, review, answered=can_answer_rejection)
         plan_endings.wind_up(context.session, document, self._parties, actor=context.actor, now=context.now)
-        if (outcome := review.get("outcome")) == Outcome.RETURN or (answered and outcome == Outcome.REJECT):
+        if (outcome := review.get("outcome")) == Outcome.RETURN or (can_answer_rejection and outcome == Outcome.REJECT):
             sent_back(context, text(review, "comment"), rejected=outcome == Outcome.REJECT)
         return None
 
     def end_plan(self, context: HandlerContext) -> Answer:
-        """Let a plan end that was not approved: its unit neither revises it nor objects."""
+        """End a rejected plan whose unit neither revises it nor objects."""
         _, document = _plan(context)
         lifecycle.end(context.session, document)
         plan_endings.wind_up(context.session, document, self._parties, actor=context.actor, now=context.now)
@@ -201,22 +207,24 @@ class Handlers:
     def submit_input(self, context: HandlerContext) -> Answer:
         """Send a province's input to its cluster."""
         cycle, document = _plan(context)
-        given = context.variables.get("input")
-        sent = inputs.submit_input(context.session, cycle, document, given, actor=context.actor, now=context.now)
-        return {"cluster_input": sent}
+        form_values = context.variables.get("input")
+        cluster_input = inputs.submit_input(
+            context.session, cycle, document, form_values, actor=context.actor, now=context.now
+        )
+        return {"cluster_input": cluster_input}
 
     def read_cut_off(self, context: HandlerContext) -> Answer:
-        """Read the cut-off as it stands now."""
+        """Return the current cut-off date."""
         cycle, document = _plan(context)
         return {"cut_off": inputs.read_cut_off(context.session, cycle, document, now=context.now)}
 
     def close_inputs(self, context: HandlerContext) -> Answer:
-        """Close the intake and name who is missing."""
+        """Close the cluster's intake, and return the provinces whose input is missing."""
         cycle, document = _plan(context)
         return inputs.close_inputs(context.session, cycle, document, now=context.now)
 
     def settle_addendum(self, context: HandlerContext) -> Answer:
-        """Settle a late input."""
+        """Record the cluster's decision on a late input."""
         _, document = _plan(context)
         inputs.settle_addendum(context.session, document, context.variables.get("addendum"), now=context.now)
         return None
@@ -224,11 +232,11 @@ class Handlers:
     # --- the national review
 
     def open_bundle(self, context: HandlerContext) -> Answer:
-        """Open the next bundle."""
+        """Open the next batch."""
         return review.open_bundle(context.session, _cycle(context))
 
     def log_arrival(self, context: HandlerContext) -> Answer:
-        """Log a plan that came in."""
+        """Record that a submitted plan has arrived."""
         cycle, document = _plan(context)
         submission = context.variables.get("submission")
         arrival = review.log_arrival(context.session, cycle, document, submission, actor=context.actor, now=context.now)
@@ -237,7 +245,7 @@ class Handlers:
     def record_screening(self, context: HandlerContext) -> Answer:
         """Record the central team's result."""
         cycle, document = _plan(context)
-        told = review.record_screening(
+        review_message = review.record_screening(
             context.session,
             cycle,
             document,
@@ -246,27 +254,27 @@ class Handlers:
             actor=ensure_said_by(context, Body.CENTRAL_TEAM, document),
             now=context.now,
         )
-        return {"review": told}
+        return {"review": review_message}
 
     def place(self, context: HandlerContext) -> Answer:
-        """Tell where a screened plan goes."""
+        """Return where a screened plan goes next."""
         return {"place": batches.place(context.session, *_plan(context))}
 
     def form_bundle(self, context: HandlerContext) -> Answer:
-        """Close the intake, and let what is screened go to the regions."""
+        """Close the intake, and send the screened plans to the regional subcommittees."""
         return batches.close_intake(context.session, _cycle(context), now=context.now)
 
     def agenda(self, context: HandlerContext) -> Answer:
-        """Return the plans of a bundle that stand before a body."""
+        """Return the plans of a batch that are on a body's agenda."""
         body = code(Body, context.headers["body"])
         return batches.agenda(context.session, _cycle(context), context.variables.get("formed"), body)
 
     def make_bundle(self, context: HandlerContext) -> Answer:
-        """Sort the bundle by region."""
+        """Group the batch by region."""
         return review.make_bundle(context.session, _cycle(context))
 
     def national_item(self, context: HandlerContext) -> Answer:
-        """Make the one item of all plans."""
+        """Create the single agenda item that covers all plans."""
         return review.national_item(context.session, _cycle(context))
 
     def record_outcomes(self, context: HandlerContext) -> Answer:
@@ -276,13 +284,14 @@ class Handlers:
         keys = [text(row, "plan_key") for row in rows(decision.get("plans"))]
         for key in one_plan_per_position(context.session, body, keys):
             actor = ensure_said_by(context, body, lifecycle.get_document(context.session, key))
-        own_way = context.headers.get("postponed") == "next_meeting"  # else it waits for the next bundle of all
-        recording = batches.record_meeting if own_way else review.record_outcomes
+        # otherwise to the next batch
+        defers_to_next_meeting = context.headers.get("postponed") == "next_meeting"
+        record = batches.record_meeting if defers_to_next_meeting else review.record_outcomes
         cycle, answers = _cycle(context), partial(plan_endings.answers_rejections, context)
-        return recording(context.session, cycle, body, decision, answers=answers, actor=actor, now=context.now)
+        return record(context.session, cycle, body, decision, answers=answers, actor=actor, now=context.now)
 
     def count_rest(self, context: HandlerContext) -> Answer:
-        """Tell whether plans are left for a further bundle."""
+        """Return whether plans remain for a later batch."""
         return review.count_rest(context.session, _cycle(context))
 
 

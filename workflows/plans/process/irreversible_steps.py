@@ -30,11 +30,11 @@ _NOT_YET: Final = "amend"  # the outcome that postpones a publication
 
 
 def is_irreversible(task: Task, outcome: str | None) -> bool:
-    """Tell whether completing a task with this outcome decides on a signature or publishes something."""
+    """Return whether completing a task with this outcome decides on a signature or publishes something."""
     return (task.form_id in _FORMS or task.element_id in _STEPS) and outcome != _NOT_YET
 
 
 def opens_work_for_others(uow: UnitOfWork) -> bool:
-    """Tell whether this transaction has opened a task for somebody else, whose first edit would prevent an undo."""
+    """Return whether this transaction opened a task for someone else, whose first edit would prevent an undo."""
     opened = uow.tasks.named([event.task_id for event in uow.happened if isinstance(event, engine.events.TaskCreated)])
     return not all(task.is_offered_to(uow.actor.id, uow.actor.groups) for task in opened.values())

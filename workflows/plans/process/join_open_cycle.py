@@ -1,4 +1,4 @@
-"""Units join a cycle that is open already: their plans begin at once, by dates of their own."""
+"""Adds units to a cycle that is already open. Their plans start at once, with their own due dates."""
 
 from __future__ import annotations
 
@@ -30,109 +30,123 @@ if TYPE_CHECKING:
 UNITS_JOINED: Final = "units-joined"
 PLANS_JOINED: Final = "plans-joined"
 JOINED: Final = "cycle_joined"
-"""The kind of the line in the history of a cycle."""
+"""The kind of the audit entry that records new units in a cycle's history."""
 _OF_THE_NATION: Final = frozenset({"central_screening", "regional_review", "policy_committee", "notification"})
-"""Steps whose one date holds for all plans; that of cabinet is also the one by which a unit awaits its result."""
+"""The steps whose date applies to all plans.
+
+The Cabinet's step is not among them, because its date is also the date by which a unit expects its result.
+"""
 
 
 def proposed_dates(session: Session, cycle: Cycle, now: dt.datetime) -> list[dict[str, object]]:
-    """Return the dates for units that join today: the usual days from now on, or those of the cycle where later.
+    """Propose due dates for units that join today: the usual intervals from now, or the cycle's dates if later.
 
-    There are none before the circular: until then all begin together.
+    Before the circular is issued the list is empty, because all units then start together.
     """
     if cycle.state != CycleState.ISSUED:
         return []
-    of_all = _dates(cycles.calendar_rows(session, cycle))
+    cycle_dates = _dates(cycles.calendar_rows(session, cycle))
     today, days_off = as_day(now), cycles.days_off_of(session, cycle)
-    usual = _dates(
+    usual_dates = _dates(
         proposed_calendar(NATION, cycle.kind, "", today=today, days_off=days_off, notice_days=cycle.notice_days)
     )
-    return [calendar_row(step, max(usual[step.code], of_all.get(step.code, dt.date.min))) for step in _steps(cycle)]
+    return [
+        calendar_row(step, max(usual_dates[step.code], cycle_dates.get(step.code, dt.date.min)))
+        for step in _steps(cycle)
+    ]
 
 
 def ensure_joinable(read: UnitOfWork, cycle: Cycle) -> None:
-    """Refuse a cycle that takes no further units.
+    """Check that more units can join a cycle.
 
     Raises:
-        CycleRefused: It is closed, ended or paused.
-        CycleOutdated: It runs on versions of the processes that cannot take them in.
+        CycleRefused: The cycle is closed, ended or paused.
+        CycleOutdated: The cycle runs on process versions that do not support adding units.
     """
-    run = read.instances.get(str(cycle.process_instance_id))
-    if cycle.state == CycleState.CLOSED or run.state is not InstanceState.ACTIVE:
-        raise CycleRefused(f"Expected a cycle under way, but {cycle.code} is {run.state}.", cycle=cycle.code)
+    instance = read.instances.get(str(cycle.process_instance_id))
+    if cycle.state == CycleState.CLOSED or instance.state is not InstanceState.ACTIVE:
+        raise CycleRefused(f"Expected a cycle under way, but {cycle.code} is {instance.state}.", cycle=cycle.code)
     if cycle.state != CycleState.ISSUED:
         return
-    review = _review(read, cycle)
-    if not _has(read, run.id, "units_joined") or (review is not None and not _has(read, review, "plans_joined")):
+    review_id = _review(read, cycle)
+    if not _has(read, instance.id, "units_joined") or (
+        review_id is not None and not _has(read, review_id, "plans_joined")
+    ):
         raise CycleOutdated(cycle=cycle.code)
 
 
 def join_cycle(uow: UnitOfWork, code: str, units: Sequence[cycles.UnitOfCycle], calendar: object = ()) -> None:
-    """Let provinces and clusters join a cycle; after the circular their plans begin, by the dates of this calendar.
+    """Add provinces and clusters to a cycle. After the circular, their plans start with the dates in `calendar`.
 
     Raises:
         PlanNotFound: There is no such cycle.
         NotAuthorized: The actor may not open cycles.
-        CycleRefused: It is not under way, none was chosen, or one of them is in it or is external.
-        CycleOutdated: It runs on versions of the processes that cannot take them in.
-        CalendarRefused: A step has no date, or one that has passed.
+        CycleRefused: The cycle is not running, no unit was chosen, or a unit is already in it or is external.
+        CycleOutdated: The cycle runs on process versions that do not support adding units.
+        CalendarRefused: A step has no date, or its date has passed.
     """
     session, cycle = uow.session, cycles.get_cycle(uow.session, code)
-    line = {"units": [unit.unit for unit in units]}
-    uow.history.attest(str(cycle.process_instance_id), JOINED, line, element_id=None)  # others wait from here on
+    audit_entry = {"units": [unit.unit for unit in units]}
+    uow.history.attest(str(cycle.process_instance_id), JOINED, audit_entry, element_id=None)  # locks the cycle
     session.refresh(cycle)
     ensure_joinable(uow, cycle)
     ensure_served(session, units, uow.now)
-    known = cycles.units_of(session, cycle)
-    if not units or not {one.unit for one in known}.isdisjoint(unit.unit for unit in units):
-        raise CycleRefused(f"Expected units that are not in {code} yet, but got {line['units']}.", cycle=code)
+    members = cycles.units_of(session, cycle)
+    if not units or not {member.unit for member in members}.isdisjoint(unit.unit for unit in units):
+        raise CycleRefused(f"Expected units that are not in {code} yet, but got {audit_entry['units']}.", cycle=code)
     if cycle.state != CycleState.ISSUED:
         cycles.add_units(session, cycle, units, joining=0)
         return
-    joined = cycles.add_units(session, cycle, units, joining=max(one.joining for one in known) + 1)
+    new_members = cycles.add_units(session, cycle, units, joining=max(member.joining for member in members) + 1)
     _give_dates(session, cycle, [unit.unit for unit in units], _dates(calendar), today=as_day(uow.now))
     with managing(uow, cycle):
-        _begin(uow, cycle, cycles.open_plans(session, cycle, joined))
+        _begin(uow, cycle, cycles.open_plans(session, cycle, new_members))
 
 
 def _begin(uow: UnitOfWork, cycle: Cycle, plans: Sequence[Document]) -> None:
     uow.messages.correlate(UNITS_JOINED, cycle.code, {"joining": cycles.plans_to_start(uow.session, cycle, plans)})
-    if _review(uow, cycle) is None:  # it has ended with the last of the other plans
+    if _review(uow, cycle) is None:  # the review ended with the last of the other plans
         uow.instances.start(REVIEW, {"cycle": cycle.code, "kind": cycle.kind}, cycle.code)
     else:
         uow.messages.correlate(PLANS_JOINED, cycle.code, {"awaited": [awaited_plan(plan) for plan in plans]})
 
 
 def _give_dates(
-    session: Session, cycle: Cycle, units: Sequence[str], given: Mapping[str, dt.date], *, today: dt.date
+    session: Session, cycle: Cycle, units: Sequence[str], dates: Mapping[str, dt.date], *, today: dt.date
 ) -> None:
-    """Give units dates of their own; where one is that of all, they go with all."""
-    wrong = ", ".join(step.name for step in _steps(cycle) if given.get(step.code, dt.date.min) < today)
-    if wrong:
-        raise CalendarRefused(f"Expected a date to come for every step, but not so for: {wrong}.", steps=wrong)
+    """Store the units' own due dates. Where a date equals the cycle's, the units follow the cycle's date."""
+    invalid_steps = ", ".join(step.name for step in _steps(cycle) if dates.get(step.code, dt.date.min) < today)
+    if invalid_steps:
+        raise CalendarRefused(
+            f"Expected a date to come for every step, but not so for: {invalid_steps}.", steps=invalid_steps
+        )
     days_off = cycles.days_off_of(session, cycle)
-    for_all = select(CycleDue).where(CycleDue.cycle_id == cycle.id, CycleDue.unit == "")
-    of_all = {row.step: as_day(row.due) for row in session.scalars(for_all)}
-    for step in (one.code for one in _steps(cycle) if given[one.code] != of_all.get(one.code)):
-        due = end_of(days_off.next_working(given[step]))
+    query = select(CycleDue).where(CycleDue.cycle_id == cycle.id, CycleDue.unit == "")
+    cycle_dates = {row.step: as_day(row.due) for row in session.scalars(query)}
+    for step in (
+        calendar_step.code
+        for calendar_step in _steps(cycle)
+        if dates[calendar_step.code] != cycle_dates.get(calendar_step.code)
+    ):
+        due = end_of(days_off.next_working(dates[step]))
         session.add_all(CycleDue(cycle_id=cycle.id, step=step, unit=unit, original_due=due, due=due) for unit in units)
     session.flush()
 
 
 def _review(read: UnitOfWork, cycle: Cycle) -> str | None:
-    """Return the run of the national review; None where it has ended.
+    """Return the ID of the national review's instance, or None if the review has ended.
 
     Raises:
-        CycleRefused: It is paused.
+        CycleRefused: The review is paused.
     """
     if read.instances.find(process_id=REVIEW, business_key=cycle.code, state="suspended", limit=1):
         raise CycleRefused(f"Expected a review under way, but that of {cycle.code} is paused.", cycle=cycle.code)
-    found = read.instances.find(process_id=REVIEW, business_key=cycle.code, state="active", limit=1)
-    return found[0].id if found else None
+    instances = read.instances.find(process_id=REVIEW, business_key=cycle.code, state="active", limit=1)
+    return instances[0].id if instances else None
 
 
-def _has(read: UnitOfWork, run: str, element: str) -> bool:
-    return element in read.deployments.process(read.instances.get(run).definition_id).elements
+def _has(read: UnitOfWork, instance_id: str, element: str) -> bool:
+    return element in read.deployments.process(read.instances.get(instance_id).definition_id).elements
 
 
 def _steps(cycle: Cycle) -> list[CalendarStep]:

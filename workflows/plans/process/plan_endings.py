@@ -1,4 +1,4 @@
-"""What a plan leaves when it comes to its end, however it does: that goes on to the next edition."""
+"""Carries a plan's open remarks and inputs forward to the next edition, however the plan ends."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _ENDED_BY = {DocumentState.UNCHANGED: Outcome.NO_CHANGE, DocumentState.REJECTED:
 
 
 def answers_rejections(context: engine.HandlerContext, document: Document) -> bool:
-    """Tell whether the diagram of a plan lets its unit answer a rejection, or ends the plan with it."""
+    """Return whether a plan's diagram lets its unit answer a rejection. Otherwise a rejection ends the plan."""
     if context.process_of is None or document.process_instance_id is None:
         return True
     steps = context.process_of(document.process_instance_id).elements
@@ -32,7 +32,10 @@ def answers_rejections(context: engine.HandlerContext, document: Document) -> bo
 
 
 def wind_up(session: Session, document: Document, parties: Parties, *, actor: engine.Actor, now: dt.datetime) -> None:
-    """Hand on what a plan leaves that is announced, stays unchanged or was not approved, and tell all who took part."""
+    """Carry forward an ended plan's open remarks and inputs, and notify the offices that took part.
+
+    A plan has ended if it is announced, kept unchanged or rejected.
+    """
     if document.state not in FINAL_STATES:
         return
     reason = _reason(session, document)
@@ -43,7 +46,7 @@ def wind_up(session: Session, document: Document, parties: Parties, *, actor: en
 
 
 def wind_up_stopped(session: Session, event: object, now: dt.datetime) -> None:
-    """Hand on what a plan leaves whose run an administrator ends (a listener of the engine)."""
+    """Carry forward the remarks and inputs of a plan whose instance an administrator ends (engine listener)."""
     if not isinstance(event, engine.events.InstanceEnded) or event.state == engine.InstanceState.COMPLETED:
         return
     document = session.scalar(select(Document).where(Document.process_instance_id == int(event.instance_id)))
@@ -52,15 +55,15 @@ def wind_up_stopped(session: Session, event: object, now: dt.datetime) -> None:
 
 
 def _hand_on(session: Session, document: Document, *, reason: str, actor: engine.Actor, now: dt.datetime) -> None:
-    why = _WHY.get(DocumentState(document.state), CarriedBy.END)
-    carry_the_rest(session, document, why, reason=reason, actor=actor, now=now)
+    cause = _WHY.get(DocumentState(document.state), CarriedBy.END)
+    carry_the_rest(session, document, cause, reason=reason, actor=actor, now=now)
     carry_over_the_rest(session, document, now=now)
 
 
 def _reason(session: Session, document: Document) -> str:
-    """Return what the body said by whose decision there is no edition in this cycle."""
+    """Return the comment of the decision that rejected the plan or kept it unchanged."""
     outcome = _ENDED_BY.get(DocumentState(document.state))
     if outcome is None:
         return ""
-    said = select(Decision.comment).where(Decision.document_id == document.id, Decision.outcome == outcome)
-    return session.scalar(said.order_by(Decision.id.desc()).limit(1)) or ""
+    comments = select(Decision.comment).where(Decision.document_id == document.id, Decision.outcome == outcome)
+    return session.scalar(comments.order_by(Decision.id.desc()).limit(1)) or ""

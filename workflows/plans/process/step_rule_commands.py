@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class RuleChange:
-    """A new demand for one kind of file or finding at one step."""
+    """A new requirement for one kind of file or finding at one step."""
 
     step: SendingStep
     code: str
@@ -34,7 +34,7 @@ class RuleChange:
 
 @dataclass(frozen=True, slots=True)
 class _ChangeStepRules(ChangeCommand[int]):
-    """The result is the number of rules that changed."""
+    """The base of commands that change step rules. The result is the number of rules that changed."""
 
     codes: ClassVar[frozenset[str]]
 
@@ -75,6 +75,7 @@ class _ChangeStepRules(ChangeCommand[int]):
         ]
 
     def _last_per_item(self) -> list[RuleChange]:
+        """Return the requested changes, keeping only the last for each step and code."""
         return list({(rule.step, rule.code): rule for rule in self.rules}.values())
 
 

@@ -1,4 +1,4 @@
-"""What a completed task must bring: checked before the commit, so that a bad answer is refused and not a stuck plan."""
+"""Validates a completed task before the commit, so that a bad answer is rejected instead of causing an incident."""
 
 from __future__ import annotations
 
@@ -63,10 +63,10 @@ Values = Mapping[str, object]
 
 
 def check_submission(session: Session, event: object, now: dt.datetime) -> None:
-    """Refuse a completed task whose answers the domain cannot take.
+    """Validate a completed task's answers, and seal the edition that it submits.
 
     Raises:
-        DomainError: An answer is missing or does not fit; nothing was changed.
+        DomainError: An answer is missing or invalid. Nothing was changed.
     """
     if not isinstance(event, engine.events.TaskCompleted):
         return
@@ -96,28 +96,31 @@ def check_submission(session: Session, event: object, now: dt.datetime) -> None:
         _signed(session, event, now, outcome=outcome)
 
 
-def _ensure_complete(session: Session, event: engine.events.TaskCompleted, outcome: str, said: Values) -> None:
-    """Refuse a decision without its reason or its remarks; those that were pinned to objects count."""
-    if outcome == Outcome.APPROVE_WITH_OBSERVATIONS and not text(said, "observations"):
+def _ensure_complete(session: Session, event: engine.events.TaskCompleted, outcome: str, answers: Values) -> None:
+    """Reject a decision that lacks its reason or remarks. Remarks pinned to objects count as given."""
+    if outcome == Outcome.APPROVE_WITH_OBSERVATIONS and not text(answers, "observations"):
         pinned = pinned_in(session, event.task_id)
-        if pinned and text(said, "plan_key") in {"", *pinned}:
+        if pinned and text(answers, "plan_key") in {"", *pinned}:
             return
-    ensure_complete(outcome, said)
+    ensure_complete(outcome, answers)
 
 
 def _ensure_passes(session: Session, event: engine.events.TaskCompleted, document: Document) -> None:
-    """Refuse a decision on content whose seal is broken, or whose papers are still to come."""
-    sent = sent_last(session, document) if has_content(session, document.plan_key) else None
-    files = files_of(session, get_edition(session, document, sent)) if sent is not None else ()
-    if event.element_id != SIGNING:  # which looks into the content by itself
-        for refused in objections_to(session, files, SendingStep(event.process_id, event.element_id)):
-            raise refused
+    """Reject a decision if the content's seal is broken or its documents are still being generated."""
+    edition_number = sent_last(session, document) if has_content(session, document.plan_key) else None
+    files = files_of(session, get_edition(session, document, edition_number)) if edition_number is not None else ()
+    if event.element_id != SIGNING:  # the signing step validates the content itself
+        for error in objections_to(session, files, SendingStep(event.process_id, event.element_id)):
+            raise error
     if files and not is_before_adoption(session, event.task_id):
         ensure_printed(session, files)
 
 
 def _ensure_intact(session: Session, event: engine.events.TaskCompleted, outcome: str) -> None:
-    """Refuse any other consent to an edition whose seal is broken, on an agenda too, and its announcement."""
+    """Check the edition's seal for approvals outside the unit's deciding steps, and for the announcement.
+
+    This includes the approval of each plan on an agenda.
+    """
     for row in rows(event.variables.get("outcomes")):
         if text(row, "decision") in CONSENTING and has_content(session, key := text(row, "plan_key")):
             plan = get_document(session, key)
@@ -129,9 +132,10 @@ def _ensure_intact(session: Session, event: engine.events.TaskCompleted, outcome
 
 
 def _ending(session: Session, event: engine.events.TaskCompleted, outcome: str) -> None:
-    """Refuse that a body ends a plan that may not, whatever its form has offered."""
-    said = {outcome, *(text(row, "decision") for row in rows(event.variables.get("outcomes")))}
-    if said.isdisjoint(ENDING) or event.process_id == "planning-cycle":  # which decides on criteria, not on plans
+    """Reject an outcome that ends a plan if the body may not end it, even if its form offered that outcome."""
+    outcomes = {outcome, *(text(row, "decision") for row in rows(event.variables.get("outcomes")))}
+    # that process decides on criteria only
+    if outcomes.isdisjoint(ENDING) or event.process_id == "planning-cycle":
         return
     step = session.scalar(select(Step).where(Step.task_id == event.task_id))
     if step is not None:
@@ -141,81 +145,85 @@ def _ending(session: Session, event: engine.events.TaskCompleted, outcome: str) 
 
 def _calendar(session: Session, event: engine.events.TaskCompleted, _now: dt.datetime) -> None:
     cycle = find_cycle(session, event.business_key or "")
-    given = {text(row, "step"): day(row, "due") for row in rows(event.variables.get("calendar"))}
-    asked = required_steps(session, cycle, given) if cycle is not None else CALENDAR
-    missing = [step.name for step in asked if given.get(step.code) is None]
+    dates = {text(row, "step"): day(row, "due") for row in rows(event.variables.get("calendar"))}
+    steps = required_steps(session, cycle, dates) if cycle is not None else CALENDAR
+    missing = [step.name for step in steps if dates.get(step.code) is None]
     if missing:
         raise CalendarRefused(f"Expected a date for every step, but not so for: {', '.join(missing)}.")
 
 
 def _send_on(session: Session, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
-    """Seal the edition that a step sends on: of the shipped processes, and of any other that asks for one."""
-    named = event.variables.get("edition")
+    """Seal the edition that a step submits, in a built-in process or in any other whose form names an edition."""
+    edition_variable = event.variables.get("edition")
     step = SendingStep(event.process_id, event.element_id)
-    must_name = step in SENDING_STEPS
-    document = _document(session, event) if must_name or named is not None else None
+    is_edition_required = step in SENDING_STEPS
+    document = _document(session, event) if is_edition_required or edition_variable is not None else None
     if document is None:
         return
-    if must_name:
+    if is_edition_required:
         send_on(session, document, get_edition(session, document, number(event.variables, "edition") or 0), event, now)
     elif step == MEETING:
-        chosen = get_edition(session, document, number(event.variables, "edition") or 0)
-        if not stays_in_consultation(session, step, document, chosen):
-            send_on(session, document, chosen, event, now)
-        put_before(session, event.instance_id, chosen.number)
-    elif (edition := _known_edition(session, document, named)) is not None:
+        chosen_edition = get_edition(session, document, number(event.variables, "edition") or 0)
+        if not stays_in_consultation(session, step, document, chosen_edition):
+            send_on(session, document, chosen_edition, event, now)
+        put_before(session, event.instance_id, chosen_edition.number)
+    elif (edition := _known_edition(session, document, edition_variable)) is not None:
         send_on(session, document, edition, event, now)
 
 
 def _signed(session: Session, event: engine.events.TaskCompleted, now: dt.datetime, *, outcome: str) -> None:
-    """Let the signed edition leave with what is asked for; keep a return, which no step of the process records."""
+    """Submit the signed edition with its required files, or record a return, which no process step records."""
     document = _document(session, event)
     cycle = session.get(Cycle, document.cycle_id) if document is not None else None
-    sent = sent_last(session, document) if document is not None else None
-    if document is None or cycle is None or sent is None:
+    edition_number = sent_last(session, document) if document is not None else None
+    if document is None or cycle is None or edition_number is None:
         return
-    edition = get_edition(session, document, sent)
+    edition = get_edition(session, document, edition_number)
     if outcome != Outcome.RETURN:
         hand_in(session, document, edition, event, now)
         return
     about = About(cycle=cycle, body=signer_of(document), document=document, edition=edition)
-    said = {"outcome": Outcome.RETURN, "comment": text(event.variables, "comment") or event.comment}
-    record(session, about, said, actor=engine.Actor(event.actor, event.capacity), now=now)
+    answers = {"outcome": Outcome.RETURN, "comment": text(event.variables, "comment") or event.comment}
+    record(session, about, answers, actor=engine.Actor(event.actor, event.capacity), now=now)
 
 
-def _known_edition(session: Session, document: Document, named: object) -> Edition | None:
-    """Return the edition that a value names; what another process means by the word may be something else."""
-    if isinstance(named, bool) or not str(named).isdecimal():
+def _known_edition(session: Session, document: Document, edition_variable: object) -> Edition | None:
+    """Return the edition that a variable names, or None. A custom process may use `edition` for something else."""
+    if isinstance(edition_variable, bool) or not str(edition_variable).isdecimal():
         return None
-    return find_edition(session, document, int(str(named)))
+    return find_edition(session, document, int(str(edition_variable)))
 
 
 def _notice(session: Session, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
     document = _document(session, event)
     cycle = session.get(Cycle, document.cycle_id) if document is not None else None
-    held = None if is_before_adoption(session, event.task_id) else day(event.variables, "meeting_date")
-    if cycle is not None and held is not None and held < (first := first_meeting_day(cycle, as_day(now))):
+    meeting_date = None if is_before_adoption(session, event.task_id) else day(event.variables, "meeting_date")
+    if (
+        cycle is not None
+        and meeting_date is not None
+        and meeting_date < (earliest := first_meeting_day(cycle, as_day(now)))
+    ):
         raise NoticeTooShort(
-            f"Expected at least {cycle.notice_days} days before the meeting, but it is on {held.isoformat()}.",
+            f"Expected at least {cycle.notice_days} days before the meeting, but it is on {meeting_date.isoformat()}.",
             days=cycle.notice_days,
-            first=first,
+            first=earliest,
         )
 
 
 def _invitation(session: Session, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
-    """Attest on which edition an invitation was signed or returned: no decision on the plan keeps that."""
+    """Record in the audit log on which edition an invitation was signed or returned. No `Decision` stores this."""
     document = _document(session, event)
     edition = _known_edition(session, document, consulted_in(session, event.instance_id)) if document else None
     paper = paper_of_task(session, event.task_id)
     if paper is not None and paper.kind == PaperKind.BEFORE_ADOPTION:
-        return  # its evidence is of the meeting, and says nothing about who signed the invitation
+        return  # that evidence covers the meeting, and does not show who signed the invitation
     if document is not None and edition is not None:
-        said = {"body": str(signer_of(document)), "outcome": event.outcome or text(event.variables, "outcome")}
-        by = engine.Actor(event.actor, event.capacity)
-        papers = papers_of(session, document, edition) | by_what_right(session, by, now)
+        decision = {"body": str(signer_of(document)), "outcome": event.outcome or text(event.variables, "outcome")}
+        actor = engine.Actor(event.actor, event.capacity)
+        evidence = papers_of(session, document, edition) | by_what_right(session, actor, now)
         if paper is not None:
-            papers["paper"] = audited(session, paper)
-        engine.attest(session, DECIDED, papers | said, by=by)
+            evidence["paper"] = audited(session, paper)
+        engine.attest(session, DECIDED, evidence | decision, by=actor)
 
 
 def _letter(session: Session, event: engine.events.TaskCompleted, _now: dt.datetime) -> None:
@@ -230,6 +238,7 @@ def _addendum(session: Session, event: engine.events.TaskCompleted, _now: dt.dat
 
 
 def _document(session: Session, event: engine.events.InstanceEvent) -> Document | None:
+    """Return the plan to which an event belongs, or None if it belongs to a cycle or to no plan."""
     key = event.business_key or ""
     return find_document(session, key) if find_cycle(session, key) is None else None
 

@@ -1,7 +1,7 @@
-"""What takes back the work of handlers, so that whoever has closed a collection too early can open it again.
+"""Undoes the work of service task handlers, so that a user who closed an intake too early can reopen it.
 
-A handler that stands here may follow a step that is taken back; what it has written goes. One that is missing makes
-the step before it final, as the record of a decision does.
+A step can be undone if the handlers that ran after it are listed in `INVERSES`, which removes what they wrote. An
+unlisted handler, such as one that records a decision, makes the preceding step final.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from workflows.plans.schedule import cycles
 
 
 def only_reads(_context: HandlerContext) -> None:
-    """Take back what only reads."""
+    """Do nothing, because a handler that only reads leaves nothing to undo."""
 
 
 def _drop_bundle(context: HandlerContext) -> None:
@@ -24,10 +24,12 @@ def _drop_bundle(context: HandlerContext) -> None:
 
 
 def _gather_again(context: HandlerContext) -> None:
-    """Open an intake again, with the plans that it had sent on."""
+    """Reopen an intake with the plans that it had passed on."""
     cycle = cycles.get_cycle(context.session, text(context.variables, "cycle"))
-    formed = number(mapping(context.variables.get("formed")), "number")
-    batches.gather_again(context.session, cycle, formed, number(context.variables, "bundle") or 0, now=context.now)
+    batch_number = number(mapping(context.variables.get("formed")), "number")
+    batches.gather_again(
+        context.session, cycle, batch_number, number(context.variables, "bundle") or 0, now=context.now
+    )
 
 
 INVERSES: Final[Mapping[str, Inverse]] = {

@@ -1,4 +1,7 @@
-"""Taking back a re-issue of a date, while nothing has come of it: the date before holds again, and both are kept."""
+"""Undoes the rescheduling of a due date, as long as it has had no consequences.
+
+The previous date applies again, and both changes stay in the history.
+"""
 
 from __future__ import annotations
 
@@ -24,19 +27,19 @@ CUT_OFF = "cluster_inputs"
 
 
 class Came(StrEnum):
-    """What has come of a date."""
+    """The kinds of event that prevent a rescheduling from being undone."""
 
     ANOTHER_DATE = "another_date"
-    DONE = "done"  # somebody has finished a step that was due then
-    CLOSED = "closed"  # a cluster waits for no more inputs
+    DONE = "done"  # someone has completed a step with that due date
+    CLOSED = "closed"  # a cluster has closed its intake
 
 
 @dataclass(frozen=True, slots=True)
 class Followed:
-    """Something that has come of a re-issue."""
+    """An event after a rescheduling that prevents it from being undone."""
 
     what: Came
-    name: str  # of the step, or the plan
+    name: str  # the name of the step or plan
     at: dt.datetime
     by: str | None = None
 
@@ -52,63 +55,76 @@ class DateFollowed(DomainError):
 
 
 def latest_reissues(session: Session, cycle: Cycle) -> list[tuple[CycleReissue, CycleDue]]:
-    """Return the re-issue by which each date holds that was not given anew by taking one back."""
-    found: dict[int, tuple[CycleReissue, CycleDue]] = {}
-    made = select(CycleReissue, CycleDue).join(CycleDue, CycleDue.id == CycleReissue.due_id)
-    for row, date in session.execute(made.where(CycleDue.cycle_id == cycle.id).order_by(CycleReissue.id)):
-        found[date.id] = (row, date)
-    return [(row, date) for row, date in found.values() if row.withdraws is None]
+    """Return the latest rescheduling of each due date, unless it is itself an undo."""
+    latest: dict[int, tuple[CycleReissue, CycleDue]] = {}
+    query = select(CycleReissue, CycleDue).join(CycleDue, CycleDue.id == CycleReissue.due_id)
+    for rescheduling, deadline in session.execute(query.where(CycleDue.cycle_id == cycle.id).order_by(CycleReissue.id)):
+        latest[deadline.id] = (rescheduling, deadline)
+    return [(rescheduling, deadline) for rescheduling, deadline in latest.values() if rescheduling.withdraws is None]
 
 
 def withdraw_reissue(uow: UnitOfWork, code: str, reissue_id: int, *, reason: str) -> CycleReissue:
-    """Let the date hold again that a re-issue has replaced; open tasks follow, their owners are told.
+    """Restore the due date that a rescheduling replaced. Open tasks are updated and their assignees notified.
 
     Raises:
-        PlanNotFound: The cycle has no such re-issue.
+        PlanNotFound: The cycle has no such rescheduling.
         ReasonRequired: There is no reason.
-        DateFollowed: Something has come of it.
+        DateFollowed: The rescheduling has already had consequences.
     """
     session, cycle = uow.session, get_cycle(uow.session, code)
-    row = session.get(CycleReissue, reissue_id)
-    date = session.get(CycleDue, row.due_id, with_for_update=True) if row is not None else None
-    if row is None or date is None or date.cycle_id != cycle.id:
+    rescheduling = session.get(CycleReissue, reissue_id)
+    deadline = session.get(CycleDue, rescheduling.due_id, with_for_update=True) if rescheduling is not None else None
+    if rescheduling is None or deadline is None or deadline.cycle_id != cycle.id:
         raise PlanNotFound(f"Expected a re-issue {reissue_id} of {code}, but there is none.")
-    for task in following(session, cycle, date.step, date.unit):
-        with suppress(TaskNotActive):  # whoever is just finishing one is waited for, and then counts
+    for task in following(session, cycle, deadline.step, deadline.unit):
+        with suppress(TaskNotActive):  # waits for a completion in progress, which then counts as a consequence
             uow.tasks.hold(task.task_id)
-    if (followed := followed_by(session, row, date)) is not None:
-        raise DateFollowed(followed)
-    first = session.scalar(select(CycleReissue.id).where(CycleReissue.due_id == date.id).order_by(CycleReissue.id))
-    kept = commands.reissue_due(
+    if (consequence := followed_by(session, rescheduling, deadline)) is not None:
+        raise DateFollowed(consequence)
+    first_rescheduling_id = session.scalar(
+        select(CycleReissue.id).where(CycleReissue.due_id == deadline.id).order_by(CycleReissue.id)
+    )
+    reversal = commands.reissue_due(
         uow,
         code,
-        step=date.step,
-        due=day_of(row.old_due),
+        step=deadline.step,
+        due=day_of(rescheduling.old_due),
         reason=reason,
-        order_ref=row.order_ref,
-        unit=date.unit,
-        withdraws=row.id,
+        order_ref=rescheduling.order_ref,
+        unit=deadline.unit,
+        withdraws=rescheduling.id,
     )
-    of_all = due_row(session, cycle, date.step, "")
-    went_with_all = of_all is not None and of_all.original_due == date.original_due  # else it has joined with its own
-    date.follows = bool(date.unit) and first == row.id and went_with_all
+    cycle_deadline = due_row(session, cycle, deadline.step, "")
+    followed_cycle = (
+        cycle_deadline is not None and cycle_deadline.original_due == deadline.original_due
+    )  # else it has joined with its own
+    deadline.follows = bool(deadline.unit) and first_rescheduling_id == rescheduling.id and followed_cycle
     session.flush()
-    return kept
+    return reversal
 
 
-def followed_by(session: Session, row: CycleReissue, date: CycleDue) -> Followed | None:
-    """Return what has come of a re-issue, None where nothing has."""
-    later = select(CycleReissue).where(CycleReissue.due_id == date.id, CycleReissue.id > row.id)
-    if (another := session.scalar(later.order_by(CycleReissue.id).limit(1))) is not None:
-        return Followed(Came.ANOTHER_DATE, date.step, another.at, another.actor)
-    of_step = or_(Step.due_step == date.step, Step.due_step.startswith(f"{date.step}:", autoescape=True))
-    done = select(Step).outerjoin(Document, Document.id == Step.document_id)
-    done = done.where(Step.cycle_id == date.cycle_id, Step.state == StepState.DONE, of_step, Step.done_at > row.at)
-    done = done.where(Document.unit == date.unit) if date.unit else done
-    if (step := session.scalar(done.order_by(Step.id).limit(1))) is not None and step.done_at is not None:
+def followed_by(session: Session, rescheduling: CycleReissue, deadline: CycleDue) -> Followed | None:
+    """Return an event that prevents a rescheduling from being undone, or None."""
+    later = select(CycleReissue).where(CycleReissue.due_id == deadline.id, CycleReissue.id > rescheduling.id)
+    if (successor := session.scalar(later.order_by(CycleReissue.id).limit(1))) is not None:
+        return Followed(Came.ANOTHER_DATE, deadline.step, successor.at, successor.actor)
+    has_this_deadline = or_(
+        Step.due_step == deadline.step, Step.due_step.startswith(f"{deadline.step}:", autoescape=True)
+    )
+    completed_steps = select(Step).outerjoin(Document, Document.id == Step.document_id)
+    completed_steps = completed_steps.where(
+        Step.cycle_id == deadline.cycle_id,
+        Step.state == StepState.DONE,
+        has_this_deadline,
+        Step.done_at > rescheduling.at,
+    )
+    completed_steps = completed_steps.where(Document.unit == deadline.unit) if deadline.unit else completed_steps
+    if (step := session.scalar(completed_steps.order_by(Step.id).limit(1))) is not None and step.done_at is not None:
         return Followed(Came.DONE, step.name, step.done_at, step.actor)
-    if date.step == CUT_OFF:
-        closed = select(Document).where(Document.cycle_id == date.cycle_id, Document.inputs_closed_at >= row.at)
+    if deadline.step == CUT_OFF:
+        closed = select(Document).where(
+            Document.cycle_id == deadline.cycle_id, Document.inputs_closed_at >= rescheduling.at
+        )
         if (cluster := session.scalar(closed.limit(1))) is not None and cluster.inputs_closed_at is not None:
             return Followed(Came.CLOSED, cluster.title, cluster.inputs_closed_at)
     return None

@@ -1,4 +1,4 @@
-"""What pages read of plans: one plan, the board of a cycle, registers, and names for lists."""
+"""Read-only queries for the pages: a plan, a cycle's board, the registers, and names for lists."""
 
 from __future__ import annotations
 

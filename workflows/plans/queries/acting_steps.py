@@ -1,4 +1,4 @@
-"""The steps that were done in a position by people who only acted in it, or for a colleague who was away."""
+"""Finds the steps that substitutes completed in a position, under an acting order or for an absent colleague."""
 
 from __future__ import annotations
 
@@ -17,10 +17,10 @@ from workflows.plans.states import StepState
 
 @dataclass(frozen=True, slots=True)
 class DoneByOrder:
-    """One step that somebody has finished by an acting order, or as a substitute."""
+    """A step that someone completed under an acting order or for an absent colleague."""
 
     name: str
-    business_key: str  # of its plan, else of its cycle
+    business_key: str  # the key of the step's plan, or otherwise of its cycle
     actor: str
     capacity: str
     outcome: str | None
@@ -29,17 +29,20 @@ class DoneByOrder:
 
 
 def count_done_by_order(session: Session, position: str) -> int:
-    """Count the steps that were done for others in a position."""
+    """Count the steps that substitutes completed in a position."""
     return session.scalar(select(func.count()).select_from(Step).where(_by_order(position))) or 0
 
 
 def done_by_order(
     session: Session, position: str, *, limit: int, skip: int, holder: Holding | None = None
 ) -> list[DoneByOrder]:
-    """Return the steps that were done for others in a position, the latest first; or those for one holder."""
-    whose = func.coalesce(Document.plan_key, Cycle.code)
-    found = (
-        select(Step.name, whose, Step.actor, Step.capacity, Step.outcome, Step.done_at, Step.task_id)
+    """Return the steps that substitutes completed in a position, newest first.
+
+    If `holder` is given, only the steps done for that appointment's holder are returned.
+    """
+    business_key = func.coalesce(Document.plan_key, Cycle.code)
+    query = (
+        select(Step.name, business_key, Step.actor, Step.capacity, Step.outcome, Step.done_at, Step.task_id)
         .join(Cycle, Cycle.id == Step.cycle_id)
         .outerjoin(Document, Document.id == Step.document_id)
         .where(_by_order(position, holder))
@@ -47,22 +50,23 @@ def done_by_order(
     )
     return [
         DoneByOrder(name, key, actor, capacity, outcome, at, task_id)
-        for name, key, actor, capacity, outcome, at, task_id in session.execute(found.offset(skip).limit(limit))
+        for name, key, actor, capacity, outcome, at, task_id in session.execute(query.offset(skip).limit(limit))
         if actor and capacity and at
     ]
 
 
 def task_done_as(session: Session, capacity: str, plan_key: str, *, name: str, until: dt.datetime) -> str | None:
-    """Return the last task of a plan that was done in a capacity up to a moment; of that `name`, where one is given."""
-    done = select(Step.task_id).join(Document, Document.id == Step.document_id).where(Document.plan_key == plan_key)
-    done = done.where(Step.capacity == capacity, Step.done_at <= until, *([Step.name == name] if name else []))
-    return session.scalar(done.order_by(Step.done_at.desc(), Step.id.desc()).limit(1))
+    """Return the ID of a plan's last task completed in a capacity by a given time, optionally filtered by name."""
+    query = select(Step.task_id).join(Document, Document.id == Step.document_id).where(Document.plan_key == plan_key)
+    query = query.where(Step.capacity == capacity, Step.done_at <= until, *([Step.name == name] if name else []))
+    return session.scalar(query.order_by(Step.done_at.desc(), Step.id.desc()).limit(1))
 
 
 def _by_order(position: str, holder: Holding | None = None) -> ColumnElement[bool]:
-    during = [Absence.person_id == holder.person_id] if holder else []
-    as_colleague = select(Absence.id).where(for_a_colleague(), *during).correlate(Step).exists()
-    ordered = capacities_by_order(position, absent=holder.person_id if holder else None)
-    among = ordered.union_all(select(literal(position, Text)))  # one list, so that the index finds them
-    done = [Step.state == StepState.DONE, *([Step.done_at >= holder.valid_from] if holder else [])]
-    return and_(Step.capacity.in_(among), or_(Step.capacity != position, as_colleague), *done)
+    """Return the SQL condition for steps that substitutes completed in a position."""
+    absence_conditions = [Absence.person_id == holder.person_id] if holder else []
+    as_colleague = select(Absence.id).where(for_a_colleague(), *absence_conditions).correlate(Step).exists()
+    acting_capacities = capacities_by_order(position, absent=holder.person_id if holder else None)
+    capacities = acting_capacities.union_all(select(literal(position, Text)))  # one list, so the index is used
+    conditions = [Step.state == StepState.DONE, *([Step.done_at >= holder.valid_from] if holder else [])]
+    return and_(Step.capacity.in_(capacities), or_(Step.capacity != position, as_colleague), *conditions)

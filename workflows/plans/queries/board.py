@@ -1,4 +1,7 @@
-"""The board of a cycle: units down, stages across; each cell says on time, due soon, or late by n working days."""
+"""Builds a cycle's progress board, with a row for each unit and a column for each stage.
+
+Each cell shows whether the stage is on time, due soon, or late by a number of working days.
+"""
 
 from __future__ import annotations
 
@@ -27,20 +30,20 @@ from workflows.plans.tracking.progress import WorkingDays
 from workflows.processes.definitions import stages
 
 DUE_SOON = 3
-"""Working days before the date from which a step is due soon."""
+"""A step is due soon if at most this many working days remain."""
 
 
 class CellState(StrEnum):
-    """What a cell of the board says."""
+    """The state of one stage of one unit."""
 
     NONE = "none"  # the unit has no such stage
     UPCOMING = "upcoming"
-    SKIPPED = "skipped"  # the path went on, or ended, without it
-    LEFT_OUT = "left_out"  # administrators have let the plan go on without a step of it
-    RETURNED = "returned"  # the national review rests: the plan is with its unit, to be corrected
-    REFUSED = "refused"  # the same, because it was not approved
-    REJECTED = "rejected"  # it was not approved, and has ended
-    CLOSED = "closed"  # the cluster has closed its inputs before their date: what is sent now is an addendum
+    SKIPPED = "skipped"  # the plan moved on or ended without this stage
+    LEFT_OUT = "left_out"  # administrators skipped a step of this stage
+    RETURNED = "returned"  # the national review is paused while the unit corrects the plan
+    REFUSED = "refused"  # the national review is paused while the unit answers a rejection
+    REJECTED = "rejected"  # the plan was rejected and has ended
+    CLOSED = "closed"  # the cluster closed its intake early, so further input is an addendum
     ON_TIME = "on_time"
     DUE_SOON = "due_soon"
     LATE = "late"
@@ -49,13 +52,13 @@ class CellState(StrEnum):
 
 
 class Standing(StrEnum):
-    """How a unit stands in one word, the most pressing first."""
+    """A unit's overall status, with the most urgent first."""
 
     LATE = "late"
-    CAME_LATE = "came_late"  # whatever is past its date was so before it came
+    CAME_LATE = "came_late"  # every overdue step was already overdue when it opened
     DUE_SOON = "due_soon"
     ON_TIME = "on_time"
-    WAITING = "waiting"  # nothing of it is open now
+    WAITING = "waiting"  # the unit has no open step
     REVIEW_SKIPPED = "review_skipped"  # announced, although a review step was skipped
     DONE = "done"  # a plan is in force: announced, or kept as it was
     REJECTED = "rejected"
@@ -71,12 +74,12 @@ class BoardCell:
     stage: str
     state: CellState
     due: dt.datetime | None
-    working_days: int  # late by, or left until the date
+    working_days: int  # the days overdue, or the days remaining
     task_id: str | None
     task_name: str
-    came_late: bool = False  # the date had passed before it came: the days are those since then, until it was done
-    body: str = ""  # that has not approved the plan
-    reason: str = ""  # why not
+    came_late: bool = False  # already overdue when it opened; `working_days` then counts from the opening
+    body: str = ""  # the body that rejected the plan
+    reason: str = ""  # the reason for the rejection
     left_out: LeftOutView | None = None
     paper: Provenance | None = None  # the record that finished the stage
 
@@ -93,10 +96,10 @@ class BoardRow:
     plan_key: str | None
     plan_state: str
     cells: tuple[BoardCell, ...]
-    worst: int  # working days that it is late with an open step
+    worst: int  # the longest delay of an open step, in working days
     standing: Standing
     pending: tuple[Pending, ...] = ()
-    is_kept: bool = False  # its committee has resolved not to revise the plan
+    is_kept: bool = False  # the committee has resolved not to revise the plan
 
     @property
     def has_skipped_review(self) -> bool:
@@ -105,13 +108,13 @@ class BoardRow:
 
     @property
     def active(self) -> tuple[BoardCell, ...]:
-        """The stages at which it stands now."""
+        """The stages that are currently in progress."""
         return tuple(cell for cell in self.cells if cell.state in ACTIVE)
 
 
 @dataclass(frozen=True, slots=True)
 class Board:
-    """The board."""
+    """A cycle's progress board, with its stages and one row for each unit."""
 
     cycle: str
     stages: tuple[Stage, ...]
@@ -128,20 +131,20 @@ def board(
     cluster: str | None = None,
     sight: Sight | None = None,
 ) -> Board:
-    """Return the board of a cycle, of one region or cluster if wanted, cut to what `sight` may see.
+    """Return a cycle's board, limited to the visible units and optionally to one region or cluster.
 
-    It asks the database the same few questions however many units there are.
+    The number of queries does not depend on the number of units.
 
     Raises:
         PlanNotFound: There is no such cycle.
     """
     cycle = get_cycle(session, cycle_code)
-    wanted = [(sight or Sight(NATION)).of_units()]
+    conditions = [(sight or Sight(NATION)).of_units()]
     if region is not None:
-        wanted.append(CycleUnit.region == region)
+        conditions.append(CycleUnit.region == region)
     if cluster is not None:
-        wanted.append((CycleUnit.cluster == cluster) | (CycleUnit.unit == cluster))
-    rows = _rows_of(session, [cycle], wanted, now=now, working_days=working_days)[cycle.code]
+        conditions.append((CycleUnit.cluster == cluster) | (CycleUnit.unit == cluster))
+    rows = _rows_of(session, [cycle], conditions, now=now, working_days=working_days)[cycle.code]
     rows.sort(key=lambda row: (row.region, row.cluster or "", row.level))
     return Board(cycle.code, board_stages(cycle.kind), tuple(rows))
 
@@ -149,7 +152,7 @@ def board(
 def tallies(
     session: Session, cycle_codes: Collection[str], *, now: dt.datetime, working_days: WorkingDays, sight: Sight
 ) -> dict[str, dict[Standing, int]]:
-    """Count the visible units of several cycles by how they stand, with as many statements as for one cycle."""
+    """Count the visible units of several cycles by status, with as many statements as for one cycle."""
     if not cycle_codes:
         return {}
     cycles = session.scalars(select(Cycle).where(Cycle.code.in_(cycle_codes))).all()
@@ -160,37 +163,46 @@ def tallies(
 def _rows_of(
     session: Session,
     cycles: Sequence[Cycle],
-    wanted: Sequence[ColumnElement[bool]],
+    conditions: Sequence[ColumnElement[bool]],
     *,
     now: dt.datetime,
     working_days: WorkingDays,
 ) -> dict[str, list[BoardRow]]:
-    of_unit = (Document.cycle_id == CycleUnit.cycle_id) & (Document.unit == CycleUnit.unit)
-    units = select(CycleUnit, Document).outerjoin(Document, of_unit).order_by(CycleUnit.unit)
-    found = session.execute(units.where(CycleUnit.cycle_id.in_([cycle.id for cycle in cycles]), *wanted)).all()
-    facts = read_facts(session, cycles, now, working_days, list(filter(None, (plan for _unit, plan in found))))
+    is_units_plan = (Document.cycle_id == CycleUnit.cycle_id) & (Document.unit == CycleUnit.unit)
+    units = select(CycleUnit, Document).outerjoin(Document, is_units_plan).order_by(CycleUnit.unit)
+    units_with_plans = session.execute(
+        units.where(CycleUnit.cycle_id.in_([cycle.id for cycle in cycles]), *conditions)
+    ).all()
+    facts = read_facts(
+        session, cycles, now, working_days, list(filter(None, (plan for _unit, plan in units_with_plans)))
+    )
     return {
-        cycle.code: [_row(facts[cycle.id], unit, with_added=True) for unit, _plan in found if unit.cycle_id == cycle.id]
+        cycle.code: [
+            _row(facts[cycle.id], unit, with_added=True)
+            for unit, _plan in units_with_plans
+            if unit.cycle_id == cycle.id
+        ]
         for cycle in cycles
     }
 
 
 def row_of(session: Session, document: Document, *, now: dt.datetime, working_days: WorkingDays) -> BoardRow:
-    """Return what the board says of one plan; the plan's page says the same, and gives added steps a stage."""
+    """Return a plan's board row for the plan page. Custom steps are omitted, as that page gives them a stage."""
     cycle = shared_row(session, Cycle, document.cycle_id)
     unit = shared_row(session, CycleUnit, (document.cycle_id, document.unit))
     return _row(read_facts(session, [cycle], now, working_days, [document])[cycle.id], unit, with_added=False)
 
 
 def tally(rows: Iterable[BoardRow]) -> dict[Standing, int]:
-    """Count units by how they stand."""
-    counted = Counter(row.standing for row in rows)
-    return {standing: counted[standing] for standing in Standing}
+    """Count units by status."""
+    counts = Counter(row.standing for row in rows)
+    return {standing: counts[standing] for standing in Standing}
 
 
 def _row(facts: Facts, unit: CycleUnit, *, with_added: bool) -> BoardRow:
+    """Build a unit's row. With `with_added`, a pending custom step is shown in the stage that it delays."""
     document = facts.documents.get(unit.unit)
-    own = {
+    unit_stages = {
         stage.code: stage
         for stage in stages_of(
             Level(unit.level),
@@ -199,22 +211,27 @@ def _row(facts: Facts, unit: CycleUnit, *, with_added: bool) -> BoardRow:
         )
     }
     pending = facts.pending[document.id] if document is not None else ()
-    pressing = {one.stage: one for one in reversed(pending)}
+    most_urgent = {step.stage: step for step in reversed(pending)}
     is_kept = document is not None and document.id in facts.kept and document.submitted_at is None
     is_kept |= document is not None and document.state == DocumentState.UNCHANGED
     cells = _with_skipped(
         [
-            _cell(facts, unit.unit, document, own[column.code], pressing.get(column.code))
-            if column.code in own
+            _cell(facts, unit.unit, document, unit_stages[column.code], most_urgent.get(column.code))
+            if column.code in unit_stages
             else BoardCell(column.code, CellState.NONE, None, 0, None, "")
             for column in board_stages(facts.cycle.kind)
         ],
         ended=is_kept or (document is not None and document.state in FINAL_STATES),
     )
-    if with_added and (added := next((one for one in pending if _is_added(one.stage)), None)):
-        host = _coming(cells)
-        if host not in pressing or pending.index(added) < pending.index(pressing[host]):
-            cells = tuple(_active(facts, unit.unit, own[host], added) if one.stage == host else one for one in cells)
+    if with_added and (custom_step := next((step for step in pending if _is_added(step.stage)), None)):
+        delayed_stage = _coming(cells)
+        if delayed_stage not in most_urgent or pending.index(custom_step) < pending.index(most_urgent[delayed_stage]):
+            cells = tuple(
+                _active(facts, unit.unit, unit_stages[delayed_stage], custom_step)
+                if cell.stage == delayed_stage
+                else cell
+                for cell in cells
+            )
     if unit.level == Level.PROVINCE and unit.cluster in facts.closed:
         cells = tuple(map(_with_closed_inputs, cells))
     return BoardRow(
@@ -234,10 +251,13 @@ def _row(facts: Facts, unit: CycleUnit, *, with_added: bool) -> BoardRow:
 
 
 def _has_input_task(facts: Facts, document: Document | None) -> bool:
-    """Tell whether a plan has that stage by its tasks: an external cluster is no unit of the cycle."""
+    """Return whether a plan has a task for input to its cluster.
+
+    The tasks are the only evidence if the cluster is external, because it is then not a unit of the cycle.
+    """
     if document is None:
         return False
-    return (document.id, INTAKE) in facts.finished or any(one.stage == INTAKE for one in facts.pending[document.id])
+    return (document.id, INTAKE) in facts.finished or any(step.stage == INTAKE for step in facts.pending[document.id])
 
 
 def _is_added(stage: str) -> bool:
@@ -245,14 +265,14 @@ def _is_added(stage: str) -> bool:
 
 
 def _coming(cells: Sequence[BoardCell]) -> str:
-    """Return the stage in which a step counts that administrators have added: the next, which it holds up."""
+    """Return the next stage, under which a custom step is shown because it delays that stage."""
     path = [cell for cell in cells if cell.state is not CellState.NONE and cell.stage != "cluster_inputs"]
-    resting = (CellState.UPCOMING, CellState.RETURNED, CellState.REFUSED)
-    return next((cell for cell in path if cell.state in resting), path[-1]).stage
+    waiting_states = (CellState.UPCOMING, CellState.RETURNED, CellState.REFUSED)
+    return next((cell for cell in path if cell.state in waiting_states), path[-1]).stage
 
 
 def _with_closed_inputs(cell: BoardCell) -> BoardCell:
-    """Let an input have no days left for which its cluster waits no longer."""
+    """Mark an input that is not yet overdue as closed, because its cluster no longer waits for it."""
     has_days_left = cell.stage == "cluster_inputs" and cell.state in {CellState.ON_TIME, CellState.DUE_SOON}
     return replace(cell, state=CellState.CLOSED, working_days=0) if has_days_left else cell
 
@@ -267,23 +287,34 @@ def _cell(facts: Facts, unit: str, document: Document | None, stage: Stage, pend
     due = facts.due(stage.due_step, unit) if stage.due_step else None
     if document is not None and stage.code == "review":
         return _review(facts, document, stage, due)
-    done = facts.finished.get((document.id, stage.code)) if document is not None else None
-    if document and stage.code == "cluster_inputs" and document.inputs_closed_at and not (done and done.paper):
-        # It is the provinces that have the tasks: the cluster has waited for them.
+    finished = facts.finished.get((document.id, stage.code)) if document is not None else None
+    if document and stage.code == "cluster_inputs" and document.inputs_closed_at and not (finished and finished.paper):
+        # The tasks of this stage belong to the provinces. The cluster only waited for them.
         return _done(facts, unit, stage, due, came=document.opened_at, at=document.inputs_closed_at)
-    if document is not None and done is not None and done.left_out:
-        instead = facts.left_out_by_stage.get((document.id, stage.code))
-        return BoardCell(stage.code, CellState.LEFT_OUT, due, 0, None, done.name, left_out=instead)
-    return _over(stage, due, done) if done is not None else BoardCell(stage.code, CellState.UPCOMING, due, 0, None, "")
+    if document is not None and finished is not None and finished.left_out:
+        skipped_step = facts.left_out_by_stage.get((document.id, stage.code))
+        return BoardCell(stage.code, CellState.LEFT_OUT, due, 0, None, finished.name, left_out=skipped_step)
+    return (
+        _over(stage, due, finished)
+        if finished is not None
+        else BoardCell(stage.code, CellState.UPCOMING, due, 0, None, "")
+    )
 
 
-def _over(stage: Stage, due: dt.datetime | None, done: Finished) -> BoardCell:
-    if done.working_days_late or done.missed:
+def _over(stage: Stage, due: dt.datetime | None, finished: Finished) -> BoardCell:
+    if finished.working_days_late or finished.missed:
         return BoardCell(
-            stage.code, CellState.DONE_LATE, due, done.working_days_late, None, done.name, paper=done.paper
+            stage.code, CellState.DONE_LATE, due, finished.working_days_late, None, finished.name, paper=finished.paper
         )
     return BoardCell(
-        stage.code, CellState.DONE, due, done.took or 0, None, done.name, done.took is not None, paper=done.paper
+        stage.code,
+        CellState.DONE,
+        due,
+        finished.took or 0,
+        None,
+        finished.name,
+        finished.took is not None,
+        paper=finished.paper,
     )
 
 
@@ -299,7 +330,7 @@ def _active(facts: Facts, unit: str, stage: Stage, pending: Pending) -> BoardCel
 
 
 def _review(facts: Facts, document: Document, stage: Stage, due: dt.datetime | None) -> BoardCell:
-    """Return the cell of the national review while no body has the plan: before it, after it, or sent back."""
+    """Return the national review's cell while no body has the plan: before or after review, or when returned."""
     if document.state == DocumentState.REJECTED or facts.standings[document.id] == REFUSED:
         state = CellState.REJECTED if document.state == DocumentState.REJECTED else CellState.REFUSED
         body, reason = facts.rejected.get(document.id, ("", ""))
@@ -309,34 +340,37 @@ def _review(facts: Facts, document: Document, stage: Stage, due: dt.datetime | N
     is_over = document.state == DocumentState.APPROVED or document.state in FINAL_STATES
     if not is_over or document.id not in facts.reviewed:
         return BoardCell(stage.code, CellState.UPCOMING, due, 0, None, "")
-    at, paper = facts.reviewed[document.id]
+    decided_at, paper = facts.reviewed[document.id]
     if skipped := facts.skipped_nationally.get(document.id):
-        instead = instead_of(skipped, facts.left_out)
-        return BoardCell(stage.code, CellState.LEFT_OUT, due, 0, None, stage.name, left_out=instead)
-    sent = facts.finished.get((document.id, "submission"))
-    came = sent.paper.happened_at if sent and sent.paper else document.submitted_at
-    return replace(_done(facts, document.unit, stage, due, came=came, at=at), paper=paper)
+        skipped_step = instead_of(skipped, facts.left_out)
+        return BoardCell(stage.code, CellState.LEFT_OUT, due, 0, None, stage.name, left_out=skipped_step)
+    submission = facts.finished.get((document.id, "submission"))
+    submitted_at = submission.paper.happened_at if submission and submission.paper else document.submitted_at
+    return replace(_done(facts, document.unit, stage, due, came=submitted_at, at=decided_at), paper=paper)
 
 
 def _done(
     facts: Facts, unit: str, stage: Stage, due: dt.datetime | None, *, came: dt.datetime | None, at: dt.datetime
 ) -> BoardCell:
-    late = facts.days(late_from(due, came), at, unit) if due is not None and due < at else 0
+    """Return the cell of a finished stage from its start and end times, instead of from its tasks."""
+    days_late = facts.days(late_from(due, came), at, unit) if due is not None and due < at else 0
     if came_late(due, came):
-        return BoardCell(stage.code, CellState.DONE, due, late, None, stage.name, came_late=True)
-    return BoardCell(stage.code, CellState.DONE_LATE if late else CellState.DONE, due, late, None, stage.name)
+        return BoardCell(stage.code, CellState.DONE, due, days_late, None, stage.name, came_late=True)
+    return BoardCell(stage.code, CellState.DONE_LATE if days_late else CellState.DONE, due, days_late, None, stage.name)
 
 
 def _with_skipped(cells: Sequence[BoardCell], *, ended: bool) -> tuple[BoardCell, ...]:
-    """Mark what the path passed by; the input to the cluster goes its own way and may come later."""
-    quiet = (CellState.UPCOMING, CellState.NONE)
-    begun = [place for place, cell in enumerate(cells) if cell.state not in quiet and cell.stage != "cluster_inputs"]
-    last = len(cells) if ended else max(begun, default=-1)
+    """Mark the stages that the plan has bypassed. Input to the cluster runs separately and may still follow."""
+    not_started = (CellState.UPCOMING, CellState.NONE)
+    started_indexes = [
+        index for index, cell in enumerate(cells) if cell.state not in not_started and cell.stage != "cluster_inputs"
+    ]
+    last = len(cells) if ended else max(started_indexes, default=-1)
     return tuple(
         replace(cell, state=CellState.SKIPPED)
-        if cell.state is CellState.UPCOMING and place < last and (ended or cell.stage != "cluster_inputs")
+        if cell.state is CellState.UPCOMING and index < last and (ended or cell.stage != "cluster_inputs")
         else cell
-        for place, cell in enumerate(cells)
+        for index, cell in enumerate(cells)
     )
 
 

@@ -1,4 +1,4 @@
-"""What the board of a cycle is made of: plans, dates, finished tasks and decisions, read at once for all units."""
+"""Loads the data for a cycle's board, for all units at once: plans, dates, finished tasks and decisions."""
 
 from __future__ import annotations
 
@@ -39,19 +39,19 @@ _CLUSTERS: Final = (
 
 @dataclass(frozen=True, slots=True)
 class Finished:
-    """What the finished tasks of a stage come to: the last name, and how late the latest was."""
+    """A summary of a stage's finished tasks: the name of the last task, and the longest delay."""
 
     name: str
-    working_days_late: int  # of those that came in time
+    working_days_late: int  # the longest delay among the tasks that opened before their due date
     left_out: bool
-    missed: bool  # one was done after its date, if only on the days off that follow it
-    took: int | None  # working days of the longest that came after its date; None where none did
+    missed: bool  # a task was finished after its due date, even if no working day had passed
+    took: int | None  # the most working days taken by a task that opened overdue, or None if none did
     paper: Provenance | None = None  # the record that finished the stage
 
 
 @dataclass(frozen=True)
 class Facts:
-    """All that the cells are made of, read at once."""
+    """The data from which the cells of a board are built."""
 
     session: Session
     cycle: Cycle
@@ -61,11 +61,11 @@ class Facts:
     standings: Mapping[int, str]
     pending: Mapping[int, Sequence[Pending]]
     finished: Mapping[tuple[int, str], Finished]  # by document and stage
-    dues: Mapping[tuple[str, str], dt.datetime]  # by step and unit, "" for all
+    dues: Mapping[tuple[str, str], dt.datetime]  # by step and unit; the unit "" means all units
     reviewed: Mapping[
         int, tuple[dt.datetime, Provenance | None]
     ]  # when cabinet decided and by which letter, by document
-    rejected: Mapping[int, tuple[str, str]]  # who did not approve last, and why, by document
+    rejected: Mapping[int, tuple[str, str]]  # the body and reason of the latest rejection, by document
     closed: frozenset[str]  # the clusters that have closed their inputs
     kept: frozenset[int]  # the documents that are not to be revised
     clusters: Mapping[str | None, CycleUnit]
@@ -73,12 +73,12 @@ class Facts:
 
     @cached_property
     def left_out(self) -> tuple[LeftOutView, ...]:
-        """What the plans and their cycle have gone on without; read only where a cell says so."""
-        return left_out_under(self.session, {self.cycle.code, *(one.plan_key for one in self.documents.values())})
+        """The skipped steps of the plans and their cycle. They are loaded only if a cell shows one."""
+        return left_out_under(self.session, {self.cycle.code, *(plan.plan_key for plan in self.documents.values())})
 
     @cached_property
     def left_out_by_stage(self) -> Mapping[tuple[int, str], LeftOutView]:
-        """The same, by document and stage."""
+        """The skipped steps by document and stage."""
         return left_out_by_stage(self.session, list(self.documents.values()), self.left_out)
 
     @cached_property
@@ -86,14 +86,14 @@ class Facts:
         """The last national decision that was skipped, for each plan that is past its review."""
         ids = [document for document, standing in self.standings.items() if standing in WITH_SKIPS.values()]
         skipped = skipped_decisions(self.session, ids) if ids else ()
-        return {one.document_id: one for one in skipped if one.body in NATIONAL}
+        return {decision.document_id: decision for decision in skipped if decision.body in NATIONAL}
 
     def due(self, step: str, unit: str) -> dt.datetime | None:
-        """Return the date of a step for a unit: its own, else that of all."""
+        """Return a step's due date for a unit: the unit's own date, or otherwise the date for all units."""
         return self.dues.get((step, unit)) or self.dues.get((step, ""))
 
     def days(self, start: dt.datetime, end: dt.datetime, unit: str) -> int:
-        """Count once what stages of a unit share."""
+        """Count working days. The result is cached, because a unit's stages often share dates."""
         key = (start, end, unit)
         if key not in self.counted:
             self.counted[key] = self.working_days(self.session, start, end, unit)
@@ -107,13 +107,13 @@ def read_facts(
     working_days: WorkingDays,
     documents: Sequence[Document],
 ) -> dict[int, Facts]:
-    """Read what the boards say of these plans, by cycle, with the same few statements however many there are."""
+    """Load the board data for these plans, by cycle ID. The number of statements is constant."""
     ids, cycle_ids = [document.id for document in documents], [cycle.id for cycle in cycles]
-    decided = [row for rows in DECISIONS.of_each(session, ids).values() for row in rows if _is_on_the_board(row)]
-    revising = {row.document_id or 0: row.outcome for row in decided if row.body != Body.CABINET}
+    decisions = [row for rows in DECISIONS.of_each(session, ids).values() for row in rows if _is_on_the_board(row)]
+    revision_outcomes = {row.document_id or 0: row.outcome for row in decisions if row.body != Body.CABINET}
     clusters = session.execute(_CLUSTERS, {"cycles": cycle_ids}).all()
-    finished, from_paper = _finished(session, cycle_ids, ids)
-    papers = provenance_in(session, from_paper)
+    finished, ids_with_paper_steps = _finished(session, cycle_ids, ids)
+    papers = provenance_in(session, ids_with_paper_steps)
     if papers:
         finished |= _by_real_dates(session, finished, papers, working_days)
     standings, pending = standings_of(session, documents), pending_of(session, documents, now)
@@ -123,7 +123,7 @@ def read_facts(
             moment_of(row.meeting_date, dt.time()) if row.paper_id and row.meeting_date else row.at,
             papers.get(row.paper_id or 0),
         )
-        for row in decided
+        for row in decisions
         if row.body == Body.CABINET
     }
     return {
@@ -139,10 +139,10 @@ def read_facts(
             dues={(row.step, row.unit): row.due for row in dues[cycle.id]},
             reviewed=reviewed,
             rejected={
-                row.document_id or 0: (row.body, row.comment) for row in decided if row.outcome == Outcome.REJECT
+                row.document_id or 0: (row.body, row.comment) for row in decisions if row.outcome == Outcome.REJECT
             },
             closed=frozenset(unit.unit for unit, closed_at in clusters if closed_at and unit.cycle_id == cycle.id),
-            kept=frozenset(document for document, outcome in revising.items() if outcome == Outcome.NO_CHANGE),
+            kept=frozenset(document for document, outcome in revision_outcomes.items() if outcome == Outcome.NO_CHANGE),
             clusters={unit.unit: unit for unit, _closed_at in clusters if unit.cycle_id == cycle.id},
         )
         for cycle in cycles
@@ -156,31 +156,31 @@ def _is_on_the_board(decision: Decision) -> bool:
 
 @cache
 def _of_finished() -> Executable:
-    """Select what the finished tasks of each plan and stage come to: a unit may have many of a stage."""
+    """Build the query that summarises the finished tasks by plan and stage. A stage can have many tasks."""
     documents: BindParameter[int] = bindparam("documents", expanding=True)
-    of_plans = (Step.cycle_id.in_(bindparam("cycles")), Step.document_id.in_(documents))
-    done_too = aliased(Step)
-    made_up = exists().where(  # it was done after all, or others have done the same
-        done_too.document_id == Step.document_id,
-        done_too.element_id == Step.element_id,
-        done_too.state == StepState.DONE,
-        or_(done_too.id > Step.id, done_too.done_at > Step.opened_at),
+    plan_conditions = (Step.cycle_id.in_(bindparam("cycles")), Step.document_id.in_(documents))
+    completed_step = aliased(Step)
+    was_done_anyway = exists().where(  # the skipped step was completed later, or by someone else
+        completed_step.document_id == Step.document_id,
+        completed_step.element_id == Step.element_id,
+        completed_step.state == StepState.DONE,
+        or_(completed_step.id > Step.id, completed_step.done_at > Step.opened_at),
     )
-    missing = case((Step.outcome == Outcome.SKIPPED, case((made_up, 0), else_=1)), else_=0)
-    after_its_date = Step.opened_at > Step.due
+    missing = case((Step.outcome == Outcome.SKIPPED, case((was_done_anyway, 0), else_=1)), else_=0)
+    opened_overdue = Step.opened_at > Step.due
     finished = (
         select(
             Step.document_id,
             Step.stage,
-            func.max(case((after_its_date, 0), else_=Step.working_days_late)).label("late"),
-            func.max(case((after_its_date, func.coalesce(Step.working_days_late, 0)))).label("took"),
+            func.max(case((opened_overdue, 0), else_=Step.working_days_late)).label("late"),
+            func.max(case((opened_overdue, func.coalesce(Step.working_days_late, 0)))).label("took"),
             func.max(case(((Step.done_at > Step.due) & (Step.opened_at <= Step.due), 1), else_=0)).label("missed"),
             func.max(Step.id).label("last"),
             func.max(missing).label("missing"),
             func.max(Step.paper_id).label("paper"),
         )
-        .where(*of_plans, or_(Step.state == StepState.DONE, Step.outcome == Outcome.SKIPPED))
-        .where(Step.element_id != ANSWERS_REJECTION)  # it is no drafting
+        .where(*plan_conditions, or_(Step.state == StepState.DONE, Step.outcome == Outcome.SKIPPED))
+        .where(Step.element_id != ANSWERS_REJECTION)  # answering a rejection does not count as drafting
         .group_by(Step.document_id, Step.stage)
         .subquery()
     )
@@ -211,35 +211,39 @@ def _by_real_dates(
     working_days: WorkingDays,
 ) -> dict[tuple[int, str], Finished]:
     """Return the stages that have paper records, with lateness counted to the date on the paper."""
-    plans, stages = {one.document_id for one in papers.values()}, {one.stage for one in papers.values()}
-    done = (step for steps in STEPS.of_each(session, plans).values() for step in steps if step.state == StepState.DONE)
-    counted = (step for step in done if step.stage in stages and step.element_id != ANSWERS_REJECTION)
+    plans, stages = {record.document_id for record in papers.values()}, {record.stage for record in papers.values()}
+    completed_steps = (
+        step for steps in STEPS.of_each(session, plans).values() for step in steps if step.state == StepState.DONE
+    )
+    relevant_steps = (step for step in completed_steps if step.stage in stages and step.element_id != ANSWERS_REJECTION)
     steps: dict[tuple[int | None, str], list[Step]] = defaultdict(list)
-    for step in sorted(counted, key=lambda step: (step.done_at or step.opened_at, step.id)):
+    for step in sorted(relevant_steps, key=lambda step: (step.done_at or step.opened_at, step.id)):
         steps[step.document_id, step.stage].append(step)
-    found = {}
-    for key, latest in {(one.document_id, one.stage): one for one in papers.values()}.items():
+    paper_stages = {}
+    for key, latest in {(record.document_id, record.stage): record for record in papers.values()}.items():
         # Entering the amended draft does not change when an earlier consultation was held.
-        own = [step for step in steps[key] if not (latest.is_before_adoption and step.element_id == "amend_draft")]
-        late, took = list[int](), list[int]()
-        for step in own:
+        stage_steps = [
+            step for step in steps[key] if not (latest.is_before_adoption and step.element_id == "amend_draft")
+        ]
+        delays, durations = list[int](), list[int]()
+        for step in stage_steps:
             paper = papers.get(step.paper_id or 0)
             if paper.is_after(step.due) if paper else step.due and step.done_at and step.done_at > step.due:
-                (took if came_late(step.due, step.opened_at) else late).append(
+                (durations if came_late(step.due, step.opened_at) else delays).append(
                     days_late(session, step, paper, working_days)
                 )
         is_one_of_many = latest.kind in {PaperKind.AGENCY_REPLY, PaperKind.FROM_MEMBER, PaperKind.RECEIVED_EDITION}
-        ended_it = not is_one_of_many and (not own or own[-1].paper_id == latest.id)
-        entered = finished.get(key)
-        found[key] = Finished(
-            name=entered.name if entered else "",
-            working_days_late=max(late, default=0),
-            left_out=bool(entered and entered.left_out),
-            missed=bool(late),
-            took=max(took, default=None),
-            paper=latest if ended_it else None,
+        finished_the_stage = not is_one_of_many and (not stage_steps or stage_steps[-1].paper_id == latest.id)
+        as_entered = finished.get(key)
+        paper_stages[key] = Finished(
+            name=as_entered.name if as_entered else "",
+            working_days_late=max(delays, default=0),
+            left_out=bool(as_entered and as_entered.left_out),
+            missed=bool(delays),
+            took=max(durations, default=None),
+            paper=latest if finished_the_stage else None,
         )
-    return found
+    return paper_stages
 
 
 def days_late(session: Session, step: Step, paper: Provenance | None, working_days: WorkingDays) -> int:

@@ -1,4 +1,7 @@
-"""What the invited wrote and what was said in the meeting, a page at a time: all who see a plan read it."""
+"""Reads the opinions from invited offices and from the meeting, a page at a time.
+
+Everyone who can see the plan may read them.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +20,7 @@ from workflows.plans.models import IS_IN, Opinion
 
 PAGE: Final = 100
 FROM_TASKS: Final = Opinion.channel.in_((BEFORE, MEETING))
-"""Of opinions; what came by the public site, on paper or in a list is read in the register."""
+"""The SQL condition for opinions given in tasks. Public, paper and imported opinions appear in the register."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,36 +36,46 @@ class OpinionView:
     given_at: dt.datetime
     disposition: str | None
     reason: str
-    office: str  # the position of the invited office in whose name it stands, where that has an inbox here
-    is_own: bool = False  # told to a partner, who reads no speakers
+    office: str  # the position of the invited office that gave the opinion, if it has an inbox
+    is_own: bool = False  # marks a partner's own opinion, because partners do not see speakers
 
 
 def spoken_in(
     session: Session,
     consultation_id: int,
     offices: Mapping[str, str],
-    *which: ColumnElement[bool],
+    *conditions: ColumnElement[bool],
     most: int = PAGE,
     masked: bool = True,
 ) -> tuple[OpinionView, ...]:
-    """Return the first of some opinions of a round; `offices` are the positions of the invited by their names."""
-    wanted = select(Opinion).where(Opinion.consultation_id == consultation_id, IS_IN, *which)
+    """Return the first matching opinions of a round. `offices` maps invited offices' names to their positions."""
+    query = select(Opinion).where(Opinion.consultation_id == consultation_id, IS_IN, *conditions)
     mask: Callable[[str], str] = STAFF.mask if masked else str
     return tuple(
         OpinionView(
-            one.id, one.sector, mask(unless_dash(one.speaker)), mask(unless_dash(one.on_what)), mask(one.text),
-            one.channel, one.given_at, one.disposition, mask(one.reason), offices.get(one.speaker, ""),
+            opinion.id,
+            opinion.sector,
+            mask(unless_dash(opinion.speaker)),
+            mask(unless_dash(opinion.on_what)),
+            mask(opinion.text),
+            opinion.channel,
+            opinion.given_at,
+            opinion.disposition,
+            mask(opinion.reason),
+            offices.get(opinion.speaker, ""),
         )
-        for one in session.scalars(wanted.order_by(Opinion.id).limit(most))
-    )  # fmt: skip
+        for opinion in session.scalars(query.order_by(Opinion.id).limit(most))
+    )
 
 
 def for_a_partner(opinions: Iterable[OpinionView], position: str, *, is_answered: bool) -> tuple[OpinionView, ...]:
-    """Return them without speakers, the own ones marked, and without answers on which the unit still works."""
-    told = (one if is_answered else replace(one, disposition=None, reason="") for one in opinions)
+    """Return opinions as a partner sees them: without speakers or unfinished answers, and with its own marked."""
+    visible_opinions = (
+        opinion if is_answered else replace(opinion, disposition=None, reason="") for opinion in opinions
+    )
     return tuple(
-        replace(one, speaker="", is_own=True)
-        if position and one.office == position
-        else replace(one, speaker="", office="")
-        for one in told
+        replace(opinion, speaker="", is_own=True)
+        if position and opinion.office == position
+        else replace(opinion, speaker="", office="")
+        for opinion in visible_opinions
     )

@@ -1,4 +1,4 @@
-"""Cycles in a list, and one cycle with its calendar and every re-issue of a date."""
+"""Reads the list of cycles, and a single cycle with its calendar and the history of its due dates."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ _REISSUES: Final = (
 
 
 def any_cycle(session: Session) -> bool:
-    """Tell whether any cycle was ever opened."""
+    """Return whether any cycle was ever opened."""
     return bool(session.scalar(select(exists().where(Cycle.state != CycleState.REGISTERED))))
 
 
@@ -54,7 +54,7 @@ class CycleSummary:
 
 @dataclass(frozen=True, slots=True)
 class UnitOfPage:
-    """A unit of a cycle; `title` is its name as it is written alone."""
+    """A unit on a cycle's page. `title` is its full name, including the word for province."""
 
     unit: str
     title: str
@@ -63,7 +63,7 @@ class UnitOfPage:
 
 @dataclass(frozen=True, slots=True)
 class NextDue:
-    """The date of a cycle's calendar that comes next."""
+    """The next due date in a cycle's calendar."""
 
     step: str
     name: str
@@ -72,7 +72,7 @@ class NextDue:
 
 @dataclass(frozen=True, slots=True)
 class ReissueView:
-    """One re-issue of a date."""
+    """One rescheduling of a due date."""
 
     old_due: dt.datetime
     new_due: dt.datetime
@@ -82,13 +82,13 @@ class ReissueView:
     capacity: str
     at: dt.datetime
     after_expiry: bool
-    withdraws: bool = False  # it takes the one before it back
+    withdraws: bool = False  # undoes the previous rescheduling
     id: int = 0
 
 
 @dataclass(frozen=True, slots=True)
 class DueView:
-    """A date of the calendar; `unit` is empty when it holds for all."""
+    """A due date in the calendar. `unit` is empty if the date applies to all units."""
 
     step: str
     name: str
@@ -100,7 +100,7 @@ class DueView:
 
 @dataclass(frozen=True, slots=True)
 class CyclePage:
-    """All that the page of a cycle shows beside its board."""
+    """The data on a cycle's page, apart from its board."""
 
     summary: CycleSummary
     cabinet_verb: str
@@ -108,39 +108,42 @@ class CyclePage:
     circular_date: dt.date | None
     calendar: tuple[DueView, ...]
     decisions: tuple[DecisionView, ...]
-    waiting: tuple[StepView, ...]  # of the nation: criteria, screening, resolutions
+    waiting: tuple[StepView, ...]  # the open national tasks: criteria, screening and resolutions
     units: tuple[UnitOfPage, ...]
     bundle: int
 
 
 def cycles(session: Session, *, sight: Sight | None = None, limit: int = MOST_CYCLES) -> list[CycleSummary]:
-    """Return the newest cycles, of which somebody sees at least one unit."""
-    seen = (sight or Sight(NATION)).of_units()
-    counted = (
-        select(CycleUnit.cycle_id, func.count().label("units")).where(seen).group_by(CycleUnit.cycle_id).subquery()
+    """Return the newest cycles in which at least one unit is visible."""
+    is_visible = (sight or Sight(NATION)).of_units()
+    unit_counts = (
+        select(CycleUnit.cycle_id, func.count().label("units"))
+        .where(is_visible)
+        .group_by(CycleUnit.cycle_id)
+        .subquery()
     )
-    found = session.execute(
-        select(Cycle, counted.c.units)
-        .join(counted, counted.c.cycle_id == Cycle.id)
+    rows = session.execute(
+        select(Cycle, unit_counts.c.units)
+        .join(unit_counts, unit_counts.c.cycle_id == Cycle.id)
         .where(Cycle.state != CycleState.REGISTERED)
         .order_by(Cycle.fiscal_year.desc(), Cycle.id.desc())
         .limit(limit)
     )
-    return [_summary(cycle, units) for cycle, units in found]
+    return [_summary(cycle, units) for cycle, units in rows]
 
 
 def next_dues(session: Session, codes: Collection[str], *, now: dt.datetime) -> dict[str, NextDue]:
-    """Return the next date of each of these cycles; one whose dates have all passed is missing."""
-    found = session.execute(
+    """Return the next due date of each of these cycles. A cycle whose dates have all passed is omitted."""
+    rows = session.execute(
         select(Cycle.code, Cycle.kind, CycleDue.step, CycleDue.due)
         .join(CycleDue, CycleDue.cycle_id == Cycle.id)
         .where(Cycle.code.in_(codes), CycleDue.unit == "", CycleDue.due >= now)
-        .order_by(CycleDue.due.desc(), CycleDue.id.desc())  # of several on a day the first in the calendar
+        .order_by(CycleDue.due.desc(), CycleDue.id.desc())  # on a tie, the earliest calendar step wins
     )
     return {
         code: NextDue(step, CALENDAR_NAMES.get(step, step), due)
-        for code, kind, step, due in found
-        if step in {each.code for each in steps_of(kind)}  # older cycles have dates for all
+        for code, kind, step, due in rows
+        if step in {calendar_step.code for calendar_step in steps_of(kind)}  # older cycles have all steps
     }
 
 
@@ -148,7 +151,7 @@ def cycle_page(session: Session, code: str, *, now: dt.datetime, working_days: W
     """Return the page of a cycle.
 
     Raises:
-        PlanNotFound: There is none with this code.
+        PlanNotFound: No cycle has this code.
     """
     cycle = get_cycle(session, code)
     units = session.scalars(select(CycleUnit).where(CycleUnit.cycle_id == cycle.id).order_by(CycleUnit.unit)).all()
@@ -173,45 +176,49 @@ def cycle_page(session: Session, code: str, *, now: dt.datetime, working_days: W
         waiting=tuple(step_view(session, step, "TH", now=now, working_days=working_days) for step in waiting),
         units=tuple(UnitOfPage(unit.unit, _title(unit), unit.level) for unit in units),
         bundle=cycle.bundle,
-    )  # fmt: skip
+    )
 
 
 def calendar_of(session: Session, cycle_id: int, unit: str) -> tuple[DueView, ...]:
-    """Return the dates that hold for one unit, each with the re-issues that have moved it for that unit."""
+    """Return a unit's due dates, each with the reschedulings that affected that unit."""
     cycle, member = session.get(Cycle, cycle_id), session.get(CycleUnit, (cycle_id, unit))
     if cycle is None:
         return ()
     calendar = _calendar(session, cycle)
-    own = {due.step: due for due in calendar if due.unit == unit}
-    dates = tuple(_for_unit(due, own.get(due.step)) for due in calendar if not due.unit)
+    unit_dates = {due.step: due for due in calendar if due.unit == unit}
+    dates = tuple(_for_unit(due, unit_dates.get(due.step)) for due in calendar if not due.unit)
     if member is None or not member.joining:
         return dates
-    began = session.scalar(select(Document.opened_at).where(Document.cycle_id == cycle_id, Document.unit == unit))
-    return tuple(_since(due, began) for due in dates)
+    joined_at = session.scalar(select(Document.opened_at).where(Document.cycle_id == cycle_id, Document.unit == unit))
+    return tuple(_since(due, joined_at) for due in dates)
 
 
-def _for_unit(general: DueView, own: DueView | None) -> DueView:
-    """Return a unit's date with its own re-issues, and those for all that were made while it went with all."""
-    if own is None:
-        return general
-    if not own.reissues or own.original_due != general.original_due:  # it has joined with this date
-        return own
-    first, *later = own.reissues
-    shared = [one for one in general.reissues if one.id < first.id]
-    if later and later[0].withdraws:  # with all again, until it got another date of its own
+def _for_unit(cycle_date: DueView, unit_date: DueView | None) -> DueView:
+    """Return a unit's date with its own reschedulings, and the cycle's while the unit followed the cycle."""
+    if unit_date is None:
+        return cycle_date
+    if not unit_date.reissues or unit_date.original_due != cycle_date.original_due:  # joined with its own date
+        return unit_date
+    first, *later = unit_date.reissues
+    shared = [rescheduling for rescheduling in cycle_date.reissues if rescheduling.id < first.id]
+    if later and later[0].withdraws:  # the unit followed the cycle again until its next own date
         until = later[1].id if later[1:] else math.inf
-        shared += [one for one in general.reissues if later[0].id < one.id < until]
-    return replace(own, reissues=tuple(sorted((*shared, *own.reissues), key=lambda one: one.id)))
+        shared += [rescheduling for rescheduling in cycle_date.reissues if later[0].id < rescheduling.id < until]
+    return replace(
+        unit_date, reissues=tuple(sorted((*shared, *unit_date.reissues), key=lambda rescheduling: rescheduling.id))
+    )
 
 
-def _since(due: DueView, began: dt.datetime | None) -> DueView:
-    """Return a date without what became of it before a unit joined: its first date is the one that it found."""
-    felt = tuple(one for one in due.reissues if began is not None and one.at >= began)
-    return replace(due, original_due=felt[0].old_due if felt else due.due, reissues=felt)
+def _since(due: DueView, joined_at: dt.datetime | None) -> DueView:
+    """Drop the reschedulings from before a unit joined. The date at joining becomes its original date."""
+    reschedulings = tuple(
+        rescheduling for rescheduling in due.reissues if joined_at is not None and rescheduling.at >= joined_at
+    )
+    return replace(due, original_due=reschedulings[0].old_due if reschedulings else due.due, reissues=reschedulings)
 
 
 def _calendar(session: Session, cycle: Cycle) -> tuple[DueView, ...]:
-    order = {step.code: place for place, step in enumerate(EVERY_STEP)}
+    order = {step.code: index for index, step in enumerate(EVERY_STEP)}
     reissues: dict[int, list[CycleReissue]] = {}
     for row in session.scalars(_REISSUES, {"cycle": cycle.id}):
         reissues.setdefault(row.due_id, []).append(row)
@@ -225,22 +232,37 @@ def _calendar(session: Session, cycle: Cycle) -> tuple[DueView, ...]:
             due=due.due,
             reissues=tuple(
                 ReissueView(
-                    row.old_due, row.new_due, row.reason, row.order_ref, row.actor, row.capacity, row.at,
-                    after_expiry=row.at > row.old_due, withdraws=row.withdraws is not None, id=row.id,
+                    row.old_due,
+                    row.new_due,
+                    row.reason,
+                    row.order_ref,
+                    row.actor,
+                    row.capacity,
+                    row.at,
+                    after_expiry=row.at > row.old_due,
+                    withdraws=row.withdraws is not None,
+                    id=row.id,
                 )
                 for row in reissues.get(due.id, ())
             ),
         )
         for due in sorted(dues, key=lambda due: (order.get(due.step, len(order)), due.unit))
-    )  # fmt: skip
+    )
 
 
 def _summary(cycle: Cycle, units: int) -> CycleSummary:
-    instance = str(cycle.process_instance_id) if cycle.process_instance_id is not None else None
+    instance_id = str(cycle.process_instance_id) if cycle.process_instance_id is not None else None
     return CycleSummary(
-        cycle.code, cycle.name, cycle.fiscal_year, cycle.kind, cycle.state, units, instance, cycle.plan_from,
+        cycle.code,
+        cycle.name,
+        cycle.fiscal_year,
+        cycle.kind,
+        cycle.state,
+        units,
+        instance_id,
+        cycle.plan_from,
         cycle.plan_to,
-    )  # fmt: skip
+    )
 
 
 def _title(unit: CycleUnit) -> str:

@@ -1,4 +1,4 @@
-"""The letters of a plan: that by which it went each time it was handed in, and the invitation of a round."""
+"""Reads a plan's official letters: the covering letter of each submission, and the consultation invitations."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ _MOST_STEPS: Final = 1_000
 
 @dataclass(frozen=True, slots=True)
 class HandedIn:
-    """One submission; `letter` is empty where it was signed without a number, or nobody has signed."""
+    """One submission. `letter` is the letter's number, and is empty if there is none or nobody signed."""
 
     at: dt.datetime
     letter: str
@@ -33,26 +33,26 @@ class HandedIn:
 
 @dataclass(frozen=True, slots=True)
 class Called:
-    """What an invitation says beyond its register; `planned` is all that those who planned the meeting entered."""
+    """The details of an invitation that only the audit log has. `planned` holds the meeting form's answers."""
 
     planned: Mapping[str, object]
     time: dt.time | None
-    dated: dt.date | None  # of the letter; None until it is signed
-    signed_in: str = ""  # the task
+    dated: dt.date | None  # the date of the letter, or None until it is signed
+    signed_in: str = ""  # the ID of the signing task
 
 
 def called_in(read: UnitOfWork, instance_id: str, *, until: str | None = None) -> Called:
-    """Return the last invitation of a round as the audit trail knows it, or that which the task `until` dealt with."""
-    done = numbered_completions(read, instance_id)
+    """Return a round's last invitation from the audit log, or the one that the task `until` dealt with."""
+    completions = numbered_completions(read, instance_id)
     if until is not None:
-        done = list(dropwhile(lambda line: line.details.get("task") != until, done))
+        completions = list(dropwhile(lambda entry: entry.details.get("task") != until, completions))
     dated, signed_in = None, ""
-    for line in done:
-        said = mapping(line.details.get("variables"))
-        if line.element_id == INVITING and said.get("outcome") == Outcome.SIGN:
-            dated, signed_in = day(said, "document_date") or as_day(line.at), text(line.details, "task")
-        elif line.element_id == MEETING.element_id:
-            return Called(said, time_of_day(said, "meeting_time"), dated, signed_in)
+    for entry in completions:
+        answers = mapping(entry.details.get("variables"))
+        if entry.element_id == INVITING and answers.get("outcome") == Outcome.SIGN:
+            dated, signed_in = day(answers, "document_date") or as_day(entry.at), text(entry.details, "task")
+        elif entry.element_id == MEETING.element_id:
+            return Called(answers, time_of_day(answers, "meeting_time"), dated, signed_in)
     return Called({}, None, dated)
 
 
@@ -63,48 +63,61 @@ def invitation_of(read: UnitOfWork, consultation: Consultation) -> Called:
 
 
 def invitation_signed_in(read: UnitOfWork, document: Document, round_: int | None) -> Task | None:
-    """Return the task by which the invitation of a round went out, or that of the last; None where none has."""
+    """Return the task that issued a round's invitation, or None. Without `round_`, use the last invitation."""
     invited = select(Consultation).where(
         Consultation.document_id == document.id, Consultation.meeting_date.is_not(None), Consultation.paper_id.is_(None)
     )
     rounds = read.session.scalars(invited.limit(_MOST_STEPS))
-    runs = {str(one.process_instance_id) for one in rounds if round_ in {None, one.round}}
-    went = select(Step.task_id).where(Step.document_id == document.id, Step.element_id == INVITING)
-    went = went.where(Step.outcome.in_((Outcome.SIGN, Outcome.SKIPPED))).order_by(Step.id.desc())
-    tasks = (read.tasks.get(one) for one in read.session.scalars(went.limit(_MOST_STEPS)).all())
-    return next((task for task in tasks if task.instance_id in runs), None)
+    instance_ids = {
+        str(consultation.process_instance_id) for consultation in rounds if round_ in {None, consultation.round}
+    }
+    signing_tasks = select(Step.task_id).where(Step.document_id == document.id, Step.element_id == INVITING)
+    signing_tasks = signing_tasks.where(Step.outcome.in_((Outcome.SIGN, Outcome.SKIPPED))).order_by(Step.id.desc())
+    tasks = (read.tasks.get(task_id) for task_id in read.session.scalars(signing_tasks.limit(_MOST_STEPS)).all())
+    return next((task for task in tasks if task.instance_id in instance_ids), None)
 
 
 def handed_in(read: UnitOfWork, page: PlanPage) -> tuple[HandedIn, ...]:
-    """Return the submissions of a plan, oldest first; of several, the audit trail knows each one's letter."""
+    """Return a plan's submissions, oldest first. If there are several, letter numbers come from the audit log."""
     if page.submitted_at is None:
         return ()
-    went = [one for one in page.decisions if one.body in SIGNERS and one.outcome in (Outcome.SIGN, Outcome.SKIPPED)]
-    if len(went) <= 1 or page.summary.instance_id is None:
+    signatures = [
+        decision
+        for decision in page.decisions
+        if decision.body in SIGNERS and decision.outcome in (Outcome.SIGN, Outcome.SKIPPED)
+    ]
+    if len(signatures) <= 1 or page.summary.instance_id is None:
         return (HandedIn(page.submitted_at, page.submission_number or ""),)
-    done = numbered_completions(read, page.summary.instance_id)
-    signed = [line for line in done if line.element_id == SIGNING]
+    completions = numbered_completions(read, page.summary.instance_id)
+    signing_entries = [entry for entry in completions if entry.element_id == SIGNING]
 
-    def letter(at: dt.datetime) -> str:
-        said = next((line.details.get("variables") for line in signed if line.at <= at), None)
-        return text(mapping(said), "document_number")
+    def letter_number_at(at: dt.datetime) -> str:
+        answers = next((entry.details.get("variables") for entry in signing_entries if entry.at <= at), None)
+        return text(mapping(answers), "document_number")
 
-    return tuple(HandedIn(one.at, letter(one.at) if one.outcome == Outcome.SIGN else "") for one in went)
+    return tuple(
+        HandedIn(decision.at, letter_number_at(decision.at) if decision.outcome == Outcome.SIGN else "")
+        for decision in signatures
+    )
 
 
 def letter_of(read: UnitOfWork, task: Task) -> str:
-    """Return the number of the letter that was entered in a finished task; empty where none was."""
-    done = numbered_completions(read, task.instance_id)
-    said = next((line.details.get("variables") for line in done if line.details.get("task") == task.id), None)
-    return text(mapping(said), "document_number")
+    """Return the letter number that was entered in a completed task, or an empty string."""
+    completions = numbered_completions(read, task.instance_id)
+    answers = next(
+        (entry.details.get("variables") for entry in completions if entry.details.get("task") == task.id), None
+    )
+    return text(mapping(answers), "document_number")
 
 
 def submission_letters(read: UnitOfWork, document: Document) -> list[tuple[str, dt.date]]:
     """Return the number and date of each letter that submitted a plan, the latest first."""
-    done = numbered_completions(read, str(document.process_instance_id))
-    signed = ((mapping(line.details.get("variables")), line.at) for line in done if line.element_id == SIGNING)
+    completions = numbered_completions(read, str(document.process_instance_id))
+    signings = (
+        (mapping(entry.details.get("variables")), entry.at) for entry in completions if entry.element_id == SIGNING
+    )
     return [
-        (text(given, "document_number"), day(given, "document_date") or as_day(at))
-        for given, at in signed
-        if given.get("outcome") != Outcome.RETURN
+        (text(answers, "document_number"), day(answers, "document_date") or as_day(at))
+        for answers, at in signings
+        if answers.get("outcome") != Outcome.RETURN
     ]

@@ -1,4 +1,4 @@
-"""The list of plans that somebody sees: filtered, counted, page by page, each with what it waits for most urgently."""
+"""Lists the plans that a user can see, filtered and paginated, each with its most urgent pending step."""
 
 from __future__ import annotations
 
@@ -28,10 +28,10 @@ SKIPPED_STATES = {WITH_SKIPS[state]: state for state in (DocumentState.APPROVED,
 
 @dataclass(frozen=True, slots=True)
 class PlanFilter:
-    """What is asked for; empty is everything.
+    """The criteria for the list of plans. An empty value matches everything.
 
-    `late` are plans that wait for something whose date has passed since it came; `came_late` those of which all that is
-    past its date was so before it came. The board of a cycle tells them apart alike.
+    `late` selects plans with a step that became overdue after it opened. `came_late` selects plans whose overdue steps
+    were all overdue already when they opened. A cycle's board makes the same distinction.
     """
 
     cycle: str = ""
@@ -49,9 +49,9 @@ class PlanRow:
 
     plan: PlanSummary
     cycle_name: str
-    pending: Sequence[Pending]  # first what is late by its own fault, then by due date
-    others: int  # how much is open beside it
-    since: dt.datetime | dt.date | None  # the plan stands so, where nothing is waited for
+    pending: Sequence[Pending]  # steps that became overdue after opening come first, then by due date
+    others: int  # the number of open tasks besides the most urgent
+    since: dt.datetime | dt.date | None  # when the plan reached its state; shown if nothing is pending
 
     @property
     def waiting(self) -> Pending | None:
@@ -71,49 +71,51 @@ class PlanList:
 
 @dataclass(frozen=True, slots=True)
 class Choices:
-    """What the list can be cut to: cycles (code and name), regions and clusters by their codes."""
+    """The options for filtering the list: cycles as code and name, and the codes of regions and clusters."""
 
     cycles: tuple[tuple[str, str], ...]
     regions: tuple[str, ...]
     clusters: tuple[str, ...]
 
 
-def list_plans(session: Session, sight: Sight, wish: PlanFilter, *, now: dt.datetime, page: int = 1) -> PlanList:
-    """Return a page of the plans that are seen, newest cycle first; a page beyond the last one is the last one."""
-    conditions = [sight.of_units(), *_conditions(session, wish, now)]
+def list_plans(
+    session: Session, visibility: Sight, criteria: PlanFilter, *, now: dt.datetime, page: int = 1
+) -> PlanList:
+    """Return a page of the visible plans, newest cycle first. A page number past the end gives the last page."""
+    conditions = [visibility.of_units(), *_conditions(session, criteria, now)]
     cycles = _counted_by_cycle(session, conditions)
     total = sum(count for _, count in cycles)
     pages = max(1, min(LAST_PAGE, -(-total // PAGE)))
     page = max(1, min(page, pages))
-    shown, skipped = _cycles_of_page(cycles, (page - 1) * PAGE)
-    found = session.execute(
+    cycle_ids, offset = _cycles_of_page(cycles, (page - 1) * PAGE)
+    page_rows = session.execute(
         _from(select(Document, Cycle, CycleUnit))
-        .where(*conditions, Document.cycle_id.in_(shown))
+        .where(*conditions, Document.cycle_id.in_(cycle_ids))
         .order_by(
             Cycle.fiscal_year.desc(),
             Cycle.id.desc(),
-            (Document.unit == sight.home).desc(),  # one's own before the neighbours'
+            (Document.unit == visibility.home).desc(),  # the user's own unit comes first
             CycleUnit.region,
             func.coalesce(CycleUnit.cluster, CycleUnit.unit),
             CycleUnit.level,
             Document.unit,
         )
         .limit(PAGE)
-        .offset(skipped)
+        .offset(offset)
     ).all()
-    documents = [row[0] for row in found]
+    documents = [row[0] for row in page_rows]
     pending, standings = pending_of(session, documents, now, by_step=True), standings_of(session, documents)
     rows = tuple(
         PlanRow(
             plan=summary_of(document, cycle, unit, standings[document.id]),
             cycle_name=cycle.name,
             pending=pending[document.id],
-            others=max(0, sum(one.count for one in pending[document.id]) - 1),
+            others=max(0, sum(step.count for step in pending[document.id]) - 1),
             since=None
             if document.is_registered
             else document.announced_on or document.submitted_at or document.opened_at,
         )
-        for document, cycle, unit in found
+        for document, cycle, unit in page_rows
     )
     return PlanList(rows, total, page, pages)
 
@@ -128,7 +130,7 @@ def on_main_line(read: UnitOfWork, plans: PlanList) -> PlanList:
 
 def _counted_by_cycle(session: Session, conditions: Sequence[ColumnElement[bool]]) -> list[tuple[int, int]]:
     """Return how many plans of each cycle are in the list, newest cycle first."""
-    counted = (
+    plan_counts = (
         select(Document.cycle_id, func.count().label("plans"))
         .join(Cycle, Cycle.id == Document.cycle_id)
         .join(CycleUnit, (CycleUnit.cycle_id == Document.cycle_id) & (CycleUnit.unit == Document.unit))
@@ -137,71 +139,74 @@ def _counted_by_cycle(session: Session, conditions: Sequence[ColumnElement[bool]
         .subquery()
     )
     rows = session.execute(
-        select(Cycle.id, counted.c.plans)
-        .join(counted, counted.c.cycle_id == Cycle.id)
+        select(Cycle.id, plan_counts.c.plans)
+        .join(plan_counts, plan_counts.c.cycle_id == Cycle.id)
         .order_by(Cycle.fiscal_year.desc(), Cycle.id.desc())
     )
     return [(row[0], row[1]) for row in rows]
 
 
 def _cycles_of_page(cycles: Sequence[tuple[int, int]], offset: int) -> tuple[list[int], int]:
-    """Return the cycles whose plans stand on a page, and how many plans of the first of them come before it.
+    """Return the cycles with plans on a page, and how many plans of the first cycle precede the page.
 
-    Only those are read and sorted, not the plans of all years.
+    This lets the caller read and sort only those cycles, instead of the plans of all years.
     """
-    shown: list[int] = []
+    cycle_ids: list[int] = []
     skipped = offset
-    room = PAGE
+    free_rows = PAGE
     for cycle, count in cycles:
-        if not shown and skipped >= count:
+        if not cycle_ids and skipped >= count:
             skipped -= count
             continue
-        room -= count - (skipped if not shown else 0)
-        shown.append(cycle)
-        if room <= 0:
+        free_rows -= count - (skipped if not cycle_ids else 0)
+        cycle_ids.append(cycle)
+        if free_rows <= 0:
             break
-    return shown, skipped if shown else 0
+    return cycle_ids, skipped if cycle_ids else 0
 
 
-def choices(session: Session, sight: Sight) -> Choices:
-    """Return what the list of somebody can be cut to."""
-    seen = sight.of_units()
+def choices(session: Session, visibility: Sight) -> Choices:
+    """Return the options by which a user can filter the list."""
+    is_visible = visibility.of_units()
     cycles = session.execute(
         select(Cycle.code, Cycle.name)
-        .where(select(CycleUnit.unit).where(CycleUnit.cycle_id == Cycle.id, seen).exists())
+        .where(select(CycleUnit.unit).where(CycleUnit.cycle_id == Cycle.id, is_visible).exists())
         .order_by(Cycle.fiscal_year.desc(), Cycle.id.desc())
         .limit(PAGE)
     )
-    regions = session.scalars(select(CycleUnit.region).where(seen).distinct().order_by(CycleUnit.region))
-    homes = session.scalars(
-        select(CycleUnit.cluster).where(seen, CycleUnit.cluster.is_not(None)).distinct().order_by(CycleUnit.cluster)
+    regions = session.scalars(select(CycleUnit.region).where(is_visible).distinct().order_by(CycleUnit.region))
+    clusters = session.scalars(
+        select(CycleUnit.cluster)
+        .where(is_visible, CycleUnit.cluster.is_not(None))
+        .distinct()
+        .order_by(CycleUnit.cluster)
     )
-    return Choices(tuple((row[0], row[1]) for row in cycles), tuple(regions), tuple(code for code in homes if code))
+    return Choices(tuple((row[0], row[1]) for row in cycles), tuple(regions), tuple(code for code in clusters if code))
 
 
-def _from(wanted: Select[*Columns]) -> Select[*Columns]:
-    joined = wanted.select_from(Document).join(Cycle, Cycle.id == Document.cycle_id)
+def _from(query: Select[*Columns]) -> Select[*Columns]:
+    joined = query.select_from(Document).join(Cycle, Cycle.id == Document.cycle_id)
     return joined.join(CycleUnit, (CycleUnit.cycle_id == Document.cycle_id) & (CycleUnit.unit == Document.unit))
 
 
-def _conditions(session: Session, wish: PlanFilter, now: dt.datetime) -> list[ColumnElement[bool]]:
+def _conditions(session: Session, criteria: PlanFilter, now: dt.datetime) -> list[ColumnElement[bool]]:
     conditions: list[ColumnElement[bool]] = []
-    if wish.cycle:
-        conditions.append(Cycle.code == wish.cycle)
-    if wish.region:
-        conditions.append(CycleUnit.region == wish.region)
-    if wish.cluster:
-        conditions.append(or_(CycleUnit.cluster == wish.cluster, CycleUnit.unit == wish.cluster))
-    if wish.state in SKIPPED_STATES:
-        conditions += [Document.state == SKIPPED_STATES[wish.state], HAS_SKIPPED_REVIEW]
-    elif wish.state:
-        conditions.append(Document.state == wish.state)
-    if wish.state in SKIPPED_STATES.values():
+    if criteria.cycle:
+        conditions.append(Cycle.code == criteria.cycle)
+    if criteria.region:
+        conditions.append(CycleUnit.region == criteria.region)
+    if criteria.cluster:
+        conditions.append(or_(CycleUnit.cluster == criteria.cluster, CycleUnit.unit == criteria.cluster))
+    if criteria.state in SKIPPED_STATES:
+        conditions += [Document.state == SKIPPED_STATES[criteria.state], HAS_SKIPPED_REVIEW]
+    elif criteria.state:
+        conditions.append(Document.state == criteria.state)
+    if criteria.state in SKIPPED_STATES.values():
         conditions.append(~HAS_SKIPPED_REVIEW)
-    if wish.text:
-        conditions.append(Document.plan_key.in_(find_subjects(session.connection(), wish.text)))
-    if wish.late:
+    if criteria.text:
+        conditions.append(Document.plan_key.in_(find_subjects(session.connection(), criteria.text)))
+    if criteria.late:
         conditions.append(is_overdue(now, by_own_fault=True))
-    if wish.came_late:
+    if criteria.came_late:
         conditions += [is_overdue(now), ~is_overdue(now, by_own_fault=True)]
     return conditions

@@ -1,4 +1,4 @@
-"""Names for what business keys stand for, and the records that form fields choose from."""
+"""Looks up display names for business keys, and the options of form fields that choose an edition or file."""
 
 from __future__ import annotations
 
@@ -27,7 +27,8 @@ _VERDICT_NAMES = {
 }
 
 
-# Made once: every list asks them. What belongs to a plan is looked up for each, or PostgreSQL would read it all.
+# These statements are built once, because every list uses them. They use a subquery for each plan, because PostgreSQL
+# would otherwise read the whole tables.
 _CODE: Final = select(Cycle.code).where(Cycle.id == Document.cycle_id).scalar_subquery()
 _UNIT: Final = (
     select(CycleUnit.name)
@@ -50,7 +51,7 @@ _CYCLES: Final = PreparedOfSome(
 
 @dataclass(frozen=True, slots=True)
 class SubjectName:
-    """What a business key stands for; `plan_key` is empty for a cycle."""
+    """The display names for a business key. `plan_key` is empty for a cycle."""
 
     title: str
     unit: str
@@ -59,38 +60,40 @@ class SubjectName:
 
 
 def subjects(session: Session, keys: Sequence[str]) -> dict[str, SubjectName]:
-    """Return the names of plans and cycles by business key; unknown keys are missing."""
+    """Return the names of plans and cycles by business key. Unknown keys are omitted."""
     if not keys:
         return {}
     session.flush()
     connection = session.connection()
-    found: dict[str, SubjectName] = {}
+    names: dict[str, SubjectName] = {}
     for row in _PLANS.rows(connection, keys):
         unit = f"จังหวัด{row['unit']}" if row["level"] == Level.PROVINCE else row["unit"]
-        found[row["plan_key"]] = SubjectName(row["title"], unit, row["cycle"], row["plan_key"])
-    others = set(keys) - found.keys()
-    for row in _CYCLES.rows(connection, others):
-        found[row["code"]] = SubjectName(row["name"], row["unit"] or "ประเทศไทย", row["code"], "")
-    return found
+        names[row["plan_key"]] = SubjectName(row["title"], unit, row["cycle"], row["plan_key"])
+    remaining_keys = set(keys) - names.keys()
+    for row in _CYCLES.rows(connection, remaining_keys):
+        names[row["code"]] = SubjectName(row["name"], row["unit"] or "ประเทศไทย", row["code"], "")
+    return names
 
 
 def edition_choices(session: Session, plan_key: str) -> list[tuple[int, str]]:
-    """Return the editions of a plan that have files: number and words, newest first."""
+    """Return the number and label of each edition of a plan that has files, newest first."""
     document = find_document(session, plan_key)
     if document is None:
         return []
-    filled = {file.edition_id for file in FILES.of(session, document.id)}
-    found = [edition for edition in reversed(EDITIONS.of(session, document.id)) if edition.id in filled]
-    verdicts = verdicts_on(session, document, found)
+    edition_ids_with_files = {file.edition_id for file in FILES.of(session, document.id)}
+    editions = [
+        edition for edition in reversed(EDITIONS.of(session, document.id)) if edition.id in edition_ids_with_files
+    ]
+    verdicts = verdicts_on(session, document, editions)
     return [
-        (edition.number, f"ฉบับที่ {edition.number} · {_VERDICT_NAMES[verdicts[edition.number]]}") for edition in found
+        (edition.number, f"ฉบับที่ {edition.number} · {_VERDICT_NAMES[verdicts[edition.number]]}") for edition in editions
     ]
 
 
 def file_choices(session: Session, plan_key: str, capacity: str | None = None) -> list[tuple[int, str]]:
-    """Return the uploaded files of a plan that are read in a capacity: id and name, newest first."""
+    """Return the ID and name of each uploaded file of a plan that a capacity may read, newest first."""
     document = find_document(session, plan_key)
     if document is None:
         return []
-    found = (file for file in reversed(FILES.of(session, document.id)) if file.role not in WRITTEN)
-    return [(file.id, file.name) for file in read_by(capacity, document, found)]
+    uploaded_files = (file for file in reversed(FILES.of(session, document.id)) if file.role not in WRITTEN)
+    return [(file.id, file.name) for file in read_by(capacity, document, uploaded_files)]

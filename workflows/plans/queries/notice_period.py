@@ -1,4 +1,4 @@
-"""How long before a consultative meeting people were invited to it, beside what the cycle asks for."""
+"""Compares the notice given for a consultation meeting with the notice period that the cycle requires."""
 
 from __future__ import annotations
 
@@ -16,16 +16,16 @@ from workflows.plans.records import ROUNDS
 
 @dataclass(frozen=True, slots=True)
 class MeetingNotice:
-    """The day on which the invitation left, the day that it named, and that on which the meeting was held."""
+    """The dates on which a meeting's invitation was sent, and on which the meeting was planned and held."""
 
     invited_on: dt.date
     meeting_date: dt.date
     held_on: dt.date | None
-    asked: int  # calendar days
+    asked: int  # the required notice, in calendar days
 
     @property
     def days(self) -> int:
-        """How many days those who were invited had; none where the invitation came afterwards."""
+        """The days of notice that were given, or 0 if the invitation came after the meeting."""
         return max(((self.held_on or self.meeting_date) - self.invited_on).days, 0)
 
     @property
@@ -35,18 +35,20 @@ class MeetingNotice:
 
     @property
     def is_short(self) -> bool:
-        """Whether they had fewer than the cycle asks for."""
+        """Whether the notice was shorter than the cycle requires."""
         return self.came_afterwards or self.days < self.asked
 
 
 def notices_of(session: Session, document_ids: Collection[int]) -> dict[int, MeetingNotice]:
-    """Return by consultation the notice of each round of these plans to which somebody was invited."""
+    """Return the notice for each round of these plans that has invitations, by consultation ID."""
     notices = {}
     for plan_id, records in ROUNDS.of_each(session, document_ids).items():
         for round_, invited_at, *_figures in records:
             if invited_at is not None and round_.meeting_date is not None:
-                asked = shared_row(session, Cycle, shared_row(session, Document, plan_id).cycle_id).notice_days
-                notices[round_.id] = MeetingNotice(day_of(invited_at), round_.meeting_date, round_.held_on, asked)
+                required_days = shared_row(session, Cycle, shared_row(session, Document, plan_id).cycle_id).notice_days
+                notices[round_.id] = MeetingNotice(
+                    day_of(invited_at), round_.meeting_date, round_.held_on, required_days
+                )
     return notices
 
 

@@ -1,4 +1,4 @@
-"""The path of one plan: its tasks, and its stages with dates planned and actual."""
+"""Builds the progress of one plan: its tasks, and its stages with their planned and actual dates."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from workflows.plans.tracking.progress import WorkingDays
 INPUTS = "cluster_inputs"
 REVIEW = "review"
 _AFTER_MENDING = {"correct": "submission", "amend": "committee"}
-"""Where a plan that was returned goes from the step in which it is mended, unless its substance changes."""
+"""The stage that follows each step in which a returned plan is corrected, unless the substance changes."""
 _WAY_BACK = {"draft": True, "consultation": False, "committee": False, "submission": True}
 """The stages from a return to the next submission, and whether every returned plan goes through them."""
 _LATE = frozenset({CellState.LATE, CellState.DONE_LATE})
@@ -35,13 +35,13 @@ _GONE_AGAIN = frozenset({"committee", "submission", REVIEW})
 
 
 class StageState(StrEnum):
-    """How far a plan is with a stage."""
+    """A plan's progress in one stage."""
 
     DONE = "done"
     CURRENT = "current"
     UPCOMING = "upcoming"
-    SKIPPED = "skipped"  # the path went on without it
-    LEFT_OUT = "left_out"  # administrators have let the plan go on without a step of it
+    SKIPPED = "skipped"  # the plan moved on without this stage
+    LEFT_OUT = "left_out"  # administrators skipped a step of this stage
     REJECTED = "rejected"  # the plan was not approved, and has ended here
 
 
@@ -50,7 +50,7 @@ _REACHED = frozenset({StageState.DONE, StageState.CURRENT, StageState.LEFT_OUT})
 
 @dataclass(frozen=True, slots=True)
 class StepView:
-    """A task of the plan: with whom, since when, until when, by whom done, how late in working days."""
+    """A task of a plan, with its candidate groups, its dates, who completed it, and its delay in working days."""
 
     task_id: str
     stage: str
@@ -73,18 +73,18 @@ class StepView:
 
     @property
     def finished_at(self) -> dt.datetime | None:
-        """When it was really done."""
+        """When the task was actually done, by the date on its paper record if it has one."""
         return self.paper_at or self.done_at
 
     @property
     def came_late(self) -> bool:
-        """Tell whether its date had passed before it came: its days are those since then."""
+        """Whether the task was already overdue when it opened. Its delay then counts from the opening."""
         return came_late(self.due, self.opened_at)
 
 
 @dataclass(frozen=True, slots=True)
 class Rejection:
-    """Who has not approved a plan, on which day, and why."""
+    """The body that rejected a plan, with the date and the reason."""
 
     body: str
     day: dt.date
@@ -93,7 +93,7 @@ class Rejection:
 
 @dataclass(frozen=True, slots=True)
 class StageView:
-    """A stage of the path with dates planned and actual."""
+    """A stage of a plan, with its planned and actual dates."""
 
     code: str
     name: str
@@ -104,20 +104,20 @@ class StageView:
     finished_at: dt.datetime | None
     working_days_late: int
     left_out: LeftOutView | None = None
-    runs_until: dt.datetime | None = None  # the date of what presses most in it now; `due` is that of the calendar
+    runs_until: dt.datetime | None = None  # the most urgent open step's due date; `due` is the calendar's
     came_late: bool = False
-    set_by: str = ""  # the body whose date `due` is, since it returned the plan
-    missed: bool = False  # it was done after its date, also where no working day had passed
-    may_consult_first: bool = False  # of the next one after a return
+    set_by: str = ""  # the body that set `due` when it returned the plan
+    missed: bool = False  # finished after the due date, even if no working day had passed
+    may_consult_first: bool = False  # for the next stage after a return: a consultation may come first
     rejection: Rejection | None = None
-    is_closed: bool = False  # its cluster waits for the input no longer
-    comes_again: bool = False  # it was gone through, and the plan has come back since
-    paper: Provenance | None = None  # the record that finished it
+    is_closed: bool = False  # the cluster no longer waits for this input
+    comes_again: bool = False  # the stage was finished, but must be repeated after a return
+    paper: Provenance | None = None  # the paper record that finished the stage
 
 
 @dataclass(frozen=True, slots=True)
 class _Standing:
-    """How far a stage is, before its dates are looked at."""
+    """A stage's progress, without regard to its due dates."""
 
     state: StageState
     started: dt.datetime | None = None
@@ -135,56 +135,59 @@ def path_of(
     cells: Mapping[str, BoardCell],
     is_kept: bool = False,
 ) -> tuple[StageView, ...]:
-    """Return the stages of a plan in their order; how late each is, its cell of the board says."""
+    """Return a plan's stages in order. Each stage's delay is taken from its cell on the board."""
     stages = stages_of(
         Level(document.level),
         cycle.kind,
         feeds_cluster=INPUTS in cells and cells[INPUTS].state is not CellState.NONE,
     )
     rows = CYCLE_DUES.of(session, cycle.id)
+    # A unit's own date replaces the date for all units.
     dues = {row.step: row for unit in ("", document.unit) for row in rows if row.unit == unit}
-    found = []
+    stage_views = []
     for stage in stages:
         cell = cells[stage.code]
-        standing = _standing(session, document, stage, steps, cell=cell)
+        progress = _standing(session, document, stage, steps, cell=cell)
         due = dues.get(stage.due_step)
-        found.append(
+        stage_views.append(
             StageView(
                 code=stage.code,
                 name=stage.name,
-                state=standing.state,
+                state=progress.state,
                 original_due=due.original_due if due is not None else None,
                 due=due.due if due is not None else None,
-                started_at=standing.started,
-                finished_at=standing.finished if standing.state is StageState.DONE else None,
+                started_at=progress.started,
+                finished_at=progress.finished if progress.state is StageState.DONE else None,
                 working_days_late=cell.working_days if cell.came_late or cell.state in _LATE else 0,
-                left_out=standing.left_out,
+                left_out=progress.left_out,
                 runs_until=cell.due if cell.state in ACTIVE else None,
                 came_late=cell.came_late,
                 missed=cell.state is CellState.DONE_LATE,
-                rejection=standing.rejection,
+                rejection=progress.rejection,
                 is_closed=cell.state is CellState.CLOSED,
                 paper=cell.paper,
             )
         )
-    back = last_return(session, document) if document.submitted_at is not None else None
-    found = [_with_lateness(_with_set_date(stage, steps, back), steps) for stage in found]
-    return _with_again(_with_skipped(found, ended=is_kept or document.state in FINAL_STATES), steps)
+    return_decision = last_return(session, document) if document.submitted_at is not None else None
+    stage_views = [_with_lateness(_with_set_date(stage, steps, return_decision), steps) for stage in stage_views]
+    return _with_again(_with_skipped(stage_views, ended=is_kept or document.state in FINAL_STATES), steps)
 
 
 def _with_again(stages: Sequence[StageView], steps: Sequence[StepView]) -> tuple[StageView, ...]:
-    """Open the finished stages through which a plan that has come back must go once more."""
-    ahead: set[str] = set()
-    shipped = [one for one in steps if one.stage in STAGE_NAMES and one.stage != INPUTS]
-    before_added = {_before(one, steps) for one in _open_added(steps)}
-    on_their_way = [one for one in shipped[-1:] if one in before_added and one.element_id != SIGNING]
-    for step in (*(one for one in steps if one.state == StepState.OPEN), *on_their_way):
+    """Reopen the finished stages that a returned plan must repeat."""
+    stages_to_repeat: set[str] = set()
+    built_in_steps = [step for step in steps if step.stage in STAGE_NAMES and step.stage != INPUTS]
+    before_custom_steps = {_before(step, steps) for step in _open_added(steps)}
+    held_by_custom_step = [
+        step for step in built_in_steps[-1:] if step in before_custom_steps and step.element_id != SIGNING
+    ]
+    for step in (*(step for step in steps if step.state == StepState.OPEN), *held_by_custom_step):
         if step.element_id in {ANSWERS_POSTPONEMENT, ANSWERS_REJECTION}:
-            continue  # an answer sends no edition
+            continue  # an answer submits no edition
         if step.stage in _WAY_BACK:
-            ahead.add("submission")
+            stages_to_repeat.add("submission")
         if step.stage == "consultation" or _AFTER_MENDING.get(step.element_id) == "committee":
-            ahead.add("committee")
+            stages_to_repeat.add("committee")
     return tuple(
         replace(
             stage,
@@ -196,25 +199,25 @@ def _with_again(stages: Sequence[StageView], steps: Sequence[StepView]) -> tuple
             comes_again=True,
             paper=None,
         )
-        if stage.code in ahead and stage.state is StageState.DONE
+        if stage.code in stages_to_repeat and stage.state is StageState.DONE
         else stage
         for stage in stages
     )
 
 
 def with_added(stages: Sequence[StageView], steps: Sequence[StepView]) -> tuple[StageView, ...]:
-    """Give each open step that administrators have added a stage of its own, behind what the plan has gone through."""
-    found = list(stages)
+    """Insert a stage for each open custom step, after the stages that the plan has already passed."""
+    all_stages = list(stages)
     for step in _open_added(steps):
-        codes, before = [stage.code for stage in found], _before(step, steps)
+        codes, previous_step = [stage.code for stage in all_stages], _before(step, steps)
         if step.stage in codes:
-            continue  # several do it
-        place = codes.index(before.stage) if before is not None and before.stage in codes else 0
-        while place < len(found) and found[place].state is not StageState.UPCOMING:
-            if found[place].state is StageState.CURRENT and found[place].code != INPUTS:
+            continue  # another task of the same step has added it
+        index = codes.index(previous_step.stage) if previous_step is not None and previous_step.stage in codes else 0
+        while index < len(all_stages) and all_stages[index].state is not StageState.UPCOMING:
+            if all_stages[index].state is StageState.CURRENT and all_stages[index].code != INPUTS:
                 break
-            place += 1
-        own = StageView(
+            index += 1
+        custom_stage = StageView(
             code=step.stage,
             name=step.name,
             state=StageState.CURRENT,
@@ -226,48 +229,55 @@ def with_added(stages: Sequence[StageView], steps: Sequence[StepView]) -> tuple[
             runs_until=step.due,
             came_late=step.came_late,
         )
-        found.insert(place, own)
-    return tuple(found)
+        all_stages.insert(index, custom_stage)
+    return tuple(all_stages)
 
 
 def _open_added(steps: Sequence[StepView]) -> list[StepView]:
-    return [one for one in steps if one.state == StepState.OPEN and one.stage not in STAGE_NAMES]
+    return [step for step in steps if step.state == StepState.OPEN and step.stage not in STAGE_NAMES]
 
 
-def _before(added: StepView, steps: Sequence[StepView]) -> StepView | None:
-    """Return the shipped step from which a plan has come to an added one."""
-    earlier = reversed(steps[: steps.index(added)])
-    return next((one for one in earlier if one.stage in STAGE_NAMES and one.stage != INPUTS), None)
+def _before(custom_step: StepView, steps: Sequence[StepView]) -> StepView | None:
+    """Return the built-in step that preceded a custom step."""
+    earlier = reversed(steps[: steps.index(custom_step)])
+    return next((step for step in earlier if step.stage in STAGE_NAMES and step.stage != INPUTS), None)
 
 
-def _with_set_date(stage: StageView, steps: Sequence[StepView], back: Decision | None) -> StageView:
-    """Give the date that a body has set to the stages through which the plan goes back to it."""
-    if back is None or back.fix_by is None or stage.code not in _WAY_BACK:
+def _with_set_date(stage: StageView, steps: Sequence[StepView], return_decision: Decision | None) -> StageView:
+    """Apply the due date that a returning body set to a stage that the plan passes before resubmission."""
+    if return_decision is None or return_decision.fix_by is None or stage.code not in _WAY_BACK:
         return stage
-    again = any(one.stage == stage.code and (one.state == StepState.OPEN or one.opened_at > back.at) for one in steps)
-    return replace(stage, due=end_of(back.fix_by), set_by=back.body) if again or _WAY_BACK[stage.code] else stage
+    is_repeated = any(
+        step.stage == stage.code and (step.state == StepState.OPEN or step.opened_at > return_decision.at)
+        for step in steps
+    )
+    return (
+        replace(stage, due=end_of(return_decision.fix_by), set_by=return_decision.body)
+        if is_repeated or _WAY_BACK[stage.code]
+        else stage
+    )
 
 
 def _with_lateness(stage: StageView, steps: Sequence[StepView]) -> StageView:
-    """Mark a finished stage whose date had passed before its work came: it was neither in time nor at fault."""
+    """Mark a finished stage that was overdue before it began, so it was neither on time nor at fault."""
     if stage.state is not StageState.DONE or stage.missed or stage.came_late or stage.paper:
         return stage
-    came = [stage.started_at, *(one.opened_at for one in steps if one.stage == stage.code)]
-    return replace(stage, came_late=any(came_late(stage.due, moment) for moment in came))
+    start_times = [stage.started_at, *(step.opened_at for step in steps if step.stage == stage.code)]
+    return replace(stage, came_late=any(came_late(stage.due, moment) for moment in start_times))
 
 
 def next_stage(stages: Sequence[StageView], steps: Sequence[StepView]) -> StageView | None:
-    """Return the stage that follows; after a return one that the plan goes through again, without its old date."""
+    """Return the next stage. After a return this can be a repeated stage, which then has no due date."""
     path = [stage for stage in stages if stage.code != INPUTS]
     by_code = {stage.code: stage for stage in path}
-    at_work = [step for step in steps if step.state == StepState.OPEN and step.stage in by_code]
-    for step in at_work:
+    open_steps = [step for step in steps if step.state == StepState.OPEN and step.stage in by_code]
+    for step in open_steps:
         if step.element_id in _AFTER_MENDING:
             return replace(by_code[_AFTER_MENDING[step.element_id]], due=None, may_consult_first=True)
         if step.element_id == ANSWERS_REJECTION:
-            return None  # the answer says what follows
-    here = max((path.index(by_code[step.stage]) for step in at_work), default=len(path))
-    following = path[here + 1] if here + 1 < len(path) else None
+            return None  # the next stage depends on the answer
+    current_index = max((path.index(by_code[step.stage]) for step in open_steps), default=len(path))
+    following = path[current_index + 1] if current_index + 1 < len(path) else None
     if (
         following is not None
         and following.code in _GONE_AGAIN
@@ -275,7 +285,7 @@ def next_stage(stages: Sequence[StageView], steps: Sequence[StepView]) -> StageV
     ):
         return replace(following, due=None)
     upcoming = next((stage for stage in path if stage.state is StageState.UPCOMING), None)
-    return replace(upcoming, due=None) if upcoming is not None and upcoming.comes_again and not at_work else upcoming
+    return replace(upcoming, due=None) if upcoming is not None and upcoming.comes_again and not open_steps else upcoming
 
 
 def step_view(
@@ -288,12 +298,12 @@ def step_view(
     paper: Provenance | None = None,
 ) -> StepView:
     """Return a task of a plan with its lateness up to now, or up to when it was done."""
-    open_ = step.state == StepState.OPEN
-    late = days_late(session, step, paper, working_days)
-    left = 0
-    if open_ and step.due is not None:
-        late = working_days(session, late_from(step.due, step.opened_at), now, unit)
-        left = working_days(session, now, step.due, unit)
+    is_open = step.state == StepState.OPEN
+    days_overdue = days_late(session, step, paper, working_days)
+    days_left = 0
+    if is_open and step.due is not None:
+        days_overdue = working_days(session, late_from(step.due, step.opened_at), now, unit)
+        days_left = working_days(session, now, step.due, unit)
     return StepView(
         task_id=step.task_id,
         stage=shown_in(step.stage, step.element_id),
@@ -304,13 +314,14 @@ def step_view(
         groups=tuple(filter(None, step.groups.split(","))),
         opened_at=step.opened_at,
         original_due=step.original_due,
-        due=step.due if paper is None or paper.is_after(step.due) else None,  # a late entry makes nobody late
+        # entering a paper late is no delay
+        due=step.due if paper is None or paper.is_after(step.due) else None,
         done_at=step.done_at,
         actor=step.actor,
         capacity=step.capacity,
         outcome=step.outcome,
-        working_days_late=late,
-        working_days_left=left,
+        working_days_late=days_overdue,
+        working_days_left=days_left,
         paper_id=step.paper_id,
         paper_at=paper.happened_at if paper else None,
     )
@@ -325,36 +336,44 @@ def _standing(
     cell: BoardCell,
 ) -> _Standing:
     if stage.code == REVIEW:
-        if asked := [one for one in steps if one.element_id == ANSWERS_REJECTION and one.state == StepState.OPEN]:
-            return _Standing(StageState.CURRENT, asked[0].opened_at)
+        if open_answers := [
+            step for step in steps if step.element_id == ANSWERS_REJECTION and step.state == StepState.OPEN
+        ]:
+            return _Standing(StageState.CURRENT, open_answers[0].opened_at)
         return _review(session, document, cell)
     if stage.code == INPUTS and document.level == Level.CLUSTER and cell.paper is None:
         return _inputs(document)
-    mine = [step for step in steps if step.stage == stage.code]
-    started = min((step.opened_at for step in mine), default=None)
-    hears_public = stage.code == "consultation" and cell.state in ACTIVE
-    if hears_public or any(step.state == StepState.OPEN for step in mine):
+    stage_steps = [step for step in steps if step.stage == stage.code]
+    started = min((step.opened_at for step in stage_steps), default=None)
+    is_consulting = stage.code == "consultation" and cell.state in ACTIVE
+    if is_consulting or any(step.state == StepState.OPEN for step in stage_steps):
         return _Standing(StageState.CURRENT, started)
     if cell.left_out is not None:
         return _Standing(StageState.LEFT_OUT, started, left_out=cell.left_out)
-    ends = [cell.paper.happened_at] if cell.paper else [step.finished_at for step in mine if step.finished_at]
+    ends = [cell.paper.happened_at] if cell.paper else [step.finished_at for step in stage_steps if step.finished_at]
     finished = max(ends, default=None)
-    return _Standing(StageState.DONE if mine or cell.paper else StageState.UPCOMING, started, finished)
+    return _Standing(StageState.DONE if stage_steps or cell.paper else StageState.UPCOMING, started, finished)
 
 
 def _review(session: Session, document: Document, cell: BoardCell) -> _Standing:
-    """Return the national review, whose tasks are those of the cycle: it ends with what cabinet decided."""
+    """Return the progress of the national review. Its tasks belong to the cycle, and the Cabinet ends it."""
     if document.state == DocumentState.SUBMITTED:
         return _Standing(StageState.CURRENT, document.submitted_at)
     if document.state == DocumentState.REJECTED:
         return _Standing(StageState.REJECTED, document.submitted_at, rejection=_rejection(session, document))
     if document.state != DocumentState.APPROVED and document.state not in FINAL_STATES:
         return _Standing(StageState.UPCOMING)
-    decided = next((row for row in reversed(DECISIONS.of(session, document.id)) if row.body == Body.CABINET), None)
-    if decided is not None:
+    cabinet_decision = next(
+        (row for row in reversed(DECISIONS.of(session, document.id)) if row.body == Body.CABINET), None
+    )
+    if cabinet_decision is not None:
         state = StageState.LEFT_OUT if cell.state is CellState.LEFT_OUT else StageState.DONE
-        at = moment_of(decided.meeting_date, dt.time()) if decided.paper_id and decided.meeting_date else decided.at
-        return _Standing(state, document.submitted_at, at, cell.left_out)
+        decided_at = (
+            moment_of(cabinet_decision.meeting_date, dt.time())
+            if cabinet_decision.paper_id and cabinet_decision.meeting_date
+            else cabinet_decision.at
+        )
+        return _Standing(state, document.submitted_at, decided_at, cell.left_out)
     return _Standing(StageState.UPCOMING)
 
 
@@ -364,7 +383,7 @@ def _rejection(session: Session, document: Document) -> Rejection | None:
 
 
 def _inputs(document: Document) -> _Standing:
-    """Return the intake of a cluster, which waits for messages of its provinces and has no task of its own."""
+    """Return the progress of a cluster's intake, which waits for its provinces' messages and has no task."""
     if document.inputs_closed_at is not None:
         return _Standing(StageState.DONE, document.opened_at, document.inputs_closed_at)
     if document.opened_at is None or document.state in FINAL_STATES:
@@ -373,14 +392,14 @@ def _inputs(document: Document) -> _Standing:
 
 
 def _with_skipped(stages: Sequence[StageView], *, ended: bool) -> tuple[StageView, ...]:
-    """Mark what the path passed by; the input to the cluster goes its own way and may come later."""
-    begun = [
-        place for place, stage in enumerate(stages) if stage.state is not StageState.UPCOMING and stage.code != INPUTS
+    """Mark the stages that the plan has bypassed. Input to the cluster runs separately and may still follow."""
+    started_indexes = [
+        index for index, stage in enumerate(stages) if stage.state is not StageState.UPCOMING and stage.code != INPUTS
     ]
-    last = len(stages) if ended else max(begun, default=-1)
+    last = len(stages) if ended else max(started_indexes, default=-1)
     return tuple(
         replace(stage, state=StageState.SKIPPED)
-        if stage.state is StageState.UPCOMING and place < last and (ended or stage.code != INPUTS)
+        if stage.state is StageState.UPCOMING and index < last and (ended or stage.code != INPUTS)
         else stage
-        for place, stage in enumerate(stages)
+        for index, stage in enumerate(stages)
     )

@@ -1,4 +1,4 @@
-"""Shortens a plan's stages to the phases of its main line."""
+"""Groups a plan's stages into the phases of its main path, omitting side stages."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""One plan: where it stands, since when, with whom, what comes next; and plans in a list."""
+"""Reads the data for a plan's page, such as its status, open tasks and next stage, and summaries for lists."""
 
 from __future__ import annotations
 
@@ -64,27 +64,27 @@ class PlanSummary:
 
     @property
     def awaits_circular(self) -> bool:
-        """Tell whether the national review is over, of which its unit hears by circular."""
+        """Whether the national review is over, and the unit awaits the circular that announces the result."""
         return self.standing in {RESOLVED, WITH_SKIPS[DocumentState.SUBMITTED]}
 
     @property
     def has_skipped_review(self) -> bool:
-        """Tell whether it is past the national review although a review step was skipped."""
+        """Whether the plan is past the national review although a review step was skipped."""
         return self.standing in WITH_SKIPS.values()
 
     @property
     def is_set_back(self) -> bool:
-        """Tell whether a body has returned, refused or postponed it."""
+        """Whether a body has returned, rejected or postponed the plan."""
         return self.standing in SET_BACK
 
     @property
     def unit_title(self) -> str:
-        """The unit as it is written alone."""
+        """The unit's full name, including the word for province."""
         return f"จังหวัด{self.unit_name}" if self.level == Level.PROVINCE else self.unit_name
 
 
 class PlanPage:
-    """The facts of one plan as plain records. Each is read at its first use, so the session must still be open."""
+    """The data of one plan as plain records. Properties load on first use, so the session must still be open."""
 
     def __init__(self, session: Session, document: Document, *, now: dt.datetime, working_days: WorkingDays) -> None:
         self._session, self._document = session, document
@@ -107,7 +107,7 @@ class PlanPage:
 
     @lazy_property
     def steps(self) -> tuple[StepView, ...]:
-        """Its tasks in the order in which they opened."""
+        """The plan's tasks in the order in which they opened."""
         session, document = self._session, self._document
         rows = sorted(STEPS.of(session, document.id), key=lambda step: step.opened_at)
         papers = provenance_in(session, {document.id for step in rows if step.paper_id})
@@ -120,33 +120,33 @@ class PlanPage:
 
     @lazy_property
     def waiting(self) -> tuple[StepView, ...]:
-        """Its open tasks."""
+        """The plan's open tasks."""
         return tuple(step for step in self.steps if step.state == StepState.OPEN)
 
     @lazy_property
     def _row(self) -> BoardRow:
-        """Its row on the board of the cycle."""
+        """The plan's row on the board of its cycle."""
         return row_of(self._session, self._document, now=self._now, working_days=self._working_days)
 
     @lazy_property
     def _shipped_stages(self) -> tuple[StageView, ...]:
-        """Its stages without those of added steps."""
+        """The plan's stages, without those of custom steps."""
         session, cycle, unit = self._session, self._cycle, self._unit
         cells = {cell.stage: cell for cell in self._row.cells}
         stages = path_of(session, cycle, self._document, self.steps, cells=cells, is_kept=self.is_kept)
         if not unit.joining:
             return stages
-        # The first dates of a unit that joined later are those that it found.
-        first = {due.step: due.original_due for due in calendar_of(session, cycle.id, unit.unit)}
-        of_stage = {
-            stage.code: first.get(stage.due_step)
+        # For a unit that joined later, the original dates are those that applied when it joined.
+        original_by_step = {due.step: due.original_due for due in calendar_of(session, cycle.id, unit.unit)}
+        original_by_stage = {
+            stage.code: original_by_step.get(stage.due_step)
             for stage in stages_of(Level(unit.level), cycle.kind, feeds_cluster=True)
         }
-        return tuple(replace(stage, original_due=of_stage[stage.code]) for stage in stages)
+        return tuple(replace(stage, original_due=original_by_stage[stage.code]) for stage in stages)
 
     @lazy_property
     def stages(self) -> tuple[StageView, ...]:
-        """Its stages in their order."""
+        """The plan's stages in order."""
         return with_added(self._shipped_stages, self.steps)
 
     @lazy_property
@@ -156,17 +156,17 @@ class PlanPage:
 
     @lazy_property
     def pending(self) -> tuple[Pending, ...]:
-        """What it waits for, the most urgent first."""
+        """The plan's pending steps, the most urgent first."""
         return self._row.pending
 
     @lazy_property
     def is_kept(self) -> bool:
-        """Whether its committee has resolved not to revise it."""
+        """Whether the committee has resolved not to revise the plan."""
         return self._row.is_kept
 
     @lazy_property
     def editions(self) -> tuple[EditionView, ...]:
-        """Its editions, the newest first."""
+        """The plan's editions, newest first."""
         return editions_of(self._session, self._document)
 
     @lazy_property
@@ -176,17 +176,17 @@ class PlanPage:
 
     @lazy_property
     def decisions(self) -> tuple[DecisionView, ...]:
-        """The decisions on it, the oldest first."""
+        """The decisions on the plan, oldest first."""
         return decisions_of(self._session, self._document)
 
     @lazy_property
     def sendings(self) -> tuple[SendingView, ...]:
-        """Each time that an edition was sent on, the oldest first."""
+        """The submissions of the plan's editions, oldest first."""
         return sendings_of(self._session, self._document)
 
     @lazy_property
     def returned(self) -> ReturnView | None:
-        """Why it is back with its writers, if it is."""
+        """Why the plan is back with its planners, or None if it is not."""
         return returned_to(self._session, self._document)
 
     @lazy_property
@@ -196,7 +196,7 @@ class PlanPage:
 
     @lazy_property
     def observations(self) -> tuple[ObservationView, ...]:
-        """The remarks on all development plans of its unit."""
+        """The remarks on all development plans of the same unit."""
         kind = CycleKind.NEW_PLAN if self._document.is_action_plan else self._cycle.kind
         return observations(self._session, self._document.unit, kind=kind)
 
@@ -207,12 +207,12 @@ class PlanPage:
 
     @lazy_property
     def rounds(self) -> tuple[RoundView, ...]:
-        """The dates of its consultations."""
+        """The dates of the plan's consultations."""
         return rounds_of(self._session, self._document)
 
     @lazy_property
     def consultations(self) -> tuple[ConsultationView, ...]:
-        """Its consultations with their participants and opinions."""
+        """The plan's consultations, with their participants and opinions."""
         return consultations_of(self._session, self._document)
 
     @lazy_property
@@ -229,12 +229,12 @@ class PlanPage:
 
     @lazy_property
     def inputs(self) -> tuple[InputView, ...]:
-        """What the provinces have sent to a cluster's plan."""
+        """The inputs that the provinces have sent to a cluster's plan."""
         return inputs_to(self._session, self._document) if self._document.level == Level.CLUSTER else ()
 
     @lazy_property
     def kept_inputs(self) -> tuple[InputView, ...]:
-        """The inputs that a cluster's earlier plans have kept for this one."""
+        """The inputs that a cluster's earlier plans have carried forward to this one."""
         return kept_for(self._session, self._document) if self._document.level == Level.CLUSTER else ()
 
     @property
@@ -247,27 +247,27 @@ class PlanPage:
 def plan_summaries(
     session: Session, *, cycle: str | None = None, units: Sequence[str] | None = None
 ) -> list[PlanSummary]:
-    """Return plans, of a cycle or of some units, newest cycle first."""
-    wanted = (
+    """Return summaries of plans, optionally limited to a cycle or to some units, newest cycle first."""
+    query = (
         select(Document, Cycle, CycleUnit)
         .join(Cycle, Cycle.id == Document.cycle_id)
         .join(CycleUnit, (CycleUnit.cycle_id == Document.cycle_id) & (CycleUnit.unit == Document.unit))
         .order_by(Cycle.fiscal_year.desc(), Cycle.id.desc(), Document.level, Document.unit)
     )
     if cycle is not None:
-        wanted = wanted.where(Cycle.code == cycle)
+        query = query.where(Cycle.code == cycle)
     if units is not None:
-        wanted = wanted.where(Document.unit.in_(units))
-    rows = session.execute(wanted).all()
+        query = query.where(Document.unit.in_(units))
+    rows = session.execute(query).all()
     standings = standings_of(session, [row[0] for row in rows])
-    return [summary_of(document, found, unit, standings[document.id]) for document, found, unit in rows]
+    return [summary_of(document, plan_cycle, unit, standings[document.id]) for document, plan_cycle, unit in rows]
 
 
 def plan_page(session: Session, plan_key: str, *, now: dt.datetime, working_days: WorkingDays) -> PlanPage:
-    """Return the facts of a plan with all of them read, for callers that use them after the transaction.
+    """Return a `PlanPage` with every property loaded, for callers that use it after the transaction.
 
     Raises:
-        PlanNotFound: There is none with this key.
+        PlanNotFound: No plan has this key.
     """
     page = PlanPage(session, get_document(session, plan_key), now=now, working_days=working_days)
     for name, member in vars(PlanPage).items():

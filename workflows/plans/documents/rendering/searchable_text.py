@@ -44,7 +44,7 @@ _TRANSFORM: Final = re.compile(rb"q((?: [-\d.]+){6}) cm")
 
 class _Glyph(NamedTuple):
     id: int
-    kerning: float  # thousandths of an em by which it is moved to the left
+    kerning: float  # thousandths of an em by which the glyph is moved to the left
 
 
 class _Cluster(NamedTuple):
@@ -57,8 +57,8 @@ class _RepairedRun:
     """The operators that replace a run of glyphs in one font."""
 
     operators: bytes
-    detached: Sequence[_Glyph]  # its first glyphs, if they belong to the previous run's last cluster
-    open_text: str  # the text of its last cluster, if the next run may continue it
+    detached: Sequence[_Glyph]  # the run's first glyphs, if they belong to the previous run's last cluster
+    open_text: str  # the text of the run's last cluster, if the next run may continue it
     lacks_vowel: bool  # whether that cluster still needs the glyph of า
     width: float
     unplaced_marks: str  # characters of that cluster whose glyphs follow in the next run
@@ -99,6 +99,7 @@ def _streams(stream: Any, resources: Any, visited: set[int]) -> Iterator[tuple[A
 
 
 def _repair_stream(content: bytes, fonts: Mapping[bytes, _FontRepair]) -> bytes:
+    """Return a content stream in which every run of glyphs in one of `fonts` is repaired."""
     parts: list[bytes] = []
     copied_until = 0
     open_text = ""
@@ -124,7 +125,7 @@ def _repair_stream(content: bytes, fonts: Mapping[bytes, _FontRepair]) -> bytes:
 
 
 def _label_texts(runs: Sequence[tuple[_FontRepair, re.Match[bytes]]]) -> dict[re.Match[bytes], str]:
-    """Return the text of the runs that lack it.
+    """Return the cluster text for each run of a label that carries no text of its own.
 
     The labels of charts and maps are drawn glyph by glyph, and only the last glyph of a cluster has its text.
     """
@@ -154,7 +155,7 @@ class _FontRepair:
         self._clusters: dict[tuple[bytes | None, bytes], Sequence[_Cluster]] = {}
 
     def clusters_of(self, span_text: bytes | None, operand: bytes) -> Sequence[_Cluster]:
-        """Return the clusters of a run: one if it stands in a span, and otherwise one for each glyph."""
+        """Return the clusters of a run: one if the run is inside a span, and otherwise one for each glyph."""
         key = (span_text, operand)
         if key not in self._clusters:
             glyphs = list(_glyphs_of(operand))
@@ -185,6 +186,7 @@ class _FontRepair:
         return position + self._draw_to_end(marks, texts, shortfall)
 
     def _rewrite(self, run: re.Match[bytes], label_text: str, open_text: str, *, lacks_vowel: bool) -> _RepairedRun:
+        """Build the replacement of a run. `repair` caches the result."""
         clusters = list(self.clusters_of(run["text"], run["glyphs"]))
         glyphs = [glyph for cluster in clusters for glyph in cluster.glyphs]
         if label_text:
@@ -236,7 +238,7 @@ class _FontRepair:
         return [share or _NO_TEXT for share in (*(text[index : index + 1] for index in range(last)), text[last:])]
 
     def _draw_to_end(self, glyphs: Sequence[_Glyph], texts: Sequence[str], shortfall: float) -> bytes:
-        """Draw the end of a cluster whose last mark stands `shortfall` points before the end of its consonant.
+        """Draw the end of a cluster whose last mark is `shortfall` points before the end of its consonant.
 
         Poppler would take that gap for a space, so the mark gets it as character spacing.
         """
@@ -254,9 +256,11 @@ class _FontRepair:
         return b"[%b]TJ\n" % b"".join(operands).replace(b"><", b"").replace(b".000", b"") if glyphs else b""
 
     def _advance(self, glyphs: Sequence[_Glyph]) -> float:
+        """Return how far the glyphs move the text position, in thousandths of an em."""
         return sum(self.codes.width_of(glyph.id) - glyph.kerning for glyph in glyphs)
 
     def _count_spacing(self, glyphs: Sequence[_Glyph]) -> int:
+        """Count the glyphs that have a width, as opposed to marks above or below a consonant."""
         return sum(self.codes.width_of(glyph.id) > 0 for glyph in glyphs)
 
 

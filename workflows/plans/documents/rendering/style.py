@@ -1,4 +1,4 @@
-"""How a version of the forms looks: its layout, the template of its PDF, font, digits and unit of money."""
+"""The style of a version of the forms: layout, PDF template, font, digits and unit of money."""
 
 from __future__ import annotations
 
@@ -16,48 +16,48 @@ from workflows.core.richtext.digits import text_in_digits
 from workflows.core.thai import MONTHS
 
 SHIPPED: Final = "2571.12"
-"""The version that comes with the product; it changes with its layouts, `forms.typ` and what the forms say."""
+"""The built-in version. It must change whenever the layouts, `forms.typ` or the forms' wording change."""
 BUNDLED_FONT: Final = "Sarabun"
 _THAI: Final = str.maketrans("0123456789", "๐๑๒๓๔๕๖๗๘๙")
 
 
 class Digits(StrEnum):
-    """In which digits numbers and dates are printed. Only a book also converts typed texts."""
+    """The digits in which numbers and dates are printed. Only books also convert text that users typed."""
 
     THAI = "thai"
     ARABIC = "arabic"
 
 
 class MoneyUnit(StrEnum):
-    """What amounts are printed in."""
+    """The unit in which amounts are printed."""
 
     BAHT = "baht"
     MILLIONS = "millions"
 
 
 def shipped_source() -> str:
-    """Return the template of the PDF that comes with the product."""
+    """Return the built-in Typst template for PDFs."""
     return Path(__file__).with_name("forms.typ").read_text("utf-8")
 
 
 def shipped_layout() -> str:
-    """Return the layout that comes with the product."""
+    """Return the built-in layout of the forms and the plan book."""
     return Path(__file__).with_name("layout.txt").read_text("utf-8") + shipped_book()
 
 
 def shipped_book() -> str:
-    """Return its part about the plan book, which also holds where another layout says nothing of that."""
+    """Return the built-in layout of the plan book, which also applies if a custom layout omits the book."""
     return Path(__file__).with_name("book.txt").read_text("utf-8")
 
 
 def shipped_letters() -> str:
-    """Return the layout of letters and minutes that comes with the product."""
+    """Return the built-in layout of letters and minutes."""
     return Path(__file__).with_name("letters.txt").read_text("utf-8")
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Style:
-    """One version of the forms."""
+    """The layouts, template and formatting options of one version of the forms."""
 
     version: str = SHIPPED
     layout: str = field(default_factory=shipped_layout, repr=False)
@@ -70,48 +70,54 @@ class Style:
 
     @property
     def sets_books(self) -> bool:
-        """Whether its template knows the plan book; else the one of the product sets that."""
+        """Whether the template can typeset the plan book. If not, the built-in template is used for the book."""
         return "forms.book" in self.source
 
     @property
     def sets_rich_books(self) -> bool:
-        """Whether its template also prints the tables, figures and footnotes of content schema 2."""
+        """Whether the template also prints the tables, figures and footnotes of content schema 2."""
         return self.sets_books and "book.lists" in self.source
 
     @property
     def sets_letters(self) -> bool:
-        """The same of letters."""
+        """Whether the template can typeset letters. If not, the built-in template is used for letters."""
         return "forms.letter" in self.source
 
     @property
     def money_word(self) -> str:
-        """What stands behind an amount."""
+        """The name of the unit that is printed after an amount."""
         return "บาท" if self.money is MoneyUnit.BAHT else "ล้านบาท"
 
     def number(self, value: object) -> str:
-        """Return a number, or a text of ours with numbers in it, in the digits of the form."""
+        """Format a number, or a generated text that contains numbers, in the style's digits."""
         text = format_number(value) if isinstance(value, Decimal) else str(value)
         return text.translate(_THAI) if self.digits is Digits.THAI else text
 
     def text(self, typed: str) -> str:
-        """Return a typed text in the digits of the form, except for its addresses, hashes and codes."""
+        """Convert text that a user typed to the style's digits, except in URLs, hashes and codes."""
         return text_in_digits(typed, thai=self.digits is Digits.THAI)
 
     def year(self, year: int) -> str:
-        """Return a year of the common era as one of the Buddhist era."""
+        """Format a Common Era year as a Buddhist Era year."""
         return self.number(to_buddhist_year(year))
 
     def day(self, day: dt.date) -> str:
-        """Return a day as letters have it."""
+        """Format a date as official letters write it: day, month name and Buddhist Era year."""
         return f"{self.number(day.day)} {MONTHS[day.month - 1]} {self.year(day.year)}"
 
     def amount(self, satang: int) -> Decimal:
-        """Return satang in the unit of the form: baht with satang only where there are some, millions to 4 places."""
+        """Convert satang to the style's unit of money.
+
+        Baht have decimals only if the amount is not whole. Millions are rounded to four decimal places.
+        """
         if self.money is MoneyUnit.MILLIONS:
             return to_million_baht(satang).quantize(Decimal("0.0001"), ROUND_HALF_UP)
         return to_fixed_baht(satang) if satang % SATANG_PER_BAHT else to_baht(satang)
 
 
 def points_of(font: str) -> float:
-    """Return the size of a font's text: the national fonts (TH …) are as large at 16 points as others at 10.5."""
+    """Return the body text size for a font.
+
+    The Thai national fonts, whose names begin with TH, look as large at 16 points as other fonts at 10.5.
+    """
     return 16 if font.upper().startswith("TH") else 10.5

@@ -30,18 +30,24 @@ def word_width(text: str) -> float:
     return max(map(text_width, _UNBROKEN.findall(marked(text))), default=0)
 
 
-def fitting_scale(needs: Sequence[float], room: float) -> float:
+def fitting_scale(needed_widths: Sequence[float], available_width: float) -> float:
     """Return the largest text size, as a share of the usual one, at which columns of these widths fit."""
-    return max(room - INSETS * len(needs), len(needs)) / max(sum(needs), 1)
+    return max(available_width - INSETS * len(needed_widths), len(needed_widths)) / max(sum(needed_widths), 1)
 
 
-def column_widths(shares: Sequence[float], needs: Sequence[float], scale: float, room: float) -> list[int]:
-    """Divide the room by shares, but give each column at least what it needs at this text size."""
-    minimums = [need * scale + INSETS for need in needs]
-    widths, remaining = [0] * len(shares), sum(shares)
-    for at in sorted(range(len(shares)), key=lambda at: shares[at] / minimums[at]):
-        width = max(minimums[at], room * shares[at] / remaining)
-        widths[at], room, remaining = round(width), room - width, remaining - shares[at]
+def column_widths(
+    shares: Sequence[float], needed_widths: Sequence[float], scale: float, available_width: float
+) -> list[int]:
+    """Divide the available width by shares, but give each column at least what it needs at this text size."""
+    minimums = [needed_width * scale + INSETS for needed_width in needed_widths]
+    widths, remaining_shares = [0] * len(shares), sum(shares)
+    for column in sorted(range(len(shares)), key=lambda column: shares[column] / minimums[column]):
+        width = max(minimums[column], available_width * shares[column] / remaining_shares)
+        widths[column], available_width, remaining_shares = (
+            round(width),
+            available_width - width,
+            remaining_shares - shares[column],
+        )
     return widths
 
 

@@ -1,7 +1,8 @@
-"""The process that runs Typst, by itself and within limits: `typesetter.py FOLDER SECONDS BYTES PACKAGES`.
+"""Runs Typst in a separate process with resource limits: `typesetter.py FOLDER SECONDS BYTES PACKAGES`.
 
-The folder holds `order.json`, `fonts/` and `images/`. Its standard output is a line of JSON, then the files.
-It imports nothing of the product, and of the packages only Typst, so that it starts at once.
+The folder contains `order.json`, `fonts/` and `images/`. The process writes one line of JSON to standard output,
+followed by the generated files. To start quickly, it imports no application module and no third-party package except
+Typst.
 """
 
 from __future__ import annotations
@@ -29,40 +30,44 @@ _CONTROL: Final = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f\ufeff\ufffe\uffff]")
 
 
 def main(folder: Path, seconds: int, memory: int) -> None:
-    """Answer which fonts the folder has, and with a template its PDF or what is wrong with it."""
-    for kind, most in ((resource.RLIMIT_CPU, seconds), (resource.RLIMIT_CORE, 0)):
-        resource.setrlimit(kind, (most, most))
+    """Report the folder's font families and, if the order has a template, output its PDF or its error."""
+    for kind, limit in ((resource.RLIMIT_CPU, seconds), (resource.RLIMIT_CORE, 0)):
+        resource.setrlimit(kind, (limit, limit))
     with suppress(AttributeError, ValueError, OSError):  # macOS refuses this limit; the parent watches memory too
         resource.setrlimit(resource.RLIMIT_AS, (memory, memory))
     import typst
 
     order = json.loads((folder / "order.json").read_bytes())
     fonts = typst.Fonts(include_system_fonts=False, include_embedded_fonts=True, font_paths=[folder / "fonts"])
-    own = [(one.family, one.style, one.weight) for one in fonts.fonts() if one.path]
-    said: dict[str, Any] = {"families": sorted({family for family, _style, _weight in own})}
-    made: list[bytes] = []
+    folder_fonts = [(font.family, font.style, font.weight) for font in fonts.fonts() if font.path]
+    report: dict[str, Any] = {"families": sorted({family for family, _style, _weight in folder_fonts})}
+    outputs: list[bytes] = []
     if "source" in order:
         compiler = typst.Compiler(root=folder, font_paths=fonts, package_path=folder, package_cache_path=folder)
-        compiler.compile(_EVERY_FONT, sys_inputs={"fonts": json.dumps(own)})  # which reads their files
+        # loads the font files while that is still allowed
+        compiler.compile(_EVERY_FONT, sys_inputs={"fonts": json.dumps(folder_fonts)})
         images = {path.name: path.read_bytes().decode() for path in folder.glob("images/*")}
         shut()
         try:
-            made = _compiled(compiler, order, images, said)
+            outputs = _compiled(compiler, order, images, report)
         except typst.TypstError as error:
-            said |= {"error": error.message, "where": error.diagnostic}
-    said["sizes"] = [*map(len, made)]
-    sys.stdout.buffer.writelines([json.dumps(said).encode(), b"\n", *made])
+            report |= {"error": error.message, "where": error.diagnostic}
+    report["sizes"] = [*map(len, outputs)]
+    sys.stdout.buffer.writelines([json.dumps(report).encode(), b"\n", *outputs])
     sys.stdout.buffer.flush()
-    os._exit(0)  # freeing what Typst holds would take longer
+    os._exit(0)  # a normal exit would spend time freeing Typst's memory
 
 
-def _compiled(compiler: Any, order: dict[str, Any], images: dict[str, str], said: dict[str, Any]) -> list[bytes]:
-    """Return a PDF/A file or PNG pages. Note in `said` the characters that no font has, and what prevents PDF/A."""
+def _compiled(compiler: Any, order: dict[str, Any], images: dict[str, str], report: dict[str, Any]) -> list[bytes]:
+    """Return a PDF/A file or PNG pages.
+
+    Characters that no font has, and any reason why PDF/A is impossible, are added to `report`.
+    """
     import typst
 
     def attempt(standards: list[str]) -> list[bytes]:
-        said["missing"] = sorted(missing)
-        made = compiler.compile(
+        report["missing"] = sorted(missing)
+        output = compiler.compile(
             order["source"].encode(),
             format=order.get("format", "pdf"),
             ppi=order.get("ppi"),
@@ -71,9 +76,11 @@ def _compiled(compiler: Any, order: dict[str, Any], images: dict[str, str], said
             pdf_standards=standards,
             pdf_tags=False,
         )
-        return made if isinstance(made, list) else [made]
+        return output if isinstance(output, list) else [output]
 
-    unusual = "".join({one for text in order["inputs"].values() for one in _UNUSUAL.findall(text) if len(one) == 1})
+    unusual = "".join(
+        {token for text in order["inputs"].values() for token in _UNUSUAL.findall(text) if len(token) == 1}
+    )
     missing = set(_PRIVATE_USE.findall(unusual))
     try:  # this is much quicker than failing at the end of a long book
         compiler.compile(_EVERY_CHARACTER, sys_inputs={"text": unusual}, timestamp=0, pdf_standards=_STANDARD)
@@ -85,31 +92,32 @@ def _compiled(compiler: Any, order: dict[str, Any], images: dict[str, str], said
         except typst.TypstError as error:
             if "PDF/A" not in error.message:
                 raise
-            if not (more := _without_glyph(error.diagnostic) - missing):  # an office's own template or font
-                said["not_archival"] = error.message
+            if not (newly_missing := _without_glyph(error.diagnostic) - missing):  # a custom template or font
+                report["not_archival"] = error.message
                 return attempt([])
-            missing |= more  # a combination of characters that no single font has
+            missing |= newly_missing  # a combination of characters that no single font has
 
 
 def _without_glyph(diagnostic: str) -> set[str]:
-    text = re.sub(r"\\u\{(\w+)\}", lambda found: chr(int(found[1], 16)), "".join(_NO_GLYPH.findall(diagnostic)))
-    return {"\t" if one == r"\t" else one for one in _UNUSUAL.findall(text)}
+    """Return the characters that a Typst diagnostic reports as impossible to display."""
+    text = re.sub(r"\\u\{(\w+)\}", lambda match: chr(int(match[1], 16)), "".join(_NO_GLYPH.findall(diagnostic)))
+    return {"\t" if character == r"\t" else character for character in _UNUSUAL.findall(text)}
 
 
 def _with_codes(source: str, missing: set[str]) -> str:
     """Replace control characters in JSON by spaces, and missing characters by codes such as [U+4E2D]."""
 
-    def printable(found: re.Match[str]) -> str:
-        character = json.loads(f'"{found[0]}"') if len(found[0]) > 1 else found[0]
+    def printable(match: re.Match[str]) -> str:
+        character = json.loads(f'"{match[0]}"') if len(match[0]) > 1 else match[0]
         if _CONTROL.match(character) or (character in missing and character.isspace()):
             return " "
-        return f"[U+{ord(character):04X}]" if character in missing else found[0]
+        return f"[U+{ord(character):04X}]" if character in missing else match[0]
 
     return _UNUSUAL.sub(printable, source)
 
 
 def shut() -> None:
-    """Let this process open nothing any more: no file and no connection, however a template asks for one."""
+    """Prevent this process from opening any further file or connection, whatever a template requests."""
     resource.setrlimit(resource.RLIMIT_NOFILE, (0, 0))
 
 

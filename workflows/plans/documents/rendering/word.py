@@ -1,4 +1,4 @@
-"""Forms as a Word file, for reading and for the folders of committees; texts go in escaped, never as markup."""
+"""Renders forms as a Word file for reading and for committee folders. All text is escaped, never used as markup."""
 
 from __future__ import annotations
 
@@ -18,25 +18,26 @@ from workflows.plans.documents.rendering.style import BUNDLED_FONT, Digits, Styl
 from workflows.plans.documents.rendering.word_fonts import FONT_TARGETS, font_entry, font_file
 
 USUAL_FONT: Final = "TH SarabunPSK"
-"""The font of official letters, which the computers of offices have."""
+"""The font of official letters, which is installed on government computers."""
 
 _OPEN: Final = "http://schemas.openxmlformats.org"
 _RELATED: Final = f"{_OPEN}/officeDocument/2006/relationships"
 NAMESPACES: Final = (
     f'xmlns:w="{_OPEN}/wordprocessingml/2006/main" xmlns:r="{_RELATED}" xmlns:v="urn:schemas-microsoft-com:vml"'
 )
-_KINDS: Final = {"cover": "header"}  # of the parts that are not called after theirs
+_KINDS: Final = {"cover": "header"}  # the types of the parts whose name is not their type
 _SETTINGS: Final = (
     f'<w:settings {NAMESPACES}>{{}}<w:compat><w:compatSetting w:name="compatibilityMode" '
     'w:uri="http://schemas.microsoft.com/office/word" w:val="15"/></w:compat></w:settings>'
 )
 _SEPARATORS: Final = '<w:footnotePr><w:footnote w:id="-1"/><w:footnote w:id="0"/></w:footnotePr>'
 _DRAWING: Final = f"{_OPEN}/drawingml/2006"
-_DRAWING_UNITS: Final = 635  # in a twentieth of a point
+_DRAWING_UNITS: Final = 635  # drawing units (EMU) per twentieth of a point
 _NOT_XML: Final = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]")
 _SHORT, _LONG = 11906, 16838  # A4, in twentieths of a point
-LINE: Final = 426  # 21.3 points, whatever the font says
-_UNBROKEN: Final = 300  # signs of a row that is kept on one page
+LINE: Final = 426  # 21.3 points, regardless of the font
+_UNBROKEN: Final = 300  # a row stays on one page if no cell has more characters
+# The left and right margin, by whether the page is landscape.
 _MARGINS: Final = {True: 680, False: 1134}
 ALIGNED: Final = {
     "left": "",
@@ -55,7 +56,7 @@ CellWriter = Callable[[Cell, int, str, bool], str]
 
 @dataclass(frozen=True, slots=True)
 class BookParts:
-    """What a book adds to a Word file. The keys are relationship IDs."""
+    """The additional parts of a Word file that is a book. The keys are relationship IDs."""
 
     styles: str
     xml: Mapping[str, str]
@@ -64,7 +65,7 @@ class BookParts:
 
 
 def escaped(text: str) -> str:
-    """Return text for an XML element or attribute."""
+    """Escape text for use in an XML element or attribute."""
     return escape(_NOT_XML.sub(" ", text))
 
 
@@ -85,41 +86,44 @@ def room_of(*, wide: bool) -> int:
 
 def as_word(forms: Forms, style: Style) -> bytes:
     """Return both forms as one file."""
-    every = [*forms.summary, *forms.briefs]
-    return packed("".join(sheets(every, style)) + section_end(style, wide=every[-1].wide, is_last=True), forms, style)
+    all_sheets = [*forms.summary, *forms.briefs]
+    return packed(
+        "".join(sheets(all_sheets, style)) + section_end(style, wide=all_sheets[-1].wide, is_last=True), forms, style
+    )
 
 
 def packed(
     body: str, forms: Forms, style: Style, *, book: BookParts | None = None, emblem: bytes | None = None
 ) -> bytes:
-    """Return the file of a body; a `book` has more parts, a letter has an `emblem`, be it empty.
+    """Package the XML of a document body as a Word file.
 
-    The first page of either has no number.
+    For a book, pass its additional parts as `book`. For a letter, pass `emblem`, even if it is empty. Books and letters
+    have no page number on the first page.
     """
     font, size = escape(style.font), size_of(style)
-    page = f'<w:fldSimple w:instr="PAGE">{run(style.number(1), size)}</w:fldSimple>'
+    page_number = f'<w:fldSimple w:instr="PAGE">{run(style.number(1), size)}</w:fldSimple>'
     is_letter = emblem is not None
     fonts = FONT_TARGETS if style.font == BUNDLED_FONT else {}
-    own = {
+    word_parts = {
         "styles": _styles(font, size, book.styles if book else ""),
-        "header": _header(forms, font, run("- ", size) + page + run(" -\n", size) if is_letter else page),
+        "header": _header(forms, font, run("- ", size) + page_number + run(" -\n", size) if is_letter else page_number),
         "footer": _footer(forms, size),
         **({"cover": _header(forms, font, "")} if book or is_letter else {}),
         "settings": _SETTINGS.format("<w:embedTrueTypeFonts/>" * bool(fonts) + (_SEPARATORS if book else "")),
         **({"fontTable": f"<w:fonts {NAMESPACES}>{font_entry()}</w:fonts>"} if fonts else {}),
         **(book.xml if book else {}),
     }
-    targets = {name: f"{name}.xml" for name in own} | dict(book.links if book else {})
+    targets = {name: f"{name}.xml" for name in word_parts} | dict(book.links if book else {})
     pictures = {}
     for name, picture in (book.pictures if book else {"image": emblem} if emblem else {}).items():
         targets[name] = f"{f'media/{name}' if book else 'emblem'}.{'png' if picture.startswith(PNG_START) else 'jpeg'}"
         pictures[targets[name]] = picture
     parts = {
-        "[Content_Types].xml": _types(own),
+        "[Content_Types].xml": _types(word_parts),
         "_rels/.rels": _relations({"officeDocument": "word/document.xml"}),
         "word/_rels/document.xml.rels": _relations(targets),
         "word/document.xml": f"<w:document {NAMESPACES}><w:body>{body}</w:body></w:document>",
-        **{f"word/{name}.xml": xml for name, xml in own.items()},
+        **{f"word/{name}.xml": xml for name, xml in word_parts.items()},
     }
     if fonts:
         parts["word/_rels/fontTable.xml.rels"] = _relations(fonts)
@@ -138,19 +142,22 @@ def packed(
     return file.getvalue()
 
 
-def sheets(some: Sequence[Sheet], style: Style) -> Iterator[str]:
-    """Yield sheets; those that lie the same way are a section, of which the last is left open."""
-    for place, (wide, alike) in enumerate(groupby(some, lambda sheet: sheet.wide)):
-        if place:
+def sheets(form_sheets: Sequence[Sheet], style: Style) -> Iterator[str]:
+    """Yield the XML of the sheets.
+
+    Consecutive sheets with the same orientation form a section. The caller must end the last section.
+    """
+    for section_index, (wide, section_sheets) in enumerate(groupby(form_sheets, lambda sheet: sheet.wide)):
+        if section_index:
             yield section_end(style, wide=not wide)
-        for number, sheet in enumerate(alike):
+        for number, sheet in enumerate(section_sheets):
             yield from _sheet(sheet, size_of(style), breaks=number > 0)
 
 
 def section_end(
     style: Style, *, wide: bool, has_cover: bool = False, is_last: bool = False, margins: str = "", looks: str = ""
 ) -> str:
-    """Return what ends a section and describes its pages."""
+    """Return the XML that ends a section and sets up its pages."""
     margins = margins or f'w:top="1020" w:right="{_MARGINS[wide]}" w:bottom="1470" w:left="{_MARGINS[wide]}"'
     digits = "thaiNumbers" if style.digits is Digits.THAI else "decimal"
     page = f'w:w="{_LONG}" w:h="{_SHORT}" w:orient="landscape"' if wide else f'w:w="{_SHORT}" w:h="{_LONG}"'
@@ -170,54 +177,61 @@ def _sheet(sheet: Sheet, size: int, *, breaks: bool) -> Iterator[str]:
     yield paragraph(run(sheet.form, size, bold=True), ("<w:pageBreakBefore/>" if breaks else "") + ALIGNED["right"])
     for title in sheet.title:
         yield paragraph(run(title, round(size * 1.125), bold=True), ALIGNED["center"])
-    for label, said in sheet.lines:
-        yield paragraph(run(f"{label}: ", size, bold=True) + run(said, size), '<w:ind w:left="400" w:hanging="400"/>')
-    for one in sheet.tables:
+    for label, text in sheet.lines:
+        yield paragraph(run(f"{label}: ", size, bold=True) + run(text, size), '<w:ind w:left="400" w:hanging="400"/>')
+    for table in sheet.tables:
         yield paragraph("", spacing(0.4))
-        yield from tabled(one, room_of(wide=sheet.wide), int(size * one.scale))
+        yield from tabled(table, room_of(wide=sheet.wide), int(size * table.scale))
     for note in sheet.notes:
         yield paragraph(run(note, size), '<w:spacing w:before="160"/>')
 
 
-def tabled(table: Table, room: int, size: int, write: CellWriter | None = None) -> Iterator[str]:
-    """Yield a table of this width."""
-    widths = [room * share // sum(table.widths) for share in table.widths]
+def tabled(table: Table, table_width: int, size: int, write: CellWriter | None = None) -> Iterator[str]:
+    """Yield the XML of a table that is `table_width` wide."""
+    widths = [table_width * share // sum(table.widths) for share in table.widths]
     yield (
-        f'<w:tbl><w:tblPr><w:tblW w:w="{room}" w:type="dxa"/><w:tblBorders>{_BORDERS}</w:tblBorders>'
+        f'<w:tbl><w:tblPr><w:tblW w:w="{table_width}" w:type="dxa"/><w:tblBorders>{_BORDERS}</w:tblBorders>'
         '<w:tblLayout w:type="fixed"/><w:tblCellMar><w:left w:w="60" w:type="dxa"/><w:right w:w="60" w:type="dxa"/>'
         "</w:tblCellMar></w:tblPr><w:tblGrid>"
     )
     yield from (f'<w:gridCol w:w="{width}"/>' for width in widths)
     yield "</w:tblGrid>"
     rows: list[dict[int, str]] = [{} for _row in (*table.head, *table.rows)]
-    said = (*table.head, *table.rows)
-    lines = spacing(table.scale * 0.9)
+    source_rows = (*table.head, *table.rows)
+    line_spacing = spacing(table.scale * 0.9)
     for row, column, cell in table.placed():
-        stays = "<w:keepNext/>" if row < len(table.head) or said[row][0].leads else ""
+        keep_with_next = "<w:keepNext/>" if row < len(table.head) or source_rows[row][0].leads else ""
         width = sum(widths[column : column + cell.across])
         span = f'<w:tcW w:w="{width}" w:type="dxa"/><w:gridSpan w:val="{cell.across}"/>'
-        head = row < len(table.head)
+        is_header = row < len(table.head)
         content = (
-            write(cell, size, lines, head) if write and cell.parts else _lines(cell, size, stays + lines, head=head)
+            write(cell, size, line_spacing, is_header)
+            if write and cell.parts
+            else _lines(cell, size, keep_with_next + line_spacing, head=is_header)
         )
         merged = '<w:vMerge w:val="restart"/>' if cell.down > 1 else ""
-        shaded = '<w:shd w:val="clear" w:fill="EBEBEB"/><w:vAlign w:val="center"/>' if head else ""
+        shaded = '<w:shd w:val="clear" w:fill="EBEBEB"/><w:vAlign w:val="center"/>' if is_header else ""
         rows[row][column] = f"<w:tc><w:tcPr>{span}{merged}{shaded}</w:tcPr>{content}</w:tc>"
         for below in range(1, cell.down):
-            rows[row + below][column] = f"<w:tc><w:tcPr>{span}<w:vMerge/></w:tcPr>{paragraph('', lines)}</w:tc>"
+            rows[row + below][column] = f"<w:tc><w:tcPr>{span}<w:vMerge/></w:tcPr>{paragraph('', line_spacing)}</w:tc>"
     for number, cells in enumerate(rows):
-        whole = "<w:cantSplit/>" if all(len(one.text) <= _UNBROKEN and not one.long for one in said[number]) else ""
+        keep_on_one_page = (
+            "<w:cantSplit/>"
+            if all(len(cell.text) <= _UNBROKEN and not cell.long for cell in source_rows[number])
+            else ""
+        )
         repeats = "<w:tblHeader/>" if number < len(table.head) else ""
-        yield f"<w:tr><w:trPr>{whole}{repeats}</w:trPr>{''.join(cells[column] for column in sorted(cells))}</w:tr>"
+        yield f"<w:tr><w:trPr>{keep_on_one_page}{repeats}</w:trPr>{''.join(cells[column] for column in sorted(cells))}</w:tr>"
     yield "</w:tbl>"
 
 
-def _lines(cell: Cell, size: int, looks: str, *, head: bool) -> str:
+def _lines(cell: Cell, size: int, properties: str, *, head: bool) -> str:
+    """Return one paragraph for each line of a cell's text. Lines that begin with a tab are indented."""
     indent = 200 * max(cell.leads - 1, 0)
     return "".join(
         paragraph(
             run(line.lstrip("\t"), size, bold=head or cell.bold or (cell.outlined and not line.startswith("\t"))),
-            looks + _indent(400 if line.startswith("\t") else indent) + ALIGNED["center" if head else cell.align],
+            properties + _indent(400 if line.startswith("\t") else indent) + ALIGNED["center" if head else cell.align],
         )
         for line in cell.text.split("\n")
     )
@@ -228,28 +242,31 @@ def _indent(width: int) -> str:
 
 
 def spacing(share: float) -> str:
-    """Return the height of lines, as a share of the usual one."""
+    """Return the XML that sets the line height to a share of the usual height."""
     return f'<w:spacing w:line="{round(LINE * share)}" w:lineRule="exact"/>'
 
 
 def paragraph(runs: str, looks: str = "") -> str:
-    """Return a paragraph; both parts are XML."""
+    """Return the XML of a paragraph. Both arguments are XML."""
     return f"<w:p><w:pPr>{looks}</w:pPr>{runs}</w:p>"
 
 
 def letters(size: int, *, bold: bool = False, italic: bool = False) -> str:
-    """Return how letters look; without a size they have that of their paragraph's style."""
+    """Return the XML for character formatting. With size 0, the paragraph's style sets the size."""
     sized = f'<w:sz w:val="{size}"/><w:szCs w:val="{size}"/>' if size else ""
     return "<w:b/><w:bCs/>" * bold + "<w:i/><w:iCs/>" * italic + sized
 
 
 def run(text: str, size: int, *, bold: bool = False, italic: bool = False) -> str:
-    """Return a text in one size and weight."""
+    """Return the XML of a run, which is Word's term for text in one size and weight."""
     return formatted_run(text, letters(size, bold=bold, italic=italic))
 
 
 def formatted_run(text: str, properties: str) -> str:
-    """Return a text; Word takes Thai for a complex script, and breaks it into words only where it is marked as one."""
+    """Return the XML of a run with the given properties.
+
+    The run is marked as complex script, because Word otherwise does not break Thai text into words.
+    """
     lines = "<w:br/>".join(f'<w:t xml:space="preserve">{escaped(line)}</w:t>' for line in text.split("\n"))
     return f"<w:r><w:rPr>{properties}<w:cs/></w:rPr>{lines}</w:r>"
 
@@ -269,7 +286,7 @@ def drawing(relation: str, number: int, width: float, height: float, alt: str) -
 
 
 def _header(forms: Forms, font: str, page: str) -> str:
-    mark = (
+    watermark = (
         '<w:r><w:pict><v:shapetype id="_x0000_t136" coordsize="21600,21600" path="m0,0l21600,0m0,21600l21600,21600e" '
         'xmlns:o="urn:schemas-microsoft-com:office:office" o:spt="136"><v:path textpathok="t"/>'
         '<v:textpath on="t" fitshape="t"/></v:shapetype>'
@@ -279,49 +296,50 @@ def _header(forms: Forms, font: str, page: str) -> str:
         f'mso-position-vertical-relative:margin"><v:fill opacity=".5"/><v:textpath style="font-family:&quot;{font}'
         f'&quot;;font-size:1pt" string="{DRAFT}"/></v:shape></w:pict></w:r>'
     )
-    return f"<w:hdr {NAMESPACES}>{paragraph(page + (mark if forms.is_draft else ''), ALIGNED['center'])}</w:hdr>"
+    return f"<w:hdr {NAMESPACES}>{paragraph(page + (watermark if forms.is_draft else ''), ALIGNED['center'])}</w:hdr>"
 
 
 def _footer(forms: Forms, size: int) -> str:
-    code = (
+    qr_picture = (
         '<w:r><w:pict><v:rect stroked="f" alt="QR" style="position:absolute;margin-top:-14pt;width:48pt;height:48pt;'
         'mso-position-horizontal:right;mso-position-horizontal-relative:margin"><v:imagedata r:id="image"/>'
         "</v:rect></w:pict></w:r>"
     )
     said = run("\n".join(forms.foot), round(size * 0.75))
     beside_code = '<w:ind w:right="1100"/>' * forms.has_qr
-    return f"<w:ftr {NAMESPACES}>{paragraph(code * forms.has_qr + said, spacing(0.7) + beside_code)}</w:ftr>"
+    return f"<w:ftr {NAMESPACES}>{paragraph(qr_picture * forms.has_qr + said, spacing(0.7) + beside_code)}</w:ftr>"
 
 
-def _styles(font: str, size: int, more: str) -> str:
+def _styles(font: str, size: int, extra_styles: str) -> str:
     return (
         f'<w:styles {NAMESPACES}><w:docDefaults><w:rPrDefault><w:rPr><w:rFonts w:ascii="{font}" w:hAnsi="{font}" '
         f'w:cs="{font}"/><w:sz w:val="{size}"/><w:szCs w:val="{size}"/><w:lang w:val="en-US" w:bidi="th-TH"/>'
         f"</w:rPr></w:rPrDefault><w:pPrDefault><w:pPr>{spacing(1)}</w:pPr></w:pPrDefault></w:docDefaults>"
-        f"{more}</w:styles>"
+        f"{extra_styles}</w:styles>"
     )
 
 
 def _relations(targets: dict[str, str]) -> str:
-    each = (
+    """Return a relationships part. Each relationship's type is derived from its ID."""
+    relationships = (
         f'<Relationship Id="{name}" Type="{_RELATED}/{_KINDS.get(name, name.rstrip("0123456789"))}" '
-        f'Target="{escaped(to)}"' + (' TargetMode="External"/>' if name.startswith("hyperlink") else "/>")
-        for name, to in targets.items()
+        f'Target="{escaped(target)}"' + (' TargetMode="External"/>' if name.startswith("hyperlink") else "/>")
+        for name, target in targets.items()
     )
-    return f'<Relationships xmlns="{_OPEN}/package/2006/relationships">{"".join(each)}</Relationships>'
+    return f'<Relationships xmlns="{_OPEN}/package/2006/relationships">{"".join(relationships)}</Relationships>'
 
 
 def _types(parts: Iterable[str]) -> str:
-    start = "application/vnd.openxmlformats-"
+    prefix = "application/vnd.openxmlformats-"
     kinds = {"document": "document.main", **{name: _KINDS.get(name, name) for name in parts}}
-    each = (
-        f'<Override PartName="/word/{name}.xml" ContentType="{start}officedocument.wordprocessingml.{kind}+xml"/>'
+    overrides = (
+        f'<Override PartName="/word/{name}.xml" ContentType="{prefix}officedocument.wordprocessingml.{kind}+xml"/>'
         for name, kind in kinds.items()
     )
     return (
         f'<Types xmlns="{_OPEN}/package/2006/content-types"><Default Extension="png" ContentType="image/png"/>'
         '<Default Extension="jpeg" ContentType="image/jpeg"/>'
-        f'<Default Extension="odttf" ContentType="{start}officedocument.obfuscatedFont"/>'
-        f'<Default Extension="rels" ContentType="{start}package.relationships+xml"/>'
-        f'<Default Extension="xml" ContentType="application/xml"/>{"".join(each)}</Types>'
+        f'<Default Extension="odttf" ContentType="{prefix}officedocument.obfuscatedFont"/>'
+        f'<Default Extension="rels" ContentType="{prefix}package.relationships+xml"/>'
+        f'<Default Extension="xml" ContentType="application/xml"/>{"".join(overrides)}</Types>'
     )

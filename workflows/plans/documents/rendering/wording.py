@@ -1,4 +1,4 @@
-"""What both forms say of the objects of a plan, in words; where there is nothing to say, the text is empty."""
+"""Describes a plan's objects as text for the summary form and the project briefs. Missing data gives empty text."""
 
 from __future__ import annotations
 
@@ -27,20 +27,20 @@ from workflows.plans.states import Level
 _SPELT_OUT: Final = {"ต": "ตำบล", "อ": "อำเภอ", "จ": "จังหวัด"}
 _TREES: Final = ("nesd", "region")
 _CALLED: Final = {"strategy": "ยุทธศาสตร์ชาติ", "master": "แผนแม่บทฯ"}
-"""The trees that share a column; their ประเด็นที่ 3 is not that of the plan."""
+"""Labels of the reference trees that share a column, so that their "issue 3" is not mistaken for the plan's."""
 _COUNTED: Final = re.compile(r"[ก-๎]+ที่ \d+")
 _THIRTEENTH_BEGINS: Final = 2023
-"""The fiscal year; each national plan lasts five."""
+"""The first fiscal year of the 13th national plan. Each national plan lasts five years."""
 
 
-def joined(texts: Iterable[str], between: str = "\n") -> str:
-    """Return each text once."""
-    return between.join(dict.fromkeys(filter(None, map(str.strip, texts))))
+def joined(texts: Iterable[str], separator: str = "\n") -> str:
+    """Join the texts, skipping blanks and duplicates."""
+    return separator.join(dict.fromkeys(filter(None, map(str.strip, texts))))
 
 
 @dataclass(frozen=True)
 class Wording:
-    """The content of a plan as a version of the forms words it."""
+    """Formats the content of a plan as text, in the style of one version of the forms."""
 
     content: Content
     style: Style
@@ -51,12 +51,12 @@ class Wording:
 
     @property
     def area(self) -> str:
-        """What the plan is of."""
+        """The Thai word for the plan's kind of area: cluster or province."""
         return "กลุ่มจังหวัด" if self.content.frame.level == Level.CLUSTER else "จังหวัด"
 
     @property
     def letter(self) -> str:
-        """What the names of its forms begin with."""
+        """The abbreviation with which the names of the plan's forms begin."""
         return "กจ" if self.content.frame.level == Level.CLUSTER else "จ"
 
     @property
@@ -66,82 +66,97 @@ class Wording:
 
     @property
     def national_plan(self) -> str:
-        """The number of the national economic and social development plan of its years."""
+        """The number of the national economic and social development plan that covers the plan's first year."""
         return self.style.number(13 + (self.content.frame.first_year - _THIRTEENTH_BEGINS) // 5)
 
     @cached_property
     def targets(self) -> list[Item[Target]]:
-        """Those for its five years, else all."""
-        every = self.content.every(Target)
-        return [one for one in every if one.body.horizon is Horizon.FIVE_YEARS] or every
+        """The plan's five-year targets, or all its targets if none is for five years."""
+        all_targets = self.content.every(Target)
+        return [target for target in all_targets if target.body.horizon is Horizon.FIVE_YEARS] or all_targets
 
     @cached_property
     def has_money_outside(self) -> bool:
-        """Whether money is asked for a year that is none of the plan."""
+        """Whether money is requested for a year outside the plan's period."""
         return any(year not in self.content.frame.years for year in self.content.money())
 
     def asked(self, uid: str) -> Mapping[int, int]:
-        """Return the satang that an object asks for, by year."""
+        """Return the amount that an object requests, in satang by year."""
         if uid not in self._asked:
             self._asked[uid] = self.content.money(uid)
         return self._asked[uid]
 
     def served(self, project: Item[Project], kind: Kind) -> list[Item[Body] | str]:
-        """Return the objects of a kind that a project's links lead to or into; as typed where they are not matched."""
+        """Return the objects of one kind that a project links to, directly or through one of their descendants.
+
+        A link that matches no object is returned as the text that was typed.
+        """
         if kind is Kind.ISSUE:
             return issues_of(self.content, project)
         if (project.uid, kind) not in self._served:
-            found = self._served[project.uid, kind] = []
-            for link in (link for item in self.content.around(project) for link in item.body.links):
-                item = self.content.linked(link)
-                if item is None and link.kind is kind:
-                    found.append(link.typed)
-                while item is not None and item.body.kind is not kind:
-                    item = self.content.above(item)
-                found += [item] if item is not None else []
+            served_objects = self._served[project.uid, kind] = []
+            for link in (link for source in self.content.around(project) for link in source.body.links):
+                linked_object = self.content.linked(link)
+                if linked_object is None and link.kind is kind:
+                    served_objects.append(link.typed)
+                while linked_object is not None and linked_object.body.kind is not kind:
+                    linked_object = self.content.above(linked_object)
+                served_objects += [linked_object] if linked_object is not None else []
         return self._served[project.uid, kind]
 
     def programmes(self, project: Item[Project]) -> Iterator[tuple[str, str]]:
-        """Yield the main programmes that it serves, each with the one below it, if any."""
+        """Yield the name of each main programme that a project serves, with that of the subprogramme, if any."""
         for one in self.served(project, Kind.PROGRAMME):
             above = None if isinstance(one, str) else self.content.above(one)
             yield (above.body.name, name_of(one)) if above and isinstance(above.body, Programme) else (name_of(one), "")
 
     def long_targets(self, project: Item[Project]) -> Iterator[str]:
-        """Yield the targets for twenty years below which its programmes stand."""
-        for one in self.served(project, Kind.PROGRAMME):
-            above = None if isinstance(one, str) else one
-            while above is not None and not isinstance(above.body, Target):
-                above = self.content.above(above)
-            if above is not None and isinstance(above.body, Target) and above.body.horizon is Horizon.TWENTY_YEARS:
-                yield above.body.name
+        """Yield the names of the twenty-year targets to which a project's programmes belong."""
+        for programme in self.served(project, Kind.PROGRAMME):
+            ancestor = None if isinstance(programme, str) else programme
+            while ancestor is not None and not isinstance(ancestor.body, Target):
+                ancestor = self.content.above(ancestor)
+            if (
+                ancestor is not None
+                and isinstance(ancestor.body, Target)
+                and ancestor.body.horizon is Horizon.TWENTY_YEARS
+            ):
+                yield ancestor.body.name
 
-    def aligned(self, project: Item[Project], word: str) -> str:
-        """Return what it serves above its plan, in the trees with this word in their code; without one, in the rest."""
+    def aligned(self, project: Item[Project], tree_keyword: str) -> str:
+        """Return the nodes of higher-level plans with which a project is aligned.
+
+        Only reference trees whose code contains `tree_keyword` count. An empty keyword selects the trees that match
+        none of `_TREES`.
+        """
         nodes = (
             one for item in (*self.content.around(project), *self._issues(project)) for one in item.body.alignments
         )
-        return joined(self._node(one) for one in nodes if next((it for it in _TREES if it in one.tree), "") == word)
+        return joined(
+            self._node(one) for one in nodes if next((it for it in _TREES if it in one.tree), "") == tree_keyword
+        )
 
     def offices(self, item: Item[Body], part: Part) -> Iterator[str]:
-        """Yield who leads, or takes part in, a project with its activities, or one activity."""
-        for one in self.content.within(item.uid):
-            if isinstance(one.body, Project | Activity):
-                yield from (party.name or party.unit or "" for party in one.body.parties if party.part is part)
+        """Yield the offices that lead or take part in an activity, or in a project and its activities."""
+        for content_object in self.content.within(item.uid):
+            if isinstance(content_object.body, Project | Activity):
+                yield from (
+                    party.name or party.unit or "" for party in content_object.body.parties if party.part is part
+                )
 
     def places(self, project: Item[Project]) -> Iterator[str]:
-        """Yield where a project and its activities are."""
-        for one in self.content.within(project.uid):
-            if isinstance(one.body, Project | Activity):
-                yield from map(place_of, one.body.places)
+        """Yield the locations of a project and its activities."""
+        for content_object in self.content.within(project.uid):
+            if isinstance(content_object.body, Project | Activity):
+                yield from map(place_of, content_object.body.places)
 
     def sources(self, project: Item[Project]) -> Iterator[str]:
-        """Yield whom its money is asked of."""
-        for one in self.content.parts(project.uid, Activity):
-            yield from (amount.source for amount in one.body.money if amount.stage is Stage.ASKED)
+        """Yield the funding sources from which a project requests money."""
+        for activity in self.content.parts(project.uid, Activity):
+            yield from (amount.source for amount in activity.body.money if amount.stage is Stage.ASKED)
 
     def budgets(self, project: Item[Project]) -> str:
-        """Return under whose budgets it stands; that of the plan's unit where it names none."""
+        """Return the budgets that fund a project. The default is the budget of the plan's unit."""
         own = f"งบประมาณของ{self.area}"
         its = {f"{word}{self.area}" for word in ("", "งบ", "งบประมาณ")}
         sources = filter(None, map(str.strip, self.sources(project)))
@@ -149,96 +164,107 @@ class Wording:
         return joined(named, " และ") or own
 
     def activities(self, project: Item[Project]) -> Iterator[str]:
-        """Yield the lines of its activities; one that names no office has those of its project."""
-        whose = offered_by(self.content, project.uid)
-        for place, one in enumerate(self.content.parts(project.uid, Activity), 1):
-            years = self.asked(one.uid)
-            yield f"{self.style.number(f'กิจกรรมที่ {place}')}: {without_number(one.body.name).strip() or NOTHING}"
-            if one.uid in whose:
-                yield f"\tเสนอโดย: {full_name(whose[one.uid])}"
-            yield f"\tงบประมาณ: {self._amount(sum(years.values())) if years else NOTHING}"
+        """Yield the lines that describe a project's activities. An activity without offices shows the project's."""
+        offering_provinces = offered_by(self.content, project.uid)
+        for number, activity in enumerate(self.content.parts(project.uid, Activity), 1):
+            amounts = self.asked(activity.uid)
+            yield f"{self.style.number(f'กิจกรรมที่ {number}')}: {without_number(activity.body.name).strip() or NOTHING}"
+            if activity.uid in offering_provinces:
+                yield f"\tเสนอโดย: {full_name(offering_provinces[activity.uid])}"
+            yield f"\tงบประมาณ: {self._amount(sum(amounts.values())) if amounts else NOTHING}"
             for title, part in (("หน่วยงานผู้รับผิดชอบ", Part.LEADS), ("หน่วยงานที่เกี่ยวข้อง", Part.TAKES_PART)):
-                offices = [*self.offices(one, part)] or [it.name for it in project.body.parties if it.part is part]
+                offices = [*self.offices(activity, part)] or [
+                    party.name for party in project.body.parties if party.part is part
+                ]
                 yield f"\t{title}: {joined(offices, ', ') or NOTHING}"
 
     def period(self, project: Item[Project]) -> str:
-        """Return its years, else those of its money."""
+        """Return a project's period. If a year is missing, it is taken from the years of the requested money."""
         body, paid, style = project.body, self.asked(project.uid), self.style
         years = [*filter(None, (body.first_year or min(paid, default=0), body.last_year or max(paid, default=0)))]
         if not years:
             return ""
-        count = f" (รวม {style.number(years[-1] - years[0] + 1)} ปี)" if years[-1] > years[0] else ""
-        return f"ปีงบประมาณ พ.ศ. {joined(map(style.year, years), '–')}{count}"
+        duration = f" (รวม {style.number(years[-1] - years[0] + 1)} ปี)" if years[-1] > years[0] else ""
+        return f"ปีงบประมาณ พ.ศ. {joined(map(style.year, years), '–')}{duration}"
 
     def by_year(self, uid: str) -> str:
-        """Return what an object asks for, year by year."""
-        return "\n".join(f"พ.ศ. {self.style.year(year)}: {self._amount(it)}" for year, it in self.asked(uid).items())
+        """Return the amounts that an object requests, one line for each year."""
+        return "\n".join(
+            f"พ.ศ. {self.style.year(year)}: {self._amount(satang)}" for year, satang in self.asked(uid).items()
+        )
 
     def measures(self, project: Item[Project]) -> str:
-        """Return its own indicators and those that it serves, with their targets."""
-        own = (one for one in self.content.within(project.uid) if isinstance(one.body, Indicator))
-        return joined(map(self._measure, (*own, *self.served(project, Kind.INDICATOR))))
+        """Return a project's own indicators and the indicators that it serves, with their targets."""
+        project_indicators = (part for part in self.content.within(project.uid) if isinstance(part.body, Indicator))
+        return joined(map(self._measure, (*project_indicators, *self.served(project, Kind.INDICATOR))))
 
     def measures_of_issues(self, project: Item[Project]) -> str:
-        """Return those of the issues that it serves."""
-        found = (one for issue in self._issues(project) for one in self.content.parts(issue.uid, Indicator))
-        return joined(map(self._measure, found))
+        """Return the indicators of the development issues that a project serves, with their targets."""
+        indicators = (
+            indicator for issue in self._issues(project) for indicator in self.content.parts(issue.uid, Indicator)
+        )
+        return joined(map(self._measure, indicators))
 
     def baseline(self, indicator: Indicator) -> str | Decimal | None:
-        """Return its baseline: a number, or a text where it has a year or is provisional."""
+        """Return an indicator's baseline as a number, or as text if it has a year or is provisional."""
         if (base := indicator.baseline) is None:
             return _unread(indicator, "baseline")
         note = joined((self.baseline_period(base), "เบื้องต้น" * base.provisional), " ")
         return f"{self.style.number(base.value)}\n({note})" if note else base.value
 
     def baseline_period(self, base: Baseline) -> str:
-        """Return the year of a baseline, or the exact period of one from the data catalogue."""
+        """Return the year of a baseline, or its exact period if it comes from the data catalogue."""
         if base.year is None:
             return ""
-        cited, year = base.citation, self.style.year(base.year)
-        part, day = (cited.period[5:7], cited.period[8:].lstrip("0")) if cited else ("", "")
-        if part.isdecimal():
-            return joined((self.style.number(day), MONTHS[int(part) - 1], year), " ")
-        quarter = f"ไตรมาส {self.style.number(part[1])} " if part else ""
-        return f"{quarter}{'ปีงบประมาณ' if cited and is_fiscal(cited.period_kind) else 'ปี'} {year}"
+        citation, year = base.citation, self.style.year(base.year)
+        month_or_quarter, day = (citation.period[5:7], citation.period[8:].lstrip("0")) if citation else ("", "")
+        if month_or_quarter.isdecimal():
+            return joined((self.style.number(day), MONTHS[int(month_or_quarter) - 1], year), " ")
+        quarter = f"ไตรมาส {self.style.number(month_or_quarter[1])} " if month_or_quarter else ""
+        return f"{quarter}{'ปีงบประมาณ' if citation and is_fiscal(citation.period_kind) else 'ปี'} {year}"
 
-    def _node(self, one: Alignment) -> str:
-        """Return a node with its tree; one that is counted gets the digits of the form, a code stays."""
-        node = self.style.number(one.node).replace(" ", "\u00a0") if _COUNTED.fullmatch(one.node) else one.node
-        return f"{_CALLED.get(one.tree, '')} {node}"
+    def _node(self, alignment: Alignment) -> str:
+        """Return a node with its tree's label. A numbered node gets the style's digits, but a code is unchanged."""
+        node = (
+            self.style.number(alignment.node).replace(" ", "\u00a0")
+            if _COUNTED.fullmatch(alignment.node)
+            else alignment.node
+        )
+        return f"{_CALLED.get(alignment.tree, '')} {node}"
 
     def _issues(self, project: Item[Project]) -> list[Item[Body]]:
-        return [one for one in self.served(project, Kind.ISSUE) if not isinstance(one, str)]
+        return [issue for issue in self.served(project, Kind.ISSUE) if not isinstance(issue, str)]
 
-    def _measure(self, one: Item[Body] | str) -> str:
-        if isinstance(one, str) or not isinstance(body := one.body, Indicator):
-            return name_of(one)
+    def _measure(self, indicator: Item[Body] | str) -> str:
+        if isinstance(indicator, str) or not isinstance(body := indicator.body, Indicator):
+            return name_of(indicator)
         style = self.style
-        years = sorted({*self.content.frame.years, *(aim.year for aim in body.values)})
-        aims = ((year, aim) for year in years if (aim := target_of(body, year)) is not None)
-        said = ", ".join(
-            f"ปี\u00a0{style.year(year)}:\u00a0{aim if isinstance(aim, str) else style.number(aim)}"
-            for year, aim in aims
+        years = sorted({*self.content.frame.years, *(yearly_value.year for yearly_value in body.values)})
+        targets = ((year, target) for year in years if (target := target_of(body, year)) is not None)
+        targets_text = ", ".join(
+            f"ปี\u00a0{style.year(year)}:\u00a0{target if isinstance(target, str) else style.number(target)}"
+            for year, target in targets
         )
-        return " ".join(filter(None, (body.called, body.unit and f"({body.unit})", said)))
+        return " ".join(filter(None, (body.called, body.unit and f"({body.unit})", targets_text)))
 
     def _amount(self, satang: int) -> str:
         return f"{self.style.number(self.style.amount(satang))} {self.style.money_word}"
 
 
-def name_of(one: Item[Body] | str) -> str:
-    """Return what an object is called, or what was typed instead of choosing one."""
-    return one if isinstance(one, str) else one.body.called
+def name_of(content_object: Item[Body] | str) -> str:
+    """Return an object's name, or the text that was typed instead of choosing an object."""
+    return content_object if isinstance(content_object, str) else content_object.body.called
 
 
 def target_of(indicator: Indicator, year: int) -> Decimal | str | None:
-    """Return the target of a year; one that could not be read as it was typed, and marked."""
-    target = next((one.target for one in indicator.values if one.year == year), None)
+    """Return an indicator's target for a year. An unparsed target is returned as typed, with a note."""
+    target = next((yearly_value.target for yearly_value in indicator.values if yearly_value.year == year), None)
     return _unread(indicator, f"targets.{year}") if target is None else target
 
 
 def _unread(body: Body, name: str) -> str | None:
-    return next((f"“{one.text}” ({_why_unread(one)})" for one in body.typed if one.field == name), None)
+    """Return the typed text of a field that could not be parsed, with the reason, or None."""
+    return next((f"“{typed.text}” ({_why_unread(typed)})" for typed in body.typed if typed.field == name), None)
 
 
 def _why_unread(typed: Typed) -> str:
@@ -246,12 +272,12 @@ def _why_unread(typed: Typed) -> str:
 
 
 def place_of(place: Place) -> str:
-    """Return a place as it was typed, with what of its tambon, district and province the text leaves out."""
+    """Return a place as it was typed, adding the subdistrict, district and province if the text omits them."""
     code = (place.area or "").removeprefix("TH-")
     parts = dict.fromkeys(f"{full_name(code)} {full_name(code[:PROVINCE])}".split())
-    more = (
-        _SPELT_OUT.get(short, "") + name
-        for short, _dot, name in (part.rpartition(".") for part in parts)
+    omitted_names = (
+        _SPELT_OUT.get(abbreviation, "") + name
+        for abbreviation, _dot, name in (part.rpartition(".") for part in parts)
         if name not in place.text.replace(f"เมือง{name}", "")  # the capital district does not name its province
     )
-    return " ".join([place.text, *more]).strip()
+    return " ".join([place.text, *omitted_names]).strip()

@@ -1,4 +1,4 @@
-"""Gives the texts of a report the digits of a style. Addresses, hashes and codes keep theirs."""
+"""Converts the texts of a report to a style's digits. URLs, hashes and codes are left unchanged."""
 
 from __future__ import annotations
 

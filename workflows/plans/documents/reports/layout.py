@@ -58,6 +58,7 @@ def worksheets_of(report: Report, style: Style) -> list[Sheet]:
 
 
 def _tab(name: str) -> str:
+    """Return a name that Excel accepts for a worksheet."""
     return _NOT_IN_TAB.sub(" ", name).strip()[:_LONGEST_TAB] or NOTHING
 
 

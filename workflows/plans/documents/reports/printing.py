@@ -21,7 +21,7 @@ from workflows.plans.documents.reports.layout import PROVISIONAL, passages_of, w
 from workflows.plans.documents.reports.model import Report
 
 SUFFIXES: Final = ("pdf", "docx", "xlsx")
-_SLACKS: Final = (1.55, 1.4, 1.25, 1.1)  # Other fonts are about half as wide again as TH Sarabun of the same size.
+_SLACKS: Final = (1.55, 1.4, 1.25, 1.1)  # Other fonts are about 1.5 times as wide as TH Sarabun.
 
 
 def print_report(report: Report, suffix: str, style: Style | None = None, forms: Forms | None = None) -> bytes:
@@ -50,27 +50,31 @@ def print_report(report: Report, suffix: str, style: Style | None = None, forms:
 
 def _widened(table: Table, *, wide: bool) -> Table:
     """Leave space for numbers in a substituted font, as far as the page allows without smaller text."""
-    tried = (table.fitted(wide=wide, slack=slack) for slack in _SLACKS)
-    return next((replace(table, widths=one.widths) for one in tried if one.scale >= table.scale), table)
+    candidates = (table.fitted(wide=wide, slack=slack) for slack in _SLACKS)
+    return next(
+        (replace(table, widths=candidate.widths) for candidate in candidates if candidate.scale >= table.scale), table
+    )
 
 
 def _as_word(report: Report, passages: Sequence[Passage], forms: Forms, style: Style) -> bytes:
-    charts = [one.picture.svg for one in passages if isinstance(one, Paragraph) and one.picture]
+    charts = [passage.picture.svg for passage in passages if isinstance(passage, Paragraph) and passage.picture]
     text = WordText(style, dict(zip(charts, as_pngs(charts), strict=True)))
     size, scale = word.size_of(style), SMALL if report.compact else 1
     body = [
         word.paragraph(word.run(line, round(size * (1 if index else 1.25)), bold=not index), word.ALIGNED["center"])
         for index, line in enumerate(chain([report.title], report.subtitle.splitlines()))
     ]
-    for one in passages:
-        if isinstance(one, Table):
+    for passage in passages:
+        if isinstance(passage, Table):
             body.append(word.paragraph("", "<w:keepNext/>" + word.spacing(0.2)))
-            body += word.tabled(_widened(one, wide=report.wide), word.room_of(wide=report.wide), int(size * one.scale))
+            body += word.tabled(
+                _widened(passage, wide=report.wide), word.room_of(wide=report.wide), int(size * passage.scale)
+            )
             body.append(word.paragraph("", word.spacing(0.2)))
-        elif one.level or one.picture:
-            shown = replace(one, level=3) if one.level and report.compact else one
-            body.append(word.paragraph(text.runs(shown), text.properties(shown)))
+        elif passage.level or passage.picture:
+            paragraph = replace(passage, level=3) if passage.level and report.compact else passage
+            body.append(word.paragraph(text.runs(paragraph), text.properties(paragraph)))
         else:
-            body.append(word.paragraph(text.runs(one, int(size * scale)), word.spacing(scale * 0.9)))
+            body.append(word.paragraph(text.runs(passage, int(size * scale)), word.spacing(scale * 0.9)))
     body.append(word.section_end(style, wide=report.wide, is_last=True))
     return word.packed("".join(body), forms, style, book=text.parts(book_styles(size)))

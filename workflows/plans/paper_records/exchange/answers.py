@@ -1,4 +1,4 @@
-"""Turns a cluster's answers into the entries of a file, and records those entries at the province's offers."""
+"""Turns a cluster's answers into the entries of a file, and applies those entries to the province's offers."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 
 def answer_entries(session: Session, cluster: Document, province: str) -> tuple[AnswerEntry, ...]:
-    """Return what has become of each offer of one province."""
+    """Return the current outcome of each offer from one province."""
     entries = {}
     for offered in offers_to(session, cluster, Offer.province == province):
         if offered.state in VOID:
@@ -80,7 +80,7 @@ def _copied_from(session: Session, province: Document, answer: AnswerEntry) -> C
 
 
 def _record(uow: UnitOfWork, province: Document, offer: Offer, answer: AnswerEntry) -> None:
-    """Record an answer. It also holds for an offer whose withdrawal reached the cluster too late."""
+    """Record an answer, even for an offer whose withdrawal reached the cluster too late."""
     state = State(answer.outcome)
     if (offer.state, offer.reason, offer.into) == (state, answer.reason, answer.into_uid):
         return

@@ -1,4 +1,4 @@
-"""Why a file is not issued or not imported."""
+"""The errors that prevent an exchange file from being issued or imported."""
 
 from __future__ import annotations
 

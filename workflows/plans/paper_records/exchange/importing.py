@@ -55,7 +55,7 @@ class VerifiedFile:
 
 
 def verify_file(read: UnitOfWork, plan_key: str, pdf: bytes, *, limit: int) -> VerifiedFile:
-    """Check a file's seal and data for a plan. It stores nothing, and raises a `DomainError` that names the cause."""
+    """Check a file's seal and data for a plan, without storing anything. A `DomainError` names any problem."""
     sealed = verify_for_import(read.session, pdf, read.now, limit=limit)
     if sealed.data is None:
         raise errors.NoEmbeddedData
@@ -84,7 +84,7 @@ class ImportSealedFile(Command):
 
     @property
     def package(self) -> Package:
-        """What the file says."""
+        """The parsed data that is embedded in the file."""
         return read_package(self.data.encode())
 
     @override
@@ -203,6 +203,7 @@ def subject_of(document: Document, kind: PackageKind, sender: str) -> str:
 
 
 def _ensure_importable(read: UnitOfWork, document: Document, data: bytes) -> None:
+    """Check that a package is meant for this plan, comes from a partner, and is newer than earlier imports."""
     package = read_package(data)
     if package.recipient != document.unit:
         raise errors.WrongRecipient(recipient=package.recipient)
@@ -213,7 +214,7 @@ def _ensure_importable(read: UnitOfWork, document: Document, data: bytes) -> Non
     expected = PackageKind.OFFERS if document.level == Level.CLUSTER else PackageKind.ANSWERS
     if package.kind is not PackageKind.EDITION and (package.kind is not expected or document.is_action_plan):
         raise errors.PackageMalformed(part="kind")
-    if package.issuer.time > read.now + _CLOCK_TOLERANCE:  # Such a file would block all its successors.
+    if package.issuer.time > read.now + _CLOCK_TOLERANCE:  # Such a file would block all later files.
         raise errors.IssuedInFuture
     same_data = select(ReceivedFile.id).filter_by(document_id=document.id, sha256=hashlib.sha256(data).hexdigest())
     if read.session.scalar(same_data) is not None:

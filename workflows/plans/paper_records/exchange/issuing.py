@@ -1,4 +1,4 @@
-"""What a plan can send to other installations, and the command that orders such a file."""
+"""Lists what a plan can send to other installations, and issues the files."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Dispatch:
-    """Something that a plan can send, and to whom."""
+    """A kind of file that a plan can send, with its recipient."""
 
     kind: PackageKind
     recipient: str
@@ -63,8 +63,8 @@ def possible_dispatches(session: Session, document: Document, now: dt.datetime) 
     partners = partners_of(session, document, now)
     offers = select(Offer.province).where(Offer.document_id == document.id).distinct()
     if document.level == Level.CLUSTER:
-        offering = set(session.scalars(offers))
-        dispatches = [Dispatch(PackageKind.ANSWERS, member) for member in partners if member in offering]
+        offering_provinces = set(session.scalars(offers))
+        dispatches = [Dispatch(PackageKind.ANSWERS, member) for member in partners if member in offering_provinces]
     else:
         has_offered = session.scalar(offers.where(Offer.sent_by.is_not(None))) is not None
         dispatches = [Dispatch(PackageKind.OFFERS, cluster) for cluster in partners if has_offered]
@@ -76,12 +76,14 @@ def possible_dispatches(session: Session, document: Document, now: dt.datetime) 
 
 
 def issue_file(uow: UnitOfWork, plan_key: str, dispatch: Dispatch, *, number: str, dated: dt.date) -> int:
-    """Fix what a file says, order its PDF and return its serial number. `number` and `dated` name its letter.
+    """Store a file's data, queue its PDF and return its serial number.
+
+    `number` and `dated` identify the covering letter.
 
     Raises:
         NotAuthorized: The actor is not a planner of this plan.
         NothingToIssue: The plan cannot send this to that recipient.
-        NoOfficeKey: The installation cannot seal.
+        NoOfficeKey: The installation has no usable key for the office seal.
     """
     document = get_document(uow.session, plan_key)
     recording.ensure_position(uow, drafters_of(document))
@@ -114,7 +116,7 @@ def issue_file(uow: UnitOfWork, plan_key: str, dispatch: Dispatch, *, number: st
 
 
 def file_name(document: Document, issued: IssuedFile) -> str:
-    """Return a name that survives every mail system."""
+    """Return a file name that email systems do not alter."""
     return f"{document.plan_key.replace('/', '_')}_{issued.kind}_to_{issued.recipient}_{issued.id}.pdf"
 
 
@@ -161,6 +163,7 @@ def _package(uow: UnitOfWork, document: Document, issued: IssuedFile) -> Package
 
 
 def _contents(session: Session, document: Document) -> dict[int, tuple[Edition, PlanFile]]:
+    """Return each edition with its content file, by edition number. Withheld content is skipped."""
     return {edition.number: (edition, file) for edition, file in contents_of(session, document) if not file.withheld}
 
 

@@ -33,7 +33,10 @@ class OfferChanges:
 
 
 def reference_of(offer: Offer) -> str:
-    """Return how files name a province's own offer. Its id alone could return after a backup is restored."""
+    """Return the reference that identifies a province's offer in exchange files.
+
+    The ID alone is not enough, because it could be reused after a backup is restored.
+    """
     return hashlib.sha256(f"{offer.id} {offer.uid} {offer.sent_at.timestamp()}".encode()).hexdigest()[:32]
 
 
@@ -54,30 +57,30 @@ def offer_entries(session: Session, province: Document) -> tuple[OfferEntry, ...
 
 def offer_changes(session: Session, cluster: Document, package: Package) -> OfferChanges:
     """Return the offers that are new, and the unanswered ones that the province no longer lists."""
-    earlier = [offered.row for offered in offers_to(session, cluster, Offer.province == package.sender)]
-    known = {offer.reference for offer in earlier}
-    listed = {entry.reference for entry in package.offers}
-    new = [entry for entry in package.offers if entry.reference not in known]
-    replaced = {entry.uid for entry in new}
-    unanswered = (offer for offer in earlier if offer.state == State.OPEN and offer.uid not in replaced)
-    return OfferChanges(new, [offer for offer in unanswered if offer.reference not in listed])
+    earlier_offers = [offered.row for offered in offers_to(session, cluster, Offer.province == package.sender)]
+    known_references = {offer.reference for offer in earlier_offers}
+    listed_references = {entry.reference for entry in package.offers}
+    new_entries = [entry for entry in package.offers if entry.reference not in known_references]
+    replaced_uids = {entry.uid for entry in new_entries}
+    unanswered = (offer for offer in earlier_offers if offer.state == State.OPEN and offer.uid not in replaced_uids)
+    return OfferChanges(new_entries, [offer for offer in unanswered if offer.reference not in listed_references])
 
 
 def import_offers(uow: UnitOfWork, cluster: Document, package: Package) -> list[Offer]:
     """Apply a province's file and return the new offers. Raises `TooManyOffers`."""
     changes = offer_changes(uow.session, cluster, package)
-    earlier = offers_to(uow.session, cluster, Offer.province == package.sender)
-    if len(earlier) + len(changes.new) > MOST_OFFERS:
+    earlier_offers = offers_to(uow.session, cluster, Offer.province == package.sender)
+    if len(earlier_offers) + len(changes.new) > MOST_OFFERS:
         raise TooManyOffers(most=MOST_OFFERS)
     for offer in changes.withdrawn:
         offer.state = State.WITHDRAWN
         offer.turn += 1
-    current = counting(earlier)
+    current_offers = counting(earlier_offers)
     offers = []
     for entry in changes.new:
         content = read_file(entry.content.encode())
-        before = current.get((package.sender, entry.uid))
-        offer = sealed_offer(uow, cluster, content, entry.uid, before=before, edition=entry.edition)
+        previous_offer = current_offers.get((package.sender, entry.uid))
+        offer = sealed_offer(uow, cluster, content, entry.uid, before=previous_offer, edition=entry.edition)
         offer.reference = entry.reference
         offer.note = entry.note
         offer.provinces = " ".join(sorted({package.sender, *entry.provinces}))
@@ -95,7 +98,9 @@ def import_offers(uow: UnitOfWork, cluster: Document, package: Package) -> list[
 def _remove_from_inputs(session: Session, cluster: Document, province: str) -> None:
     """Leave only current offers in the province's inputs. Each earlier file of offers has an input of its own."""
     names = {offer.name for offer in sent_by(session, cluster, province)}
-    papers = select(ReceivedFile.paper_id).filter_by(document_id=cluster.id, sender=province, kind=PackageKind.OFFERS)
-    inputs = select(ClusterInput).where(ClusterInput.document_id == cluster.id, ClusterInput.paper_id.in_(papers))
+    paper_ids = select(ReceivedFile.paper_id).filter_by(
+        document_id=cluster.id, sender=province, kind=PackageKind.OFFERS
+    )
+    inputs = select(ClusterInput).where(ClusterInput.document_id == cluster.id, ClusterInput.paper_id.in_(paper_ids))
     for cluster_input in session.scalars(inputs):
         cluster_input.projects = "\n".join(name for name in cluster_input.projects.split("\n") if name in names)

@@ -22,7 +22,7 @@ Positive = Annotated[int, POSITIVE]
 
 
 class AnswerOutcome(StrEnum):
-    """What has become of an offer in the cluster."""
+    """The outcome of an offer in the cluster."""
 
     OPEN = "open"
     TAKEN = "taken"
@@ -34,7 +34,7 @@ class AnswerOutcome(StrEnum):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Official:
-    """Who issued a file or signed an edition."""
+    """The person who issued a file or signed an edition."""
 
     name: str
     capacity: str
@@ -42,7 +42,7 @@ class Official:
 
     @property
     def time(self) -> dt.datetime:
-        """When they did so."""
+        """The time of issuing or signing."""
         return dt.datetime.fromisoformat(self.at)
 
 
@@ -60,7 +60,7 @@ class OfferEntry:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class AnswerEntry:
-    """The cluster's answer to one offer. A project that it copied from an edition has no reference."""
+    """The cluster's answer to one offer. `reference` is empty if the cluster copied the project from an edition."""
 
     reference: str = ""
     uid: str
@@ -74,7 +74,7 @@ class AnswerEntry:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class EditionEntry:
-    """A whole edition. Both hashes name the sender's originals, and not the reduced `content`."""
+    """A whole edition. Both hashes refer to the sender's originals, not to the reduced `content`."""
 
     number: Positive
     hash: str
@@ -85,7 +85,7 @@ class EditionEntry:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Package:
-    """Everything that one file says."""
+    """All the data in one exchange file."""
 
     kind: PackageKind
     cycle: str
@@ -102,7 +102,7 @@ class Package:
 
     @property
     def edition_number(self) -> int:
-        """The number of its edition, or 0 for offers and answers."""
+        """The number of the package's edition, or 0 for offers and answers."""
         return self.edition.number if self.edition else 0
 
 

@@ -1,4 +1,4 @@
-"""The readable pages of a file. They are printed from its package, so that people and programs read the same."""
+"""Builds the readable pages of an exchange file from its package, so that they match the embedded data."""
 
 from __future__ import annotations
 
@@ -81,8 +81,8 @@ def _offers(package: Package) -> Iterator[Block]:
     for number, offer in enumerate(package.offers, 1):
         content = read_file(offer.content.encode())
         (project,) = content.every(Project)
-        served = " ".join(provinces()[code].name_th for code in offer.provinces)
-        summary.append([number, project.body.name, served, to_fixed_baht(project_budget(content, offer.uid))])
+        served_provinces = " ".join(provinces()[code].name_th for code in offer.provinces)
+        summary.append([number, project.body.name, served_provinces, to_fixed_baht(project_budget(content, offer.uid))])
         wording = Wording(content, _STYLE, _unit_name(package.sender))
         brief = brief_of(layout, Subject(wording, project.body.name, str(number), [project], project))
         rows = [[topic.text, detail.text] for topic, detail in brief.tables[0].rows]

@@ -1,4 +1,4 @@
-"""Reads the embedded data as untrusted input. A valid seal proves who wrote it, and not that it is well formed."""
+"""Parses the embedded data as untrusted input. A valid seal proves who wrote it, but not that it is well formed."""
 
 from __future__ import annotations
 
@@ -48,15 +48,15 @@ def read_package(data: bytes) -> Package:
 
     Raises:
         PackageTooLarge: The data exceeds the limit.
-        PackageTooNew: It has a later version of the exchange format or the content format.
-        PackageMalformed: It breaks the format.
+        PackageTooNew: The data uses a later version of the exchange format or the content format.
+        PackageMalformed: The data violates the format.
     """
     ensure_size(data)
     return _packages.get_or_load(hashlib.sha256(data).digest(), lambda: _validated(decode_package(data)))
 
 
 def decode_package(data: bytes) -> Package:
-    """Return a package whose fields have the right types. Only this installation's own data needs no more checks."""
+    """Decode a package, checking only its format and types. Use `read_package` for data from other installations."""
     with _reading("JSON"):
         fields = orjson.loads(data)
         _require(isinstance(fields, dict) and fields.pop("format", None) == FORMAT, "format")
@@ -159,6 +159,7 @@ def _require(condition: object, part: str) -> None:
 
 @contextmanager
 def _reading(part: str) -> Iterator[None]:
+    """Convert parsing and validation errors in the block to `PackageMalformed`."""
     try:
         yield
     except (ContentRefused, ChapterTooLarge) as error:

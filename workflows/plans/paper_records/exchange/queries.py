@@ -1,4 +1,4 @@
-"""With whom a plan exchanges files, and which files it has issued and imported."""
+"""Finds the units with which a plan exchanges files, and the files that it has issued and imported."""
 
 from __future__ import annotations
 
@@ -60,7 +60,7 @@ def latest_received(session: Session, document: Document) -> dict[tuple[str, str
 
 
 def is_newest(session: Session, document: Document, package: Package) -> bool:
-    """Tell whether a package is newer than all of its kind that a plan has imported from its sender."""
+    """Return whether a package is newer than every package of its kind already imported from its sender."""
     latest = latest_received(session, document).get((package.kind, package.sender))
     order = (package.edition_number, package.issuer.time, package.serial)
     return latest is None or order > (latest.edition, latest.issued_at, latest.serial)

@@ -1,4 +1,4 @@
-"""Finds the offers and answers that a plan's latest files do not hold."""
+"""Finds the offers and answers that are not yet in a plan's latest exchange files."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from workflows.plans.states import Level
 
 
 def is_outdated(session: Session, document: Document, issued: IssuedFile) -> bool:
-    """Tell whether the offers or answers have changed since a file was issued."""
+    """Return whether the offers or answers have changed since a file was issued."""
     if issued.kind == PackageKind.EDITION:
         return False
     return bool(_changed_since(session, document, issued.recipient, issued))
@@ -50,11 +50,11 @@ def _changed_since(session: Session, document: Document, recipient: str, issued:
 
 
 def _changed_offers(session: Session, province: Document, package: Package | None) -> set[int]:
-    listed = {entry.reference for entry in package.offers} if package else set()
+    listed_references = {entry.reference for entry in package.offers} if package else set()
     unanswered = (offer for offer in sent_by(session, province, province.unit) if offer.state == State.OPEN)
-    void = offers_to(session, province, Offer.state.in_([State.WITHDRAWN, State.REPLACED]))
-    added = {offer.id for offer in unanswered if reference_of(offer) not in listed}
-    return added | {offered.row.id for offered in void if reference_of(offered.row) in listed}
+    void_offers = offers_to(session, province, Offer.state.in_([State.WITHDRAWN, State.REPLACED]))
+    added = {offer.id for offer in unanswered if reference_of(offer) not in listed_references}
+    return added | {offered.row.id for offered in void_offers if reference_of(offered.row) in listed_references}
 
 
 def _changed_answers(session: Session, cluster: Document, province: str, package: Package | None) -> set[int]:
