@@ -18,7 +18,8 @@ def with_edition(session: Session, name: str, edition_id: int | None) -> str:
     """Add the edition to a file name, as in "เล่มแผน (ฉบับที่ 1).pdf". Without an edition, the name is unchanged."""
     if edition_id is None:
         return name
-    edition, suffix = session.get_one(Edition, edition_id), PurePath(name).suffix
+    edition = session.get_one(Edition, edition_id)
+    suffix = PurePath(name).suffix
     draft = "ร่าง" if edition.state == EditionState.DRAFT else ""
     return f"{name.removesuffix(suffix)} ({draft}ฉบับที่ {edition.number}){suffix}"
 

@@ -42,7 +42,9 @@ def verdicts_on(session: Session, document: Document, editions: Iterable[Edition
     """Return the status of each of these editions of a plan, by edition number."""
     verdicts = {edition.number: Verdict(edition.state) for edition in editions}
     for decision in DECISIONS.of(session, document.id):
-        number, body, outcome = decision.edition_number, decision.body, decision.outcome
+        number = decision.edition_number
+        body = decision.body
+        outcome = decision.outcome
         passed_screening = body == Body.CENTRAL_TEAM and outcome not in _BY_OUTCOME  # not a resolution
         if number is not None and number in verdicts and not passed_screening:
             verdicts[number] = _BY_OUTCOME.get(Outcome(outcome), Verdict.DECIDED)

@@ -111,7 +111,8 @@ class EnclosuresMissing(DomainError):
 
     def __init__(self, missing: Mapping[FileRole, Demand], level: str) -> None:
         super().__init__(missing=[str(role) for role in missing])
-        self.missing, self.level = dict(missing), level
+        self.missing = dict(missing)
+        self.level = level
 
 
 _LATEST: Final = select(func.max(EnclosureRule.id)).group_by(
@@ -134,7 +135,8 @@ def _changed_rules(session: Session) -> dict[tuple[str, str, str], Rule]:
 
 def rules_of(session: Session, step: SendingStep) -> dict[FileRole, Rule]:
     """Return the rules of a step, by file role."""
-    changed_rules, defaults = _changed_rules(session), _SHIPPED.get(step, {})
+    changed_rules = _changed_rules(session)
+    defaults = _SHIPPED.get(step, {})
     return {
         role: changed_rules.get((step.process_id, step.element_id, role)) or Rule(defaults.get(role, Demand.FREE))
         for role in UPLOADED

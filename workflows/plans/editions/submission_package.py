@@ -67,7 +67,8 @@ def missing_of(
 
 def package_of(session: Session, document: Document, edition: Edition) -> Package:
     """Return the submission package of an edition, with the names of any missing documents."""
-    edition_files, plan_files = files_of(session, edition), kept_with(session, document)
+    edition_files = files_of(session, edition)
+    plan_files = kept_with(session, document)
     files = (*edition_files, *(file for file in plan_files if file.role in ALSO_OF_THE_PLAN))
     substituted_roles = stand_ins(session, edition_files)
     missing = missing_of(asked_in_package(session, document), (*edition_files, *plan_files), substituted_roles)

@@ -46,7 +46,8 @@ def send_on(
         ReasonRequired: The edition was returned or is not the newest, and no reason was given for submitting it.
     """
     hold(session, edition)  # the files must not change between validation and sealing
-    reason, step = _reason(event), SendingStep(event.process_id, event.element_id)
+    reason = _reason(event)
+    step = SendingStep(event.process_id, event.element_id)
     for error in hindrances(session, step, document, edition, reason=reason):
         raise error
     missing = list(missing_at(session, step, document, edition))

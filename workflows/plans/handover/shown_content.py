@@ -147,12 +147,16 @@ def write_shown(shown: Collection[Shown]) -> str:
 
 def read_shown(serialised: str) -> tuple[Shown, ...]:
     """Parse the output of `write_shown`. Malformed entries are skipped, and so count as not shown."""
-    parts = (one.split(":") for one in serialised.split())
-    return tuple(
-        Shown(part[0], int(part[1]), part[2], tuple(filter(None, part[3].split(","))), *part[_PARTS:])
-        for part in parts
-        if len(part) in {_PARTS, _PARTS + 1} and part[1].isdecimal() and len(part[1]) < _SHORT
-    )
+    snapshots: list[Shown] = []
+    for entry in serialised.split():
+        parts = entry.split(":")
+        if len(parts) not in {_PARTS, _PARTS + 1}:
+            continue
+        plan_key, number, edition_hash, joined_hashes, *optional_parts = parts
+        if number.isdecimal() and len(number) < _SHORT:
+            plan_file_hashes = tuple(filter(None, joined_hashes.split(",")))
+            snapshots.append(Shown(plan_key, int(number), edition_hash, plan_file_hashes, *optional_parts))
+    return tuple(snapshots)
 
 
 def _editions(session: Session, edition_numbers: Mapping[str, int]) -> dict[str, Edition]:

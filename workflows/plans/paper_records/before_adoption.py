@@ -90,10 +90,8 @@ class RecordEarlierWork(Command):
     def check(self, uow: UnitOfWork) -> Target:
         document = get_document(uow.session, self.plan_key)
         recording.ensure_position(uow, drafters_of(document))
-        remaining_codes, requested_codes = (
-            [stage.code for stage in stages_ahead(uow, document)],
-            [done_stage.stage for done_stage in self.stages],
-        )
+        remaining_codes = [stage.code for stage in stages_ahead(uow, document)]
+        requested_codes = [done_stage.stage for done_stage in self.stages]
         if not remaining_codes or not set(requested_codes) <= set(remaining_codes):
             raise PlanMovedOn
         if "committee" in requested_codes and self.edition_hash != present_hash(uow, document):
@@ -101,9 +99,8 @@ class RecordEarlierWork(Command):
         if "consultation" not in requested_codes and "draft" in remaining_codes and _is_revision(uow, document):
             remaining_codes.remove("consultation")  # not needed if a revision does not change the substance
         if not requested_codes or requested_codes != remaining_codes[: len(requested_codes)]:
-            raise StageMissing(
-                field=f"{next((code for code in remaining_codes if code not in requested_codes), remaining_codes[0])}_date"
-            )
+            first_missing = next((code for code in remaining_codes if code not in requested_codes), remaining_codes[0])
+            raise StageMissing(field=f"{first_missing}_date")
         self._check_stages(uow, document)
         return Target(document.unit, subject_of(document), document.title)
 
@@ -123,7 +120,8 @@ class RecordEarlierWork(Command):
                 scan=done_stage.file,
             )
             if done_stage.file is not None and done_stage.stage in _FILED_AS:
-                name, role = f"{done_stage.done_on.isoformat()} {done_stage.file.name}", _FILED_AS[done_stage.stage]
+                name = f"{done_stage.done_on.isoformat()} {done_stage.file.name}"
+                role = _FILED_AS[done_stage.stage]
                 commands.attach_file(uow, self.plan_key, done_stage.file.stored, name=name, role=role, to_edition=False)
             if done_stage.stage == "consultation":
                 is_open_round = (Consultation.document_id == document.id, Consultation.closed_at.is_(None))

@@ -103,7 +103,8 @@ class RecordDecisions(Command):
             raise PlanMovedOn
         recording.ensure_position(uow, drafters_of(document))
         recording.ensure_new(uow, document, self.letter, kind=PaperKind.EXTERNAL_DECISION, sender=NATION)
-        remaining_bodies, earliest = bodies_ahead(document), _last_event(uow, document)
+        remaining_bodies = bodies_ahead(document)
+        earliest = _last_event(uow, document)
         if not self.decisions:
             raise PaperIncomplete(field=f"{remaining_bodies[0]}_outcome")
         for decision in self.decisions:
@@ -155,7 +156,9 @@ def outcomes_of(session: Session, document: Document, body: Body) -> Mapping[Out
     labels = {Body.CENTRAL_TEAM: _SCREENING, Body.CABINET: _CABINET}.get(body, _COMMITTEES)
     if body != session.get_one(Cycle, document.cycle_id).ending_body:
         return labels
-    return {**{code: word for code, word in labels.items() if code != Outcome.DISAGREE}, Outcome.REJECT: "ไม่เห็นชอบ"}
+    # The body that may end a plan rejects it, instead of passing it on with its disagreement.
+    other_labels = {outcome: label for outcome, label in labels.items() if outcome != Outcome.DISAGREE}
+    return {**other_labels, Outcome.REJECT: "ไม่เห็นชอบ"}
 
 
 def store_decisions(context: HandlerContext) -> Mapping[str, object]:
@@ -164,10 +167,12 @@ def store_decisions(context: HandlerContext) -> Mapping[str, object]:
     Raises:
         LetterRequired: The preceding task was neither completed from a letter nor skipped by two administrators.
     """
-    session, letter = context.session, mapping(context.variables.get("letter"))
+    session = context.session
+    letter = mapping(context.variables.get("letter"))
     document = get_document(session, text(context.variables, "plan_key"))
     actor = ensure_said_by(context, Body.CABINET, document)
-    paper, reported = paper_of_latest(session, document, RECORD_LETTER[1:]), rows(letter.get("decisions"))
+    paper = paper_of_latest(session, document, RECORD_LETTER[1:])
+    reported = rows(letter.get("decisions"))
     if paper is None:
         if letter.get("outcome") != Outcome.SKIPPED:
             raise LetterRequired

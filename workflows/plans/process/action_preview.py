@@ -259,7 +259,8 @@ def _of_closed_gathering(uow: UnitOfWork, event: engine.events.TaskCompleted) ->
     cluster = find_document(uow.session, event.business_key or "")
     if cluster is None:
         return
-    key, cycle = cluster.plan_key, uow.session.get_one(Cycle, cluster.cycle_id)
+    key = cluster.plan_key
+    cycle = uow.session.get_one(Cycle, cluster.cycle_id)
     for member in missing_of(uow.session, cycle, cluster):
         yield Effect(fate=Fate.CLOSED, name=cluster.title, unit=member.unit, subject=key, key=key)
     for offer in counting(offers_to(uow.session, cluster)).values():
@@ -301,7 +302,8 @@ def of_closed_office(unit: str, uow: UnitOfWork) -> Iterator[Effect]:
     positions = uow.session.scalars(select(Position.code).where(Position.unit == unit)).all()
     ended_appointments = select(Holding).where(Holding.position.in_(positions), Holding.valid_to == uow.now)
     for appointment in uow.session.scalars(ended_appointments.order_by(Holding.id)):
-        person_id, key = appointment.person_id, str(appointment.id)
+        person_id = appointment.person_id
+        key = str(appointment.id)
         yield Effect(
             fate=Fate.LEAVES,
             name=appointment.title,
@@ -312,7 +314,8 @@ def of_closed_office(unit: str, uow: UnitOfWork) -> Iterator[Effect]:
         )
     if positions:
         for task in uow.tasks.find(TaskFilter(candidate_groups=positions), limit=_LISTED):
-            groups, due = task.candidate_groups, task.due_at
+            groups = task.candidate_groups
+            due = task.due_at
             yield Effect(
                 fate=Fate.ALONE,
                 name=task.name,
@@ -330,7 +333,8 @@ def of_reissue(code: str, uow: UnitOfWork) -> Iterator[Effect]:
     query = select(CycleReissue, CycleDue).join(CycleDue, CycleDue.id == CycleReissue.due_id)
     query = query.where(CycleDue.cycle_id == cycle.id, CycleReissue.at == uow.now).order_by(CycleReissue.id.desc())
     for rescheduling, deadline in uow.session.execute(query.limit(1)):
-        name, key = CALENDAR_NAMES.get(deadline.step, deadline.step), f"{deadline.step}:{deadline.unit}"
+        name = CALENDAR_NAMES.get(deadline.step, deadline.step)
+        key = f"{deadline.step}:{deadline.unit}"
         yield Effect(
             fate=Fate.DATE,
             name=name,

@@ -140,8 +140,11 @@ class Handlers:
         subject = code(Subject, context.headers.get("subject", Subject.PLAN))
         edition_number = number(context.variables, "edition") if subject is Subject.PLAN else None
         body = code(Body, context.headers["body"])
-        if seals_edition := document.is_action_plan and body in {Body.PROVINCE_COMMITTEE, Body.CLUSTER_COMMITTEE}:
-            body, edition_number = lifecycle.committee_of(document), resolved_edition(context.session, document)
+        # The committee's resolution on an action plan seals its edition, so the process must be given the number.
+        seals_edition = document.is_action_plan and body in {Body.PROVINCE_COMMITTEE, Body.CLUSTER_COMMITTEE}
+        if seals_edition:
+            body = lifecycle.committee_of(document)
+            edition_number = resolved_edition(context.session, document)
         edition = (
             lifecycle.get_edition(context.session, document, edition_number) if edition_number is not None else None
         )
@@ -153,7 +156,8 @@ class Handlers:
         cycle, document = _plan(context)
         edition = lifecycle.get_edition(context.session, document, _edition_number(context) or 0)
         about = decisions.About(cycle=cycle, body=lifecycle.signer_of(document), document=document, edition=edition)
-        signer, package = ensure_decided(context, about), package_of(context.session, document, edition)
+        signer = ensure_decided(context, about)
+        package = package_of(context.session, document, edition)
         if not package.has_plan:
             raise BpmnError("package_incomplete", "Expected the plan itself in the package, but there is no file.")
         signature = context.variables.get("signature")
@@ -280,14 +284,16 @@ class Handlers:
     def record_outcomes(self, context: HandlerContext) -> Answer:
         """Record a body's outcome for each plan."""
         body = code(Body, context.headers["body"])
-        decision, actor = as_decided(context), context.actor
+        decision = as_decided(context)
+        actor = context.actor
         keys = [text(row, "plan_key") for row in rows(decision.get("plans"))]
         for key in one_plan_per_position(context.session, body, keys):
             actor = ensure_said_by(context, body, lifecycle.get_document(context.session, key))
         # otherwise to the next batch
         defers_to_next_meeting = context.headers.get("postponed") == "next_meeting"
         record = batches.record_meeting if defers_to_next_meeting else review.record_outcomes
-        cycle, answers = _cycle(context), partial(plan_endings.answers_rejections, context)
+        cycle = _cycle(context)
+        answers = partial(plan_endings.answers_rejections, context)
         return record(context.session, cycle, body, decision, answers=answers, actor=actor, now=context.now)
 
     def count_rest(self, context: HandlerContext) -> Answer:

@@ -46,7 +46,8 @@ def proposed_dates(session: Session, cycle: Cycle, now: dt.datetime) -> list[dic
     if cycle.state != CycleState.ISSUED:
         return []
     cycle_dates = _dates(cycles.calendar_rows(session, cycle))
-    today, days_off = as_day(now), cycles.days_off_of(session, cycle)
+    today = as_day(now)
+    days_off = cycles.days_off_of(session, cycle)
     usual_dates = _dates(
         proposed_calendar(NATION, cycle.kind, "", today=today, days_off=days_off, notice_days=cycle.notice_days)
     )
@@ -85,7 +86,8 @@ def join_cycle(uow: UnitOfWork, code: str, units: Sequence[cycles.UnitOfCycle], 
         CycleOutdated: The cycle runs on process versions that do not support adding units.
         CalendarRefused: A step has no date, or its date has passed.
     """
-    session, cycle = uow.session, cycles.get_cycle(uow.session, code)
+    session = uow.session
+    cycle = cycles.get_cycle(uow.session, code)
     audit_entry = {"units": [unit.unit for unit in units]}
     uow.history.attest(str(cycle.process_instance_id), JOINED, audit_entry, element_id=None)  # locks the cycle
     session.refresh(cycle)

@@ -122,9 +122,13 @@ def _ensure_intact(session: Session, event: engine.events.TaskCompleted, outcome
     This includes the approval of each plan on an agenda.
     """
     for row in rows(event.variables.get("outcomes")):
-        if text(row, "decision") in CONSENTING and has_content(session, key := text(row, "plan_key")):
-            plan = get_document(session, key)
-            ensure_intact(session, plan, edition.number if (edition := screened_edition(session, plan)) else None)
+        if text(row, "decision") not in CONSENTING:
+            continue
+        plan_key = text(row, "plan_key")
+        if has_content(session, plan_key):
+            plan = get_document(session, plan_key)
+            edition = screened_edition(session, plan)
+            ensure_intact(session, plan, edition.number if edition else None)
     if (outcome in CONSENTING or event.element_id == ANNOUNCING) and event.element_id not in DECIDING:
         document = _document(session, event)
         if document is not None and has_content(session, document.plan_key):
@@ -198,11 +202,10 @@ def _notice(session: Session, event: engine.events.TaskCompleted, now: dt.dateti
     document = _document(session, event)
     cycle = session.get(Cycle, document.cycle_id) if document is not None else None
     meeting_date = None if is_before_adoption(session, event.task_id) else day(event.variables, "meeting_date")
-    if (
-        cycle is not None
-        and meeting_date is not None
-        and meeting_date < (earliest := first_meeting_day(cycle, as_day(now)))
-    ):
+    if cycle is None or meeting_date is None:
+        return
+    earliest = first_meeting_day(cycle, as_day(now))
+    if meeting_date < earliest:
         raise NoticeTooShort(
             f"Expected at least {cycle.notice_days} days before the meeting, but it is on {meeting_date.isoformat()}.",
             days=cycle.notice_days,

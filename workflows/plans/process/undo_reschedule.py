@@ -71,7 +71,8 @@ def withdraw_reissue(uow: UnitOfWork, code: str, reissue_id: int, *, reason: str
         ReasonRequired: There is no reason.
         DateFollowed: The rescheduling has already had consequences.
     """
-    session, cycle = uow.session, get_cycle(uow.session, code)
+    session = uow.session
+    cycle = get_cycle(uow.session, code)
     rescheduling = session.get(CycleReissue, reissue_id)
     deadline = session.get(CycleDue, rescheduling.due_id, with_for_update=True) if rescheduling is not None else None
     if rescheduling is None or deadline is None or deadline.cycle_id != cycle.id:
@@ -95,9 +96,8 @@ def withdraw_reissue(uow: UnitOfWork, code: str, reissue_id: int, *, reason: str
         withdraws=rescheduling.id,
     )
     cycle_deadline = due_row(session, cycle, deadline.step, "")
-    followed_cycle = (
-        cycle_deadline is not None and cycle_deadline.original_due == deadline.original_due
-    )  # else it has joined with its own
+    # If the original dates differ, the unit joined the cycle with a date of its own.
+    followed_cycle = cycle_deadline is not None and cycle_deadline.original_due == deadline.original_due
     deadline.follows = bool(deadline.unit) and first_rescheduling_id == rescheduling.id and followed_cycle
     session.flush()
     return reversal

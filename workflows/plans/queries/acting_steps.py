@@ -58,7 +58,9 @@ def done_by_order(
 def task_done_as(session: Session, capacity: str, plan_key: str, *, name: str, until: dt.datetime) -> str | None:
     """Return the ID of a plan's last task completed in a capacity by a given time, optionally filtered by name."""
     query = select(Step.task_id).join(Document, Document.id == Step.document_id).where(Document.plan_key == plan_key)
-    query = query.where(Step.capacity == capacity, Step.done_at <= until, *([Step.name == name] if name else []))
+    query = query.where(Step.capacity == capacity, Step.done_at <= until)
+    if name:
+        query = query.where(Step.name == name)
     return session.scalar(query.order_by(Step.done_at.desc(), Step.id.desc()).limit(1))
 
 
@@ -68,5 +70,7 @@ def _by_order(position: str, holder: Holding | None = None) -> ColumnElement[boo
     as_colleague = select(Absence.id).where(for_a_colleague(), *absence_conditions).correlate(Step).exists()
     acting_capacities = capacities_by_order(position, absent=holder.person_id if holder else None)
     capacities = acting_capacities.union_all(select(literal(position, Text)))  # one list, so the index is used
-    conditions = [Step.state == StepState.DONE, *([Step.done_at >= holder.valid_from] if holder else [])]
+    conditions = [Step.state == StepState.DONE]
+    if holder:
+        conditions.append(Step.done_at >= holder.valid_from)
     return and_(Step.capacity.in_(capacities), or_(Step.capacity != position, as_colleague), *conditions)

@@ -214,15 +214,18 @@ def _row(facts: Facts, unit: CycleUnit, *, with_added: bool) -> BoardRow:
     most_urgent = {step.stage: step for step in reversed(pending)}
     is_kept = document is not None and document.id in facts.kept and document.submitted_at is None
     is_kept |= document is not None and document.state == DocumentState.UNCHANGED
-    cells = _with_skipped(
-        [
-            _cell(facts, unit.unit, document, unit_stages[column.code], most_urgent.get(column.code))
-            if column.code in unit_stages
-            else BoardCell(column.code, CellState.NONE, None, 0, None, "")
-            for column in board_stages(facts.cycle.kind)
-        ],
-        ended=is_kept or (document is not None and document.state in FINAL_STATES),
-    )
+    stage_cells: list[BoardCell] = []
+    for column in board_stages(facts.cycle.kind):
+        if column.code in unit_stages:
+            stage_cells.append(
+                _cell(facts, unit.unit, document, unit_stages[column.code], most_urgent.get(column.code))
+            )
+        else:
+            stage_cells.append(
+                BoardCell(column.code, CellState.NONE, due=None, working_days=0, task_id=None, task_name="")
+            )
+    has_ended = is_kept or (document is not None and document.state in FINAL_STATES)
+    cells = _with_skipped(stage_cells, ended=has_ended)
     if with_added and (custom_step := next((step for step in pending if _is_added(step.stage)), None)):
         delayed_stage = _coming(cells)
         if delayed_stage not in most_urgent or pending.index(custom_step) < pending.index(most_urgent[delayed_stage]):
@@ -293,40 +296,65 @@ def _cell(facts: Facts, unit: str, document: Document | None, stage: Stage, pend
         return _done(facts, unit, stage, due, came=document.opened_at, at=document.inputs_closed_at)
     if document is not None and finished is not None and finished.left_out:
         skipped_step = facts.left_out_by_stage.get((document.id, stage.code))
-        return BoardCell(stage.code, CellState.LEFT_OUT, due, 0, None, finished.name, left_out=skipped_step)
-    return (
-        _over(stage, due, finished)
-        if finished is not None
-        else BoardCell(stage.code, CellState.UPCOMING, due, 0, None, "")
-    )
+        return BoardCell(
+            stage.code,
+            CellState.LEFT_OUT,
+            due,
+            working_days=0,
+            task_id=None,
+            task_name=finished.name,
+            left_out=skipped_step,
+        )
+    return _over(stage, due, finished) if finished is not None else _upcoming_cell(stage, due)
+
+
+def _upcoming_cell(stage: Stage, due: dt.datetime | None) -> BoardCell:
+    return BoardCell(stage.code, CellState.UPCOMING, due, working_days=0, task_id=None, task_name="")
 
 
 def _over(stage: Stage, due: dt.datetime | None, finished: Finished) -> BoardCell:
     if finished.working_days_late or finished.missed:
         return BoardCell(
-            stage.code, CellState.DONE_LATE, due, finished.working_days_late, None, finished.name, paper=finished.paper
+            stage.code,
+            CellState.DONE_LATE,
+            due,
+            working_days=finished.working_days_late,
+            task_id=None,
+            task_name=finished.name,
+            paper=finished.paper,
         )
     return BoardCell(
         stage.code,
         CellState.DONE,
         due,
-        finished.took or 0,
-        None,
-        finished.name,
-        finished.took is not None,
+        working_days=finished.took or 0,
+        task_id=None,
+        task_name=finished.name,
+        came_late=finished.took is not None,
         paper=finished.paper,
     )
 
 
 def _active(facts: Facts, unit: str, stage: Stage, pending: Pending) -> BoardCell:
-    due, since, task = pending.due, pending.counted_from, (pending.task_id, pending.name or stage.name)
+    due = pending.due
+    since = pending.counted_from
+    cell = BoardCell(
+        stage.code,
+        CellState.ON_TIME,
+        due=None,
+        working_days=0,
+        task_id=pending.task_id,
+        task_name=pending.name or stage.name,
+    )
     if due is None or since is None:
-        return BoardCell(stage.code, CellState.ON_TIME, None, 0, *task)
+        return cell
     if due < facts.now:
-        # On the weekend after a Friday no working day has passed yet, but late it is.
-        return BoardCell(stage.code, CellState.LATE, due, facts.days(since, facts.now, unit), *task, pending.came_late)
-    left = facts.days(facts.now, due, unit)
-    return BoardCell(stage.code, CellState.DUE_SOON if left <= DUE_SOON else CellState.ON_TIME, due, left, *task)
+        # A step due on Friday is late at the weekend, although no working day has passed yet.
+        days_late = facts.days(since, facts.now, unit)
+        return replace(cell, state=CellState.LATE, due=due, working_days=days_late, came_late=pending.came_late)
+    days_left = facts.days(facts.now, due, unit)
+    state = CellState.DUE_SOON if days_left <= DUE_SOON else CellState.ON_TIME
+    return replace(cell, state=state, due=due, working_days=days_left)
 
 
 def _review(facts: Facts, document: Document, stage: Stage, due: dt.datetime | None) -> BoardCell:
@@ -334,16 +362,26 @@ def _review(facts: Facts, document: Document, stage: Stage, due: dt.datetime | N
     if document.state == DocumentState.REJECTED or facts.standings[document.id] == REFUSED:
         state = CellState.REJECTED if document.state == DocumentState.REJECTED else CellState.REFUSED
         body, reason = facts.rejected.get(document.id, ("", ""))
-        return BoardCell(stage.code, state, None, 0, None, stage.name, body=body, reason=reason)
+        return BoardCell(
+            stage.code, state, due=None, working_days=0, task_id=None, task_name=stage.name, body=body, reason=reason
+        )
     if document.state == DocumentState.RETURNED:
-        return BoardCell(stage.code, CellState.RETURNED, None, 0, None, stage.name)
+        return BoardCell(stage.code, CellState.RETURNED, due=None, working_days=0, task_id=None, task_name=stage.name)
     is_over = document.state == DocumentState.APPROVED or document.state in FINAL_STATES
     if not is_over or document.id not in facts.reviewed:
-        return BoardCell(stage.code, CellState.UPCOMING, due, 0, None, "")
+        return _upcoming_cell(stage, due)
     decided_at, paper = facts.reviewed[document.id]
     if skipped := facts.skipped_nationally.get(document.id):
         skipped_step = instead_of(skipped, facts.left_out)
-        return BoardCell(stage.code, CellState.LEFT_OUT, due, 0, None, stage.name, left_out=skipped_step)
+        return BoardCell(
+            stage.code,
+            CellState.LEFT_OUT,
+            due,
+            working_days=0,
+            task_id=None,
+            task_name=stage.name,
+            left_out=skipped_step,
+        )
     submission = facts.finished.get((document.id, "submission"))
     submitted_at = submission.paper.happened_at if submission and submission.paper else document.submitted_at
     return replace(_done(facts, document.unit, stage, due, came=submitted_at, at=decided_at), paper=paper)

@@ -62,9 +62,8 @@ class Facts:
     pending: Mapping[int, Sequence[Pending]]
     finished: Mapping[tuple[int, str], Finished]  # by document and stage
     dues: Mapping[tuple[str, str], dt.datetime]  # by step and unit; the unit "" means all units
-    reviewed: Mapping[
-        int, tuple[dt.datetime, Provenance | None]
-    ]  # when cabinet decided and by which letter, by document
+    # When the Cabinet decided, and the letter that reported it, by document.
+    reviewed: Mapping[int, tuple[dt.datetime, Provenance | None]]
     rejected: Mapping[int, tuple[str, str]]  # the body and reason of the latest rejection, by document
     closed: frozenset[str]  # the clusters that have closed their inputs
     kept: frozenset[int]  # the documents that are not to be revised
@@ -108,7 +107,8 @@ def read_facts(
     documents: Sequence[Document],
 ) -> dict[int, Facts]:
     """Load the board data for these plans, by cycle ID. The number of statements is constant."""
-    ids, cycle_ids = [document.id for document in documents], [cycle.id for cycle in cycles]
+    ids = [document.id for document in documents]
+    cycle_ids = [cycle.id for cycle in cycles]
     decisions = [row for rows in DECISIONS.of_each(session, ids).values() for row in rows if _is_on_the_board(row)]
     revision_outcomes = {row.document_id or 0: row.outcome for row in decisions if row.body != Body.CABINET}
     clusters = session.execute(_CLUSTERS, {"cycles": cycle_ids}).all()
@@ -116,7 +116,8 @@ def read_facts(
     papers = provenance_in(session, ids_with_paper_steps)
     if papers:
         finished |= _by_real_dates(session, finished, papers, working_days)
-    standings, pending = standings_of(session, documents), pending_of(session, documents, now)
+    standings = standings_of(session, documents)
+    pending = pending_of(session, documents, now)
     dues = CYCLE_DUES.of_each(session, cycle_ids)
     reviewed = {
         row.document_id or 0: (
@@ -197,11 +198,15 @@ def _finished(
 ) -> tuple[dict[tuple[int, str], Finished], set[int]]:
     """Return the finished stages, and the ids of the plans that have steps from paper."""
     rows = session.execute(_of_finished(), {"cycles": cycles, "documents": documents})
-    found = sorted(rows, key=lambda row: row.missing)  # the last one counts
-    return {
-        (document_id, stage): Finished(name, late or 0, bool(is_missing), bool(missed), took)
-        for document_id, stage, late, missed, name, is_missing, took, _paper in found
-    }, {row.document_id for row in found if row.paper}
+    # Rows of skipped stages come last, so that they replace other rows for the same stage.
+    sorted_rows = sorted(rows, key=lambda row: row.missing)
+    stages = {
+        (document_id, stage): Finished(
+            name=name, working_days_late=late or 0, left_out=bool(is_missing), missed=bool(missed), took=took
+        )
+        for document_id, stage, late, missed, name, is_missing, took, _paper in sorted_rows
+    }
+    return stages, {row.document_id for row in sorted_rows if row.paper}
 
 
 def _by_real_dates(
@@ -211,7 +216,8 @@ def _by_real_dates(
     working_days: WorkingDays,
 ) -> dict[tuple[int, str], Finished]:
     """Return the stages that have paper records, with lateness counted to the date on the paper."""
-    plans, stages = {record.document_id for record in papers.values()}, {record.stage for record in papers.values()}
+    plans = {record.document_id for record in papers.values()}
+    stages = {record.stage for record in papers.values()}
     completed_steps = (
         step for steps in STEPS.of_each(session, plans).values() for step in steps if step.state == StepState.DONE
     )
@@ -225,13 +231,20 @@ def _by_real_dates(
         stage_steps = [
             step for step in steps[key] if not (latest.is_before_adoption and step.element_id == "amend_draft")
         ]
-        delays, durations = list[int](), list[int]()
+        delays: list[int] = []
+        durations: list[int] = []  # of the steps that were already overdue when they opened
         for step in stage_steps:
             paper = papers.get(step.paper_id or 0)
-            if paper.is_after(step.due) if paper else step.due and step.done_at and step.done_at > step.due:
-                (durations if came_late(step.due, step.opened_at) else delays).append(
-                    days_late(session, step, paper, working_days)
-                )
+            if paper:
+                is_late = paper.is_after(step.due)
+            else:
+                is_late = step.due is not None and step.done_at is not None and step.done_at > step.due
+            if not is_late:
+                continue
+            if came_late(step.due, step.opened_at):
+                durations.append(days_late(session, step, paper, working_days))
+            else:
+                delays.append(days_late(session, step, paper, working_days))
         is_one_of_many = latest.kind in {PaperKind.AGENCY_REPLY, PaperKind.FROM_MEMBER, PaperKind.RECEIVED_EDITION}
         finished_the_stage = not is_one_of_many and (not stage_steps or stage_steps[-1].paper_id == latest.id)
         as_entered = finished.get(key)

@@ -53,16 +53,16 @@ def spoken_in(
     mask: Callable[[str], str] = STAFF.mask if masked else str
     return tuple(
         OpinionView(
-            opinion.id,
-            opinion.sector,
-            mask(unless_dash(opinion.speaker)),
-            mask(unless_dash(opinion.on_what)),
-            mask(opinion.text),
-            opinion.channel,
-            opinion.given_at,
-            opinion.disposition,
-            mask(opinion.reason),
-            offices.get(opinion.speaker, ""),
+            id=opinion.id,
+            sector=opinion.sector,
+            speaker=mask(unless_dash(opinion.speaker)),
+            on_what=mask(unless_dash(opinion.on_what)),
+            text=mask(opinion.text),
+            channel=opinion.channel,
+            given_at=opinion.given_at,
+            disposition=opinion.disposition,
+            reason=mask(opinion.reason),
+            office=offices.get(opinion.speaker, ""),
         )
         for opinion in session.scalars(query.order_by(Opinion.id).limit(most))
     )

@@ -181,7 +181,8 @@ def cycle_page(session: Session, code: str, *, now: dt.datetime, working_days: W
 
 def calendar_of(session: Session, cycle_id: int, unit: str) -> tuple[DueView, ...]:
     """Return a unit's due dates, each with the reschedulings that affected that unit."""
-    cycle, member = session.get(Cycle, cycle_id), session.get(CycleUnit, (cycle_id, unit))
+    cycle = session.get(Cycle, cycle_id)
+    member = session.get(CycleUnit, (cycle_id, unit))
     if cycle is None:
         return ()
     calendar = _calendar(session, cycle)
@@ -232,13 +233,13 @@ def _calendar(session: Session, cycle: Cycle) -> tuple[DueView, ...]:
             due=due.due,
             reissues=tuple(
                 ReissueView(
-                    row.old_due,
-                    row.new_due,
-                    row.reason,
-                    row.order_ref,
-                    row.actor,
-                    row.capacity,
-                    row.at,
+                    old_due=row.old_due,
+                    new_due=row.new_due,
+                    reason=row.reason,
+                    order_ref=row.order_ref,
+                    actor=row.actor,
+                    capacity=row.capacity,
+                    at=row.at,
                     after_expiry=row.at > row.old_due,
                     withdraws=row.withdraws is not None,
                     id=row.id,
@@ -253,15 +254,15 @@ def _calendar(session: Session, cycle: Cycle) -> tuple[DueView, ...]:
 def _summary(cycle: Cycle, units: int) -> CycleSummary:
     instance_id = str(cycle.process_instance_id) if cycle.process_instance_id is not None else None
     return CycleSummary(
-        cycle.code,
-        cycle.name,
-        cycle.fiscal_year,
-        cycle.kind,
-        cycle.state,
-        units,
-        instance_id,
-        cycle.plan_from,
-        cycle.plan_to,
+        code=cycle.code,
+        name=cycle.name,
+        fiscal_year=cycle.fiscal_year,
+        kind=cycle.kind,
+        state=cycle.state,
+        units=units,
+        instance_id=instance_id,
+        plan_from=cycle.plan_from,
+        plan_to=cycle.plan_to,
     )
 
 

@@ -46,11 +46,13 @@ def called_in(read: UnitOfWork, instance_id: str, *, until: str | None = None) -
     completions = numbered_completions(read, instance_id)
     if until is not None:
         completions = list(dropwhile(lambda entry: entry.details.get("task") != until, completions))
-    dated, signed_in = None, ""
+    dated = None
+    signed_in = ""
     for entry in completions:
         answers = mapping(entry.details.get("variables"))
         if entry.element_id == INVITING and answers.get("outcome") == Outcome.SIGN:
-            dated, signed_in = day(answers, "document_date") or as_day(entry.at), text(entry.details, "task")
+            dated = day(answers, "document_date") or as_day(entry.at)
+            signed_in = text(entry.details, "task")
         elif entry.element_id == MEETING.element_id:
             return Called(answers, time_of_day(answers, "meeting_time"), dated, signed_in)
     return Called({}, None, dated)

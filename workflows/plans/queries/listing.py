@@ -104,7 +104,8 @@ def list_plans(
         .offset(offset)
     ).all()
     documents = [row[0] for row in page_rows]
-    pending, standings = pending_of(session, documents, now, by_step=True), standings_of(session, documents)
+    pending = pending_of(session, documents, now, by_step=True)
+    standings = standings_of(session, documents)
     rows = tuple(
         PlanRow(
             plan=summary_of(document, cycle, unit, standings[document.id]),

@@ -209,7 +209,8 @@ def with_added(stages: Sequence[StageView], steps: Sequence[StepView]) -> tuple[
     """Insert a stage for each open custom step, after the stages that the plan has already passed."""
     all_stages = list(stages)
     for step in _open_added(steps):
-        codes, previous_step = [stage.code for stage in all_stages], _before(step, steps)
+        codes = [stage.code for stage in all_stages]
+        previous_step = _before(step, steps)
         if step.stage in codes:
             continue  # another task of the same step has added it
         index = codes.index(previous_step.stage) if previous_step is not None and previous_step.stage in codes else 0

@@ -87,8 +87,10 @@ class PlanPage:
     """The data of one plan as plain records. Properties load on first use, so the session must still be open."""
 
     def __init__(self, session: Session, document: Document, *, now: dt.datetime, working_days: WorkingDays) -> None:
-        self._session, self._document = session, document
-        self._now, self._working_days = now, working_days
+        self._session = session
+        self._document = document
+        self._now = now
+        self._working_days = working_days
         self._cycle = shared_row(session, Cycle, document.cycle_id)
         self._unit = shared_row(session, CycleUnit, (document.cycle_id, document.unit))
         self.cycle_name = self._cycle.name
@@ -108,7 +110,8 @@ class PlanPage:
     @lazy_property
     def steps(self) -> tuple[StepView, ...]:
         """The plan's tasks in the order in which they opened."""
-        session, document = self._session, self._document
+        session = self._session
+        document = self._document
         rows = sorted(STEPS.of(session, document.id), key=lambda step: step.opened_at)
         papers = provenance_in(session, {document.id for step in rows if step.paper_id})
         with_papers = ((step, papers.get(step.paper_id or 0)) for step in rows)
@@ -131,7 +134,9 @@ class PlanPage:
     @lazy_property
     def _shipped_stages(self) -> tuple[StageView, ...]:
         """The plan's stages, without those of custom steps."""
-        session, cycle, unit = self._session, self._cycle, self._unit
+        session = self._session
+        cycle = self._cycle
+        unit = self._unit
         cells = {cell.stage: cell for cell in self._row.cells}
         stages = path_of(session, cycle, self._document, self.steps, cells=cells, is_kept=self.is_kept)
         if not unit.joining:

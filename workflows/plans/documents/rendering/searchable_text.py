@@ -235,7 +235,9 @@ class _FontRepair:
             return [*self._share_text(_Cluster(text[:-1], glyphs[:-1])), _SARA_AM]
         text = text.removesuffix(_SARA_AM)  # its glyph follows in another run
         last = len(glyphs) - 1
-        return [share or _NO_TEXT for share in (*(text[index : index + 1] for index in range(last)), text[last:])]
+        shares = [text[index : index + 1] for index in range(last)]
+        shares.append(text[last:])
+        return [share or _NO_TEXT for share in shares]
 
     def _draw_to_end(self, glyphs: Sequence[_Glyph], texts: Sequence[str], shortfall: float) -> bytes:
         """Draw the end of a cluster whose last mark is `shortfall` points before the end of its consonant.

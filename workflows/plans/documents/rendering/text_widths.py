@@ -40,14 +40,13 @@ def column_widths(
 ) -> list[int]:
     """Divide the available width by shares, but give each column at least what it needs at this text size."""
     minimums = [needed_width * scale + INSETS for needed_width in needed_widths]
-    widths, remaining_shares = [0] * len(shares), sum(shares)
+    widths = [0] * len(shares)
+    remaining_shares = sum(shares)
     for column in sorted(range(len(shares)), key=lambda column: shares[column] / minimums[column]):
         width = max(minimums[column], available_width * shares[column] / remaining_shares)
-        widths[column], available_width, remaining_shares = (
-            round(width),
-            available_width - width,
-            remaining_shares - shares[column],
-        )
+        widths[column] = round(width)
+        available_width -= width
+        remaining_shares -= shares[column]
     return widths
 
 

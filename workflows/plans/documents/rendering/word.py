@@ -34,7 +34,9 @@ _SEPARATORS: Final = '<w:footnotePr><w:footnote w:id="-1"/><w:footnote w:id="0"/
 _DRAWING: Final = f"{_OPEN}/drawingml/2006"
 _DRAWING_UNITS: Final = 635  # drawing units (EMU) per twentieth of a point
 _NOT_XML: Final = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]")
-_SHORT, _LONG = 11906, 16838  # A4, in twentieths of a point
+# The sides of an A4 page, in twentieths of a point.
+_SHORT = 11906
+_LONG = 16838
 LINE: Final = 426  # 21.3 points, regardless of the font
 _UNBROKEN: Final = 300  # a row stays on one page if no cell has more characters
 # The left and right margin, by whether the page is landscape.
@@ -100,23 +102,35 @@ def packed(
     For a book, pass its additional parts as `book`. For a letter, pass `emblem`, even if it is empty. Books and letters
     have no page number on the first page.
     """
-    font, size = escape(style.font), size_of(style)
+    font = escape(style.font)
+    size = size_of(style)
     page_number = f'<w:fldSimple w:instr="PAGE">{run(style.number(1), size)}</w:fldSimple>'
     is_letter = emblem is not None
     fonts = FONT_TARGETS if style.font == BUNDLED_FONT else {}
+    header_runs = run("- ", size) + page_number + run(" -\n", size) if is_letter else page_number
+    embed_fonts = "<w:embedTrueTypeFonts/>" if fonts else ""
     word_parts = {
         "styles": _styles(font, size, book.styles if book else ""),
-        "header": _header(forms, font, run("- ", size) + page_number + run(" -\n", size) if is_letter else page_number),
+        "header": _header(forms, font, header_runs),
         "footer": _footer(forms, size),
-        **({"cover": _header(forms, font, "")} if book or is_letter else {}),
-        "settings": _SETTINGS.format("<w:embedTrueTypeFonts/>" * bool(fonts) + (_SEPARATORS if book else "")),
-        **({"fontTable": f"<w:fonts {NAMESPACES}>{font_entry()}</w:fonts>"} if fonts else {}),
-        **(book.xml if book else {}),
     }
+    if book or is_letter:
+        word_parts["cover"] = _header(forms, font, "")
+    word_parts["settings"] = _SETTINGS.format(embed_fonts + (_SEPARATORS if book else ""))
+    if fonts:
+        word_parts["fontTable"] = f"<w:fonts {NAMESPACES}>{font_entry()}</w:fonts>"
+    pictures_by_relation: Mapping[str, bytes] = {}
+    if book:
+        word_parts.update(book.xml)
+        pictures_by_relation = book.pictures
+    elif emblem:
+        pictures_by_relation = {"image": emblem}
     targets = {name: f"{name}.xml" for name in word_parts} | dict(book.links if book else {})
     pictures = {}
-    for name, picture in (book.pictures if book else {"image": emblem} if emblem else {}).items():
-        targets[name] = f"{f'media/{name}' if book else 'emblem'}.{'png' if picture.startswith(PNG_START) else 'jpeg'}"
+    for name, picture in pictures_by_relation.items():
+        stem = f"media/{name}" if book else "emblem"
+        extension = "png" if picture.startswith(PNG_START) else "jpeg"
+        targets[name] = f"{stem}.{extension}"
         pictures[targets[name]] = picture
     parts = {
         "[Content_Types].xml": _types(word_parts),
@@ -130,6 +144,11 @@ def packed(
     if forms.has_qr:
         parts["word/_rels/footer.xml.rels"] = _relations({"image": "qr.png"})
         pictures["qr.png"] = qr_code(forms.imprint.address)
+    return _zip_parts(parts, pictures, fonts)
+
+
+def _zip_parts(parts: Mapping[str, str], pictures: Mapping[str, bytes], fonts: Mapping[str, str]) -> bytes:
+    """Write the XML parts, the pictures and the embedded fonts into a ZIP archive."""
     file = io.BytesIO()
     with zipfile.ZipFile(file, "w") as archive:
         for name, xml in parts.items():
@@ -162,12 +181,14 @@ def section_end(
     digits = "thaiNumbers" if style.digits is Digits.THAI else "decimal"
     page = f'w:w="{_LONG}" w:h="{_SHORT}" w:orient="landscape"' if wide else f'w:w="{_SHORT}" w:h="{_LONG}"'
     cover = '<w:headerReference w:type="first" r:id="cover"/><w:footerReference w:type="first" r:id="footer"/>'
+    cover_references = cover if has_cover else ""
+    title_page = "<w:titlePg/>" if has_cover else ""
     section = (
-        f'<w:sectPr>{cover * has_cover}<w:headerReference w:type="default" r:id="header"/>'
+        f'<w:sectPr>{cover_references}<w:headerReference w:type="default" r:id="header"/>'
         f'<w:footerReference w:type="default" r:id="footer"/>'
         f'<w:footnotePr><w:numFmt w:val="{digits}"/></w:footnotePr><w:pgSz {page}/>'
         f'<w:pgMar {margins} w:header="450" w:footer="400" w:gutter="0"/><w:pgNumType w:fmt="{digits}"/>'
-        f"{'<w:titlePg/>' * has_cover}</w:sectPr>"
+        f"{title_page}</w:sectPr>"
     )
     looks += spacing(0.05)
     return paragraph("", looks) + section if is_last else paragraph("", looks + section)
@@ -221,7 +242,8 @@ def tabled(table: Table, table_width: int, size: int, write: CellWriter | None =
             else ""
         )
         repeats = "<w:tblHeader/>" if number < len(table.head) else ""
-        yield f"<w:tr><w:trPr>{keep_on_one_page}{repeats}</w:trPr>{''.join(cells[column] for column in sorted(cells))}</w:tr>"
+        cells_xml = "".join(cells[column] for column in sorted(cells))
+        yield f"<w:tr><w:trPr>{keep_on_one_page}{repeats}</w:trPr>{cells_xml}</w:tr>"
     yield "</w:tbl>"
 
 
@@ -253,8 +275,14 @@ def paragraph(runs: str, looks: str = "") -> str:
 
 def letters(size: int, *, bold: bool = False, italic: bool = False) -> str:
     """Return the XML for character formatting. With size 0, the paragraph's style sets the size."""
-    sized = f'<w:sz w:val="{size}"/><w:szCs w:val="{size}"/>' if size else ""
-    return "<w:b/><w:bCs/>" * bold + "<w:i/><w:iCs/>" * italic + sized
+    properties = ""
+    if bold:
+        properties += "<w:b/><w:bCs/>"
+    if italic:
+        properties += "<w:i/><w:iCs/>"
+    if size:
+        properties += f'<w:sz w:val="{size}"/><w:szCs w:val="{size}"/>'
+    return properties
 
 
 def run(text: str, size: int, *, bold: bool = False, italic: bool = False) -> str:
@@ -305,9 +333,12 @@ def _footer(forms: Forms, size: int) -> str:
         'mso-position-horizontal:right;mso-position-horizontal-relative:margin"><v:imagedata r:id="image"/>'
         "</v:rect></w:pict></w:r>"
     )
-    said = run("\n".join(forms.foot), round(size * 0.75))
-    beside_code = '<w:ind w:right="1100"/>' * forms.has_qr
-    return f"<w:ftr {NAMESPACES}>{paragraph(qr_picture * forms.has_qr + said, spacing(0.7) + beside_code)}</w:ftr>"
+    runs = run("\n".join(forms.foot), round(size * 0.75))
+    properties = spacing(0.7)
+    if forms.has_qr:
+        runs = qr_picture + runs
+        properties += '<w:ind w:right="1100"/>'
+    return f"<w:ftr {NAMESPACES}>{paragraph(runs, properties)}</w:ftr>"
 
 
 def _styles(font: str, size: int, extra_styles: str) -> str:

@@ -42,7 +42,8 @@ def _parts(block: Block | Table, emblem: bytes, size: int) -> Iterator[str]:
         alignment = f'<w:ind w:left="{_CM * 33 // 10}"/>{ALIGNED["center"]}'
         if block.label:
             yield paragraph(run(block.label, 0), _STAYS + _above(240) + alignment)
-        yield paragraph(run(block.text, 0), _STAYS * block.stays + "<w:keepLines/>" + _above(1100) + alignment)
+        keep_with_next = _STAYS if block.stays else ""
+        yield paragraph(run(block.text, 0), keep_with_next + "<w:keepLines/>" + _above(1100) + alignment)
     else:
         if block.shape == "emblem":
             yield _picture(emblem)
@@ -64,14 +65,15 @@ def _text(block: Block) -> str:
         "page": "<w:pageBreakBefore/>" + ALIGNED["center"],
     }.get(block.shape, _above(120) + ALIGNED["center"])
     label_runs = run(block.label, 0) + _TAB if block.label else ""
-    return paragraph(
-        label_runs + run(block.text, 0, bold=is_bold), _STAYS * (block.stays or block.shape == "heading") + properties
-    )
+    if block.stays or block.shape == "heading":
+        properties = _STAYS + properties
+    return paragraph(label_runs + run(block.text, 0, bold=is_bold), properties)
 
 
 def _head(block: Block, emblem: bytes) -> str:
     """Return the letter number, emblem and office side by side. The text starts at the emblem's base."""
-    side_width, lowered = (_ROOM - _EMBLEM[0]) // 2, _above(_EMBLEM[1] - word.LINE)
+    side_width = (_ROOM - _EMBLEM[0]) // 2
+    lowered = _above(_EMBLEM[1] - word.LINE)
     cells = (
         (side_width, paragraph(run(block.label, 0), lowered)),
         (_EMBLEM[0], _picture(emblem)),

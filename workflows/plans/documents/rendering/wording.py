@@ -101,14 +101,18 @@ class Wording:
                     served_objects.append(link.typed)
                 while linked_object is not None and linked_object.body.kind is not kind:
                     linked_object = self.content.above(linked_object)
-                served_objects += [linked_object] if linked_object is not None else []
+                if linked_object is not None:
+                    served_objects.append(linked_object)
         return self._served[project.uid, kind]
 
     def programmes(self, project: Item[Project]) -> Iterator[tuple[str, str]]:
         """Yield the name of each main programme that a project serves, with that of the subprogramme, if any."""
-        for one in self.served(project, Kind.PROGRAMME):
-            above = None if isinstance(one, str) else self.content.above(one)
-            yield (above.body.name, name_of(one)) if above and isinstance(above.body, Programme) else (name_of(one), "")
+        for programme in self.served(project, Kind.PROGRAMME):
+            parent = None if isinstance(programme, str) else self.content.above(programme)
+            if parent and isinstance(parent.body, Programme):
+                yield parent.body.name, name_of(programme)
+            else:
+                yield name_of(programme), ""
 
     def long_targets(self, project: Item[Project]) -> Iterator[str]:
         """Yield the names of the twenty-year targets to which a project's programmes belong."""
@@ -129,12 +133,13 @@ class Wording:
         Only reference trees whose code contains `tree_keyword` count. An empty keyword selects the trees that match
         none of `_TREES`.
         """
-        nodes = (
-            one for item in (*self.content.around(project), *self._issues(project)) for one in item.body.alignments
-        )
-        return joined(
-            self._node(one) for one in nodes if next((it for it in _TREES if it in one.tree), "") == tree_keyword
-        )
+        nodes: list[str] = []
+        for source in (*self.content.around(project), *self._issues(project)):
+            for alignment in source.body.alignments:
+                matched_keyword = next((keyword for keyword in _TREES if keyword in alignment.tree), "")
+                if matched_keyword == tree_keyword:
+                    nodes.append(self._node(alignment))
+        return joined(nodes)
 
     def offices(self, item: Item[Body], part: Part) -> Iterator[str]:
         """Yield the offices that lead or take part in an activity, or in a project and its activities."""
@@ -157,11 +162,17 @@ class Wording:
 
     def budgets(self, project: Item[Project]) -> str:
         """Return the budgets that fund a project. The default is the budget of the plan's unit."""
-        own = f"งบประมาณของ{self.area}"
-        its = {f"{word}{self.area}" for word in ("", "งบ", "งบประมาณ")}
-        sources = filter(None, map(str.strip, self.sources(project)))
-        named = (own if one in its else one if one.startswith("งบ") else f"งบประมาณจาก {one}" for one in sources)
-        return joined(named, " และ") or own
+        unit_budget = f"งบประมาณของ{self.area}"
+        unit_budget_aliases = {f"{prefix}{self.area}" for prefix in ("", "งบ", "งบประมาณ")}
+        budget_names: list[str] = []
+        for source in map(str.strip, self.sources(project)):
+            if source in unit_budget_aliases:
+                budget_names.append(unit_budget)
+            elif source.startswith("งบ"):
+                budget_names.append(source)
+            elif source:
+                budget_names.append(f"งบประมาณจาก {source}")
+        return joined(budget_names, " และ") or unit_budget
 
     def activities(self, project: Item[Project]) -> Iterator[str]:
         """Yield the lines that describe a project's activities. An activity without offices shows the project's."""
@@ -180,8 +191,11 @@ class Wording:
 
     def period(self, project: Item[Project]) -> str:
         """Return a project's period. If a year is missing, it is taken from the years of the requested money."""
-        body, paid, style = project.body, self.asked(project.uid), self.style
-        years = [*filter(None, (body.first_year or min(paid, default=0), body.last_year or max(paid, default=0)))]
+        style = self.style
+        amounts = self.asked(project.uid)
+        first_year = project.body.first_year or min(amounts, default=0)
+        last_year = project.body.last_year or max(amounts, default=0)
+        years = [year for year in (first_year, last_year) if year]
         if not years:
             return ""
         duration = f" (รวม {style.number(years[-1] - years[0] + 1)} ปี)" if years[-1] > years[0] else ""
@@ -209,15 +223,17 @@ class Wording:
         """Return an indicator's baseline as a number, or as text if it has a year or is provisional."""
         if (base := indicator.baseline) is None:
             return _unread(indicator, "baseline")
-        note = joined((self.baseline_period(base), "เบื้องต้น" * base.provisional), " ")
+        note = joined((self.baseline_period(base), "เบื้องต้น" if base.provisional else ""), " ")
         return f"{self.style.number(base.value)}\n({note})" if note else base.value
 
     def baseline_period(self, base: Baseline) -> str:
         """Return the year of a baseline, or its exact period if it comes from the data catalogue."""
         if base.year is None:
             return ""
-        citation, year = base.citation, self.style.year(base.year)
-        month_or_quarter, day = (citation.period[5:7], citation.period[8:].lstrip("0")) if citation else ("", "")
+        citation = base.citation
+        year = self.style.year(base.year)
+        month_or_quarter = citation.period[5:7] if citation else ""
+        day = citation.period[8:].lstrip("0") if citation else ""
         if month_or_quarter.isdecimal():
             return joined((self.style.number(day), MONTHS[int(month_or_quarter) - 1], year), " ")
         quarter = f"ไตรมาส {self.style.number(month_or_quarter[1])} " if month_or_quarter else ""
@@ -245,7 +261,8 @@ class Wording:
             f"ปี\u00a0{style.year(year)}:\u00a0{target if isinstance(target, str) else style.number(target)}"
             for year, target in targets
         )
-        return " ".join(filter(None, (body.called, body.unit and f"({body.unit})", targets_text)))
+        unit = f"({body.unit})" if body.unit else ""
+        return " ".join(filter(None, (body.called, unit, targets_text)))
 
     def _amount(self, satang: int) -> str:
         return f"{self.style.number(self.style.amount(satang))} {self.style.money_word}"

@@ -33,7 +33,8 @@ def print_report(report: Report, suffix: str, style: Style | None = None, forms:
     style = style or Style(digits=Digits.ARABIC)
     if forms is None:
         imprint = Imprint(title=report.title, unit="", edition=0, day=report.day, code="" if report.draft else NOTHING)
-        foot = f"{DRAFT * report.draft} {report.title} · พิมพ์เมื่อ {style.day(report.day)}".strip()
+        draft_mark = DRAFT if report.draft else ""
+        foot = f"{draft_mark} {report.title} · พิมพ์เมื่อ {style.day(report.day)}".strip()
         forms = Forms(imprint=imprint, foot=[foot], summary=[], briefs=[])
     if report.provisional:
         forms = replace(forms, foot=[*forms.foot, PROVISIONAL])
@@ -59,7 +60,8 @@ def _widened(table: Table, *, wide: bool) -> Table:
 def _as_word(report: Report, passages: Sequence[Passage], forms: Forms, style: Style) -> bytes:
     charts = [passage.picture.svg for passage in passages if isinstance(passage, Paragraph) and passage.picture]
     text = WordText(style, dict(zip(charts, as_pngs(charts), strict=True)))
-    size, scale = word.size_of(style), SMALL if report.compact else 1
+    size = word.size_of(style)
+    scale = SMALL if report.compact else 1
     body = [
         word.paragraph(word.run(line, round(size * (1 if index else 1.25)), bold=not index), word.ALIGNED["center"])
         for index, line in enumerate(chain([report.title], report.subtitle.splitlines()))
