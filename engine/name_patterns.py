@@ -1,4 +1,4 @@
-"""How names are written that expressions need no back-ticks for, as patterns."""
+"""Regular expressions for the names that FEEL expressions accept without backticks."""
 
 from __future__ import annotations
 

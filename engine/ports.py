@@ -1,4 +1,4 @@
-"""What the host plugs in: the clock, people, authority, the calendar of due dates, handlers of service tasks."""
+"""The extension points for the host application, such as the clock, permissions, calendars and handlers."""
 
 from __future__ import annotations
 
@@ -88,7 +88,7 @@ class AuthorityPolicy(Protocol):
 
 @runtime_checkable
 class StartPolicy(Protocol):
-    """A policy that decides on `start` by what is started; it is asked this way instead."""
+    """An optional extension of `AuthorityPolicy` that replaces `check` for `start` and sees the process."""
 
     def check_start(
         self, session: Session, process: Process, variables: Variables, actor: Actor, at: dt.datetime
@@ -99,12 +99,12 @@ class StartPolicy(Protocol):
 
 @runtime_checkable
 class ChoicePolicy(Protocol):
-    """A policy that decides on `activate` by the ad-hoc sub-process; it is asked this way instead."""
+    """An optional extension of `AuthorityPolicy` that replaces `check` for `activate` in ad-hoc sub-processes."""
 
     def check_choice(
         self, session: Session, process: Process, instance: Instance, actor: Actor, at: dt.datetime, *, element_id: str
     ) -> None:
-        """Check that an actor may begin work in an ad-hoc sub-process of a run, or say that it is done."""
+        """Check that an actor may start an activity in an instance's ad-hoc sub-process, or complete it."""
         ...
 
 
@@ -142,7 +142,7 @@ class WorkingCalendar(Protocol):
 
 @dataclass(frozen=True, slots=True)
 class FinishedTask:
-    """The user task from which a run goes on, and what its outcomes were called there, by code."""
+    """The completed user task from which an instance continues. `words` maps outcome codes to labels."""
 
     id: str
     words: Mapping[str, str]
@@ -206,7 +206,7 @@ class ChangeRule(Protocol):
 
 
 WithFiles = tuple["Process", Mapping[str, bytes]]
-"""A version of a process, and the files beside it by name."""
+"""A process version and the files deployed with it, by name."""
 
 
 class VersionRule(Protocol):
@@ -227,14 +227,14 @@ class EventListener(Protocol):
 
 @runtime_checkable
 class HearsMany(EventListener, Protocol):
-    """What a listener may also be: it hears of hundreds of facts of one kind at once, and writes them together."""
+    """An optional extension of `EventListener` that receives many events of one kind and writes in bulk."""
 
     def hears_many(self, kind: type) -> bool:
-        """Tell whether it does for this kind of event."""
+        """Return whether the listener accepts batches of this kind of event."""
         ...
 
     def hear_many(self, session: Session, events: Sequence[Any], now: dt.datetime) -> None:
-        """Handle several events of the kind, in order."""
+        """Handle several events of the same kind, in order."""
         ...
 
 
@@ -322,7 +322,7 @@ class Tenancy:
     default: str | None = None  #: The tenant of all other instances.
     protected: Collection[str] = ()  #: The IDs of processes that a tenant's messages, signals and calls never reach.
     restricts_author: Callable[[str], bool] = lambda _author: False
-    """Tells whether the processes that an author's diagrams call are isolated, whoever starts the caller."""
+    """Returns whether the processes that an author's diagrams call are isolated, whoever starts the caller."""
     call_refusal: Callable[[Process, str | None], str] = lambda _process, _key: ""
     """Says why an isolated call may not start a process or give it a new business key. An empty string allows it."""
     task_refusal: Callable[..., str] = lambda _session, _now, **_task: ""

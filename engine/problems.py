@@ -1,4 +1,4 @@
-"""What the deploy gate found in a file: one problem each, told in words with its remedy; and the rules behind it."""
+"""The problems that validation finds in a file at deployment, and the rules that produce them."""
 
 from __future__ import annotations
 
@@ -30,8 +30,8 @@ class Problem:
     @property
     def summary(self) -> str:
         """The file and element, where known, followed by the rule and the message."""
-        place = ":".join(filter(None, (self.file, self.element_id)))
-        return ": ".join(filter(None, (place, self.rule, self.message)))
+        location = ":".join(filter(None, (self.file, self.element_id)))
+        return ": ".join(filter(None, (location, self.rule, self.message)))
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,7 +67,7 @@ class StuckProblem(Problem):
 STANDARD = "BPMN 2.0.2"
 _FACT_LENGTH = 200
 NOTHING = "nothing"
-"""What a sentence says of a fact that is empty."""
+"""The word that replaces an empty fact in a message."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -93,17 +93,17 @@ class Rule:
         **facts: object,
     ) -> Problem:
         """Create a `Problem` for this rule. Long facts are truncated so that a file cannot flood the report."""
-        told = {name: _shortened(str(value)) for name, value in facts.items()}
-        in_words = {name: value if value.strip() else NOTHING for name, value in told.items()}
+        fact_texts = {name: _shortened(str(value)) for name, value in facts.items()}
+        placeholders = {name: value if value.strip() else NOTHING for name, value in fact_texts.items()}
         return Problem(
             self.code,
-            self.message.format(**in_words).replace(f"`{NOTHING}`", NOTHING),
-            self.remedy.format(**in_words).replace(f"`{NOTHING}`", NOTHING),
+            self.message.format(**placeholders).replace(f"`{NOTHING}`", NOTHING),
+            self.remedy.format(**placeholders).replace(f"`{NOTHING}`", NOTHING),
             element_id=element_id,
             file=file,
             line=line,
             severity=self.severity,
-            facts=told,
+            facts=fact_texts,
             clause=self.clause and f"{STANDARD}, {self.clause}",
         )
 

@@ -1,4 +1,4 @@
-"""A diagram tried out: in memory, on a clock of its own, with answers given beforehand to what would wait.
+"""Runs a diagram in memory with a simulated clock and prepared results for its tasks and jobs.
 
 play = Rehearsal("order.bpmn", answers={"approve": {"approved": True}}).start({"amount": 5})
 play.visited, play.variables, play.state, play.waiting
@@ -22,16 +22,16 @@ from engine.views import Deployment, Instance, Job, Task
 
 Variables = Mapping[str, object]
 Answer = Variables | BpmnError | Callable[[Variables], Variables]
-"""What completes a task or a job: variables, a function of those that it sees, or a business error (jobs)."""
+"""The result of a task or job: variables, a function of the variables in scope, or (for jobs) a BPMN error."""
 
 _BEGIN: Final = dt.datetime(2026, 1, 5, 2, tzinfo=dt.UTC)
 _WORKER: Final = "rehearsal"
-_MOST_ANSWERS: Final = 10_000  # to one act: then the diagram asks without end
+_MOST_ANSWERS: Final = 10_000  # Per action. A diagram that needs more is assumed to loop forever.
 _PAGE: Final = 1_000
 
 
 class _Clock:
-    """Stands still until it is moved."""
+    """A clock that advances only when `moment` is set."""
 
     def __init__(self, moment: dt.datetime) -> None:
         self.moment = moment
@@ -92,14 +92,14 @@ class Rehearsal:
             self.engine.close()
             raise
 
-    # -- acts -------------------------------------------------------------------------------------------------------
+    # -- actions -----------------------------------------------------------------------------------------------------
 
     def start(
         self, variables: Variables | None = None, *, process_id: str | None = None, business_key: str | None = None
     ) -> Self:
         """Start an instance of `process_id`, which defaults to the first process in the files."""
-        first = self.deployment.definitions[0].key
-        self._run = self.engine.start(process_id or first, variables, business_key)
+        first_process_id = self.deployment.definitions[0].key
+        self._run = self.engine.start(process_id or first_process_id, variables, business_key)
         return self._go_on()
 
     def complete(self, element_id: str, variables: Variables | None = None) -> Self:
@@ -145,7 +145,7 @@ class Rehearsal:
         """Close the private engine, which discards an in-memory database."""
         self.engine.close()
 
-    # -- what has come of it ----------------------------------------------------------------------------------------
+    # -- results -----------------------------------------------------------------------------------------------------
 
     @property
     def now(self) -> dt.datetime:
@@ -173,12 +173,12 @@ class Rehearsal:
     @property
     def visited(self) -> list[str]:
         """The IDs of the elements that the instance has entered, in order."""
-        found: list[str] = []
+        element_ids: list[str] = []
         after = 0
-        while lines := self.engine.history(self.run.id, limit=_PAGE, after=after):
-            found += [str(line.element_id) for line in lines if line.kind == "element_entered"]
-            after = lines[-1].seq
-        return found
+        while entries := self.engine.history(self.run.id, limit=_PAGE, after=after):
+            element_ids += [str(entry.element_id) for entry in entries if entry.kind == "element_entered"]
+            after = entries[-1].seq
+        return element_ids
 
     @property
     def variables(self) -> Variables:
@@ -194,8 +194,8 @@ class Rehearsal:
     def jobs(self) -> list[Job]:
         """The external jobs that are waiting or leased."""
         with self.engine.reading() as read:
-            found = read.jobs.find(kind=JobKind.EXTERNAL, limit=_PAGE)
-        return [job for job in found if job.state in (JobState.WAITING, JobState.LOCKED)]
+            external_jobs = read.jobs.find(kind=JobKind.EXTERNAL, limit=_PAGE)
+        return [job for job in external_jobs if job.state in (JobState.WAITING, JobState.LOCKED)]
 
     @property
     def waiting(self) -> list[str]:
@@ -205,7 +205,7 @@ class Rehearsal:
     # -- answers ----------------------------------------------------------------------------------------------------
 
     def _go_on(self) -> Self:
-        """Do what is due and answer what can be, until nothing is left."""
+        """Run due work and apply prepared results until nothing more can be done."""
         for _ in range(_MOST_ANSWERS):
             self.engine.run_due()
             if not self._answer_one():
@@ -213,11 +213,13 @@ class Rehearsal:
         raise RecursionError(f"Expected an end, but {_MOST_ANSWERS} answers were not enough.")
 
     def _answer_one(self) -> bool:
+        """Complete one task or job that has a prepared result. Return whether there was one."""
         for task in self.tasks:
             answer = self._answer_to(task.element_id)
             if answer is not None:
-                seen = self.engine.task(task.id).variables if callable(answer) else {}  # lists leave them out
-                self.engine.complete(task.id, _worked_out(answer, seen))
+                # Task lists omit the variables.
+                variables = self.engine.task(task.id).variables if callable(answer) else {}
+                self.engine.complete(task.id, _worked_out(answer, variables))
                 return True
         for job in self.jobs:
             answer = self._answer_to(job.element_id or "", job.type or "")
@@ -227,11 +229,11 @@ class Rehearsal:
         return False
 
     def _answer_to(self, *names: str) -> Answer | None:
-        found = next((self._answers[name] for name in names if name in self._answers), None)
-        return {} if found is None and self._automatic else found
+        answer = next((self._answers[name] for name in names if name in self._answers), None)
+        return {} if answer is None and self._automatic else answer
 
     def _finish(self, job: Job, answer: Answer) -> None:
-        """Lease the work of its type, the job among it, then hand in its result."""
+        """Lease the waiting jobs of this job's type, and then submit this job's result."""
         self.engine.fetch_jobs(job.type or "", worker=_WORKER, limit=_PAGE)
         if isinstance(answer, BpmnError):
             self.engine.throw_error(job.id, answer.code, answer.message, answer.variables, worker=_WORKER)
@@ -241,5 +243,5 @@ class Rehearsal:
 
 def _worked_out(answer: Answer, variables: Variables) -> Variables:
     if isinstance(answer, BpmnError):
-        raise answer  # people complete a task or leave it
+        raise answer  # A user task cannot end with a BPMN error.
     return answer(variables) if callable(answer) else answer

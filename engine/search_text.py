@@ -1,4 +1,4 @@
-"""Texts as they are searched: what looks or is typed alike is the same, in Thai and in Latin letters."""
+"""Normalises Thai and Latin text for searching, so that text which looks the same compares as equal."""
 
 from __future__ import annotations
 
@@ -7,17 +7,18 @@ import unicodedata
 from typing import Final
 
 ESCAPE: Final = "\\"
-"""Stands before `%` and `_` in a pattern that means them."""
+"""The character that escapes a literal `%` or `_` in a LIKE pattern."""
 
-# Thai digits are read as the others; two SARA E typed for one SARA AE look exactly like it.
+# Thai digits match the corresponding ASCII digits.
 _SAME: Final = str.maketrans({chr(0x0E50 + digit): str(digit) for digit in range(10)})
 _THAI_DIGIT: Final = re.compile("[๐-๙]")
 _CONTROLS: Final = re.compile("[\\x00-\\x08\\x0e-\\x1f\\x7f]")
 _HALF: Final = re.compile("[\ud800-\udfff]")
 _SPLIT_AM: Final = re.compile("\u0e4d([\u0e48-\u0e4b]?)\u0e32")
-_LOST_AM: Final = re.compile("(?<=[ก-ฮ])([\u0e48-\u0e4b]?) ([\u0e48-\u0e4b]?)\u0e32")  # no word begins with า
+_LOST_AM: Final = re.compile("(?<=[ก-ฮ])([\u0e48-\u0e4b]?) ([\u0e48-\u0e4b]?)\u0e32")  # No word begins with า.
 _TONE_AFTER_NIKHAHIT: Final = re.compile("\u0e4d([\u0e48-\u0e4b]+)")
-# Fonts keep marks that are moved aside, and letters without their feet, as private characters; PDFs give them away.
+# Fonts use private-use characters for shifted marks and for letters without their descenders. Text copied from a PDF
+# can contain them.
 _WINDOWS: Final = "ฐิีึื่้๊๋์่้๊๋์ญัํ็่้๊๋์ฺุู"  # from U+F700
 _MAC: Final = "ัิีึื็่่่้้้๊๊๊๋๋๋์์์ํญฺุู"  # from U+F884
 _AS_SEEN: Final = {
@@ -26,6 +27,7 @@ _AS_SEEN: Final = {
     **dict(enumerate(_MAC, 0xF884)),
     0xF89E: "ฐ",
 }
+# Two SARA E characters typed instead of one SARA AE look exactly like it.
 _ODD: Final = re.compile("เเ| [\u0e48-\u0e4b]?\u0e32|[\u0e4d\u00ad\u200b-\u200f\u2060\ufeff\uf700-\uf71a\uf884-\uf89e]")
 
 
@@ -48,36 +50,36 @@ def fold(text: str) -> str:
     This applies `mended`, NFKC and case folding, converts Thai digits to ASCII digits, and collapses whitespace.
     """
     # NFKC splits sara am too, but it is much faster on a text in which it has nothing to change.
-    plain = mended(_CONTROLS.sub("", text)).replace("\u0e33", "\u0e4d\u0e32")
-    plain = unicodedata.normalize("NFKC", plain).casefold()
-    if _THAI_DIGIT.search(plain):
-        plain = plain.translate(_SAME)
-    return " ".join(_TONE_AFTER_NIKHAHIT.sub("\\1\u0e4d", plain).split())
+    folded = mended(_CONTROLS.sub("", text)).replace("\u0e33", "\u0e4d\u0e32")
+    folded = unicodedata.normalize("NFKC", folded).casefold()
+    if _THAI_DIGIT.search(folded):
+        folded = folded.translate(_SAME)
+    return " ".join(_TONE_AFTER_NIKHAHIT.sub("\\1\u0e4d", folded).split())
 
 
 def sought_words(text: str) -> list[str]:
     """Split a query into distinct normalised words. Standalone punctuation is dropped unless nothing else is left."""
-    typed = list(dict.fromkeys(fold(text).split()))
-    return [word for word in typed if any(map(str.isalnum, word))] or typed
+    terms = list(dict.fromkeys(fold(text).split()))
+    return [term for term in terms if any(map(str.isalnum, term))] or terms
 
 
-def own_words(name: str | None, of_step: str | None) -> str | None:
-    """Return by what a task is found beside the name of its step; None where it bears that name."""
-    return fold(name) if name and name != of_step else None
+def own_words(name: str | None, step_name: str | None) -> str | None:
+    """Return the normalised name of a task for searching, or None if it has no name other than its step's."""
+    return fold(name) if name and name != step_name else None
 
 
 def storable(text: str) -> bool:
-    """Tell whether each database holds a text as it is: it has no NUL and no half of a surrogate pair."""
+    """Return whether every supported database can store the text, which excludes NUL and surrogates."""
     return "\0" not in text and not _HALF.search(text)
 
 
 def pattern(text: str) -> str:
-    """Return the LIKE pattern of a folded text anywhere, with `ESCAPE`."""
-    for sign in (ESCAPE, "%", "_"):
-        text = text.replace(sign, f"{ESCAPE}{sign}")
+    """Return a LIKE pattern that matches normalised text at any position. It is escaped with `ESCAPE`."""
+    for character in (ESCAPE, "%", "_"):
+        text = text.replace(character, f"{ESCAPE}{character}")
     return f"%{text}%"
 
 
 def phrase(text: str) -> str:
-    """Return a folded text as a phrase of SQLite's FTS5, in which no sign is an operator."""
+    """Quote normalised text as an SQLite FTS5 phrase, so that no character acts as an operator."""
     return '"' + text.replace('"', '""') + '"'

@@ -1,4 +1,4 @@
-"""The states of instance, task, job and incident, and which may follow which."""
+"""The states of instances, tasks, jobs, drafts and incidents, and the allowed transitions between them."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""One transaction: the verbs inside it, its commit, and what the database said when it could not."""
+"""The unit of work: one transaction with its services, its commit and the translation of database errors."""
 
 from __future__ import annotations
 
@@ -59,7 +59,7 @@ _UNCONFIRMED: Final = (
 
 
 class Database(MindsForks):
-    """The engine's database with what every unit of work on it shares."""
+    """The engine's database, with the connections, settings, ports and cache that all units of work share."""
 
     def __init__(self, engine: Engine, config: EngineConfig, ports: Ports, models: ModelCache) -> None:
         self.engine = engine
@@ -67,23 +67,24 @@ class Database(MindsForks):
         self.config = config
         self.ports = ports
         self.models = models
-        # All threads share the one connection of a database in memory: they take turns.
+        # An in-memory database has only one connection, so threads must take turns.
         self._turn = threading.RLock() if is_in_memory(engine.url) else None
         self._busy = False
         follow_forks(self)
 
     @override
     def after_fork(self, *, in_child: bool) -> None:
-        if in_child and self._turn is not None:  # a thread that waited for the fork may have had it
+        # A thread that was waiting for the fork may have held the lock.
+        if in_child and self._turn is not None:
             self._turn, self._busy = threading.RLock(), False
 
     def turn(self) -> AbstractContextManager[None]:
-        """Wait for the only connection, where there is only one."""
+        """Return a context manager that locks an in-memory database's only connection, or else does nothing."""
         return _AT_ONCE if self._turn is None else self._wait_for(self._turn)
 
     @contextmanager
-    def _wait_for(self, turn: threading.RLock) -> Iterator[None]:
-        with turn:
+    def _wait_for(self, lock: threading.RLock) -> Iterator[None]:
+        with lock:
             if self._busy:
                 raise InvalidArgument(
                     "Expected one unit of work at a time on a database in memory, but one is open in this thread."
@@ -96,7 +97,7 @@ class Database(MindsForks):
 
 
 class _Service(Generic[S]):
-    """The verbs of one kind, made when they are first asked for: a unit of work needs one kind or two."""
+    """A descriptor that creates a service on first access, because a unit of work needs only one or two."""
 
     def __init__(self, make: Callable[[Transaction, Commands, UnitOfWork], S]) -> None:
         self._make = make
@@ -105,9 +106,9 @@ class _Service(Generic[S]):
         self._name = name
 
     def __get__(self, unit: UnitOfWork, _owner: type) -> S:
-        made = self._make(unit._tx, unit._commands, unit)  # noqa: SLF001 (a part of it)
-        unit.__dict__[self._name] = made  # found there from now on, without this
-        return made
+        service = self._make(unit._tx, unit._commands, unit)  # noqa: SLF001 (a part of it)
+        unit.__dict__[self._name] = service  # found there from now on, without this
+        return service
 
 
 class UnitOfWork:
@@ -140,8 +141,8 @@ class UnitOfWork:
     decisions = _Service(lambda tx, *_: Decisions(tx))
 
     def __init__(self, tx: Transaction, idempotency_key: str | None = None, *, is_trial: bool = False) -> None:
-        self.is_trial = is_trial  # it is rolled back at its end, whatever happens
-        self._tx: Transaction = tx  # said for the services above
+        self.is_trial = is_trial  # Whether this is a dry run, which is always rolled back.
+        self._tx: Transaction = tx  # Annotated so that the services above can be type-checked.
         self._commands: Commands = Commands(tx, idempotency_key)
 
     @property
@@ -213,17 +214,17 @@ def open_unit(
     """Open a unit of work: one transaction, committed on leaving, rolled back on an exception.
 
     Args:
-        database: Where.
-        actor: In whose name.
-        now: Its moment.
-        idempotency_key: Under which its verbs are done once.
-        writes: Whether anything may be changed.
-        keeps: Whether that stays; else all is rolled back on leaving.
+        database: The database to use.
+        actor: The person who performs the operations.
+        now: The timestamp of all operations.
+        idempotency_key: The default key that makes the operations safe to repeat.
+        writes: Whether the transaction may write.
+        keeps: Whether to commit the changes. If false, they are rolled back on leaving.
 
     Raises:
-        DatabaseUnavailable: The database does not answer, is busy for too long, or its disk is full. Nothing was
-            changed then, unless its fact `may_be_saved` says so.
-        ConcurrentUpdate: Another transaction was faster in a way that only a new attempt can mend.
+        DatabaseUnavailable: The database is unreachable, busy for too long, or full. Nothing was changed, unless the
+            error has the fact `may_be_saved`.
+        ConcurrentUpdate: The transaction conflicted with another one and must be retried.
     """
     with database.turn():
         try:
@@ -247,7 +248,7 @@ def open_unit(
                         database.models.drop(tx.deployed)
                     elif writes:
                         if tx.opened_session is not None:
-                            Session.commit(tx.opened_session)  # its own only flushes
+                            Session.commit(tx.opened_session)  # The session's overridden `commit` only flushes.
                         _commit(transaction)
                 except BaseException:
                     database.models.drop(tx.deployed)
@@ -267,24 +268,24 @@ def open_unit(
 
 
 def _run_follow_ups(tx: Transaction, *, is_trial: bool) -> None:
-    """Run what handlers and listeners have asked for with `before_commit`. It may ask for more.
+    """Run the callbacks that handlers and listeners registered with `before_commit`. They may register more.
 
     Raises:
-        LimitExceeded: The follow-ups keep asking for further ones.
+        LimitExceeded: The callbacks keep registering further ones.
     """
     rounds = 0
     while follow_ups := tx.take_follow_ups():
         rounds += 1
         if rounds > _MAX_FOLLOW_UP_ROUNDS:
             raise LimitExceeded(f"Expected follow-ups to end within {_MAX_FOLLOW_UP_ROUNDS} rounds, but they go on.")
-        uow = UnitOfWork(tx, is_trial=is_trial)  # without the command's idempotency key
+        uow = UnitOfWork(tx, is_trial=is_trial)  # Follow-ups do not use the command's idempotency key.
         for follow_up in follow_ups:
             follow_up(uow)
         tx.dispatch()
 
 
 def _commit(transaction: RootTransaction) -> None:
-    """Commit; a server that falls silent over it may have done so, and only its answer is missing."""
+    """Commit a transaction. If the server stops responding, report that the change may have been saved."""
     try:
         transaction.commit()
     except DBAPIError as error:

@@ -1,4 +1,4 @@
-"""What the door hands out: frozen values, safe to keep after the transaction; moments are aware UTC."""
+"""The immutable values that the public API returns. They outlive the transaction, and all times are aware UTC."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ class DecisionDefinition:
     """One version of a decision or decision service."""
 
     id: int
-    key: str  # its id in the file
+    key: str  # The decision's `id` in the DMN file.
     version: int
     version_tag: str | None
     name: str

@@ -16,15 +16,17 @@ from engine.states import TaskState
 _ELIGIBILITY: Final = ("element_id", "candidate_groups", "candidate_users")
 
 
-def release_if_ineligible(run: Run, change: TaskChange) -> TaskChange:
+def release_if_ineligible(instance: Run, change: TaskChange) -> TaskChange:
     """Return the change, without the assignee if they could not claim the task in the instance's new version."""
     before, after = change.before, change.after
     if before["assignee"] is None or all(before[name] == after[name] for name in _ELIGIBILITY):
         return change
     try:
-        check_task(run.tx, "claim", task_view(after, run.deployed.definition), actor=Actor(before["assignee"]))
+        check_task(
+            instance.tx, "claim", task_view(after, instance.deployed.definition), actor=Actor(before["assignee"])
+        )
     except NotAuthorized:
         details = {"task": str(before["id"]), "assignee": before["assignee"]}
-        run.record("task_released", after["element_id"], details, by=run.tx.actor)
+        instance.record("task_released", after["element_id"], details, by=instance.tx.actor)
         return replace(change, after={**after, "state": str(TaskState.CREATED), "assignee": None, "claimed_at": None})
     return change

@@ -1,4 +1,4 @@
-"""Migrations of any number of instances in one act: asked for once, carried out one by one by a worker."""
+"""Batch migrations: one request queues many instances, and a worker migrates them one at a time."""
 
 from __future__ import annotations
 
@@ -74,15 +74,19 @@ class MigrationBatches:
         """
         check(self._tx, "migrate")
         self._migrations.check(plan)
-        runs = select(_I.id).where(_I.definition_id == plan.source, _I.state.in_(_GOING))
+        instance_query = select(_I.id).where(_I.definition_id == plan.source, _I.state.in_(_GOING))
         if only is not None:
-            runs = runs.where(_I.id.in_([number(run, InstanceNotFound) for run in only]))
+            instance_query = instance_query.where(
+                _I.id.in_([number(instance_id, InstanceNotFound) for instance_id in only])
+            )
         if without:
-            runs = runs.where(_I.id.not_in([number(run, InstanceNotFound) for run in without]))
+            instance_query = instance_query.where(
+                _I.id.not_in([number(instance_id, InstanceNotFound) for instance_id in without])
+            )
         arguments = {"plan": plan.id, "only": only and sorted(only), "without": sorted(without), "reason": reason}
 
         def queue() -> MigrationBatch:
-            batch = self._begin(plan, runs, reason)
+            batch = self._begin(plan, instance_query, reason)
             self._store_promises(batch.id, promises or {})
             return batch
 
@@ -109,19 +113,21 @@ class MigrationBatches:
         batch = tx.connection.execute(_NEXT).first()
         if batch is None:
             return 0
-        items = select(_M.instance_id, _M.promise).where(_M.batch_id == batch.id, WAITING)
-        waiting = items.order_by(_M.instance_id).limit(1)
-        item = tx.connection.execute(waiting.with_for_update(skip_locked=True)).first()
+        waiting_items = select(_M.instance_id, _M.promise).where(_M.batch_id == batch.id, WAITING)
+        next_item_query = waiting_items.order_by(_M.instance_id).limit(1)
+        item = tx.connection.execute(next_item_query.with_for_update(skip_locked=True)).first()
         if item is None:
-            if tx.connection.execute(waiting).first() is not None:
-                return 0  # others have the last ones in hand
-            ended = update(MigrationBatchRow).where(_B.id == batch.id, UNFINISHED).values(ended_at=tx.now)
-            return tx.connection.execute(ended).rowcount
+            if tx.connection.execute(next_item_query).first() is not None:
+                return 0  # Other workers have locked the remaining items.
+            end_batch = update(MigrationBatchRow).where(_B.id == batch.id, UNFINISHED).values(ended_at=tx.now)
+            return tx.connection.execute(end_batch).rowcount
         with tx.acting(Actor(batch.asked_by, batch.capacity)):
             state, obstacles = self._carry_out(batch, str(item.instance_id), item.promise)
-        found = codec.dumps([[str(one.code), one.element_id, one.to, one.message] for one in obstacles]).decode()
-        done = update(MigrationItemRow).where(_M.batch_id == batch.id, _M.instance_id == item.instance_id)
-        tx.connection.execute(done.values(state=str(state), obstacles=found if obstacles else None))
+        obstacles_json = codec.dumps(
+            [[str(obstacle.code), obstacle.element_id, obstacle.to, obstacle.message] for obstacle in obstacles]
+        ).decode()
+        update_item = update(MigrationItemRow).where(_M.batch_id == batch.id, _M.instance_id == item.instance_id)
+        tx.connection.execute(update_item.values(state=str(state), obstacles=obstacles_json if obstacles else None))
         return 1
 
     # -- reads ------------------------------------------------------------------------------------------------------
@@ -158,10 +164,10 @@ class MigrationBatches:
             MigrationItem(str(row.instance_id), MigrationState(row.state), _obstacles(row.obstacles)) for row in rows
         ]
 
-    # -- inside -----------------------------------------------------------------------------------------------------
+    # -- internal helpers --------------------------------------------------------------------------------------------
 
     def _begin(
-        self, plan: MigrationPlan, runs: Select[tuple[int]], reason: str, *, undoes: int | None = None
+        self, plan: MigrationPlan, instance_query: Select[tuple[int]], reason: str, *, undoes: int | None = None
     ) -> MigrationBatch:
         tx = self._tx
         values: dict[str, Any] = {
@@ -175,8 +181,8 @@ class MigrationBatches:
             "asked_at": tx.now,
         }
         batch_id: int = tx.connection.execute(insert(MigrationBatchRow).returning(_B.id), values).scalar_one()
-        chosen = runs.subquery().c[0]
-        rows = select(literal(batch_id), chosen, literal(str(MigrationState.WAITING)))
+        instance_id_column = instance_query.subquery().c[0]
+        rows = select(literal(batch_id), instance_id_column, literal(str(MigrationState.WAITING)))
         tx.connection.execute(insert(MigrationItemRow).from_select(["batch_id", "instance_id", "state"], rows))
         if not self.count(batch_id):
             raise StateConflict("Expected at least one instance that can be moved, but there is none.")
@@ -184,31 +190,38 @@ class MigrationBatches:
         return self.get(batch_id)
 
     def _store_promises(self, batch_id: int, promises: Mapping[str, MigrationPromise]) -> None:
-        rows = [{"run": number(run, InstanceNotFound), "text": promise.to_text()} for run, promise in promises.items()]
+        rows = [
+            {"run": number(instance_id, InstanceNotFound), "text": promise.to_text()}
+            for instance_id, promise in promises.items()
+        ]
         if rows:
-            item = update(MigrationItemRow).where(_M.batch_id == batch_id, _M.instance_id == bindparam("run"))
-            self._tx.connection.execute(item.values(promise=bindparam("text")), rows)
+            update_item = update(MigrationItemRow).where(_M.batch_id == batch_id, _M.instance_id == bindparam("run"))
+            self._tx.connection.execute(update_item.values(promise=bindparam("text")), rows)
 
-    def _carry_out(self, batch: Row[Any], run: str, promised: str | None) -> tuple[MigrationState, Sequence[Obstacle]]:
-        """Do what is asked for one instance; whatever keeps it from that concerns no other one."""
+    def _carry_out(
+        self, batch: Row[Any], instance_id: str, promise_text: str | None
+    ) -> tuple[MigrationState, Sequence[Obstacle]]:
+        """Migrate one instance or undo its migration. A failure does not affect the other instances."""
         try:
             with self._tx.savepoint():
                 if batch.undoes is not None:
-                    self._migrations.undo(run, reason=batch.reason)
+                    self._migrations.undo(instance_id, reason=batch.reason)
                     return MigrationState.BACK, ()
-                promise = MigrationPromise.from_text(promised) if promised else None
-                verdict = self._migrations.migrate(_plan(batch), run, reason=batch.reason, resume=True, promise=promise)
+                promise = MigrationPromise.from_text(promise_text) if promise_text else None
+                verdict = self._migrations.migrate(
+                    _plan(batch), instance_id, reason=batch.reason, resume=True, promise=promise
+                )
                 return (MigrationState.MOVED if verdict.moves else MigrationState.STAYS), verdict.obstacles
         except (ConcurrentUpdate, DBAPIError):
-            raise  # the same again may succeed
+            raise  # A retry may succeed.
         except VersionGetsStuck as error:
             return MigrationState.STAYS, (Obstacle(ObstacleCode.TARGET_GETS_STUCK, str(error.facts["element_id"])),)
         except StateConflict:
             return MigrationState.STAYS, ()
-        except Exception as error:  # whatever the host does wrong, the others must move
+        except Exception as error:  # An error in the host's code must not block the other instances.
             self._tx.forget_events()
             if not isinstance(error, EngineError):
-                log.warning("migration_failed", extra={"instance": run}, exc_info=error)
+                log.warning("migration_failed", extra={"instance": instance_id}, exc_info=error)
             code = error.code if isinstance(error, EngineError) else type(error).__name__
             return MigrationState.STAYS, (Obstacle(ObstacleCode.CANNOT_TELL, message=f"It has failed: {code}."),)
 
@@ -220,9 +233,9 @@ class MigrationBatches:
 
 
 def _plan(row: Row[Any]) -> MigrationPlan:
-    kept = codec.loads(row.plan)
-    times = {name: TimeChoice(choice) for name, choice in kept["times"].items()}
-    return MigrationPlan(row.source_id, row.target_id, kept["elements"], times)
+    stored_plan = codec.loads(row.plan)
+    times = {name: TimeChoice(choice) for name, choice in stored_plan["times"].items()}
+    return MigrationPlan(row.source_id, row.target_id, stored_plan["elements"], times)
 
 
 def _obstacles(text: str | None) -> tuple[Obstacle, ...]:
@@ -243,7 +256,7 @@ def _view(row: Row[Any]) -> MigrationBatch:
 
 
 def earliest_asked(session: Session) -> dt.datetime | None:
-    """Return since when a batch is asked for that is not finished."""
+    """Return when the oldest unfinished batch was requested, or None if there is none."""
     statement = select(_B.asked_at).where(UNFINISHED).order_by(_B.id).limit(1)
-    found: dt.datetime | None = session.connection().execute(statement).scalar()
-    return found
+    requested_at: dt.datetime | None = session.connection().execute(statement).scalar()
+    return requested_at

@@ -1,4 +1,4 @@
-"""Which steps an instance can still reach in one version of its process, and which of them it cannot avoid.
+"""Forecasts which steps an instance can still reach in a process version, and which it cannot avoid.
 
 Both answers err towards "may": a step is certain or unreachable only if the diagram proves it.
 """
@@ -19,7 +19,10 @@ _ABORTING: Final = frozenset({EventKind.TERMINATE, EventKind.CANCEL, EventKind.E
 
 
 class Forecast:
-    """The future of the instances at these positions. `drawn` has all paths, and `paths` those that are still open."""
+    """Forecasts the steps of an instance whose tokens are at the given positions.
+
+    `all_paths` contains every path of the diagram, and `open_paths` only those that are still possible.
+    """
 
     def __init__(self, drawn: Paths, paths: Paths, positions: frozenset[Position]) -> None:
         self.process = drawn.process
@@ -41,20 +44,22 @@ class Forecast:
         return self._known[step]
 
     def has_passed(self, step: str, visited: Collection[str]) -> bool:
-        """Tell whether an unreachable step leads to an element that the instance has visited or is at."""
-        drawn, elements = self._drawn, self.process.elements
-        if step in drawn.ahead(self._positions, drawn.returns):
+        """Return whether an unreachable step leads to an element that the instance has visited or is at."""
+        all_paths, elements = self._drawn, self.process.elements
+        if step in all_paths.ahead(self._positions, all_paths.returns):
             return False
-        here = {one.element_id for one in self._positions}
-        around = walk_from([step], lambda at: {elements[at].scope} - here - {self.process.id})
-        return not drawn.after(around, drawn.returns).isdisjoint({*visited, *here})
+        current_ids = {position.element_id for position in self._positions}
+        step_and_scopes = walk_from(
+            [step], lambda element_id: {elements[element_id].scope} - current_ids - {self.process.id}
+        )
+        return not all_paths.after(step_and_scopes, all_paths.returns).isdisjoint({*visited, *current_ids})
 
     @cached_property
     def behind(self) -> set[str]:
         """The elements of the forward route that the instance can only reach by being sent back."""
-        drawn = self._drawn
-        forward = drawn.after(drawn.starts(self.process.id), drawn.returns)
-        return forward - self._paths.ahead(self._positions, drawn.returns)
+        all_paths = self._drawn
+        forward = all_paths.after(all_paths.starts(self.process.id), all_paths.returns)
+        return forward - self._paths.ahead(self._positions, all_paths.returns)
 
     @cached_property
     def _can_end(self) -> bool:
@@ -62,47 +67,49 @@ class Forecast:
 
 
 class _Avoidance:
-    """Searches for a way to end a scope without entering one step."""
+    """Searches for a path that ends a scope without entering a given step."""
 
     def __init__(self, paths: Paths, step: str) -> None:
         self._paths = paths
         self._elements = paths.process.elements
         self._step = step
-        self._holders: dict[str, str] = {}  # by scope: the step, or the sub-process that contains it
+        # Maps each enclosing scope to its child that is, or contains, the step.
+        self._holders: dict[str, str] = {}
         while step in self._elements:
             self._holders[self._elements[step].scope] = step
             step = self._elements[step].scope
         self._passable: dict[str, bool] = {}
 
     def is_possible(self, scope: str, positions: Collection[Position]) -> bool:
-        """Tell whether all tokens of a scope can end without the step, or one of them can end the whole scope."""
-        inside = self._paths.inside(scope)
-        if any(one.triggered_by_event and self._interrupts(one) for one in inside):
+        """Return whether all tokens of a scope can end without the step, or one can end the whole scope."""
+        children = self._paths.inside(scope)
+        if any(child.triggered_by_event and self._interrupts(child) for child in children):
             return True
-        own = [one for one in positions if self._elements[one.element_id].scope == scope]
-        tokens = {one: self._can_leave(one, positions) for one in own}
-        if any(not one.started and one.element_id == self._step for one in own):
+        scope_positions = [position for position in positions if self._elements[position.element_id].scope == scope]
+        tokens = {position: self._can_leave(position, positions) for position in scope_positions}
+        if any(not position.started and position.element_id == self._step for position in scope_positions):
             return False
-        ending = self._ending(inside)
-        if all(self._ends(one.element_id, ending, leaves=leaves) for one, leaves in tokens.items()):
+        ending = self._ending(children)
+        if all(self._ends(position.element_id, ending, leaves=leaves) for position, leaves in tokens.items()):
             return True
-        return any(self._aborts(self._elements[one]) for one in self._reached(tokens))
+        return any(self._aborts(self._elements[element_id]) for element_id in self._reached(tokens))
 
     def _can_leave(self, position: Position, positions: Collection[Position]) -> bool:
+        """Return whether a token can leave its current element without entering the step."""
         element = self._elements[position.element_id]
         if not position.started:
             return self._can_pass(element.id)
         if position.finished or element.id not in self._holders or element.ad_hoc is not None:
             return True
-        many = element.multi_instance
-        if many is not None and many.completion_condition is not None:
+        multi_instance = element.multi_instance
+        if multi_instance is not None and multi_instance.completion_condition is not None:
             return True
-        if many is not None and position.repeats and not self._is_possible_from_start(element.id):
+        if multi_instance is not None and position.repeats and not self._is_possible_from_start(element.id):
             return False
         return self.is_possible(element.id, positions)
 
     def _can_pass(self, element_id: str) -> bool:
-        """Tell whether a token can enter an element and complete it without the step."""
+        """Return whether a token can enter an element and complete it without the step."""
         if element_id not in self._holders:
             return element_id != self._step
         if element_id not in self._passable:
@@ -113,24 +120,28 @@ class _Avoidance:
         return self._passable[element_id]
 
     def _is_possible_from_start(self, scope: str) -> bool:
-        return self.is_possible(scope, [Position(one) for one in self._paths.starts(scope)])
+        return self.is_possible(scope, [Position(start_id) for start_id in self._paths.starts(scope)])
 
-    def _ending(self, inside: list[Element]) -> set[str]:
+    def _ending(self, children: list[Element]) -> set[str]:
         """Return the elements from which a token can reach an end without the step."""
-        found: set[str] = set()
-        left = [one.id for one in inside if one.id != self._step]
+        ending: set[str] = set()
+        remaining_ids = [child.id for child in children if child.id != self._step]
         while True:
-            known = len(found)
-            left = [one for one in reversed(left) if one not in found]
-            for one in left:
-                if self._ends(one, found, leaves=self._can_pass(one)):
-                    found.add(one)
-            if len(found) == known:
-                return found
+            previous_count = len(ending)
+            remaining_ids = [element_id for element_id in reversed(remaining_ids) if element_id not in ending]
+            for element_id in remaining_ids:
+                if self._ends(element_id, ending, leaves=self._can_pass(element_id)):
+                    ending.add(element_id)
+            if len(ending) == previous_count:
+                return ending
 
     def _ends(self, element_id: str, ending: set[str], *, leaves: bool) -> bool:
+        """Return whether a token at an element can reach an end, given the `ending` elements that can.
+
+        If `leaves` is false, only an interrupting boundary event can take the token out of the element.
+        """
         element, exits = self._elements[element_id], self._paths.exits[element_id]
-        for event in (self._elements[one] for one in element.boundary):
+        for event in (self._elements[event_id] for event_id in element.boundary):
             if event.interrupting and event.event_kind is not EventKind.COMPENSATE and event.id in ending:
                 return True
         if not leaves:
@@ -141,25 +152,27 @@ class _Avoidance:
 
     def _reached(self, tokens: dict[Position, bool]) -> Iterator[str]:
         """Yield the elements that tokens can reach without the step. A parallel join needs all its flows."""
-        filled = {one.flow for one in tokens}
+        reached_flows = {position.flow for position in tokens}
 
         def is_open(element_id: str) -> bool:
             element = self._elements[element_id]
             joins = element.kind is ElementKind.PARALLEL_GATEWAY and len(element.incoming) > 1
-            return not joins or filled.issuperset(element.incoming)
+            return not joins or reached_flows.issuperset(element.incoming)
 
-        def following(place: tuple[str, bool]) -> list[tuple[str, bool]]:
-            at, leaves = place
-            flows = self._paths.exits[at].possible if leaves else {}
-            filled.update(flows)
-            targets = (*flows.values(), *self._elements[at].boundary)
-            return [(to, self._can_pass(to)) for to in targets if to != self._step and is_open(to)]
+        def successors(node: tuple[str, bool]) -> list[tuple[str, bool]]:
+            element_id, leaves = node
+            flows = self._paths.exits[element_id].possible if leaves else {}
+            reached_flows.update(flows)
+            targets = (*flows.values(), *self._elements[element_id].boundary)
+            return [(target, self._can_pass(target)) for target in targets if target != self._step and is_open(target)]
 
-        first = [(one.element_id, leaves) for one, leaves in tokens.items() if is_open(one.element_id)]
-        return (at for at, _leaves in walk_from(first, following))
+        start_nodes = [
+            (position.element_id, leaves) for position, leaves in tokens.items() if is_open(position.element_id)
+        ]
+        return (element_id for element_id, _leaves in walk_from(start_nodes, successors))
 
     def _interrupts(self, handler: Element) -> bool:
-        """Tell whether an event sub-process can end the scope around it."""
+        """Return whether an event sub-process can end the scope around it."""
         return any(
             one.interrupting and one.event_kind is not EventKind.COMPENSATE
             if one.kind is ElementKind.START_EVENT
@@ -168,18 +181,20 @@ class _Avoidance:
         )
 
     def _aborts(self, element: Element) -> bool:
-        """Tell whether an element can end its whole scope. Of the ends in a sub-process, only errors can."""
+        """Return whether an element can end its whole scope. A sub-process can only by an uncaught error."""
         if element.kind is ElementKind.END_EVENT:
-            return any(one.kind in _ABORTING for one in element.events)
+            return any(event.kind in _ABORTING for event in element.events)
         return any(not self._catches(element, end) for end in self._error_ends(element))
 
     def _error_ends(self, element: Element) -> Iterator[Element]:
-        for one in self._paths.inside(element.id):
-            if one.kind is ElementKind.END_EVENT and any(event.kind is EventKind.ERROR for event in one.events):
-                yield one
-            yield from (end for end in self._error_ends(one) if not self._catches(one, end))
+        """Yield the error end events inside an element that no nested sub-process catches."""
+        for child in self._paths.inside(element.id):
+            if child.kind is ElementKind.END_EVENT and any(event.kind is EventKind.ERROR for event in child.events):
+                yield child
+            yield from (end for end in self._error_ends(child) if not self._catches(child, end))
 
     def _catches(self, host: Element, end: Element) -> bool:
+        """Return whether a boundary event of `host` catches the error of an end event."""
         codes = [None, *(event.code for event in end.events if event.kind is EventKind.ERROR)]
-        events = (event for one in host.boundary for event in self._elements[one].events)
+        events = (event for boundary_id in host.boundary for event in self._elements[boundary_id].events)
         return any(event.kind is EventKind.ERROR and event.code in codes for event in events)

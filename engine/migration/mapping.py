@@ -1,4 +1,4 @@
-"""Which element of one version of a process is which of another: proposed, and checked when somebody has picked."""
+"""Proposes a mapping between the elements of two process versions, and validates edited mappings."""
 
 from __future__ import annotations
 
@@ -10,55 +10,63 @@ from engine.bpmn.model import Element, Process
 from engine.migration.plan import Obstacle, ObstacleCode
 
 Places = Mapping[str, str]
-_SCOPES: Final = 20  # how deep names are followed into sub-processes that have other ids
+_SCOPES: Final = 20  # How many levels of nested sub-processes are matched.
 
 
 def propose(old: Process, new: Process) -> dict[str, str]:
-    """Return the place of each element: the same id and kind, else the only one of its kind and name in its scope."""
-    places: dict[str, str] = {}
-    for _ in range(_SCOPES):  # what is inside a sub-process has its place when that has one
-        found = _by_id(old, new, places)
-        found |= _by_name(old, new, {**places, **found})
-        if not found:
+    """Return the proposed target ID for each element of the old version that has a match.
+
+    An element matches the one with the same ID and kind or, failing that, the only one with the same kind and name in
+    its scope.
+    """
+    element_map: dict[str, str] = {}
+    for _ in range(_SCOPES):  # The children of a sub-process can only be matched after the sub-process.
+        matches = _by_id(old, new, element_map)
+        matches |= _by_name(old, new, {**element_map, **matches})
+        if not matches:
             break
-        places |= found
-    return {element_id: places[element_id] for element_id in old.elements if element_id in places}
+        element_map |= matches
+    return {element_id: element_map[element_id] for element_id in old.elements if element_id in element_map}
 
 
 def check(old: Process, new: Process, places: Places) -> tuple[Obstacle, ...]:
-    """Return what is wrong with places that somebody has picked, in the order of the old version."""
-    taken = Counter(places.values())
-    found = []
-    for element_id, place in places.items():
-        before, after = old.elements.get(element_id), new.elements.get(place)
+    """Return the obstacles in an edited mapping, in the order of the old version."""
+    target_counts = Counter(places.values())
+    obstacles = []
+    for element_id, target_id in places.items():
+        before, after = old.elements.get(element_id), new.elements.get(target_id)
         if before is None or after is None:
-            found.append(Obstacle(ObstacleCode.UNKNOWN_ELEMENT, element_id, place))
+            obstacles.append(Obstacle(ObstacleCode.UNKNOWN_ELEMENT, element_id, target_id))
             continue
         codes = [*_differences(before, after, old, new, places)]
-        codes += [ObstacleCode.DOUBLED] if taken[place] > 1 else []
-        found += [Obstacle(code, element_id, place) for code in codes]
-    return tuple(found)
+        codes += [ObstacleCode.DOUBLED] if target_counts[target_id] > 1 else []
+        obstacles += [Obstacle(code, element_id, target_id) for code in codes]
+    return tuple(obstacles)
 
 
-def _differences(before: Element, after: Element, old: Process, new: Process, places: Places) -> Iterator[ObstacleCode]:
-    markers = [(e.kind, e.triggered_by_event, e.for_compensation) for e in (before, after)]
+def _differences(
+    before: Element, after: Element, old: Process, new: Process, element_map: Places
+) -> Iterator[ObstacleCode]:
+    """Yield a code for each difference that prevents mapping `before` to `after`."""
+    markers = [(element.kind, element.triggered_by_event, element.for_compensation) for element in (before, after)]
     if markers[0] != markers[1]:
         yield ObstacleCode.KIND_CHANGED
         return
-    around = new.id if before.scope == old.id else places.get(before.scope)
-    if around != after.scope:
+    expected_scope = new.id if before.scope == old.id else element_map.get(before.scope)
+    if expected_scope != after.scope:
         yield ObstacleCode.SCOPE_CHANGED
     if _repetition(before) != _repetition(after):
         yield ObstacleCode.REPETITION_CHANGED
     if _awaited(before) != _awaited(after):
         yield ObstacleCode.EVENTS_CHANGED
-    if before.attached_to is not None and places.get(before.attached_to) != after.attached_to:
+    if before.attached_to is not None and element_map.get(before.attached_to) != after.attached_to:
         yield ObstacleCode.HOST_CHANGED
 
 
 def _repetition(element: Element) -> tuple[bool, bool | None]:
-    many = element.multi_instance
-    return element.standard_loop is not None, None if many is None else many.sequential
+    """Return whether an element loops, and whether it is sequential (None unless multi-instance)."""
+    multi_instance = element.multi_instance
+    return element.standard_loop is not None, None if multi_instance is None else multi_instance.sequential
 
 
 def _awaited(element: Element) -> tuple[object, ...]:
@@ -66,36 +74,56 @@ def _awaited(element: Element) -> tuple[object, ...]:
     return (several and element.parallel_multiple, *(definition.kind for definition in element.events))
 
 
-def _by_id(old: Process, new: Process, places: Places) -> dict[str, str]:
-    """Pair what has no place yet with what has its id; hosts come before their boundary events."""
-    found: dict[str, str] = {}
-    taken = set(places.values())
-    for element in sorted(old.elements.values(), key=lambda one: one.attached_to is not None):
-        same = new.elements.get(element.id)
-        if element.id in places or same is None or same.id in taken:
+def _by_id(old: Process, new: Process, element_map: Places) -> dict[str, str]:
+    """Match unmapped elements by ID. Activities are matched before their boundary events."""
+    matches: dict[str, str] = {}
+    used_targets = set(element_map.values())
+    for element in sorted(old.elements.values(), key=lambda element: element.attached_to is not None):
+        counterpart = new.elements.get(element.id)
+        if element.id in element_map or counterpart is None or counterpart.id in used_targets:
             continue
-        if not any(_differences(element, same, old, new, {**places, **found} if element.attached_to else places)):
-            found[element.id] = element.id
-    return found
+        if not any(
+            _differences(
+                element, counterpart, old, new, {**element_map, **matches} if element.attached_to else element_map
+            )
+        ):
+            matches[element.id] = element.id
+    return matches
 
 
-def _by_name(old: Process, new: Process, places: Places) -> dict[str, str]:
-    """Pair what has no place yet and is the only one of its name, kind, scope and host on both sides."""
-    taken = set(places.values())
-    free = {_sign(e, old.id, places): e.id for e in old.elements.values() if e.id not in places and e.name}
-    left = {_sign(e, new.id, {}): e.id for e in new.elements.values() if e.id not in taken and e.name}
-    counted = Counter(_sign(e, old.id, places) for e in old.elements.values() if e.id not in places)
-    others = Counter(_sign(e, new.id, {}) for e in new.elements.values() if e.id not in taken)
-    pairs = {free[sign]: left[sign] for sign in free if sign in left and counted[sign] == others[sign] == 1}
+def _by_name(old: Process, new: Process, element_map: Places) -> dict[str, str]:
+    """Match unmapped elements whose name, kind, scope and host activity are unique in both versions."""
+    used_targets = set(element_map.values())
+    sources = {
+        _sign(element, old.id, element_map): element.id
+        for element in old.elements.values()
+        if element.id not in element_map and element.name
+    }
+    targets = {
+        _sign(element, new.id, {}): element.id
+        for element in new.elements.values()
+        if element.id not in used_targets and element.name
+    }
+    source_counts = Counter(
+        _sign(element, old.id, element_map) for element in old.elements.values() if element.id not in element_map
+    )
+    target_counts = Counter(
+        _sign(element, new.id, {}) for element in new.elements.values() if element.id not in used_targets
+    )
+    pairs = {
+        sources[key]: targets[key]
+        for key in sources
+        if key in targets and source_counts[key] == target_counts[key] == 1
+    }
     return {
-        element_id: place
-        for element_id, place in pairs.items()
-        if not any(_differences(old.elements[element_id], new.elements[place], old, new, places))
+        element_id: target_id
+        for element_id, target_id in pairs.items()
+        if not any(_differences(old.elements[element_id], new.elements[target_id], old, new, element_map))
     }
 
 
-def _sign(element: Element, process_id: str, places: Places) -> tuple[object, ...]:
-    """Return by what an element is known beside its id; scope and host by their place in the new version."""
-    scope = "" if element.scope == process_id else places.get(element.scope, element.scope)
-    host = element.attached_to and places.get(element.attached_to, element.attached_to)
+def _sign(element: Element, process_id: str, element_map: Places) -> tuple[object, ...]:
+    """Return an element's kind, name, scope and host, with the last two as IDs of the new version."""
+    scope = "" if element.scope == process_id else element_map.get(element.scope, element.scope)
+    host = element.attached_to and element_map.get(element.attached_to, element.attached_to)
     return element.kind, " ".join((element.name or "").split()), scope, host

@@ -33,34 +33,48 @@ class Paths:
             one.id: Exits({"": links[one.id]}, (links[one.id],)) if one.id in links else _exits(process, one, settled)
             for one in process.elements.values()
         }
-        self._after = {one.id: list(self._successors(one, enters=True)) for one in process.elements.values()}
+        self._after = {
+            element.id: list(self._successors(element, enters=True)) for element in process.elements.values()
+        }
 
     def inside(self, scope: str) -> list[Element]:
         """Return the direct children of the process or of a sub-process."""
-        return [self.process.elements[one] for one in self.process.children.get(scope, ())]
+        return [self.process.elements[child_id] for child_id in self.process.children.get(scope, ())]
 
     def starts(self, scope: str) -> list[str]:
         """Return the elements at which a scope can start."""
-        inside = self.inside(scope)
-        return [one.id for one in inside if one.kind is ElementKind.START_EVENT or one.instantiate or begins_alone(one)]
+        children = self.inside(scope)
+        return [
+            child.id
+            for child in children
+            if child.kind is ElementKind.START_EVENT or child.instantiate or begins_alone(child)
+        ]
 
     def after(self, element_ids: Iterable[str], closed: Collection[tuple[str, str]] = ()) -> set[str]:
         """Return these elements and all that can follow them without using a closed pair of source and target."""
-        return set(walk_from(element_ids, lambda at: (to for to in self._after[at] if (at, to) not in closed)))
+        return set(
+            walk_from(
+                element_ids, lambda source: (target for target in self._after[source] if (source, target) not in closed)
+            )
+        )
 
     def ahead(self, positions: Iterable[Position], closed: Collection[tuple[str, str]] = ()) -> set[str]:
         """Return the elements that an instance can still enter."""
-        first = self._handlers(self.process.id)
+        start_ids = self._handlers(self.process.id)
         for position in positions:
-            at = self.process.elements[position.element_id]
+            element = self.process.elements[position.element_id]
             if not position.started:
-                first.append(at.id)
+                start_ids.append(element.id)
             elif position.finished:
-                first += self.exits[at.id].possible.values()
+                start_ids += self.exits[element.id].possible.values()
             else:
-                following = self._successors(at, enters=position.repeats or at.ad_hoc is not None)
-                first += [to for to in following if to not in position.fired and (at.id, to) not in closed]
-        return self.after(first, closed)
+                following = self._successors(element, enters=position.repeats or element.ad_hoc is not None)
+                start_ids += [
+                    target
+                    for target in following
+                    if target not in position.fired and (element.id, target) not in closed
+                ]
+        return self.after(start_ids, closed)
 
     @cached_property
     def returns(self) -> frozenset[tuple[str, str]]:
@@ -69,69 +83,85 @@ class Paths:
         After such a choice, the instance cannot end without repeating an element that it had to pass to get there.
         Unlike the back edges of a depth-first search, this does not depend on the order in which flows were drawn.
         """
-        found: set[tuple[str, str]] = set()
-        for at, passed in self._dominators().items():
-            options = self._alternatives(at)
+        return_edges: set[tuple[str, str]] = set()
+        for source, dominators in self._dominators().items():
+            options = self._alternatives(source)
             if len(options) > 1:
-                back = [to for to in options if not self._ends_without(to, passed)]
-                if len(back) < len(options):
-                    found.update((at, to) for to in back)
-        return frozenset(found)
+                backward_targets = [target for target in options if not self._ends_without(target, dominators)]
+                if len(backward_targets) < len(options):
+                    return_edges.update((source, target) for target in backward_targets)
+        return frozenset(return_edges)
 
     def _dominators(self) -> dict[str, frozenset[str]]:
-        """Return for each element those that every path from the start of its scope passes, itself included."""
-        found = {one: frozenset({one}) for scope in self.process.children for one in self.starts(scope)}
-        queue = list(found)
-        for at in queue:
-            for to in self._alternatives(at):
-                passed = found[at] & found.get(to, found[at]) | {to}
-                if found.get(to) != passed:
-                    found[to] = passed
-                    queue.append(to)
-        return found
+        """Return each element's dominators, which every path to it from the start of its scope passes.
 
-    def _ends_without(self, first: str, avoided: frozenset[str]) -> bool:
-        reached = walk_from([first], lambda at: () if at in avoided else self._alternatives(at, side_paths=False))
-        return any(at not in avoided and not self.exits[at].possible for at in reached)
+        Each element counts as one of its own dominators.
+        """
+        dominators = {
+            start_id: frozenset({start_id}) for scope in self.process.children for start_id in self.starts(scope)
+        }
+        queue = list(dominators)
+        for source in queue:
+            for target in self._alternatives(source):
+                target_dominators = dominators[source] & dominators.get(target, dominators[source]) | {target}
+                if dominators.get(target) != target_dominators:
+                    dominators[target] = target_dominators
+                    queue.append(target)
+        return dominators
+
+    def _ends_without(self, start_id: str, avoided: frozenset[str]) -> bool:
+        """Return whether a path leads from `start_id` to an end without entering an avoided element."""
+        reached = walk_from(
+            [start_id],
+            lambda element_id: () if element_id in avoided else self._alternatives(element_id, side_paths=False),
+        )
+        return any(element_id not in avoided and not self.exits[element_id].possible for element_id in reached)
 
     def _alternatives(self, element_id: str, *, side_paths: bool = True) -> list[str]:
+        """Return an element's flow targets and boundary events.
+
+        Non-interrupting boundary events are included only if `side_paths` is true.
+        """
         elements = self.process.elements
-        events = (one for one in elements[element_id].boundary if side_paths or elements[one].interrupting)
+        events = (
+            event_id for event_id in elements[element_id].boundary if side_paths or elements[event_id].interrupting
+        )
         return [*self.exits[element_id].possible.values(), *events]
 
     def _handlers(self, scope: str) -> list[str]:
-        return [one.id for one in self.inside(scope) if one.triggered_by_event]
+        return [child.id for child in self.inside(scope) if child.triggered_by_event]
 
     def _successors(self, element: Element, *, enters: bool) -> Iterator[str]:
+        """Yield the elements that can start after this one, including its inner starts if `enters` is true."""
         yield from self._alternatives(element.id)
         yield from self._handlers(element.id)
         if enters:
             yield from self.starts(element.id)
-        compensates = element.kind in _THROWING and any(one.kind in _COMPENSATING for one in element.events)
+        compensates = element.kind in _THROWING and any(event.kind in _COMPENSATING for event in element.events)
         if compensates:
-            for one in self.process.elements.values():
-                if one.for_compensation:
-                    yield one.id
-                elif one.kind is ElementKind.START_EVENT and one.event_kind is EventKind.COMPENSATE:
-                    yield one.scope
+            for candidate in self.process.elements.values():
+                if candidate.for_compensation:
+                    yield candidate.id
+                elif candidate.kind is ElementKind.START_EVENT and candidate.event_kind is EventKind.COMPENSATE:
+                    yield candidate.scope
 
 
 def _exits(process: Process, element: Element, settled: Mapping[str, bool]) -> Exits:
     """Apply the rules of `interpreter.flows.flows_out` to conditions that are true, false or unknown."""
-    flows = [process.flows[one] for one in element.outgoing]
+    flows = [process.flows[flow_id] for flow_id in element.outgoing]
     targets = {flow.id: flow.target for flow in flows}
     if element.kind is ElementKind.PARALLEL_GATEWAY:
         return Exits(targets, tuple(targets.values()))
     if element.kind in (ElementKind.EVENT_BASED_GATEWAY, ElementKind.COMPLEX_GATEWAY):
         return Exits(targets)
     possible, certain = {}, []
-    for flow in (one for one in flows if one.id != element.default_flow):
-        holds = True if flow.condition is None else settled.get(flow.id)
-        if holds is not False:
+    for flow in (outgoing for outgoing in flows if outgoing.id != element.default_flow):
+        condition_result = True if flow.condition is None else settled.get(flow.id)
+        if condition_result is not False:
             possible[flow.id] = flow.target
-        if holds and element.kind is ElementKind.EXCLUSIVE_GATEWAY:
+        if condition_result and element.kind is ElementKind.EXCLUSIVE_GATEWAY:
             return Exits(possible)
-        if holds:
+        if condition_result:
             certain.append(flow.target)
     if not certain:
         possible |= {flow.id: flow.target for flow in flows if flow.id == element.default_flow}

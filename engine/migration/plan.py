@@ -1,4 +1,4 @@
-"""A running instance goes on in another version of its process: plan, verdict, and what may stand in the way."""
+"""The data types for migrating an instance to another process version: plans, verdicts and obstacles."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ class TimeChoice(StrEnum):
 class ObstacleCode(StrEnum):
     """The stable codes for the reasons that block a migration or repair."""
 
-    # of a plan
+    # Obstacles in the migration plan.
     UNKNOWN_ELEMENT = "unknown_element"  #: The source or target element does not exist.
     KIND_CHANGED = "kind_changed"
     SCOPE_CHANGED = "scope_changed"  #: The source and target elements are in different sub-processes.
@@ -35,7 +35,7 @@ class ObstacleCode(StrEnum):
     HOST_CHANGED = "host_changed"  #: The boundary events belong to activities that are not mapped to each other.
     DOUBLED = "doubled"  #: Two source elements are mapped to the same target.
     TARGET_GETS_STUCK = "target_gets_stuck"  #: The target version has a stuck path. See `Ports.refuse_stuck`.
-    # of an instance
+    # Obstacles in the state of an instance.
     NOT_RUNNING = "not_running"  #: The instance has ended.
     OTHER_VERSION = "other_version"  #: The instance does not use the plan's source version.
     NOT_AT_REST = "not_at_rest"  #: The instance has a pending delivery or is in the middle of a step.
@@ -54,20 +54,20 @@ class ObstacleCode(StrEnum):
     DECIDED_THERE = "decided_there"  #: The change would bypass a protected decision step or set its result.
     AWAITS_WORD = "awaits_word"  #: The instance still awaits a decision that was made under its current version.
     EXPRESSION_FAILED = "expression_failed"  #: An expression needs data that the instance does not have.
-    # of a time that runs there
+    # Obstacles in a running timer or due date.
     TIME_UNDECIDED = "time_undecided"  #: The plan needs a `TimeChoice` for a timer or due date.
     NOTHING_TO_KEEP = "nothing_to_keep"  #: The timer or due date cannot be kept, as it is new or of another kind.
     HAS_FIRED = "has_fired"  #: A repeating timer that has already fired cannot be rebased.
     BEGINNING_UNKNOWN = "beginning_unknown"
     DATE_WAS_SET = "date_was_set"  #: The due date was set explicitly, so it can only be kept.
-    # of a `MigrationPromise` that the migration would break
+    # Ways in which the migration would break a `MigrationPromise`.
     OTHER_PLAN = "other_plan"  #: The preview was of another migration plan.
     MISSES_STEP = "misses_step"  #: The instance could now miss a step that it was to do.
     MISSES_VARIABLE = "misses_variable"  #: The instance has left the step that was to supply a variable.
     GAINS_STEP = "gains_step"  #: The instance would now do or repeat a step that the preview did not announce.
     CANCELS_STEP = "cancels_step"  #: The instance has reached a removed step, which the migration would cancel.
     BECOMES_OVERDUE = "becomes_overdue"  #: A changed timer or due date would now lie in the past.
-    # of a repair, beside those above that fit
+    # Obstacles to a repair. A repair also uses the codes above where they apply.
     MOVED_ON = "moved_on"  #: The instance or a token has advanced since the plan was prepared.
     SUSPENDED = "suspended"
     DECIDED_ON = "decided_on"  #: The variable identifies the subject of a decision; only the process can set it.
@@ -104,9 +104,11 @@ class Obstacle:
     def __post_init__(self) -> None:
         if not self.message.endswith(advice := ADVICE[self.code]):
             object.__setattr__(self, "message", f"{self.message} {advice}".lstrip())
-        places = " -> ".join(f"`{one}`" for one in dict.fromkeys((self.element_id, self.to)) if one)
-        if places and not self.message.startswith(f"{places}: "):
-            object.__setattr__(self, "message", f"{places}: {self.message}")
+        location = " -> ".join(
+            f"`{element_id}`" for element_id in dict.fromkeys((self.element_id, self.to)) if element_id
+        )
+        if location and not self.message.startswith(f"{location}: "):
+            object.__setattr__(self, "message", f"{location}: {self.message}")
 
 
 @dataclass(frozen=True, slots=True)
@@ -135,7 +137,7 @@ class MigrationPlan:
             self.source,
             self.target,
             dict(self.elements),
-            {name: str(kept) for name, kept in self.times.items()},
+            {element_id: str(choice) for element_id, choice in self.times.items()},
         ]
         return hashlib.sha256(codec.dumps_canonical(content)).hexdigest()[:16]
 
@@ -143,9 +145,11 @@ class MigrationPlan:
         self, elements: Mapping[str, str | None] | None = None, times: Mapping[str, TimeChoice | str] | None = None
     ) -> MigrationPlan:
         """Return a copy with updated element mappings and time choices. Mapping an element to None unmaps it."""
-        places = {**self.elements, **(elements or {})}
-        decided = {**self.times, **{name: TimeChoice(choice) for name, choice in (times or {}).items()}}
-        return replace(self, elements={old: new for old, new in places.items() if new is not None}, times=decided)
+        element_map = {**self.elements, **(elements or {})}
+        time_choices = {**self.times, **{name: TimeChoice(choice) for name, choice in (times or {}).items()}}
+        return replace(
+            self, elements={old: new for old, new in element_map.items() if new is not None}, times=time_choices
+        )
 
 
 @dataclass(frozen=True, slots=True)

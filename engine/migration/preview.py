@@ -1,4 +1,4 @@
-"""What a migration comes to for one run, worked out on copies: the verdict, and all that would be written."""
+"""Previews a migration on a copy of an instance's state, giving the verdict and the changes to write."""
 
 from __future__ import annotations
 
@@ -30,86 +30,91 @@ _NO_SETTINGS: Final = UserTaskSettings()
 
 @dataclass(frozen=True, slots=True)
 class TaskChange:
-    """An open task as it is and as it will be; its due date with what it is counted by, where that is done anew."""
+    """The row of an open task before and after a migration, with the basis of any recalculated due date."""
 
     before: Columns
     after: Columns
-    counted: tuple[object, dt.datetime] | None = None  # the due date as the new version says it, and from when
-    was_counted: tuple[object, dt.datetime] | None = None  # the same of the old version
+    counted: tuple[object, dt.datetime] | None = None  # The new version's due date, and when its period starts.
+    was_counted: tuple[object, dt.datetime] | None = None  # The same pair for the old version.
 
 
 @dataclass(slots=True)
 class Preview:
-    """Everything that a migration would write; nothing of it counts where the verdict has obstacles."""
+    """The changes that a migration would write. They are valid only if the verdict has no obstacles."""
 
     verdict: MigrationVerdict
     beside: OpenRows
     migrated: Migrated
-    parts: Mapping[str, bytes] = field(default_factory=dict)  # of the state, as they were read
+    parts: Mapping[str, bytes] = field(default_factory=dict)  # The state parts as they were loaded.
     effects: list[Effect] = field(default_factory=list)
     tasks: list[TaskChange] = field(default_factory=list)
-    timers: dict[str, dict[str, Any]] = field(default_factory=dict)  # columns of their jobs, by wait
+    # The new columns of timer jobs, by wait ID.
+    timers: dict[str, dict[str, Any]] = field(default_factory=dict)
 
     @property
     def calls(self) -> list[tuple[str, str, str]]:
-        """The calls that go on: wait, and element before and after."""
-        return [(kept.id, kept.was, kept.now) for kept in self.migrated.kept if kept.kind is WaitKind.CHILD]
+        """The wait ID, old element ID and new element ID of each call activity that keeps running."""
+        return [(wait.id, wait.was, wait.now) for wait in self.migrated.kept if wait.kind is WaitKind.CHILD]
 
 
-def preview(tx: Transaction, run: Columns, plan: MigrationPlan) -> Preview:
-    """Work a migration out for a run that goes on in the version that the plan leaves; nothing is written."""
-    beside = OpenRows.read(tx, run["id"])
-    if not beside.at_rest:
-        return _refused(run, plan, beside, Migrated([Obstacle(ObstacleCode.NOT_AT_REST)]))
-    state = load_state(tx, run["id"], _HEAD)
+def preview(tx: Transaction, instance_row: Columns, plan: MigrationPlan) -> Preview:
+    """Calculate the migration of a running instance of the plan's source version. Nothing is written."""
+    open_rows = OpenRows.read(tx, instance_row["id"])
+    if not open_rows.at_rest:
+        return _refused(instance_row, plan, open_rows, Migrated([Obstacle(ObstacleCode.NOT_AT_REST)]))
+    state = load_state(tx, instance_row["id"], _HEAD)
     parts = note_loads(state)
-    route = _route(tx, run, plan, beside)
-    migrated = migrate(state, route, context_of(tx, HandlerCalls(tx, {}), called=run["parent_id"] is not None))
+    route = _route(tx, instance_row, plan, open_rows)
+    migrated = migrate(state, route, context_of(tx, HandlerCalls(tx, {}), called=instance_row["parent_id"] is not None))
     if migrated.obstacles:
-        return _refused(run, plan, beside, migrated)
+        return _refused(instance_row, plan, open_rows, migrated)
     redirected = tuple(step for step in migrated.steps if step[0] in route.redirects)
-    found = Preview(replace(_verdict(run, plan, migrated), redirected=redirected), beside, migrated, parts)
-    return _RowPreview(tx, plan, route, found).work_out()
+    migration_preview = Preview(
+        replace(_verdict(instance_row, plan, migrated), redirected=redirected), open_rows, migrated, parts
+    )
+    return _RowPreview(tx, plan, route, migration_preview).work_out()
 
 
-def _route(tx: Transaction, run: Columns, plan: MigrationPlan, beside: OpenRows) -> Route:
+def _route(tx: Transaction, instance_row: Columns, plan: MigrationPlan, open_rows: OpenRows) -> Route:
     source, target = (tx.models.get(tx.connection, version) for version in (plan.source, plan.target))
-    dated = {task["element_id"] for task in beside.tasks if task["due_at"] is not None}
-    places, redirects = split(source.process, target.process, plan.elements)
+    dated_task_ids = {task["element_id"] for task in open_rows.tasks if task["due_at"] is not None}
+    element_map, redirects = split(source.process, target.process, plan.elements)
     return Route(
         source.model,
         target.model,
-        places,
+        element_map,
         plan.times,
-        began={**beside.began(), "": run["started_at"]},
-        entered=entered(tx, run["id"]),
-        due={task["wait_id"]: task["due_at"] or task["follow_up_at"] for task in beside.tasks},
-        follows=frozenset(_following(target.process, {places.get(element_id, "") for element_id in dated})),
+        began={**open_rows.began(), "": instance_row["started_at"]},
+        entered=entered(tx, instance_row["id"]),
+        due={task["wait_id"]: task["due_at"] or task["follow_up_at"] for task in open_rows.tasks},
+        follows=frozenset(
+            _following(target.process, {element_map.get(element_id, "") for element_id in dated_task_ids})
+        ),
         redirects=redirects,
     )
 
 
-def _following(process: Process, dated: set[str]) -> Iterator[str]:
-    """Yield the timers that come when the task at whose boundary they are falls due, where it has a due date."""
+def _following(process: Process, dated_task_ids: set[str]) -> Iterator[str]:
+    """Yield the boundary timers that fire at their task's due date, if the task has a due date."""
     for element in process.elements.values():
         host = process.elements.get(element.attached_to or "")
         if host is not None and stands_for_due(element):
             settings = host.user_task or _NO_SETTINGS
-            if host.id in dated or settings.due_date is not None:
+            if host.id in dated_task_ids or settings.due_date is not None:
                 yield element.id
 
 
-def _refused(run: Columns, plan: MigrationPlan, beside: OpenRows, migrated: Migrated) -> Preview:
-    return Preview(_verdict(run, plan, migrated), beside, migrated)
+def _refused(instance_row: Columns, plan: MigrationPlan, open_rows: OpenRows, migrated: Migrated) -> Preview:
+    return Preview(_verdict(instance_row, plan, migrated), open_rows, migrated)
 
 
-def _verdict(run: Columns, plan: MigrationPlan, migrated: Migrated) -> MigrationVerdict:
+def _verdict(instance_row: Columns, plan: MigrationPlan, migrated: Migrated) -> MigrationVerdict:
     obstacles = tuple(dict.fromkeys(migrated.obstacles))
-    return MigrationVerdict(str(run["id"]), plan.id, obstacles, migrated.steps, (), migrated.passed_over)
+    return MigrationVerdict(str(instance_row["id"]), plan.id, obstacles, migrated.steps, (), migrated.passed_over)
 
 
 class _RowPreview:
-    """Works out the rows of tasks and timers."""
+    """Calculates how a migration changes the rows of tasks and timers."""
 
     def __init__(self, tx: Transaction, plan: MigrationPlan, route: Route, found: Preview) -> None:
         self._tx = tx
@@ -121,105 +126,110 @@ class _RowPreview:
         self._times: list[TimeMove] = []
 
     def work_out(self) -> Preview:
-        """Fill in what would be written, or what is in the way."""
-        found, kept = self._found, self._found.migrated.kept
-        tasks = {task["wait_id"]: task for task in found.beside.tasks}
-        jobs = {job["wait_id"]: job for job in found.beside.jobs if job["kind"] == JobKind.TIMER}
-        for one in (one for one in kept if one.kind is WaitKind.USER_TASK):
+        """Complete the preview with the task and timer changes, or with the obstacles that prevent them."""
+        migration_preview, retained_waits = self._found, self._found.migrated.kept
+        tasks = {task["wait_id"]: task for task in migration_preview.beside.tasks}
+        jobs = {job["wait_id"]: job for job in migration_preview.beside.jobs if job["kind"] == JobKind.TIMER}
+        for wait in (wait for wait in retained_waits if wait.kind is WaitKind.USER_TASK):
             try:
-                found.tasks.append(self._task(tasks[one.id], one))
+                migration_preview.tasks.append(self._task(tasks[wait.id], wait))
             except StepFailed as failure:
-                self._refuse(ObstacleCode.EXPRESSION_FAILED, one, failure.message)
-        for effect in found.migrated.effects:
+                self._refuse(ObstacleCode.EXPRESSION_FAILED, wait, failure.message)
+        for effect in migration_preview.migrated.effects:
             if isinstance(effect, WaitOpened) and effect.wait.kind is WaitKind.USER_TASK:
                 self._new_task(effect.wait)
-        due = self._due_of_hosts()
-        for one in (one for one in kept if one.kind is WaitKind.TIMER):
-            self._timer(jobs[one.id], one, due)
-        found.effects = [self._begun(effect, due) for effect in found.migrated.effects]
-        found.verdict = replace(
-            found.verdict, obstacles=tuple(dict.fromkeys(self._obstacles)), times=tuple(self._times)
+        due_times = self._due_of_hosts()
+        for wait in (wait for wait in retained_waits if wait.kind is WaitKind.TIMER):
+            self._timer(jobs[wait.id], wait, due_times)
+        migration_preview.effects = [self._begun(effect, due_times) for effect in migration_preview.migrated.effects]
+        migration_preview.verdict = replace(
+            migration_preview.verdict, obstacles=tuple(dict.fromkeys(self._obstacles)), times=tuple(self._times)
         )
-        return found
+        return migration_preview
 
-    def _refuse(self, code: ObstacleCode, kept: Kept, message: str = "") -> None:
-        self._obstacles.append(Obstacle(code, kept.was, kept.now, message))
+    def _refuse(self, code: ObstacleCode, retained: Kept, message: str = "") -> None:
+        self._obstacles.append(Obstacle(code, retained.was, retained.now, message))
 
     # -- tasks ------------------------------------------------------------------------------------------------------
 
-    def _task(self, row: Columns, kept: Kept) -> TaskChange:
-        """Work out a task in the new version.
+    def _task(self, row: Columns, retained: Kept) -> TaskChange:
+        """Calculate the row of a task in the new version.
 
         Raises:
-            StepFailed: Its due date cannot be understood.
+            StepFailed: The task's due date is invalid.
         """
-        was, now = self._old.elements[kept.was], self._new.elements[kept.now]
-        after = {**row, "definition_id": self._plan.target, "element_id": kept.now}
-        if kept.wait is not None:
-            after |= _said_otherwise(row, kept.wait, was, now)
-        if kept.choice in (None, TimeChoice.KEEP):
-            self._tell_time(kept.now, TimeChoice.KEEP, row["due_at"], row["due_at"])
+        old_element, new_element = self._old.elements[retained.was], self._new.elements[retained.now]
+        after = {**row, "definition_id": self._plan.target, "element_id": retained.now}
+        if retained.wait is not None:
+            after |= _said_otherwise(row, retained.wait, old_element, new_element)
+        if retained.choice in (None, TimeChoice.KEEP):
+            self._tell_time(retained.now, TimeChoice.KEEP, row["due_at"], row["due_at"])
             return TaskChange(row, after)
-        assert kept.wait is not None
-        assert kept.since is not None
+        assert retained.wait is not None
+        assert retained.since is not None
         assert self._found.migrated.process is not None
-        seen = self._found.migrated.process.variables(kept.id)
-        before = self._found.migrated.counted[kept.id]
-        if not self._is_counted(row, before, seen):
-            self._refuse(ObstacleCode.DATE_WAS_SET, kept)
-        after["due_at"], after["follow_up_at"] = due_moments(self._tx, kept.wait, seen, kept.since)
-        self._tell_time(kept.now, kept.choice or TimeChoice.KEEP, row["due_at"], after["due_at"])
-        counted = spelled_due_date(self._tx, kept.wait, seen, kept.since), kept.since
-        begun = row["created_at"]
-        return TaskChange(row, after, counted, (spelled_due_date(self._tx, before, seen, begun), begun))
+        variables = self._found.migrated.process.variables(retained.id)
+        old_wait = self._found.migrated.counted[retained.id]
+        if not self._is_counted(row, old_wait, variables):
+            self._refuse(ObstacleCode.DATE_WAS_SET, retained)
+        after["due_at"], after["follow_up_at"] = due_moments(self._tx, retained.wait, variables, retained.since)
+        self._tell_time(retained.now, retained.choice or TimeChoice.KEEP, row["due_at"], after["due_at"])
+        due_basis = spelled_due_date(self._tx, retained.wait, variables, retained.since), retained.since
+        created_at = row["created_at"]
+        return TaskChange(
+            row, after, due_basis, (spelled_due_date(self._tx, old_wait, variables, created_at), created_at)
+        )
 
     def _new_task(self, wait: Wait) -> None:
         """Report the due date of a task that replaces a removed step."""
         assert self._found.migrated.process is not None
-        seen = self._found.migrated.process.variables(wait.id)
+        variables = self._found.migrated.process.variables(wait.id)
         try:
-            due_at, _follow_up = due_moments(self._tx, wait, seen, self._tx.now)
+            due_at, _follow_up = due_moments(self._tx, wait, variables, self._tx.now)
         except StepFailed as failure:
             self._obstacles.append(Obstacle(ObstacleCode.EXPRESSION_FAILED, "", wait.element_id, failure.message))
         else:
             self._tell_time(wait.element_id, TimeChoice.RESTART, None, due_at)
 
-    def _is_counted(self, row: Columns, before: Wait, seen: Mapping[str, object]) -> bool:
-        """Tell whether a task is due as its diagram says: a date that was set since stands above that."""
+    def _is_counted(self, row: Columns, old_wait: Wait, variables: Mapping[str, object]) -> bool:
+        """Return whether a task's due date matches its diagram. A date that was set later takes precedence."""
         try:
-            return bool(due_moments(self._tx, before, seen, row["created_at"])[0] == row["due_at"])
+            return bool(due_moments(self._tx, old_wait, variables, row["created_at"])[0] == row["due_at"])
         except StepFailed:
             return False
 
     # -- timers -----------------------------------------------------------------------------------------------------
 
     def _due_of_hosts(self) -> dict[str, dt.datetime]:
-        """Return when timers come that stand for the due dates of their tasks; one that stands still never comes."""
-        due = {}
+        """Return the due time of each timer that follows its task's due date, or `NEVER` if there is none."""
+        due_times = {}
         for change in self._found.tasks:
             for event in self._new.elements[change.after["element_id"]].boundary:
                 if event in self._follows:
-                    due[event] = change.after["due_at"] or NEVER
-        return due
+                    due_times[event] = change.after["due_at"] or NEVER
+        return due_times
 
-    def _timer(self, job: Columns, kept: Kept, due: Mapping[str, dt.datetime]) -> None:
-        moment = job["due_at"]
-        if kept.now in due:
-            moment = due[kept.now]
-        elif kept.wait is not None:
-            assert kept.wait.due_at is not None
-            moment = kept.wait.due_at
-        self._found.timers[kept.id] = {"due_at": moment, "created_at": kept.since or job["created_at"]}
-        if kept.now not in due:
-            self._tell_time(kept.now, kept.choice or TimeChoice.KEEP, job["due_at"], moment)
+    def _timer(self, job: Columns, retained: Kept, due_times: Mapping[str, dt.datetime]) -> None:
+        due_at = job["due_at"]
+        if retained.now in due_times:
+            due_at = due_times[retained.now]
+        elif retained.wait is not None:
+            assert retained.wait.due_at is not None
+            due_at = retained.wait.due_at
+        self._found.timers[retained.id] = {"due_at": due_at, "created_at": retained.since or job["created_at"]}
+        if retained.now not in due_times:
+            self._tell_time(retained.now, retained.choice or TimeChoice.KEEP, job["due_at"], due_at)
 
-    def _begun(self, effect: Effect, due: Mapping[str, dt.datetime]) -> Effect:
-        """Return what begins, a timer that stands for a due date at that."""
+    def _begun(self, effect: Effect, due_times: Mapping[str, dt.datetime]) -> Effect:
+        """Return the effect, with the task's due time if it starts a timer that follows a task's due date.
+
+        Any other timer that starts by a time choice is added to the verdict's times.
+        """
         if not isinstance(effect, WaitOpened) or effect.wait.kind is not WaitKind.TIMER:
             return effect
         wait = effect.wait
-        if wait.element_id in due:
-            return WaitOpened(replace(wait, due_at=due[wait.element_id]))
+        if wait.element_id in due_times:
+            return WaitOpened(replace(wait, due_at=due_times[wait.element_id]))
         if wait.id in self._found.migrated.begun:
             self._tell_time(wait.element_id, self._found.migrated.begun[wait.id][0], None, wait.due_at)
         return effect
@@ -231,12 +241,12 @@ class _RowPreview:
             self._times.append(TimeMove.seen_at(self._tx.now, element_id, choice, before, after))
 
 
-def _said_otherwise(row: Columns, wait: Wait, was: Element, now: Element) -> dict[str, object]:
-    """Return what the new version says otherwise of a task; what it says as before stays as people have made it."""
-    old, new = was.user_task or _NO_SETTINGS, now.user_task or _NO_SETTINGS
+def _said_otherwise(row: Columns, wait: Wait, old_element: Element, new_element: Element) -> dict[str, object]:
+    """Return the task columns whose settings differ in the new version. Other columns keep users' edits."""
+    old, new = old_element.user_task or _NO_SETTINGS, new_element.user_task or _NO_SETTINGS
     after: dict[str, object] = {}
-    if (old.name, was.name) != (new.name, now.name):
-        after["name"], after["words"] = wait.name or now.id, own_words(wait.name, now.name)
+    if (old.name, old_element.name) != (new.name, new_element.name):
+        after["name"], after["words"] = wait.name or new_element.id, own_words(wait.name, new_element.name)
     if old.candidate_groups != new.candidate_groups:
         after["candidate_groups"] = write_names(wait.candidate_groups)
     if old.candidate_users != new.candidate_users:

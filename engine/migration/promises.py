@@ -32,7 +32,7 @@ def broken_promises(
 def _missed_steps(
     promise: MigrationPromise, verdict: MigrationVerdict, migrated: Migrated, forecast: Forecast
 ) -> Iterator[Obstacle]:
-    """Yield the steps that lay ahead in the preview, and that the instance has not done and is now less sure to do."""
+    """Yield an obstacle for each promised step that the instance has not done and is now less sure to do."""
     outlooks = {_path(change): change.outlook for change in verdict.changes if change.outlook is not StepOutlook.LOST}
     visited = {migrated.places[step] for step in migrated.entered if step in migrated.places}
     for change in promise.changes:
@@ -41,7 +41,7 @@ def _missed_steps(
         outlook: StepOutlook | None = outlooks.get(_path(change))
         if not (change.is_new or change.calls) and change.element_id in forecast.process.elements:
             if change.element_id in visited and not change.again:
-                continue  # The old version has led it there.
+                continue  # The instance has already reached the step in the old version.
             outlook = forecast.outlook(change.element_id)
         if outlook not in (change.outlook, StepOutlook.WILL):
             yield _at_step(ObstacleCode.MISSES_STEP, change)
@@ -50,20 +50,20 @@ def _missed_steps(
 def _missed_values(
     promise: MigrationPromise, verdict: MigrationVerdict, migrated: Migrated, forecast: Forecast
 ) -> Iterator[Obstacle]:
-    """Yield the steps that were to supply a variable, and that the instance has left without it."""
+    """Yield an obstacle for each promised variable that is unset and that no remaining step supplies."""
     if not promise.variables:
         return
     assert migrated.process is not None
     variables = migrated.process.variables()
-    current = {place for _step, place in verdict.steps}
+    current_steps = {target_id for _step, target_id in verdict.steps}
     for name, steps in promise.variables.items():
-        is_coming = any(step in current or step in forecast.ahead for step in steps)
+        is_coming = any(step in current_steps or step in forecast.ahead for step in steps)
         if steps and variables.get(name) is None and not is_coming:
             yield Obstacle(ObstacleCode.MISSES_VARIABLE, to=steps[0])
 
 
 def _unannounced_steps(promise: MigrationPromise, verdict: MigrationVerdict) -> Iterator[Obstacle]:
-    """Yield the steps that the instance would lose, repeat or gain against what the preview said."""
+    """Yield an obstacle for each step that would be lost, repeated or gained contrary to the preview."""
     promised = {(_path(change), change.outlook) for change in promise.changes}
     listed = {path for path, outlook in promised if outlook is not StepOutlook.LOST}
     ruled_out = {path for path, outlook in promised if outlook in _OUT_OF_REACH}

@@ -1,4 +1,4 @@
-"""Removed steps: an instance that waits at one leaves it, and starts another step of the new version."""
+"""Redirects an instance that waits at a removed step to another step of the new version."""
 
 from __future__ import annotations
 
@@ -17,64 +17,74 @@ _CANCELLABLE: Final = frozenset({ElementKind.USER_TASK, ElementKind.RECEIVE_TASK
 
 def split(old: Process, new: Process, elements: Places) -> tuple[Places, Places]:
     """Split a plan's mapping into the elements that are the same in both versions, and the redirected steps."""
-    chosen = {one: to for one, to in elements.items() if one != to and one in old.elements and to in new.elements}
-    if not chosen:
+    remapped = {
+        source_id: target_id
+        for source_id, target_id in elements.items()
+        if source_id != target_id and source_id in old.elements and target_id in new.elements
+    }
+    if not remapped:
         return elements, {}
-    same, taken = propose(old, new), Counter(elements.values())
-    existing, redirects = set(same.values()), {}
-    for one, to in chosen.items():
-        step, target = old.elements[one], new.elements[to]
+    proposed, target_counts = propose(old, new), Counter(elements.values())
+    existing_ids, redirects = set(proposed.values()), {}
+    for source_id, target_id in remapped.items():
+        step, target = old.elements[source_id], new.elements[target_id]
         scope = new.id if step.scope == old.id else elements.get(step.scope)
-        if one in same or not _can_leave(step) or target.scope != scope or not _is_on_a_flow(target):
+        if source_id in proposed or not _can_leave(step) or target.scope != scope or not _is_on_a_flow(target):
             continue
-        is_other_step = to in existing or taken[to] > 1
-        if is_other_step and (target.kind is ElementKind.USER_TASK or to in exits(old, one, same).values()):
-            redirects[one] = to
-    return {one: to for one, to in elements.items() if one not in redirects}, redirects
+        is_other_step = target_id in existing_ids or target_counts[target_id] > 1
+        if is_other_step and (
+            target.kind is ElementKind.USER_TASK or target_id in exits(old, source_id, proposed).values()
+        ):
+            redirects[source_id] = target_id
+    return {source_id: target_id for source_id, target_id in elements.items() if source_id not in redirects}, redirects
 
 
-def exits(old: Process, step: str, places: Places) -> dict[str, str]:
+def exits(old: Process, step: str, element_map: Places) -> dict[str, str]:
     """Return the old flows that lead from a removed step to the first remaining elements, each with its new target."""
 
     def onward(flow: str) -> tuple[str, ...]:
         target = old.flows[flow].target
-        return () if target in places else old.elements[target].outgoing
+        return () if target in element_map else old.elements[target].outgoing
 
-    flows = (old.flows[one] for one in walk_from(old.elements[step].outgoing, onward))
-    return {flow.id: places[flow.target] for flow in flows if flow.target in places}
+    flows = (old.flows[flow_id] for flow_id in walk_from(old.elements[step].outgoing, onward))
+    return {flow.id: element_map[flow.target] for flow in flows if flow.target in element_map}
 
 
 def successors(old: Process, new: Process) -> dict[str, str]:
     """Return the element that follows each removed step, unless there are several or a new step comes before it."""
-    same, paths = propose(old, new), Paths(old, {})
-    existing, found = set(same.values()), {}
-    for step in (one for one in old.elements.values() if one.id not in same and _can_leave(one)):
-        flows = (old.flows[one] for one in exits(old, step.id, same))
-        ahead = {same[flow.target] for flow in flows if (flow.source, flow.target) not in paths.returns}
-        before = {new.flows[flow].source for one in ahead for flow in new.elements[one].incoming}
-        if len(ahead) == 1 and before <= existing and not before.isdisjoint(predecessors(old, step.id, same)):
-            found[step.id] = ahead.pop()
-    return found
+    proposed, paths = propose(old, new), Paths(old, {})
+    existing_ids, successor_ids = set(proposed.values()), {}
+    for step in (element for element in old.elements.values() if element.id not in proposed and _can_leave(element)):
+        flows = (old.flows[flow_id] for flow_id in exits(old, step.id, proposed))
+        next_ids = {proposed[flow.target] for flow in flows if (flow.source, flow.target) not in paths.returns}
+        preceding_ids = {new.flows[flow].source for next_id in next_ids for flow in new.elements[next_id].incoming}
+        if (
+            len(next_ids) == 1
+            and preceding_ids <= existing_ids
+            and not preceding_ids.isdisjoint(predecessors(old, step.id, proposed))
+        ):
+            successor_ids[step.id] = next_ids.pop()
+    return successor_ids
 
 
 def next_elements(old: Process, new: Process, step: str, stops: Collection[str]) -> set[str]:
-    """Return where a removed step itself sends an instance, onward or back, without passing one of `stops`."""
-    following, returns = successors(old, new).get(step), Paths(old, {}).returns
-    leaving = {} if step in stops else exits(old, step, dict.fromkeys(stops, "") | propose(old, new))
+    """Return the elements to which a removed step leads, forward or back, without passing one of `stops`."""
+    successor, returns = successors(old, new).get(step), Paths(old, {}).returns
+    exit_targets = {} if step in stops else exits(old, step, dict.fromkeys(stops, "") | propose(old, new))
     return {
-        to
-        for one, to in leaving.items()
-        if to == following or (old.flows[one].source, old.flows[one].target) in returns
+        target_id
+        for flow_id, target_id in exit_targets.items()
+        if target_id == successor or (old.flows[flow_id].source, old.flows[flow_id].target) in returns
     }
 
 
-def predecessors(old: Process, step: str, places: Places) -> set[str]:
+def predecessors(old: Process, step: str, element_map: Places) -> set[str]:
     """Return the new IDs of the nearest remaining elements at or before a step of the old version."""
 
-    def back(one: str) -> list[str]:
-        return [] if one in places else [old.flows[flow].source for flow in old.elements[one].incoming]
+    def sources(one: str) -> list[str]:
+        return [] if one in element_map else [old.flows[flow].source for flow in old.elements[one].incoming]
 
-    return {places[one] for one in walk_from([step], back) if one in places}
+    return {element_map[element_id] for element_id in walk_from([step], sources) if element_id in element_map}
 
 
 def _can_leave(step: Element) -> bool:

@@ -1,4 +1,4 @@
-"""Steps in which somebody decides: a migration leads no run past them."""
+"""Prevents a migration from moving an instance past a protected decision step."""
 
 from __future__ import annotations
 
@@ -16,55 +16,65 @@ from engine.migration.rows import entered
 
 def led_past(
     tx: Transaction,
-    run_id: int,
+    instance_id: int,
     plan: MigrationPlan,
     versions: tuple[Process, Process],
     steps: Sequence[tuple[str, str]],
     *,
     calls: Callable[[int], Sequence[str]],
 ) -> Iterator[Obstacle]:
-    """Yield where a plan brings an instance past a decision, by pairing steps that are not each other's.
+    """Yield an obstacle wherever a plan bypasses a decision by mapping a step to a different step.
 
-    `calls` tells which steps of a version lead to processes in which somebody decides.
+    `calls` returns the steps of a version that call processes containing a decision.
     """
     reserved, (old, new) = tx.ports.reserved, versions
-    chosen = [(before, after) for before, after in steps if before != after] if reserved is not None else []
-    if reserved is None or not chosen:
+    remapped_steps = [(before, after) for before, after in steps if before != after] if reserved is not None else []
+    if reserved is None or not remapped_steps:
         return
-    calling, been = calls(plan.target), entered(tx, run_id)
-    places, redirects = split(old, new, plan.elements)
-    visited, stops = {places.get(one, one) for one in been}, stops_of(reserved, new, calling)
+    deciding_call_ids, entered_ids = calls(plan.target), entered(tx, instance_id)
+    element_map, redirects = split(old, new, plan.elements)
+    visited, stops = (
+        {element_map.get(element_id, element_id) for element_id in entered_ids},
+        stops_of(reserved, new, deciding_call_ids),
+    )
     proposed = mapping.propose(old, new)
-    earlier = {after: before for before, after in proposed.items()}
-    for before, after in chosen:
-        here = proposed.get(before)
-        if here == after:
+    source_by_target = {after: before for before, after in proposed.items()}
+    for before, after in remapped_steps:
+        proposed_target = proposed.get(before)
+        if proposed_target == after:
             continue
         if before in redirects and after in next_elements(
             old, new, before, stops_of(reserved, old, calls(plan.source))
         ):
             continue
-        decides = before in {*reserved.steps(old), *calls(plan.source)}
-        if here is not None:
-            passed = passed_on_the_way(reserved, new, calling, (here, after), visited)
-        elif decides and after not in stops:
-            passed = before
-        elif after in earlier:  # the step is gone, so only the old version knows the way from it
-            passed = passed_on_the_way(reserved, old, calls(plan.source), (before, earlier[after]), been)
-        else:
-            passed = Bypasses(new).first_before(
-                after, [one for one in stops if one not in visited and (decides or one in earlier)]
+        is_decision = before in {*reserved.steps(old), *calls(plan.source)}
+        if proposed_target is not None:
+            bypassed_step = passed_on_the_way(reserved, new, deciding_call_ids, (proposed_target, after), visited)
+        elif is_decision and after not in stops:
+            bypassed_step = before
+        elif after in source_by_target:  # The step was removed, so only the old version has a path from it.
+            bypassed_step = passed_on_the_way(
+                reserved, old, calls(plan.source), (before, source_by_target[after]), entered_ids
             )
-        if passed is None and (here is not None or after in earlier):
-            passed = next(kept_anew(reserved, new, after), None)
-        if passed is not None:
-            yield Obstacle(ObstacleCode.DECIDED_THERE, passed, after)
+        else:
+            bypassed_step = Bypasses(new).first_before(
+                after,
+                [
+                    element_id
+                    for element_id in stops
+                    if element_id not in visited and (is_decision or element_id in source_by_target)
+                ],
+            )
+        if bypassed_step is None and (proposed_target is not None or after in source_by_target):
+            bypassed_step = next(kept_anew(reserved, new, after), None)
+        if bypassed_step is not None:
+            yield Obstacle(ObstacleCode.DECIDED_THERE, bypassed_step, after)
 
 
 def awaited_words(
-    tx: Transaction, run_id: int, versions: tuple[Process, Process], steps: Sequence[tuple[str, str]]
+    tx: Transaction, instance_id: int, versions: tuple[Process, Process], steps: Sequence[tuple[str, str]]
 ) -> Iterator[Obstacle]:
-    """Yield where an instance is still to be told a decision that the new version would take otherwise."""
-    reserved, at = tx.ports.reserved, [before for before, _after in steps]
-    if reserved is not None and (step := reserved.awaits_word(tx.session, run_id, at, *versions)):
+    """Yield an obstacle if an instance awaits a decision that the new version would handle differently."""
+    reserved, current_steps = tx.ports.reserved, [before for before, _after in steps]
+    if reserved is not None and (step := reserved.awaits_word(tx.session, instance_id, current_steps, *versions)):
         yield Obstacle(ObstacleCode.AWAITS_WORD, step)

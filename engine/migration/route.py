@@ -1,4 +1,4 @@
-"""The way of one run from its version of a process to another, and what is known of the times that run in it."""
+"""The input for migrating one instance's state: both versions, the element mapping and timing data."""
 
 from __future__ import annotations
 
@@ -12,18 +12,20 @@ from engine.migration.plan import TimeChoice
 
 @dataclass(frozen=True, slots=True)
 class Route:
-    """Elements by their place in the new version, and moments: what the interpreter cannot know by itself."""
+    """The element mapping and timestamps that a migration needs and that the interpreter does not store."""
 
     source: ProcessModel
     target: ProcessModel
+    # The new ID of each mapped element, by its old ID.
     places: Mapping[str, str]
-    choices: Mapping[str, TimeChoice]  # by element of the new version
-    began: Mapping[str, dt.datetime]  # waits by id, and the run itself by nothing
-    entered: Mapping[str, dt.datetime]  # elements of the old version by when a token last came there
-    due: Mapping[str, dt.datetime | None]  # open tasks by wait: when they are due, or come up again
-    follows: frozenset[str] = frozenset()  # timers of the new version that come when their task is due
-    redirects: Mapping[str, str] = field(default_factory=dict)  # by removed step: the element that starts instead
-    origins: Mapping[str, str] = field(init=False)  # the places the other way round
+    choices: Mapping[str, TimeChoice]  # By element ID in the new version.
+    began: Mapping[str, dt.datetime]  # Start times by wait ID. The empty key has the instance's start time.
+    entered: Mapping[str, dt.datetime]  # When a token last entered each element of the old version.
+    due: Mapping[str, dt.datetime | None]  # The due or follow-up time of each open task, by wait ID.
+    follows: frozenset[str] = frozenset()  # The timers of the new version that fire when their task is due.
+    # The element that starts instead of each removed step.
+    redirects: Mapping[str, str] = field(default_factory=dict)
+    origins: Mapping[str, str] = field(init=False)  # The inverse of `places`.
 
     def __post_init__(self) -> None:
-        object.__setattr__(self, "origins", {place: element_id for element_id, place in self.places.items()})
+        object.__setattr__(self, "origins", {target_id: element_id for element_id, target_id in self.places.items()})

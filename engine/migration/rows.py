@@ -1,4 +1,4 @@
-"""What the history tells of a run across its migrations, and a journal of rows by which one can be taken back."""
+"""Reads an instance's audit log across migrations, and journals row changes so they can be undone."""
 
 from __future__ import annotations
 
@@ -31,35 +31,45 @@ _MOVES: Final = (
 )
 
 
-def entered(tx: Transaction, run_id: int) -> dict[str, dt.datetime]:
-    """Return the elements to which a run has ever come, by when it last did, under the names of its present version."""
-    moves = tx.connection.execute(_MOVES, {"run": run_id}).all()
-    not_undone = [~_H.seq.between(move.seq, back.seq) for move, back in pairwise(moves) if back.kind == UNDONE]
-    rows = tx.connection.execute(_ENTERED.where(*not_undone), {"run": run_id})
-    found: dict[str, dt.datetime] = {row.element_id: row.at for row in rows}
-    for move in moves:
-        renamed = codec.loads(move.details).get("renamed", {})
-        before = {old: found.pop(old) for old in renamed if old in found and found[old] <= move.at}
-        found |= {renamed[old]: at for old, at in before.items()}
-    return found
+def entered(tx: Transaction, instance_id: int) -> dict[str, dt.datetime]:
+    """Return when an instance last entered each element, by the element's ID in the current version."""
+    migration_entries = tx.connection.execute(_MOVES, {"run": instance_id}).all()
+    not_undone = [
+        ~_H.seq.between(migration.seq, next_entry.seq)
+        for migration, next_entry in pairwise(migration_entries)
+        if next_entry.kind == UNDONE
+    ]
+    rows = tx.connection.execute(_ENTERED.where(*not_undone), {"run": instance_id})
+    entry_times: dict[str, dt.datetime] = {row.element_id: row.at for row in rows}
+    for migration in migration_entries:
+        renamed = codec.loads(migration.details).get("renamed", {})
+        renamed_times = {
+            old: entry_times.pop(old) for old in renamed if old in entry_times and entry_times[old] <= migration.at
+        }
+        entry_times |= {renamed[old]: entered_at for old, entered_at in renamed_times.items()}
+    return entry_times
 
 
-def last_move(tx: Transaction, run_id: int) -> Mapping[str, Any] | None:
-    """Return the details of a run's last migration, None when it has none that still holds."""
-    moves = tx.connection.execute(_MOVES, {"run": run_id}).all()
-    found: dict[str, Any] | None = codec.loads(moves[-1].details) if moves and moves[-1].kind == MIGRATED else None
+def last_move(tx: Transaction, instance_id: int) -> Mapping[str, Any] | None:
+    """Return the details of an instance's last migration, or None if there is none or it was undone."""
+    migration_entries = tx.connection.execute(_MOVES, {"run": instance_id}).all()
+    found: dict[str, Any] | None = (
+        codec.loads(migration_entries[-1].details)
+        if migration_entries and migration_entries[-1].kind == MIGRATED
+        else None
+    )
     return found
 
 
 class Journal:
-    """Changes of rows with what stood there before."""
+    """A list of row changes, each with its table, row ID, old values and new values."""
 
     def __init__(self, connection: Connection) -> None:
         self._connection = connection
         self.lines: list[list[Any]] = []
 
     def change(self, kind: type[Base], row: Columns, **values: object) -> bool:
-        """Change columns of a row, as far as they differ; tells whether any does."""
+        """Update and record the columns of a row that differ from `values`. Return whether any did."""
         table = Base.metadata.tables[kind.__tablename__]
         changed = {name: value for name, value in values.items() if row[name] != value}
         if changed:
@@ -68,14 +78,14 @@ class Journal:
         return bool(changed)
 
     def note(self, kind: type[Base], key: int, before: Mapping[str, object], after: Mapping[str, object]) -> None:
-        """Note a change that was made already."""
+        """Record a change that has already been written."""
         self.lines.append([kind.__tablename__, key, dict(before), dict(after)])
 
 
-def is_as_left(connection: Connection, lines: Iterable[Sequence[Any]]) -> bool:
-    """Tell whether all that a journal has changed still is as it left it."""
-    for name, key, _before, after in lines:
-        table = Base.metadata.tables[name]
+def is_as_left(connection: Connection, entries: Iterable[Sequence[Any]]) -> bool:
+    """Return whether all columns that a journal changed still have the values that it wrote."""
+    for table_name, key, _before, after in entries:
+        table = Base.metadata.tables[table_name]
         columns = [table.c[column] for column in after]
         row = connection.execute(select(*columns).where(table.c.id == key)).mappings().first()
         if row is None or dict(row) != after:
@@ -83,8 +93,8 @@ def is_as_left(connection: Connection, lines: Iterable[Sequence[Any]]) -> bool:
     return True
 
 
-def take_back(connection: Connection, lines: Sequence[Sequence[Any]]) -> None:
-    """Give all that a journal has changed the values of before, the last change first."""
-    for name, key, before, _after in reversed(lines):
-        table = Base.metadata.tables[name]
+def take_back(connection: Connection, entries: Sequence[Sequence[Any]]) -> None:
+    """Restore the old values of all changes in a journal, in reverse order."""
+    for table_name, key, before, _after in reversed(entries):
+        table = Base.metadata.tables[table_name]
         connection.execute(update(table).where(table.c.id == key).values(before))

@@ -1,4 +1,4 @@
-"""Migrations: running instances go over to another version of their process by a plan, one at a time, and back."""
+"""The service that migrates one running instance to another version of its process, or undoes that."""
 
 from __future__ import annotations
 
@@ -78,9 +78,14 @@ class Migrations:
 
     def suggested_destinations(self, plan: MigrationPlan, verdicts: Iterable[MigrationVerdict]) -> dict[str, str]:
         """Return the `successors` of the removed steps that block the previewed instances."""
-        steps = {one.element_id for each in verdicts for one in each.obstacles if one.code is ObstacleCode.NO_PLACE}
-        following = self.successors(plan.source, plan.target) if steps else {}
-        return {step: to for step, to in following.items() if step in steps}
+        steps = {
+            obstacle.element_id
+            for verdict in verdicts
+            for obstacle in verdict.obstacles
+            if obstacle.code is ObstacleCode.NO_PLACE
+        }
+        successors = self.successors(plan.source, plan.target) if steps else {}
+        return {step: target_id for step, target_id in successors.items() if step in steps}
 
     def check(self, plan: MigrationPlan) -> tuple[Obstacle, ...]:
         """Return the obstacles in a plan's target version and element mapping, without looking at any instance.
@@ -139,19 +144,21 @@ class Migrations:
             InstanceNotFound: The instance does not exist.
             NotAuthorized: The actor lacks permission.
         """
-        run = lock_run(self._tx, number(instance_id, InstanceNotFound))
-        row = self._row(run.id)
+        instance = lock_run(self._tx, number(instance_id, InstanceNotFound))
+        row = self._row(instance.id)
         check(self._tx, "migrate", self._view(row))
-        verdict, found = self._foresee(plan, row)
-        if verdict.moves and found is not None:
+        verdict, migration_preview = self._foresee(plan, row)
+        if verdict.moves and migration_preview is not None:
             if promise is not None:
-                forecast = self._version(plan.target).forecast(found.migrated.after, found.migrated.evaluate)
-                if obstacles := broken_promises(promise, verdict, found.migrated, forecast):
+                forecast = self._version(plan.target).forecast(
+                    migration_preview.migrated.after, migration_preview.migrated.evaluate
+                )
+                if obstacles := broken_promises(promise, verdict, migration_preview.migrated, forecast):
                     return replace(verdict, obstacles=obstacles)
-            carry_out(run, plan, found, reason=reason)
+            carry_out(instance, plan, migration_preview, reason=reason)
             if resume:
-                retry_stuck(run, found)
-            run.save()
+                retry_stuck(instance, migration_preview)
+            instance.save()
             self._tx.dispatch()
         return verdict
 
@@ -164,34 +171,34 @@ class Migrations:
             VersionGetsStuck: The earlier version has a stuck path, and `Ports.refuse_stuck` is set.
             NotAuthorized: The actor lacks permission.
         """
-        run = lock_run(self._tx, number(instance_id, InstanceNotFound))
-        before = self._row(run.id)
+        instance = lock_run(self._tx, number(instance_id, InstanceNotFound))
+        before = self._row(instance.id)
         check(self._tx, "migrate", self._view(before))
-        undo(run, reason=reason, check_version=self._refuse_stuck)
-        run.save()
-        self._tell_batches(run.id, left=before["definition_id"])
+        undo(instance, reason=reason, check_version=self._refuse_stuck)
+        instance.save()
+        self._tell_batches(instance.id, left=before["definition_id"])
         self._tx.dispatch()
-        return self._view(self._row(run.id))
+        return self._view(self._row(instance.id))
 
     def _stuck_in(self, version: int | str) -> tuple[Obstacle, ...]:
         """Return an obstacle at the first step of a version at which, or inside which, instances get stuck."""
-        found = self._stuck.find(version) if self._tx.ports.refuse_stuck else ()
-        return tuple(Obstacle(ObstacleCode.TARGET_GETS_STUCK, to=stuck.outer_step) for stuck in found[:1])
+        stuck_paths = self._stuck.find(version) if self._tx.ports.refuse_stuck else ()
+        return tuple(Obstacle(ObstacleCode.TARGET_GETS_STUCK, to=stuck.outer_step) for stuck in stuck_paths[:1])
 
     def _refuse_stuck(self, definition_id: int) -> None:
         if obstacles := self._stuck_in(definition_id):
             raise VersionGetsStuck(definition_id=definition_id, element_id=obstacles[0].to)
 
-    def _tell_batches(self, run: int, *, left: int) -> None:
-        """Let the batches that had moved an instance to the version which it has left say that it is back."""
-        went = select(_B.id).where(
-            _B.source_id == self._row(run)["definition_id"], _B.target_id == left, _B.undoes.is_(None)
+    def _tell_batches(self, instance_id: int, *, left: int) -> None:
+        """Mark an instance as restored in the batches that had migrated it to `undone_version`."""
+        batch_ids = select(_B.id).where(
+            _B.source_id == self._row(instance_id)["definition_id"], _B.target_id == left, _B.undoes.is_(None)
         )
-        moved = (_M.batch_id.in_(went), _M.instance_id == run, _M.state == str(MigrationState.MOVED))
-        self._tx.connection.execute(update(MigrationItemRow).where(*moved).values(state=str(MigrationState.BACK)))
+        conditions = (_M.batch_id.in_(batch_ids), _M.instance_id == instance_id, _M.state == str(MigrationState.MOVED))
+        self._tx.connection.execute(update(MigrationItemRow).where(*conditions).values(state=str(MigrationState.BACK)))
 
     def _foresee(self, plan: MigrationPlan, row: Columns) -> tuple[MigrationVerdict, Preview | None]:
-        """Return the verdict, and what would be written unless it is done already or cannot be."""
+        """Return the verdict and the preview. The preview is None if the plan is already applied or rejected."""
 
         def refused(*obstacles: Obstacle) -> tuple[MigrationVerdict, None]:
             return MigrationVerdict(str(row["id"]), plan.id, obstacles), None
@@ -199,29 +206,32 @@ class Migrations:
         if row["state"] not in _GOING:
             return refused(Obstacle(ObstacleCode.NOT_RUNNING))
         if row["definition_id"] != plan.source:
-            last = last_move(self._tx, row["id"]) if row["definition_id"] == plan.target else None
-            if last is not None and last["plan"] == plan.id:
-                steps = tuple((old, new) for old, new in last["steps"])
+            last_migration = last_move(self._tx, row["id"]) if row["definition_id"] == plan.target else None
+            if last_migration is not None and last_migration["plan"] == plan.id:
+                steps = tuple((old, new) for old, new in last_migration["steps"])
                 return MigrationVerdict(str(row["id"]), plan.id, steps=steps), None
             return refused(Obstacle(ObstacleCode.OTHER_VERSION))
-        if wrong := self.check(plan):
-            return refused(*wrong)
-        found = preview(self._tx, row, plan)
-        if found.verdict.moves:
+        if blockers := self.check(plan):
+            return refused(*blockers)
+        migration_preview = preview(self._tx, row, plan)
+        if migration_preview.verdict.moves:
             versions = self._versions(plan.source, plan.target)
             calls = partial(deciding_calls, self._tx, run_id=row["id"])
-            passed = led_past(self._tx, row["id"], plan, versions, found.verdict.steps, calls=calls)
-            awaited = awaited_words(self._tx, row["id"], versions, found.verdict.steps)
-            if wrong := (*passed, *awaited, *self._other_calls(plan, found)):
-                return refused(*wrong)
-            found.verdict = replace(
-                found.verdict,
+            bypassed = led_past(self._tx, row["id"], plan, versions, migration_preview.verdict.steps, calls=calls)
+            awaited = awaited_words(self._tx, row["id"], versions, migration_preview.verdict.steps)
+            if blockers := (*bypassed, *awaited, *self._other_calls(plan, migration_preview)):
+                return refused(*blockers)
+            migration_preview.verdict = replace(
+                migration_preview.verdict,
                 changes=step_changes(
-                    self._version(plan.source), self._version(plan.target), found.migrated.places, found.migrated
+                    self._version(plan.source),
+                    self._version(plan.target),
+                    migration_preview.migrated.places,
+                    migration_preview.migrated,
                 ),
-                resumes_at=tuple(dict.fromkeys(found.migrated.stuck.values())),
+                resumes_at=tuple(dict.fromkeys(migration_preview.migrated.stuck.values())),
             )
-        return found.verdict, found
+        return migration_preview.verdict, migration_preview
 
     def _version(self, definition_id: int) -> Version:
         """Return a version for the step forecast. All previews of this transaction share it."""
@@ -238,29 +248,31 @@ class Migrations:
         if call is None or call.process_id.is_feel:
             return None
         if key not in self._callees:
-            wanted = {**asdict(call), "process_id": call.process_id.text}
+            call_settings = {**asdict(call), "process_id": call.process_id.text}
             try:
-                self._callees[key] = self._version(find_called(self._tx, caller, wanted))
+                self._callees[key] = self._version(find_called(self._tx, caller, call_settings))
             except ProcessNotFound:
                 self._callees[key] = None
         return self._callees[key]
 
-    def _other_calls(self, plan: MigrationPlan, found: Preview) -> Collection[Obstacle]:
-        """Find calls that are bound to the deployment of the caller: the new version would have called another one."""
+    def _other_calls(self, plan: MigrationPlan, migration_preview: Preview) -> Collection[Obstacle]:
+        """Return an obstacle for each running deployment-bound call that would now call another version."""
         process = self._tx.models.get(self._tx.connection, plan.target).process
-        below = {child["parent_wait_id"]: child["definition_id"] for child in found.beside.children}
+        child_versions = {
+            child["parent_wait_id"]: child["definition_id"] for child in migration_preview.beside.children
+        }
         obstacles = []
-        for wait, was, now in found.calls:
-            call = process.elements[now].call
-            if call is None or call.binding != "deployment" or wait not in below:
+        for wait_id, old_id, new_id in migration_preview.calls:
+            call = process.elements[new_id].call
+            if call is None or call.binding != "deployment" or wait_id not in child_versions:
                 continue
-            child = self._tx.models.get(self._tx.connection, below[wait]).definition
+            child = self._tx.models.get(self._tx.connection, child_versions[wait_id]).definition
             if self._called_from(plan.target, child.key) != child.id:
-                obstacles.append(Obstacle(ObstacleCode.CALL_CHANGED, was, now))
+                obstacles.append(Obstacle(ObstacleCode.CALL_CHANGED, old_id, new_id))
         return obstacles
 
     def _called_from(self, caller: int, process_id: str) -> int:
-        """Return the version that a call bound to the deployment of its caller calls."""
+        """Return the definition ID that a call resolves to when it is bound to the caller's deployment."""
         return find_called(self._tx, caller, {"process_id": process_id, "binding": "deployment"})
 
     def _versions(self, source: int, target: int) -> tuple[Process, Process]:

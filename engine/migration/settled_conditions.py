@@ -1,4 +1,4 @@
-"""Finds the conditions whose result is already known, because no step can change their variables in time."""
+"""Finds the conditions whose result is already known, because no step can change their variables first."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ _THROWING: Final = frozenset({ElementKind.END_EVENT, ElementKind.INTERMEDIATE_TH
 
 
 class SettledConditions:
-    """Knows which elements of one version can write which variables."""
+    """Finds the settled conditions of one version by analysing which elements can write which variables."""
 
     def __init__(self, paths: Paths, form: Callable[[str], bytes], reserved: Reserved | None) -> None:
         self._paths = paths
@@ -46,47 +46,55 @@ class SettledConditions:
         return {flow: result for flow, result in results.items() if result is not None}
 
     def _unchanging(self, positions: frozenset[Position]) -> Iterator[tuple[str, Expression]]:
-        here = {one.element_id for one in positions}
-        live = self._paths.ahead(positions) | here
+        """Yield the flow ID and condition wherever no step can change the result before it is evaluated."""
+        current_ids = {position.element_id for position in positions}
+        live = self._paths.ahead(positions) | current_ids
         for flow in self._process.flows.values():
             if flow.condition is None or flow.source not in live or _depends_on_more(flow.condition):
                 continue
             names = {name.partition(".")[0] for name in names_in(flow.condition)}
             if self._is_local(flow.source, names):
                 continue
-            closed = {(flow.source, to) for to in self._paths.exits[flow.source].possible.values()}
-            earlier = live if self._repeats(flow.source) else self._paths.ahead(positions, closed) | here
-            if not any(self._writes(one, names) for one in sorted(earlier)):
+            closed = {(flow.source, target) for target in self._paths.exits[flow.source].possible.values()}
+            earlier = live if self._repeats(flow.source) else self._paths.ahead(positions, closed) | current_ids
+            if not any(self._writes(element_id, names) for element_id in sorted(earlier)):
                 yield flow.id, flow.condition
 
     def _around(self, element_id: str) -> list[Element]:
         """Return an element and the sub-processes that contain it."""
         elements = self._process.elements
-        return [elements[one] for one in walk_from([element_id], lambda at: {elements[at].scope} & elements.keys())]
+        return [
+            elements[scope_id]
+            for scope_id in walk_from([element_id], lambda inner_id: {elements[inner_id].scope} & elements.keys())
+        ]
 
     def _repeats(self, element_id: str) -> bool:
-        """Tell whether an element may run more than once, so that the steps after it also come before it."""
-        return any(one.id in self._repeated for one in self._around(element_id))
+        """Return whether an element may run more than once, so that the steps after it also come before it."""
+        return any(element.id in self._repeated for element in self._around(element_id))
 
     @cached_property
     def _repeated(self) -> set[str]:
         """The elements in a loop, and those that several tokens can reach without a join."""
         paths, elements = self._paths, self._process.elements
-        found: set[str] = set()
-        for one in elements.values():
-            branches = [paths.after([to]) for to in (*paths.exits[one.id].possible.values(), *one.boundary)]
-            again = one.multi_instance or one.standard_loop or one.ad_hoc or one.triggered_by_event
-            if again or any(one.id in branch for branch in branches):
-                found.add(one.id)
-            forks = len(one.outgoing) > 1 and one.kind is not ElementKind.EXCLUSIVE_GATEWAY
-            if not one.interrupting or one.completion_quantity > 1 or (forks and one.id in found):
-                found |= paths.after([one.id])
+        repeated_ids: set[str] = set()
+        for element in elements.values():
+            branches = [
+                paths.after([target]) for target in (*paths.exits[element.id].possible.values(), *element.boundary)
+            ]
+            is_repeatable = (
+                element.multi_instance or element.standard_loop or element.ad_hoc or element.triggered_by_event
+            )
+            if is_repeatable or any(element.id in branch for branch in branches):
+                repeated_ids.add(element.id)
+            forks = len(element.outgoing) > 1 and element.kind is not ElementKind.EXCLUSIVE_GATEWAY
+            if not element.interrupting or element.completion_quantity > 1 or (forks and element.id in repeated_ids):
+                repeated_ids |= paths.after([element.id])
             elif forks:
-                found |= self._shared(paths.exits[one.id].possible.values())
-        return found.union(*(self._shared(paths.starts(scope)) for scope in self._process.children))
+                repeated_ids |= self._shared(paths.exits[element.id].possible.values())
+        return repeated_ids.union(*(self._shared(paths.starts(scope)) for scope in self._process.children))
 
     def _shared(self, branches: Collection[str]) -> set[str]:
-        """Return what follows where concurrent branches meet, unless they meet at a joining gateway."""
+        """Return the elements that concurrent branches share, unless the branches meet at a joining gateway."""
         elements, joining = self._process.elements, (ElementKind.PARALLEL_GATEWAY, ElementKind.INCLUSIVE_GATEWAY)
         reached = [self._paths.after([one]) for one in branches]
         shared = {one for at, branch in enumerate(reached) for other in reached[:at] for one in branch & other}
@@ -95,27 +103,30 @@ class SettledConditions:
         return shared if len(met) > 1 or any(elements[one].kind not in joining for one in met) else set()
 
     def _is_local(self, element_id: str, names: set[str]) -> bool:
-        """Tell whether a variable of an enclosing scope may hide the process variable."""
-        for one in self._around(element_id):
-            local = {*one.data_objects, *(mapping.target.partition(".")[0] for mapping in one.inputs)}
-            has_own_data = one.multi_instance or one.standard_loop or one.ad_hoc or one.triggered_by_event
+        """Return whether a variable of an enclosing scope may hide the process variable."""
+        for element in self._around(element_id):
+            local = {*element.data_objects, *(mapping.target.partition(".")[0] for mapping in element.inputs)}
+            has_own_data = (
+                element.multi_instance or element.standard_loop or element.ad_hoc or element.triggered_by_event
+            )
             if names and (has_own_data or names & local):
                 return True
         return False
 
     def _writes(self, element_id: str, names: set[str]) -> bool:
+        """Return whether an element may write one of the named variables."""
         element = self._process.elements[element_id]
         if element_id not in self._written:
             results = self._results(element) if element.brings_all or not element.outputs else ()
             paths = (*_declared(element), *(results or ()))
             self._written[element_id] = (
-                frozenset(one.partition(".")[0].strip() for one in paths if one),
+                frozenset(path.partition(".")[0].strip() for path in paths if path),
                 results is None,
             )
-        written, writes_more = self._written[element_id]
+        written, may_write_any = self._written[element_id]
         host = self._process.elements[element.attached_to or element_id]
         is_automatic = element.work or (host.work and element.event_kind is EventKind.ERROR)
-        return bool(names & written or (writes_more and (names - self._protected if is_automatic else names)))
+        return bool(names & written or (may_write_any and (names - self._protected if is_automatic else names)))
 
     @cached_property
     def _protected(self) -> set[str]:
@@ -134,13 +145,13 @@ class SettledConditions:
         if computed := element.script or element.decision:
             is_named = computed.result_as != "variables"
             return [computed.result_variable] if computed.result_variable and is_named else None
-        catches = element.kind not in _THROWING and any(one.kind in _CARRY_DATA for one in element.events)
+        catches = element.kind not in _THROWING and any(event.kind in _CARRY_DATA for event in element.events)
         calls = element.call is not None and (element.call.propagate_all_child_variables or element.brings_all)
         return None if catches or calls or element.work or element.kind is ElementKind.RECEIVE_TASK else ()
 
 
 def _depends_on_more(condition: Expression) -> bool:
-    """Tell whether a condition reads the clock or calls a function of the host, such as its calendar."""
+    """Return whether a condition reads the time or calls a function of the host, such as its calendar."""
     if not condition.is_feel:
         return False
     compiled = compile_expression(condition.text)
@@ -151,13 +162,15 @@ def _depends_on_more(condition: Expression) -> bool:
 
 def _declared(element: Element) -> Iterator[str | None]:
     yield from (mapping.target for mapping in (*element.outputs, *element.keeps))
-    yield from (many.output_collection for many in (element.multi_instance, element.ad_hoc) if many)
+    yield from (settings.output_collection for settings in (element.multi_instance, element.ad_hoc) if settings)
     yield from (name for event in element.events for name in (event.code_variable, event.message_variable))
-    yield from (one.any_until for one in (element.message, *(event.message for event in element.events)) if one)
+    yield from (
+        message.any_until for message in (element.message, *(event.message for event in element.events)) if message
+    )
 
 
 def _fields(form: object) -> Iterator[str]:
     if isinstance(form, Mapping):
         yield from (str(form[name]) for name in ("key", "path") if form.get(name))
         if isinstance(components := form.get("components"), list):
-            yield from (name for one in components for name in _fields(one))
+            yield from (name for component in components for name in _fields(component))

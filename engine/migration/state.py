@@ -1,6 +1,6 @@
-"""The door for migrations: a run in memory goes over to another version of its process, or the reasons why it cannot.
+"""Migrates the in-memory state of an instance to another process version, or reports the obstacles.
 
-Nothing is written, so that a dry run and the migration itself are the same up to here.
+Nothing is written to the database, so a preview and a real migration share this code.
 """
 
 from __future__ import annotations
@@ -29,63 +29,66 @@ __all__ = ["Kept", "Migrated", "Route", "migrate"]
 
 @dataclass(frozen=True, slots=True)
 class Migrated:
-    """What a migration comes to; where there are obstacles, nothing else counts."""
+    """The result of an in-memory migration. If there are obstacles, the other fields must not be applied."""
 
     obstacles: Sequence[Obstacle]
-    steps: tuple[tuple[str, str], ...] = ()  # where the run stands, and where it will
+    steps: tuple[tuple[str, str], ...] = ()  # The old and new ID of each current element.
     passed_over: tuple[str, ...] = ()
-    process: LoadedProcess | None = None  # in its new version
-    effects: Sequence[Effect] = ()  # waits that end and begin, variables that get a first value
+    process: LoadedProcess | None = None  # The instance, loaded in its new version.
+    effects: Sequence[Effect] = ()  # Waits that close or open, and variables that are initialised.
     change: StateChange | None = None
     kept: Sequence[Kept] = ()
-    begun: Mapping[str, tuple[TimeChoice, dt.datetime]] = field(default_factory=dict)  # new timers by wait
-    counted: Mapping[str, Wait] = field(default_factory=dict)  # tasks as the old version counts them, by wait
-    has_to_look: bool = False  # a condition may hold already: the run has to be taken up
-    before: frozenset[Position] = frozenset()  # the tokens in the old version
+    # The time choice and start of each new timer, by wait ID.
+    begun: Mapping[str, tuple[TimeChoice, dt.datetime]] = field(default_factory=dict)
+    # Task waits with the old version's due dates, by wait ID.
+    counted: Mapping[str, Wait] = field(default_factory=dict)
+    has_to_look: bool = False  # The instance must resume, for example because a condition may already be true.
+    before: frozenset[Position] = frozenset()  # The token positions in the old version.
     after: frozenset[Position] = frozenset()
-    entered: Collection[str] = ()  # the elements of the old version that the run has visited
-    places: Mapping[str, str] = field(default_factory=dict)  # the mapping without the redirected steps
+    entered: Collection[str] = ()  # The elements of the old version that the instance has visited.
+    places: Mapping[str, str] = field(default_factory=dict)  # The element mapping without the redirected steps.
     evaluate: Evaluate | None = None
-    stuck: Mapping[str, str] = field(default_factory=dict)  # by token: the element at which it can try again
+    # The element at which each stuck token can retry, by token ID.
+    stuck: Mapping[str, str] = field(default_factory=dict)
 
 
 def migrate(state: ProcessState, route: Route, context: StepContext) -> Migrated:
-    """Take a run from its stored state to another version; the parts of all its tokens are read for it."""
+    """Migrate an instance's stored state to another version. This loads the state parts of all tokens."""
     parts = Parts(state)
     old = RunningInstance(route.source, context, parts)
     load_head(old)
-    seats = TokenPlacement(old, route)
-    if not seats.look():
-        return Migrated(seats.obstacles, tuple(seats.steps))
+    placement = TokenPlacement(old, route)
+    if not placement.look():
+        return Migrated(placement.obstacles, tuple(placement.steps))
     before = positions_of(old)
-    seats.move()
+    placement.move()
     write_parts(old)
     new = RunningInstance(route.target, context, parts)
     load_head(new)
-    settled = WaitUpdate(new, route, seats.before)
-    is_settled = settled.settle()
-    after = positions_of(new)  # the task that replaces a removed step still counts as ahead
-    if not (is_settled and settled.open_tasks(seats.starting)):
-        return Migrated(settled.obstacles, tuple(seats.steps))
+    wait_update = WaitUpdate(new, route, placement.before)
+    waits_updated = wait_update.settle()
+    after = positions_of(new)  # The task that replaces a removed step still counts as ahead.
+    if not (waits_updated and wait_update.open_tasks(placement.starting)):
+        return Migrated(wait_update.obstacles, tuple(placement.steps))
     process = LoadedProcess(new)
     effects = [*old.effects, *process.drain()]
     return Migrated(
         (),
-        tuple(seats.steps),
-        tuple(seats.passed_over),
+        tuple(placement.steps),
+        tuple(placement.passed_over),
         process,
         effects,
         process.change(),
-        settled.kept,
-        settled.begun,
-        seats.counted,
-        new.to_look or bool(new.moving) or (bool(seats.stuck) and not new.parked),
+        wait_update.kept,
+        wait_update.begun,
+        placement.counted,
+        new.to_look or bool(new.moving) or (bool(placement.stuck) and not new.parked),
         before=before,
         after=after,
         places=route.places,
         entered=route.entered,
         evaluate=partial(_holds, new),
-        stuck=seats.stuck,
+        stuck=placement.stuck,
     )
 
 

@@ -1,4 +1,4 @@
-"""Compares the future of an instance in two versions of its process: the steps that it gains, misses and loses."""
+"""Compares an instance's forecasts in two process versions to find the steps it gains, misses or loses."""
 
 from __future__ import annotations
 
@@ -17,13 +17,13 @@ from engine.migration.settled_conditions import Evaluate, SettledConditions
 from engine.migration.state import Migrated
 from engine.ports import Reserved
 
-_MOST_COMPARED: Final = 300  # elements; comparing the certainty of all existing steps takes quadratic time
+_MOST_COMPARED: Final = 300  # Comparing the certainty of all existing steps takes quadratic time.
 _DEEPEST_CALL: Final = 5
 _BY_CERTAINTY: Final = (StepOutlook.WILL, StepOutlook.MAY, StepOutlook.IF_RETURNED, StepOutlook.OFF_ROUTE)
 
 
 class Version:
-    """One version of a process. Instances at the same positions share a forecast."""
+    """Creates and caches the forecasts of one process version. Instances at the same positions share one."""
 
     def __init__(
         self,
@@ -32,7 +32,10 @@ class Version:
         called: Callable[[Element], Version | None],
         reserved: Reserved | None = None,
     ) -> None:
-        """Args: `form` reads a form by its ID, and `called` finds the version that a call activity would start."""
+        """Prepare the analysis of a process version.
+
+        `form` reads a form by its ID, and `called` finds the version that a call activity would start.
+        """
         self.process = process
         self.called = called
         self._drawn = Paths(process, {})
@@ -40,7 +43,7 @@ class Version:
         self._forecasts: dict[object, Forecast] = {}
 
     def forecast(self, positions: frozenset[Position], evaluate: Evaluate | None = None) -> Forecast:
-        """Return the future of an instance. Without `evaluate`, every condition can be true or false."""
+        """Return the forecast for an instance. Without `evaluate`, every condition can be true or false."""
         settled = self._conditions.at(positions, evaluate) if evaluate else {}
         key = positions, tuple(settled.items())
         if key not in self._forecasts:
@@ -49,29 +52,42 @@ class Version:
         return self._forecasts[key]
 
     def from_start(self) -> Forecast:
-        """Return the future of an instance that a call activity starts."""
-        starts = [self.process.elements[one] for one in self._drawn.starts(self.process.id)]
-        return self.forecast(frozenset(Position(one.id) for one in starts if not (one.events or one.instantiate)))
+        """Return the forecast for an instance that a call activity starts."""
+        starts = [self.process.elements[start_id] for start_id in self._drawn.starts(self.process.id)]
+        return self.forecast(
+            frozenset(Position(start.id) for start in starts if not (start.events or start.instantiate))
+        )
 
 
-def step_changes(old: Version, new: Version, places: Mapping[str, str], migrated: Migrated) -> tuple[StepChange, ...]:
+def step_changes(
+    old: Version, new: Version, element_map: Mapping[str, str], migrated: Migrated
+) -> tuple[StepChange, ...]:
     """Return how a migration changes the steps of one instance."""
     # The conditions of the old version may be what stops a stuck instance, so its whole diagram counts as ahead.
     before = old.forecast(migrated.before, None if migrated.stuck else migrated.evaluate)
     after = new.forecast(migrated.after, migrated.evaluate)
-    own = _compare(before, after, places, migrated.entered, by_certainty=not migrated.stuck)
-    return (*own, *_in_calls((old, new), (before, after), places, _DEEPEST_CALL))
+    direct_changes = _compare(before, after, element_map, migrated.entered, by_certainty=not migrated.stuck)
+    return (*direct_changes, *_in_calls((old, new), (before, after), element_map, _DEEPEST_CALL))
 
 
 def _steps(process: Process) -> list[Element]:
-    return [one for one in process.elements.values() if one.kind in ACTIVITIES]
+    return [element for element in process.elements.values() if element.kind in ACTIVITIES]
 
 
 def _compare(
-    before: Forecast, after: Forecast, places: Mapping[str, str], done: Collection[str], *, by_certainty: bool = True
+    before: Forecast,
+    after: Forecast,
+    element_map: Mapping[str, str],
+    entered_ids: Collection[str],
+    *,
+    by_certainty: bool = True,
 ) -> Iterator[StepChange]:
-    origins = {new: old for old, new in places.items()}
-    visited = {places[one] for one in done if one in places}
+    """Yield the steps that are new, lost or have a different outlook in the second forecast.
+
+    Without `by_certainty`, outlooks are compared only for steps that enter or leave `ahead` or `behind`.
+    """
+    origins = {new: old for old, new in element_map.items()}
+    visited = {element_map[element_id] for element_id in entered_ids if element_id in element_map}
     by_certainty = by_certainty and len(after.process.elements) <= _MOST_COMPARED
     for step in _steps(after.process):
         origin, name = origins.get(step.id), step.name or step.id
@@ -81,16 +97,20 @@ def _compare(
             )
             yield StepChange(step.id, name, outlook, is_new=True)
         elif by_certainty or _side(before, origin) != _side(after, step.id):
-            was, now = before.outlook(origin), after.outlook(step.id)
+            old_outlook, new_outlook = before.outlook(origin), after.outlook(step.id)
             # A return repeats finished steps as a matter of course, so that is not reported as a change.
-            if now is not None and now != was and not (origin in done and now is StepOutlook.IF_RETURNED and not was):
-                yield StepChange(step.id, name, now, again=origin in done)
+            if (
+                new_outlook is not None
+                and new_outlook != old_outlook
+                and not (origin in entered_ids and new_outlook is StepOutlook.IF_RETURNED and not old_outlook)
+            ):
+                yield StepChange(step.id, name, new_outlook, again=origin in entered_ids)
     for step in _steps(before.process):
         # A step that keeps its ID but changes its type or sub-process cannot be mapped, and is listed as new above.
-        place = places.get(step.id, None if step.id in origins else step.id)
-        is_gone = step.id in before.ahead and place not in after.ahead
-        if is_gone and not (step.id in done and before.outlook(step.id) is StepOutlook.IF_RETURNED):
-            yield StepChange(step.id, step.name or step.id, StepOutlook.LOST, again=step.id in done)
+        target_id = element_map.get(step.id, None if step.id in origins else step.id)
+        is_gone = step.id in before.ahead and target_id not in after.ahead
+        if is_gone and not (step.id in entered_ids and before.outlook(step.id) is StepOutlook.IF_RETURNED):
+            yield StepChange(step.id, step.name or step.id, StepOutlook.LOST, again=step.id in entered_ids)
 
 
 def _side(forecast: Forecast, step: str) -> tuple[bool, bool]:
@@ -98,34 +118,40 @@ def _side(forecast: Forecast, step: str) -> tuple[bool, bool]:
 
 
 def _in_calls(
-    versions: tuple[Version, Version], forecasts: tuple[Forecast, Forecast], places: Mapping[str, str], depth: int
+    versions: tuple[Version, Version], forecasts: tuple[Forecast, Forecast], element_map: Mapping[str, str], depth: int
 ) -> Iterator[StepChange]:
-    """Yield the changes inside the calls ahead that will start another process or version than before."""
+    """Yield the step changes inside upcoming call activities that will start a different process or version."""
     (old, new), (before, after) = versions, forecasts
-    for was in _steps(old.process) if depth else ():
-        if was.call is None or was.id not in before.ahead or places.get(was.id) not in after.ahead:
+    for old_call in _steps(old.process) if depth else ():
+        if old_call.call is None or old_call.id not in before.ahead or element_map.get(old_call.id) not in after.ahead:
             continue
-        now = new.process.elements[places[was.id]]
-        if was.call == now.call and was.call.binding != "deployment":
+        new_call = new.process.elements[element_map[old_call.id]]
+        if old_call.call == new_call.call and old_call.call.binding != "deployment":
             continue
-        first, second, reached = old.called(was), new.called(now), after.outlook(now.id)
-        if first is None or second is None or first is second or reached is None:
+        old_callee, new_callee, call_outlook = old.called(old_call), new.called(new_call), after.outlook(new_call.id)
+        if old_callee is None or new_callee is None or old_callee is new_callee or call_outlook is None:
             continue
-        if reached is StepOutlook.WILL and _may_be_cut_short(new.process, now):
-            reached = StepOutlook.MAY
-        inner, starts = mapping.propose(first.process, second.process), (first.from_start(), second.from_start())
-        for change in (*_compare(*starts, inner, ()), *_in_calls((first, second), starts, inner, depth - 1)):
+        if call_outlook is StepOutlook.WILL and _may_be_cut_short(new.process, new_call):
+            call_outlook = StepOutlook.MAY
+        callee_map, callee_forecasts = (
+            mapping.propose(old_callee.process, new_callee.process),
+            (old_callee.from_start(), new_callee.from_start()),
+        )
+        for change in (
+            *_compare(*callee_forecasts, callee_map, ()),
+            *_in_calls((old_callee, new_callee), callee_forecasts, callee_map, depth - 1),
+        ):
             outlook = change.outlook
             if outlook in _BY_CERTAINTY:
-                outlook = max(outlook, reached, key=_BY_CERTAINTY.index)
-            yield replace(change, outlook=outlook, calls=(now.id, *change.calls))
+                outlook = max(outlook, call_outlook, key=_BY_CERTAINTY.index)
+            yield replace(change, outlook=outlook, calls=(new_call.id, *change.calls))
 
 
 def _may_be_cut_short(process: Process, call: Element) -> bool:
-    """Tell whether a call that is reached may start no instance, or may cancel the one that it started."""
+    """Return whether a call activity may start no instance, or may cancel the one that it started."""
     elements = process.elements
-    around = [call]
-    while around[-1].scope in elements:
-        around.append(elements[around[-1].scope])
-    interrupted = any(elements[event].interrupting for one in around for event in one.boundary)
+    call_and_scopes = [call]
+    while call_and_scopes[-1].scope in elements:
+        call_and_scopes.append(elements[call_and_scopes[-1].scope])
+    interrupted = any(elements[event].interrupting for element in call_and_scopes for event in element.boundary)
     return interrupted or bool(call.multi_instance or call.standard_loop)

@@ -13,7 +13,7 @@ _GATEWAYS: Final = (ElementKind.EXCLUSIVE_GATEWAY, ElementKind.PARALLEL_GATEWAY,
 
 
 def is_stuck(token: Token) -> bool:
-    """Tell whether the diagram stops a token between two steps. Failed work within a step does not count."""
+    """Return whether the diagram stops a token between two steps. Failed work within a step does not count."""
     if token.state == AT_A_JOIN and token.task_spec in dead_joins(token.workflow):
         return True
     return token.state in (ON_ITS_WAY, DONE, AT_A_JOIN) and token.id in token.workflow.top_workflow.parked
@@ -25,29 +25,37 @@ def corrected_flow(token: Token, route: Route, scope: ScopeSpec) -> Flow | None:
     if gateway.kind not in _GATEWAYS or not (is_stuck(token) or _waits_in_vain(token)):
         return None
     arrivals = [route.source.process.flows[one] for one in ([token.flow] if token.flow else gateway.incoming)]
-    found = {_counterpart(one, route) for one in arrivals}
-    nodes = (one for one in scope.task_specs.values() if isinstance(one, FlowNode))
-    flows = [flow for node in nodes for flow in node.flows if flow.id in found]
+    new_flow_ids = {_counterpart(one, route) for one in arrivals}
+    nodes = (spec for spec in scope.task_specs.values() if isinstance(spec, FlowNode))
+    flows = [flow for node in nodes for flow in node.flows if flow.id in new_flow_ids]
     is_clear = len(flows) == 1 or (len({flow.target for flow in flows}) == 1 and not flows[0].target.joins)
-    return flows[0] if is_clear and None not in found else None
+    return flows[0] if is_clear and None not in new_flow_ids else None
 
 
 def _waits_in_vain(token: Token) -> bool:
-    """Tell whether a token is at a join that only stuck tokens could reach. It may have no incident of its own."""
+    """Return whether a token is at a join that only stuck tokens could reach.
+
+    Such a token may have no incident of its own.
+    """
     return token.state == AT_A_JOIN and all(map(is_stuck, awaited_tokens(token.task_spec, token.workflow)))
 
 
 def _counterpart(flow: SequenceFlow, route: Route) -> str | None:
-    """Return the flow that leaves the same element for the same reason. Removed elements are traced backwards."""
+    """Return the new version's flow that has the same source and the same ID or condition.
+
+    If the source was removed, the search continues backwards along its only incoming flow.
+    """
     old, new = route.source.process, route.target.process
     for _ in old.elements:
         source = old.elements[flow.source]
         if source.id in route.places:
-            place = new.elements[route.places[source.id]]
-            if flow.id in place.outgoing:
+            new_source = new.elements[route.places[source.id]]
+            if flow.id in new_source.outgoing:
                 return flow.id
-            alike = [one for one in place.outgoing if new.flows[one].condition == flow.condition]
-            return alike[0] if len(alike) == 1 else None
+            matching_ids = [
+                flow_id for flow_id in new_source.outgoing if new.flows[flow_id].condition == flow.condition
+            ]
+            return matching_ids[0] if len(matching_ids) == 1 else None
         if source.id in new.elements and flow.id in new.elements[source.id].outgoing:
             return flow.id
         if len(source.incoming) != 1:

@@ -1,7 +1,7 @@
-"""The first half of a migration: every token of a run gets its place in the other version, or a reason why it has none.
+"""The first phase of a migration, which maps each token to an element of the new version.
 
-The run stands in memory as one of its old version. Nothing is changed until all tokens have a place; then they get it,
-and the state is read anew, as one of the new version.
+The instance is loaded in its old version. Nothing changes until every token has a target. The tokens are then moved,
+and the state is reloaded in the new version.
 """
 
 from __future__ import annotations
@@ -31,37 +31,42 @@ from engine.migration.redirects import exits, predecessors
 from engine.migration.route import Route
 from engine.migration.stuck_tokens import corrected_flow, is_stuck
 
-_MOST_NEW: Final = 50  # steps that are looked at to tell which of them a run has passed over
+_MOST_NEW: Final = 50  # Limits the search for steps that an instance has passed over.
 
 
 class TokenPlacement:
-    """One pass over all tokens of a run: where each of them goes."""
+    """Finds the target of each token of an instance, and moves the tokens there."""
 
     def __init__(self, instance: Instance, route: Route) -> None:
         self.obstacles: list[Obstacle] = []
         self.passed_over: list[str] = []
-        self.steps: dict[tuple[str, str], None] = {}  # where the run stands, and where it will
-        self.before: dict[str, FlowNode] = {}  # by token
-        self.counted: dict[str, Wait] = {}  # tasks, by wait, as the old version counts their due dates from their start
-        self.stuck: dict[str, str] = {}  # by token that the old diagram has stopped: the element where it tries again
-        self.starting: list[str] = []  # the new tokens that replace those at removed steps
-        self._redirected: dict[str, FlowNode] = {}  # by token at a removed step: what starts instead
-        self._arriving: set[str] = set()  # stuck tokens that arrive again, at the corrected element
-        self._released: set[tuple[int, FlowNode]] = set()  # by scope: stuck joins that can continue now
+        # The old and new ID of each current element, as an ordered set.
+        self.steps: dict[tuple[str, str], None] = {}
+        self.before: dict[str, FlowNode] = {}  # The node in the old version, by token ID.
+        # Task waits by wait ID, with the old version's due dates counted from each task's start.
+        self.counted: dict[str, Wait] = {}
+        self.stuck: dict[str, str] = {}  # The element at which each stuck token retries, by token ID.
+        self.starting: list[str] = []  # The new tokens that replace those at removed steps.
+        # The node that starts instead of a removed step, by token ID.
+        self._redirected: dict[str, FlowNode] = {}
+        self._arriving: set[str] = set()  # Stuck tokens that arrive again at the corrected element.
+        # The scope and node of each stuck join that can now continue.
+        self._released: set[tuple[int, FlowNode]] = set()
         self._instance = instance
         self._route = route
-        self._specs: dict[str, FlowNode] = {}  # by token: where it goes
-        self._flows: dict[str, str] = {}  # by token at a join: the flow on which it would have come
-        self._gone: list[Token] = []  # what waits for events that the new version does not have there
+        self._specs: dict[str, FlowNode] = {}  # The target node, by token ID.
+        self._flows: dict[str, str] = {}  # The new incoming flow of each token at a join, by token ID.
+        self._gone: list[Token] = []  # Tokens that await events which the new version no longer has there.
 
     def look(self) -> bool:
-        """Find a place for every token; False when something is in the way, all of which is noted."""
+        """Find a target for every token. Record any obstacles, and return whether there were none."""
         instance = self._instance
         if instance.moving or instance.work or instance.to_look:
             self._refuse(ObstacleCode.NOT_AT_REST)
-        for token in (one for root in instance.root_tokens() for one in instance.subtree(root)):
+        for token in (descendant for root in instance.root_tokens() for descendant in instance.subtree(root)):
             self._place(token)
-        self._specs |= self._redirected  # only now, so that nothing inside or beside them gets a place
+        # Added last, so that the children and listeners of redirected tokens get no target.
+        self._specs |= self._redirected
         self._look_at_what_is_done()
         if not self.obstacles:
             self._label()
@@ -72,7 +77,7 @@ class TokenPlacement:
         return not self.obstacles
 
     def move(self) -> None:
-        """Give every token its place; what waits beside them for events that are not there any more ends."""
+        """Move every token to its target, and terminate the listeners for events that were removed."""
         instance = self._instance
         for token in self._gone:
             if token.alive:
@@ -83,9 +88,9 @@ class TokenPlacement:
             token = instance.index[token_id]
             if token_id in self._redirected:
                 instance.terminate(token)
-                (fresh,) = instance.set_out(token.workflow, [spec])
-                fresh.flow = self._flows.get(token_id)
-                self.starting.append(fresh.id)
+                (new_token,) = instance.set_out(token.workflow, [spec])
+                new_token.flow = self._flows.get(token_id)
+                self.starting.append(new_token.id)
                 continue
             token.task_spec = spec
             token.flow = self._flows.get(token_id, token.flow)
@@ -100,11 +105,11 @@ class TokenPlacement:
     # -- one token ---------------------------------------------------------------------------------------------------
 
     def _place(self, token: Token) -> None:
-        element, whole = token.task_spec.element, _whole(token)
+        element, parent = token.task_spec.element, _whole(token)
         scope = self._scope_of(token.workflow)
-        if scope is None or (whole is not None and whole.id not in self._specs):
-            return  # it goes with what it is inside of, or beside
-        if whole is None and element.id in self._route.redirects:
+        if scope is None or (parent is not None and parent.id not in self._specs):
+            return  # The enclosing scope or the parent token has no target, so this token needs none.
+        if parent is None and element.id in self._route.redirects:
             self._redirect(token, scope.task_specs[self._route.redirects[element.id]])
         else:
             self._keep(token, scope)
@@ -112,79 +117,90 @@ class TokenPlacement:
     def _keep(self, token: Token, scope: ScopeSpec) -> None:
         """Place a token at the counterpart of its element."""
         spec, element = token.task_spec, token.task_spec.element
-        place = self._route.places.get(element.id)
-        there = None if place is None else scope.task_specs.get(place + spec.name[len(element.id) :])
-        fits = isinstance(there, FlowNode) and type(there) is type(spec)
-        if self._is_beside(token) and not (fits and self._is_still_beside(token, there)):
+        target_id = self._route.places.get(element.id)
+        target_spec = None if target_id is None else scope.task_specs.get(target_id + spec.name[len(element.id) :])
+        is_same_type = isinstance(target_spec, FlowNode) and type(target_spec) is type(spec)
+        if self._is_beside(token) and not (is_same_type and self._is_still_beside(token, target_spec)):
             if token.id in self._instance.parked:
                 self._refuse(ObstacleCode.NOT_AT_REST, element.id)
             self._gone.append(token)
             return
-        if not fits and (flow := corrected_flow(token, self._route, scope)) is not None:
+        if not is_same_type and (flow := corrected_flow(token, self._route, scope)) is not None:
             self._reroute(token, flow)
             return
-        if place is None or not isinstance(there, FlowNode) or not fits:
-            self._refuse(ObstacleCode.NO_PLACE if place is None else ObstacleCode.KIND_CHANGED, element.id, place or "")
+        if target_id is None or not isinstance(target_spec, FlowNode) or not is_same_type:
+            self._refuse(
+                ObstacleCode.NO_PLACE if target_id is None else ObstacleCode.KIND_CHANGED, element.id, target_id or ""
+            )
             return
-        self._specs[token.id], self.before[token.id] = there, spec
+        self._specs[token.id], self.before[token.id] = target_spec, spec
         if not self._is_beside(token):
-            self.steps[element.id, place] = None
+            self.steps[element.id, target_id] = None
             if is_stuck(token):
-                self.stuck[token.id] = place
-        for code in self._changes(token, there.element):
-            self._refuse(code, element.id, place)
-        if token.wait is WaitKind.USER_TASK and self._route.choices.get(place, TimeChoice.KEEP) is not TimeChoice.KEEP:
+                self.stuck[token.id] = target_id
+        for code in self._changes(token, target_spec.element):
+            self._refuse(code, element.id, target_id)
+        if (
+            token.wait is WaitKind.USER_TASK
+            and self._route.choices.get(target_id, TimeChoice.KEEP) is not TimeChoice.KEEP
+        ):
             self._count(token)
 
-    def _redirect(self, token: Token, there: FlowNode) -> None:
-        """Let a token leave a removed step, and arrive at another element."""
-        step, to, flow = token.task_spec.element.id, there.element.id, None
-        if isinstance(there, Join):
-            leaving = exits(self._route.source.process, step, self._route.places)
-            flow = next((self._way(one, there) for one, target in leaving.items() if target == to), None)
-        if there.joins and flow is None:
-            self._refuse(ObstacleCode.JOIN_CHANGED, step, to)
-        elif token.state == ON_ITS_WAY:  # an incident kept the step from starting, so there is nothing to cancel
-            self._reroute(token, Flow(flow or "", there, None, is_default=False))
-        elif any(one.id in self._instance.parked for one in self._instance.subtree(token)):
+    def _redirect(self, token: Token, target_spec: FlowNode) -> None:
+        """Redirect a token from a removed step to another element."""
+        step, target_id, flow = token.task_spec.element.id, target_spec.element.id, None
+        if isinstance(target_spec, Join):
+            exit_targets = exits(self._route.source.process, step, self._route.places)
+            flow = next(
+                (self._way(flow_id, target_spec) for flow_id, target in exit_targets.items() if target == target_id),
+                None,
+            )
+        if target_spec.joins and flow is None:
+            self._refuse(ObstacleCode.JOIN_CHANGED, step, target_id)
+        # An incident kept the step from starting, so there is nothing to cancel.
+        elif token.state == ON_ITS_WAY:
+            self._reroute(token, Flow(flow or "", target_spec, None, is_default=False))
+        elif any(descendant.id in self._instance.parked for descendant in self._instance.subtree(token)):
             self._refuse(ObstacleCode.NOT_AT_REST, step)
         else:
-            self._redirected[token.id], self.steps[step, to] = there, None
+            self._redirected[token.id], self.steps[step, target_id] = target_spec, None
             self._flows |= {token.id: flow} if flow else {}
 
     def _reroute(self, token: Token, flow: Flow) -> None:
-        """Let a stuck token arrive on a flow of the new version, because its gateway was replaced or removed."""
-        there = flow.target
-        self._specs[token.id], self.before[token.id] = there, token.task_spec
-        self.steps[token.task_spec.element.id, there.element.id] = None
-        self.stuck[token.id] = there.element.id
-        if there.joins:
+        """Put a stuck token on a flow of the new version, because its gateway was replaced or removed."""
+        target_spec = flow.target
+        self._specs[token.id], self.before[token.id] = target_spec, token.task_spec
+        self.steps[token.task_spec.element.id, target_spec.element.id] = None
+        self.stuck[token.id] = target_spec.element.id
+        if target_spec.joins:
             self._flows[token.id] = flow.id
-        if not (there.joins and token.state == AT_A_JOIN):
+        if not (target_spec.joins and token.state == AT_A_JOIN):
             self._arriving.add(token.id)
 
-    def _changes(self, token: Token, now: Element) -> Iterator[ObstacleCode]:
-        """Yield in what the new version differs so that a token there would not be what it is for a run of that."""
-        spec, was = token.task_spec, token.task_spec.element
-        lost = [one for one in token.queued or () if one not in self._route.places]
+    def _changes(self, token: Token, new_element: Element) -> Iterator[ObstacleCode]:
+        """Yield a code for each reason why the token's state would be invalid at the new element."""
+        spec, old_element = token.task_spec, token.task_spec.element
+        unmapped_ids = [element_id for element_id in token.queued or () if element_id not in self._route.places]
         is_open = token.id in self._instance.subprocesses
-        found = {
+        checks = {
             ObstacleCode.UNDOING: token.driver is not None
             or token.pending is not None
             or isinstance(spec, CompensationDriver),
             ObstacleCode.COMPLEX_GATEWAY: isinstance(spec, ComplexJoin),
-            ObstacleCode.JOIN_CHANGED: isinstance(spec, StartQuantity) and was.start_quantity != now.start_quantity,
+            ObstacleCode.JOIN_CHANGED: isinstance(spec, StartQuantity)
+            and old_element.start_quantity != new_element.start_quantity,
             ObstacleCode.NOT_AT_REST: token.state == ON_ITS_WAY and token.flow is not None and not _is_at_join(token),
-            ObstacleCode.INPUTS_CHANGED: token.entered and was.inputs != now.inputs,
-            ObstacleCode.ITEMS_CHANGED: _repeated(was, token) != _repeated(now, token),
-            ObstacleCode.WORK_CHANGED: token.wait is WaitKind.JOB and _work(was) != _work(now),
-            ObstacleCode.CALL_CHANGED: token.wait is WaitKind.CHILD and _called(was) != _called(now),
-            ObstacleCode.CHOICES_CHANGED: is_open and (bool(lost) or _choosing(was) != _choosing(now)),
+            ObstacleCode.INPUTS_CHANGED: token.entered and old_element.inputs != new_element.inputs,
+            ObstacleCode.ITEMS_CHANGED: _repeated(old_element, token) != _repeated(new_element, token),
+            ObstacleCode.WORK_CHANGED: token.wait is WaitKind.JOB and _work(old_element) != _work(new_element),
+            ObstacleCode.CALL_CHANGED: token.wait is WaitKind.CHILD and _called(old_element) != _called(new_element),
+            ObstacleCode.CHOICES_CHANGED: is_open
+            and (bool(unmapped_ids) or _choosing(old_element) != _choosing(new_element)),
         }
-        yield from (code for code, is_so in found.items() if is_so)
+        yield from (code for code, applies in checks.items() if applies)
 
     def _count(self, token: Token) -> None:
-        """Note when a task is due by the old version, counted from its beginning."""
+        """Record a task's due date in the old version, counted from the task's start."""
         try:
             with as_of(self._instance, self._route.began[token.wait_id]):
                 self.counted[token.wait_id] = token.task_spec.wait_of(token, assigns=False)
@@ -192,23 +208,24 @@ class TokenPlacement:
             self._refuse(ObstacleCode.DATE_WAS_SET, token.task_spec.element.id, message=failure.message)
 
     def _is_beside(self, token: Token) -> bool:
-        """Tell whether a token only listens: beside a step, a scope, or others in a race."""
+        """Return whether a token only listens for an event of a step or scope, or for a competing event."""
         return token.task_spec.beside_scope or (_whole(token) is not None and token.wrapper is None)
 
-    def _is_still_beside(self, token: Token, there: Any) -> bool:
-        spec, whole = token.task_spec, _whole(token)
+    def _is_still_beside(self, token: Token, target_spec: Any) -> bool:
+        """Return whether a listener still belongs to the same step, gateway or event sub-process."""
+        spec, parent = token.task_spec, _whole(token)
         if isinstance(spec, ScopeListener):
-            return bool(there.handler.element.id == self._route.places.get(spec.handler.element.id))
-        if whole is None:
+            return bool(target_spec.handler.element.id == self._route.places.get(spec.handler.element.id))
+        if parent is None:
             return True
         if isinstance(spec, BoundaryEvent):
-            return there.host is self._specs[whole.id]
-        if isinstance(whole.task_spec, EventGateway):
-            return any(flow.target is there for flow in self._specs[whole.id].flows)
-        return True  # one of several events, which goes with the others
+            return target_spec.host is self._specs[parent.id]
+        if isinstance(parent.task_spec, EventGateway):
+            return any(flow.target is target_spec for flow in self._specs[parent.id].flows)
+        return True  # The token awaits one of an element's several events, and moves with the others.
 
     def _scope_of(self, workflow: Any) -> ScopeSpec | None:
-        """Return the scope of the new version in which the tokens of one go on."""
+        """Return the scope of the new version in which the tokens of a running scope continue."""
         if workflow.host is None:
             return self._route.target.root
         host = self._specs.get(workflow.host.id)
@@ -217,19 +234,24 @@ class TokenPlacement:
     # -- joins -------------------------------------------------------------------------------------------------------
 
     def _label(self) -> None:
-        """Find for tokens at joins, and in races, the flows on which they would have come in the new version."""
-        taken: dict[tuple[int, FlowNode, str], str] = {}
-        for token_id, there in self._specs.items():
+        """Find the new incoming flow of each token at a join or after an event-based gateway."""
+        used_flows: dict[tuple[int, FlowNode, str], str] = {}
+        for token_id, target_spec in self._specs.items():
             token = self._instance.index[token_id]
-            whole = _whole(token)
-            if whole is not None and isinstance(whole.task_spec, EventGateway):
-                self._flows[token_id] = next(f.id for f in self._specs[whole.id].flows if f.target is there)
-            elif _is_at_join(token) and token.flow is not None and isinstance(there, Join):
-                flow = self._flows.get(token_id) or self._way(token.flow, there)
-                if isinstance(there, StartQuantity):
-                    flow = flow or token.flow  # all count there, whichever way they came
-                elif flow is None or taken.setdefault((id(token.workflow), there, flow), token.flow) != token.flow:
-                    self._refuse(ObstacleCode.JOIN_CHANGED, token.task_spec.element.id, there.element.id)
+            parent = _whole(token)
+            if parent is not None and isinstance(parent.task_spec, EventGateway):
+                self._flows[token_id] = next(
+                    outgoing.id for outgoing in self._specs[parent.id].flows if outgoing.target is target_spec
+                )
+            elif _is_at_join(token) and token.flow is not None and isinstance(target_spec, Join):
+                flow = self._flows.get(token_id) or self._way(token.flow, target_spec)
+                if isinstance(target_spec, StartQuantity):
+                    flow = flow or token.flow  # A start quantity counts tokens regardless of their flow.
+                elif (
+                    flow is None
+                    or used_flows.setdefault((id(token.workflow), target_spec, flow), token.flow) != token.flow
+                ):
+                    self._refuse(ObstacleCode.JOIN_CHANGED, token.task_spec.element.id, target_spec.element.id)
                     return
                 self._flows[token_id] = flow
 
@@ -237,122 +259,141 @@ class TokenPlacement:
         """Find the stuck joins that have all they need in the new version."""
         instance = self._instance
         waiting: dict[tuple[int, FlowNode], list[str]] = {}
-        for token_id in (one for one in self._flows if self._specs[one].joins):
+        for token_id in (candidate_id for candidate_id in self._flows if self._specs[candidate_id].joins):
             waiting.setdefault((id(instance.index[token_id].workflow), self._specs[token_id]), []).append(token_id)
         for (scope, join), tokens in waiting.items():
-            flows, kind = {self._flows[one] for one in tokens}, join.element.kind
+            flows, kind = {self._flows[token_id] for token_id in tokens}, join.element.kind
             if len(flows) < len(tokens) or {*self.stuck, *self._redirected}.isdisjoint(tokens):
                 continue
             if kind is ElementKind.PARALLEL_GATEWAY and flows == set(join.incoming):
                 # A parallel join only continues when a token arrives.
-                self._arriving.add(next((one for one in tokens if one in instance.parked), tokens[0]))
+                self._arriving.add(next((token_id for token_id in tokens if token_id in instance.parked), tokens[0]))
                 self._released.add((scope, join))
             elif kind is ElementKind.INCLUSIVE_GATEWAY:
                 self._released.add((scope, join))
 
     def _spots(self, workflow: Any, tokens: list[Token]) -> tuple[Spot, ...]:
-        """Return where the tokens of a scope will be. Those at a released join count as one."""
+        """Return the new locations of a scope's tokens. The tokens at a released join count as one."""
         released = {join for scope, join in self._released if scope == id(workflow)}
-        others = (one.id for one in tokens if self._specs[one.id] not in released)
-        spots = [(self._specs[one].element.id, self._flows.get(one, "")) for one in others]
-        return tuple(sorted([*spots, *((join.element.id, "") for join in released)]))
+        other_ids = (token.id for token in tokens if self._specs[token.id] not in released)
+        locations = [(self._specs[token_id].element.id, self._flows.get(token_id, "")) for token_id in other_ids]
+        return tuple(sorted([*locations, *((join.element.id, "") for join in released)]))
 
     def _way(self, flow: str, join: Join) -> str | None:
-        """Return the one flow into a join on which whoever came on an old flow comes now; None when it is not clear."""
+        """Return the flow into a join that corresponds to an old flow, or None if there is no unique match."""
         old, new = self._route.source.process, self._route.target.process
         source = old.flows[flow].source
-        place = self._route.places.get(source)
-        direct = [incoming for incoming in join.incoming if new.flows[incoming].source == place]
+        new_source = self._route.places.get(source)
+        direct = [incoming for incoming in join.incoming if new.flows[incoming].source == new_source]
         if direct:
-            alike = [one for one in old.elements[old.flows[flow].target].incoming if old.flows[one].source == source]
-            return direct[alike.index(flow)] if len(direct) == len(alike) else None
-        behind = {self._route.target.specs[one] for one in predecessors(old, source, self._route.places)}
-        found = [
-            incoming for incoming in join.incoming if behind and behind <= reaching(join, incoming, by_events=True)
+            sibling_flows = [
+                flow_id
+                for flow_id in old.elements[old.flows[flow].target].incoming
+                if old.flows[flow_id].source == source
+            ]
+            return direct[sibling_flows.index(flow)] if len(direct) == len(sibling_flows) else None
+        preceding_specs = {
+            self._route.target.specs[element_id] for element_id in predecessors(old, source, self._route.places)
+        }
+        candidates = [
+            incoming
+            for incoming in join.incoming
+            if preceding_specs and preceding_specs <= reaching(join, incoming, by_events=True)
         ]
-        return found[0] if len(found) == 1 else None
+        return candidates[0] if len(candidates) == 1 else None
 
-    # -- the whole ---------------------------------------------------------------------------------------------------
+    # -- checks of the whole instance --------------------------------------------------------------------------------
 
     def _look_at_states(self) -> None:
-        """Ask for each scope whether a run of the new version can ever stand as this one would."""
-        old, new, places = self._route.source.process, self._route.target.process, self._route.places
-        known: set[tuple[str, tuple[Spot, ...]]] = set()
-        same: dict[str, bool] = {}
+        """Check for each scope that the new version can reach the migrated token positions."""
+        old, new, element_map = self._route.source.process, self._route.target.process, self._route.places
+        checked: set[tuple[str, tuple[Spot, ...]]] = set()
+        is_unchanged: dict[str, bool] = {}
         for workflow in self._instance.workflows():
-            scope, there = workflow.spec.name, self._scope_of(workflow)
-            assert there is not None
+            scope, target_scope = workflow.spec.name, self._scope_of(workflow)
+            assert target_scope is not None
             tokens = [token for token in workflow.root_tokens() if not token.task_spec.beside_scope]
-            spots = self._spots(workflow, tokens)
-            if scope not in same:
-                same[scope] = same_shape(old, new, scope, places)
-            if same[scope] or (scope, spots) in known:
+            locations = self._spots(workflow, tokens)
+            if scope not in is_unchanged:
+                is_unchanged[scope] = same_shape(old, new, scope, element_map)
+            if is_unchanged[scope] or (scope, locations) in checked:
                 continue
-            known.add((scope, spots))
-            first = tokens[0].task_spec.element.id if tokens else scope
+            checked.add((scope, locations))
+            first_id = tokens[0].task_spec.element.id if tokens else scope
             try:
-                standing = ReachableStates(new, there.name)
-                if standing.can_be(spots):
-                    self.passed_over += self._never_done(standing, there.name, spots)
+                states = ReachableStates(new, target_scope.name)
+                if states.can_be(locations):
+                    self.passed_over += self._never_done(states, target_scope.name, locations)
                 else:
-                    self._refuse(ObstacleCode.NO_SUCH_STATE, first, places.get(first, ""))
+                    self._refuse(ObstacleCode.NO_SUCH_STATE, first_id, element_map.get(first_id, ""))
             except TooManyWays:
-                self._refuse(ObstacleCode.CANNOT_TELL, first, places.get(first, ""))
+                self._refuse(ObstacleCode.CANNOT_TELL, first_id, element_map.get(first_id, ""))
 
-    def _never_done(self, standing: ReachableStates, scope: str, spots: tuple[Spot, ...]) -> list[str]:
-        """Return the steps that every run of the new version has behind it there, and this one has not."""
+    def _never_done(self, states: ReachableStates, scope: str, locations: tuple[Spot, ...]) -> list[str]:
+        """Return the steps that the new version requires before these locations but the instance never entered."""
         process, origins, entered = self._route.target.process, self._route.origins, self._route.entered
-        inside = [process.elements[element_id] for element_id in process.children.get(scope, ())]
-        steps = [e.id for e in inside if e.kind in ACTIVITIES and not (e.triggered_by_event or e.for_compensation)]
-        found = []
-        for element_id in [one for one in steps if origins.get(one) not in entered][:_MOST_NEW]:
+        children = [process.elements[element_id] for element_id in process.children.get(scope, ())]
+        steps = [
+            element.id
+            for element in children
+            if element.kind in ACTIVITIES and not (element.triggered_by_event or element.for_compensation)
+        ]
+        passed_over = []
+        for element_id in [step for step in steps if origins.get(step) not in entered][:_MOST_NEW]:
             try:
-                found += [] if standing.can_be(spots, without=element_id) else [element_id]
+                passed_over += [] if states.can_be(locations, without=element_id) else [element_id]
             except TooManyWays:
-                break  # it is told for a person's sake only
-        return found
+                break  # The list is only informative, so it may be incomplete.
+        return passed_over
 
     def _look_at_what_is_done(self) -> None:
-        """Refuse where what was done would be undone otherwise than the new version says."""
+        """Add an obstacle for each visited activity that the new version compensates differently."""
         for element_id in self._route.entered:
             before = self._route.source.specs.get(element_id)
             after = self._route.target.specs.get(self._route.places.get(element_id, ""))
             if before is not None and after is not None and self._undone(before) != _undone_in(after):
                 self._refuse(ObstacleCode.UNDO_CHANGED, element_id, after.element.id)
         recorded = {name for workflow in self._instance.workflows() for name in workflow.records.named()}
-        recorded |= activities_in([one for token in self._instance.index.values() for one in token.records or ()])
+        recorded |= activities_in([record for token in self._instance.index.values() for record in token.records or ()])
         for name in sorted(recorded - self._route.places.keys()):
             self._refuse(ObstacleCode.UNDO_CHANGED, name)
 
     def _undone(self, spec: FlowNode) -> tuple[object, ...]:
-        by = spec.undone_by
-        return spec.undoable, spec.opens_again, by and self._route.places.get(by.element.id, "?")
+        handler = spec.undone_by
+        return spec.undoable, spec.opens_again, handler and self._route.places.get(handler.element.id, "?")
 
     def _refuse(self, code: ObstacleCode, element_id: str = "", to: str = "", message: str = "") -> None:
         self.obstacles.append(Obstacle(code, element_id, to, message))
 
 
 def _is_at_join(token: Token) -> bool:
-    """Tell whether a token waits at a join, or was stopped by an incident as it arrived there."""
+    """Return whether a token waits at a join, or was stopped by an incident as it arrived there."""
     return token.state == AT_A_JOIN or (token.state == ON_ITS_WAY and token.task_spec.joins and is_stuck(token))
 
 
 def _whole(token: Token) -> Token | None:
-    """Return the token that another one is beside or a part of."""
-    above = token.parent
-    return above if isinstance(above, Token) and isinstance(above.task_spec, FlowNode) else None
+    """Return the token that this token is attached to or is a part of, if any."""
+    parent = token.parent
+    return parent if isinstance(parent, Token) and isinstance(parent.task_spec, FlowNode) else None
 
 
 def _undone_in(spec: FlowNode) -> tuple[object, ...]:
     return spec.undoable, spec.opens_again, spec.undone_by and spec.undone_by.element.id
 
 
-def _repeated(element: Element, whole: Token) -> tuple[object, ...]:
-    """Return over what a step runs several times, and until when, which is asked whenever one of them is done."""
-    if whole.many is None:
+def _repeated(element: Element, token: Token) -> tuple[object, ...]:
+    """Return the repetition settings that must stay the same for a running repeated activity.
+
+    The end condition is evaluated after each iteration, so it may change until the first iteration completes.
+    """
+    if token.many is None:
         return ()
-    many, loop = element.multi_instance, element.standard_loop
-    return (many, loop) if whole.many.done else (many and replace(many, completion_condition=None),)
+    multi_instance, loop = element.multi_instance, element.standard_loop
+    return (
+        (multi_instance, loop)
+        if token.many.done
+        else (multi_instance and replace(multi_instance, completion_condition=None),)
+    )
 
 
 def _work(element: Element) -> WorkSettings | None:

@@ -1,8 +1,8 @@
-"""The second half of a migration: what the new version waits for where the tokens stand now.
+"""The second phase of a migration, which updates the tokens' waits to match the new version.
 
-A time that runs follows the choice that was made for it; an unchanged one needs none.
-What a diagram says as before stays as it is, also where people have changed it since; what it says otherwise is worked
-out anew. Events beside a step that are new begin to be waited for; those that have happened before do not happen again.
+A running timer or due date follows its `TimeChoice`, and an unchanged one needs no choice. Settings that are the same
+in both diagrams keep their current values, even if users have edited them. Changed settings are recalculated. The
+instance starts listening for new events, but events that have already fired do not fire again.
 """
 
 from __future__ import annotations
@@ -32,32 +32,33 @@ _NO_SETTINGS: Final = UserTaskSettings()
 
 @dataclass(frozen=True, slots=True)
 class Kept:
-    """A wait that goes on in the new version, under its id."""
+    """A wait that continues in the new version with the same ID."""
 
     id: str
     kind: WaitKind
-    was: str  # its element before
+    was: str
     now: str
-    choice: TimeChoice | None = None  # what becomes of its time, where it has one
-    wait: Wait | None = None  # as the new version would begin it, where that differs from before
-    since: dt.datetime | None = None  # from when its time is counted
+    choice: TimeChoice | None = None  # How its timer or due date is treated, if it has one.
+    wait: Wait | None = None  # The wait as the new version would open it, if that differs.
+    since: dt.datetime | None = None  # The time from which its timer or due date is counted.
 
 
 class WaitUpdate:
-    """One pass over the run as one of the new version."""
+    """Updates the waits of an instance that has been reloaded in the new version."""
 
     def __init__(self, instance: Instance, route: Route, before: Mapping[str, FlowNode]) -> None:
         self.obstacles: list[Obstacle] = []
         self.kept: list[Kept] = []
-        self.begun: dict[str, tuple[TimeChoice, dt.datetime]] = {}  # new timers by wait: from when they are counted
+        # The time choice and start of each new timer, by wait ID.
+        self.begun: dict[str, tuple[TimeChoice, dt.datetime]] = {}
         self._instance = instance
         self._route = route
         self._before = before
 
     def settle(self) -> bool:
-        """Let everything wait as in the new version; False when something is in the way, all of which is noted."""
+        """Update all waits for the new version. Record any obstacles, and return whether there were none."""
         instance = self._instance
-        tokens = [one for root in instance.root_tokens() for one in instance.subtree(root)]
+        tokens = [token for root in instance.root_tokens() for token in instance.subtree(root)]
         with self._noting(instance.model.process.id):
             give(instance, first_values(instance, instance.data))
         for token in tokens:
@@ -74,7 +75,7 @@ class WaitUpdate:
 
     def open_tasks(self, token_ids: Iterable[str]) -> bool:
         """Open the user tasks at which these tokens arrive, so that the preview shows them and an undo cancels them."""
-        for token in (self._instance.index[one] for one in token_ids):
+        for token in (self._instance.index[token_id] for token_id in token_ids):
             if isinstance(task := token.task_spec, UserTask):
                 self._instance.moving.remove(token)
                 with self._noting(task.element.id):
@@ -84,66 +85,67 @@ class WaitUpdate:
 
     @contextmanager
     def _noting(self, element_id: str) -> Iterator[None]:
-        """Note what the new version asks for and the run does not have."""
+        """Record a failed expression of the new version as an obstacle instead of raising it."""
         try:
             yield
         except StepFailed as failure:
             origin = self._route.origins.get(element_id, "")
             self.obstacles.append(Obstacle(ObstacleCode.EXPRESSION_FAILED, origin, element_id, failure.message))
 
-    def _refuse(self, code: ObstacleCode, now: Element) -> None:
-        self.obstacles.append(Obstacle(code, self._route.origins.get(now.id, ""), now.id))
+    def _refuse(self, code: ObstacleCode, element: Element) -> None:
+        self.obstacles.append(Obstacle(code, self._route.origins.get(element.id, ""), element.id))
 
-    # -- waits that are there -----------------------------------------------------------------------------------------
+    # -- existing waits ----------------------------------------------------------------------------------------------
 
-    def _go_on_waiting(self, token: Token, before: Any) -> None:
+    def _go_on_waiting(self, token: Token, old_spec: Any) -> None:
+        """Keep a token's wait, or renew it if its condition, message or signal has changed."""
         spec, kind = token.task_spec, token.wait
         assert kind is not None
-        kept = Kept(token.wait_id, kind, before.element.id, spec.element.id)
+        retained = Kept(token.wait_id, kind, old_spec.element.id, spec.element.id)
         if kind is WaitKind.USER_TASK:
-            self._keep_task(token, before.element, kept)
+            self._keep_task(token, old_spec.element, retained)
         elif kind is WaitKind.TIMER:
-            self._keep_timer(token, before.definition, kept)
-        elif kind is WaitKind.CONDITION and before.definition.condition != spec.definition.condition:
+            self._keep_timer(token, old_spec.definition, retained)
+        elif kind is WaitKind.CONDITION and old_spec.definition.condition != spec.definition.condition:
             token.held, self._instance.to_look = None, True
-        elif kind in (WaitKind.MESSAGE, WaitKind.SIGNAL) and _awaited(before.definition) != _awaited(spec.definition):
+        elif kind in (WaitKind.MESSAGE, WaitKind.SIGNAL) and _awaited(old_spec.definition) != _awaited(spec.definition):
             self._instance.close_wait(token, CloseReason.CANCELLED)
             spec.open(token, spec.scope_for(token), token.id)
         else:
-            self.kept.append(kept)
+            self.kept.append(retained)
 
-    def _keep_task(self, token: Token, was: Element, kept: Kept) -> None:
-        now, instance = token.task_spec.element, self._instance
-        settings = [element.user_task or _NO_SETTINGS for element in (was, now)]
-        before, after = ((each.due_date, each.follow_up_date) for each in settings)
-        has_time = self._route.due.get(token.wait_id) is not None or after not in (before, (None, None))
+    def _keep_task(self, token: Token, old_element: Element, retained: Kept) -> None:
+        new_element, instance = token.task_spec.element, self._instance
+        settings = [element.user_task or _NO_SETTINGS for element in (old_element, new_element)]
+        old_dates, new_dates = ((task.due_date, task.follow_up_date) for task in settings)
+        has_time = self._route.due.get(token.wait_id) is not None or new_dates not in (old_dates, (None, None))
         choice = TimeChoice.KEEP
         if has_time:
-            found = self._choice(now)
-            if found is None:
+            planned_choice = self._choice(new_element)
+            if planned_choice is None:
                 return
-            choice = found
-        differs = settings[0] != settings[1] or was.name != now.name
+            choice = planned_choice
+        differs = settings[0] != settings[1] or old_element.name != new_element.name
         if choice is TimeChoice.KEEP and not differs:
-            self.kept.append(replace(kept, choice=choice))
+            self.kept.append(replace(retained, choice=choice))
             return
         since = self._route.began[token.wait_id] if choice is TimeChoice.REBASE else instance.context.now
-        old_people, new_people = ((one.assignee, one.candidate_groups, one.candidate_users) for one in settings)
+        old_people, new_people = ((task.assignee, task.candidate_groups, task.candidate_users) for task in settings)
         with as_of(instance, since):
             wait = token.task_spec.wait_of(token, assigns=old_people != new_people)
-        self.kept.append(replace(kept, choice=choice, wait=wait, since=since))
+        self.kept.append(replace(retained, choice=choice, wait=wait, since=since))
 
-    def _keep_timer(self, token: Token, was: EventDefinition, kept: Kept) -> None:
+    def _keep_timer(self, token: Token, old_definition: EventDefinition, retained: Kept) -> None:
         spec, instance = token.task_spec, self._instance
         choice: TimeChoice | None = TimeChoice.KEEP
         if spec.element.id not in self._route.follows:
             choice = self._choice(spec.element)
         if choice is TimeChoice.REBASE and token.firing and self._is_as_before(spec.element):
-            choice = TimeChoice.KEEP  # counted from its beginning, it is where it is
+            choice = TimeChoice.KEEP  # Rebasing an unchanged timer would give the same due time.
         if choice is TimeChoice.KEEP:
-            if _repeats(was) != _repeats(spec.definition):
+            if _repeats(old_definition) != _repeats(spec.definition):
                 self._refuse(ObstacleCode.NOTHING_TO_KEEP, spec.element)
-            self.kept.append(replace(kept, choice=choice))
+            self.kept.append(replace(retained, choice=choice))
         elif choice is TimeChoice.REBASE and token.firing:
             self._refuse(ObstacleCode.HAS_FIRED, spec.element)
         elif choice is not None:
@@ -153,39 +155,39 @@ class WaitUpdate:
                 spec.open(token, spec.scope_for(token), token.id)
             opened = instance.effects.pop()
             assert isinstance(opened, WaitOpened)
-            self.kept.append(replace(kept, choice=choice, wait=opened.wait, since=since))
+            self.kept.append(replace(retained, choice=choice, wait=opened.wait, since=since))
 
-    # -- waits that are new -------------------------------------------------------------------------------------------
+    # -- new waits ---------------------------------------------------------------------------------------------------
 
     def _open_beside(self, token: Token) -> None:
-        """Wait for events at a step, or in a race, that only the new version has."""
-        spec, there = token.task_spec, {child.task_spec for child in token.children}
+        """Listen for the boundary events and event-based gateway branches that only the new version has."""
+        spec, active_specs = token.task_spec, {child.task_spec for child in token.children}
         if isinstance(spec, EventGateway) and token.state == LIVE:
-            for flow in (flow for flow in spec.flows if flow.target not in there):
+            for flow in (flow for flow in spec.flows if flow.target not in active_specs):
                 self._open(flow.target.element, token, partial(spec.let_race, token, flow))
         if not token.entered or token.state == DONE:
             return
         for boundary in spec.boundary:
-            if self._is_new(boundary, there):
+            if self._is_new(boundary, active_specs):
                 self._open(boundary.element, token, partial(boundary.listen, token))
 
     def _open_handlers(self, workflow: Any) -> None:
-        """Wait for the event sub-processes that only the new version has, while the scope is open for them."""
+        """Listen for the event sub-processes that only the new version has, if the scope can still start them."""
         instance, host = self._instance, workflow.host
         is_closed = host is not None and (host.closing or host.task_spec.holds_choice)
         if is_closed or is_interrupted(workflow) or instance.only_handlers_left(workflow):
             return
-        there = {token.task_spec for token in workflow.root_tokens()}
+        active_specs = {token.task_spec for token in workflow.root_tokens()}
         for listener in workflow.spec.handlers:
-            if self._is_new(listener, there):
+            if self._is_new(listener, active_specs):
                 self._open(listener.element, host, partial(listener.begin_listening, workflow))
 
-    def _is_new(self, listener: Any, there: set[Any]) -> bool:
-        """Tell whether an event was not waited for before: one that was, and is no longer, has happened."""
-        return listener.listens and listener not in there and listener.element.id not in self._route.origins
+    def _is_new(self, listener: Any, active_specs: set[Any]) -> bool:
+        """Return whether an event is new. An old event that is no longer awaited has already fired."""
+        return listener.listens and listener not in active_specs and listener.element.id not in self._route.origins
 
-    def _open(self, element: Element, host: Token | None, begin: Callable[[], None]) -> None:
-        """Begin to wait; a timer is counted from the moment that was chosen for it."""
+    def _open(self, element: Element, host: Token | None, start_waiting: Callable[[], None]) -> None:
+        """Open a new wait. A timer starts counting at the time that its `TimeChoice` selects."""
         instance = self._instance
         since, choice = instance.context.now, None
         if any(definition.timer is not None for definition in element.events) and element.id not in self._route.follows:
@@ -195,32 +197,37 @@ class WaitUpdate:
                     self._refuse(ObstacleCode.NOTHING_TO_KEEP, element)
                 return
             if choice is TimeChoice.REBASE:
-                began = self._beginning_of(host)
-                if began is None:
+                started_at = self._beginning_of(host)
+                if started_at is None:
                     self._refuse(ObstacleCode.BEGINNING_UNKNOWN, element)
                     return
-                since = began
-        known = len(instance.effects)
+                since = started_at
+        effect_count = len(instance.effects)
         with self._noting(element.id), as_of(instance, since):
-            begin()
-        for effect in instance.effects[known:]:
+            start_waiting()
+        for effect in instance.effects[effect_count:]:
             if isinstance(effect, WaitOpened) and effect.wait.kind is WaitKind.TIMER and choice is not None:
                 self.begun[effect.wait.id] = choice, since
 
     def _beginning_of(self, host: Token | None) -> dt.datetime | None:
-        """Return when a step, or the run, began; None when it cannot be told."""
+        """Return when a step started, or the instance if `host` is None. Return None if that is unknown."""
         if host is None:
             return self._route.began.get("")
         if host.wait is not None:
             return self._route.began.get(host.wait_id)
         element = self._before[host.id].element
-        alike = [one for one in self._instance.index.values() if one.entered and one.task_spec is host.task_spec]
-        return self._route.entered.get(element.id) if len(alike) == 1 and host.many is None else None
+        tokens_at_step = [
+            token for token in self._instance.index.values() if token.entered and token.task_spec is host.task_spec
+        ]
+        return self._route.entered.get(element.id) if len(tokens_at_step) == 1 and host.many is None else None
 
     # -- times --------------------------------------------------------------------------------------------------------
 
     def _choice(self, element: Element) -> TimeChoice | None:
-        """Return what becomes of a time: unchanged it is kept; None, and an obstacle, when nobody has decided it."""
+        """Return the time choice for an element, or record an obstacle and return None if it is missing.
+
+        An unchanged timer or due date is kept by default.
+        """
         choice = self._route.choices.get(element.id)
         if choice is None and self._is_as_before(element):
             return TimeChoice.KEEP
@@ -229,12 +236,12 @@ class WaitUpdate:
         return choice
 
     def _is_as_before(self, element: Element) -> bool:
-        was = self._route.source.process.elements.get(self._route.origins.get(element.id, ""))
-        return was is not None and _time_of(was) == _time_of(element)
+        old_element = self._route.source.process.elements.get(self._route.origins.get(element.id, ""))
+        return old_element is not None and _time_of(old_element) == _time_of(element)
 
 
 def _time_of(step: Element) -> list[object]:
-    """Return what a diagram says of the time of a step."""
+    """Return the settings that determine a step's due date or timer."""
     if step.user_task is not None:
         return [step.user_task.due_date, step.user_task.follow_up_date]
     return [*(event.timer for event in step.events if event.timer is not None), step.properties]

@@ -1,4 +1,4 @@
-"""The engine, wired once with its settings and ports."""
+"""The `ProcessEngine` class, which is configured once with its settings and ports."""
 
 from __future__ import annotations
 

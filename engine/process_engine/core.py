@@ -1,4 +1,4 @@
-"""The engine, wired once: units of work, and after each the immediate jobs that it caused."""
+"""The process engine, which opens units of work and runs the jobs that each one causes."""
 
 from __future__ import annotations
 
@@ -44,27 +44,30 @@ class Worked(NamedTuple):
 
 
 class _Look(NamedTuple):
-    jobs: list[int]  # due now, the earliest first
+    """The result of one poll: the jobs that are due, and when further work will be."""
+
+    jobs: list[int]  # The IDs of the jobs that are due now, earliest first.
     next_job: dt.datetime | None
+    # When each scheduled job is next due.
     duties: Moments
 
 
 def _facts(job_id: int, uow: UnitOfWork | None, error: Exception | None = None) -> dict[str, object]:
-    """Return what the log says of a job: its number, the instances that it worked on, why and where it failed."""
-    found: dict[str, object] = {"job_id": job_id, "instances": list(uow.locked) if uow is not None else []}
+    """Return the log fields of a job: its ID, its instances and, if it failed, the error code and element."""
+    fields: dict[str, object] = {"job_id": job_id, "instances": list(uow.locked) if uow is not None else []}
     if error is None:
-        return found
+        return fields
     failure = Failure.of(error)
     element_id = failure.element_id
     if uow is not None and (job := uow.jobs.in_hand) is not None:
         element_id = element_id or job["element_id"]
-        if job["instance_id"] is not None:  # a call is begun without a lock on its caller
-            found["instances"] = list(dict.fromkeys((job["instance_id"], *uow.locked)))
-    return {**found, "code": failure.code, "element_id": element_id}
+        if job["instance_id"] is not None:  # A job that starts a called process does not lock the caller.
+            fields["instances"] = list(dict.fromkeys((job["instance_id"], *uow.locked)))
+    return {**fields, "code": failure.code, "element_id": element_id}
 
 
 def _unexpected(error: Exception) -> Exception | None:
-    """Return an error whose traceback belongs into the log; of any other its incident says all there is to say."""
+    """Return the error if its traceback should be logged. An incident fully describes an expected error."""
     return None if Failure.of(error).is_expected else error
 
 
@@ -80,7 +83,7 @@ class ProcessEngine(Verbs):
     page: pass the last ID as `after` to get the next.
     """
 
-    _engine_only: bool | None = None  # the default of `open`
+    _engine_only: bool | None = None  # The default for the `engine_only` argument of `open`.
 
     def __init__(self, database: Database, clock: Clock) -> None:
         self._database = database
@@ -169,11 +172,17 @@ class ProcessEngine(Verbs):
         from engine.execution.working_days import lent_functions
         from engine.feel import FeelError, compile_expression
 
-        with ExitStack() as opened:
-            lent = lent_functions(self._database.ports, cache(lambda: opened.enter_context(self.reading()).session))
+        with ExitStack() as stack:
+            calendar_functions = lent_functions(
+                self._database.ports, cache(lambda: stack.enter_context(self.reading()).session)
+            )
             try:
                 value: object = compile_expression(text).evaluate(
-                    variables, now=self._clock.now(), zone=self.config.zone, functions=lent, names_are_variables=True
+                    variables,
+                    now=self._clock.now(),
+                    zone=self.config.zone,
+                    functions=calendar_functions,
+                    names_are_variables=True,
                 )
             except FeelError as error:
                 raise ExpressionError(f"Expected an expression that can be evaluated, but {text!r}: {error}") from error
@@ -216,19 +225,19 @@ class ProcessEngine(Verbs):
 
     @override
     def _do(self, actor: Actor | str, verb: Callable[[UnitOfWork], T], now: dt.datetime | None = None) -> T:
-        """Do one verb in its own unit of work; a race that was lost in the database is run again."""
+        """Run an operation in its own unit of work, and retry it if it conflicts with another transaction."""
         attempts = self.config.attempts
         while True:
             attempts -= 1
             try:
                 with open_unit(self._database, as_actor(actor), now or self._clock.now()) as uow:
-                    done = verb(uow)
+                    result = verb(uow)
             except ConcurrentUpdate:
                 if attempts <= 0:
                     raise
                 continue
             self._afterwards(uow, now)
-            return done
+            return result
 
     @override
     def _read(self, query: Callable[[UnitOfWork], T]) -> T:
@@ -247,15 +256,15 @@ class ProcessEngine(Verbs):
         """Run due work like `run_due`, and return the count (`done`) and the next due time (`next_at`)."""
         done = 0
         while True:
-            look = self._look(now)
-            progressed = self._run_jobs(look.jobs, now, stopping)
-            progressed += self._duties.run(look.duties, now or self._clock.now(), now, stopping)
+            due_work = self._look(now)
+            progressed = self._run_jobs(due_work.jobs, now, stopping)
+            progressed += self._duties.run(due_work.duties, now or self._clock.now(), now, stopping)
             done += progressed
             if progressed == 0 or stopping():
-                return Worked(done, self._next(look))
+                return Worked(done, self._next(due_work))
 
     def _run_jobs(self, due: list[int], now: dt.datetime | None, stopping: Callable[[], bool]) -> int:
-        """Run jobs that are due, and what follows them, until none is left that nobody else works on."""
+        """Run the due jobs and their follow-up jobs, until only jobs that are busy elsewhere remain."""
         done = 0
         while due:
             progressed = 0
@@ -269,18 +278,18 @@ class ProcessEngine(Verbs):
 
     def run_job(self, job_id: int, *, now: dt.datetime | None = None) -> Outcome:
         """Run one internal job in its own transaction. A failure is recorded on the job and is not raised."""
-        begun, uow = time.perf_counter(), None
+        started_at, uow = time.perf_counter(), None
         try:
             with open_unit(self._database, SYSTEM, now or self._clock.now()) as uow:
                 outcome = uow.jobs.run(job_id)
         except (ConcurrentUpdate, DatabaseUnavailable):
             log.info("job_lost_a_race", extra={"job_id": job_id})
             return Outcome.BUSY
-        except Exception as error:  # the runner's broad except: whatever failed becomes a retry or an incident
+        except Exception as error:  # Any failure becomes a retry or an incident.
             log.warning("job_failed", extra=_facts(job_id, uow, error), exc_info=_unexpected(error))
             return Outcome.DONE if self._record_failure(job_id, error, now) else Outcome.BUSY
         if outcome is Outcome.DONE:
-            milliseconds = round((time.perf_counter() - begun) * 1000, 1)
+            milliseconds = round((time.perf_counter() - started_at) * 1000, 1)
             log.info("job_done", extra={**_facts(job_id, uow), "ms": milliseconds})
         self._afterwards(uow, now)
         return outcome
@@ -294,16 +303,16 @@ class ProcessEngine(Verbs):
         self._do(SYSTEM, lambda uow: uow.outbox.tidy())
 
     def _look(self, now: dt.datetime | None) -> _Look:
-        """Read in one transaction what is due and what comes next: a worker asks for it all day long."""
+        """Read the due jobs and the next due times. This uses one transaction because workers poll constantly."""
         with open_unit(self._database, SYSTEM, now or self._clock.now(), writes=False) as uow:
             due, next_job = uow.jobs.due(_BATCH), uow.jobs.earliest_due()
-            with suppress(Exception):  # whatever the host does wrong, the engine's jobs must run
+            with suppress(Exception):  # An error in the host's code must not stop the engine's jobs.
                 return _Look(due, next_job, self._duties.moments_in(uow))
         return _Look(due, next_job, self._duties.moments_alone())
 
-    def _next(self, look: _Look) -> dt.datetime | None:
-        moments = [look.next_job, self._duties.earliest(look.duties)]
-        return min((moment for moment in moments if moment is not None), default=None)
+    def _next(self, due_work: _Look) -> dt.datetime | None:
+        due_times = [due_work.next_job, self._duties.earliest(due_work.duties)]
+        return min((due_at for due_at in due_times if due_at is not None), default=None)
 
     def _due_ids(self, now: dt.datetime | None) -> list[int]:
         with open_unit(self._database, SYSTEM, now or self._clock.now(), writes=False) as uow:
@@ -312,7 +321,7 @@ class ProcessEngine(Verbs):
     # -- after the commit -------------------------------------------------------------------------------------------
 
     def _afterwards(self, uow: UnitOfWork, now: dt.datetime | None) -> None:
-        """Run what the command caused, each in its own transaction; the worker takes what is left after a crash."""
+        """Run the jobs that a command created, each in its own transaction. After a crash, the worker runs them."""
         self._wake(uow)
         pending = uow.woken
         budget = self.config.inline_jobs
@@ -326,22 +335,25 @@ class ProcessEngine(Verbs):
             self.on_due(uow.earliest_due)
 
     def _run_inline(self, job_id: int, now: dt.datetime | None) -> list[int]:
+        """Run one follow-up job, and return the IDs of the jobs that it made due."""
         uow = None
         try:
             with open_unit(self._database, SYSTEM, now or self._clock.now()) as uow:
                 uow.jobs.run(job_id, wait=True)
         except (ConcurrentUpdate, DatabaseUnavailable):
-            return []  # the job row is safe: the worker takes it
-        except Exception as error:  # the same as in `run_job`: the command itself is done
+            return []  # The job is stored, so the worker will run it.
+        # The command has already committed, so the failure is recorded as in `run_job`.
+        except Exception as error:
             log.warning("job_failed", extra=_facts(job_id, uow, error), exc_info=_unexpected(error))
             self._record_failure(job_id, error, now)
             return []
         return uow.woken
 
     def _record_failure(self, job_id: int, error: Exception, now: dt.datetime | None) -> bool:
-        """Note that a job failed; False when not even that can be done now, so that the job is tried again as it is.
+        """Record that a job failed. Return False if that is impossible now; the job is then retried unchanged.
 
-        The command that caused the job is done: nothing of this may reach its caller, who would repeat it.
+        The command that created the job has committed. Its caller must not see an error, or it would repeat the
+        command.
         """
         failure = Failure.of(error)
         for _ in range(self.config.attempts):
@@ -359,7 +371,7 @@ class ProcessEngine(Verbs):
 
 
 def _prepare(engine: Engine, *, migrate: bool, engine_only: bool | None) -> None:
-    """Give an empty database its tables, bring an older one up where that is meant, refuse all others."""
+    """Create the tables in an empty database, upgrade an old schema if asked, and reject an unusable one."""
     revision = schema.current_revision(engine)
     if revision is None and not migrate and not schema.is_empty(engine):
         raise DatabaseUnavailable(

@@ -1,4 +1,4 @@
-"""Duties beside the jobs, the host's and the engine's own; one that fails is logged and stands in nobody's way."""
+"""Runs the scheduled jobs (`Duty`) of the host and the engine. A failure is logged and blocks no other job."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ Do = Callable[[Callable[[UnitOfWork], int], dt.datetime | None], int]
 
 
 class Duties:
-    """The duties of one engine, each batch in a unit of work of its own."""
+    """Runs the scheduled jobs of one engine, each batch in its own unit of work."""
 
     def __init__(self, duties: Sequence[Duty], *, read: Read, do: Do) -> None:
         self._duties = tuple(duties)
@@ -32,71 +32,73 @@ class Duties:
         self._failed: set[int] = set()
 
     def run(self, moments: Moments, now: dt.datetime, moment: dt.datetime | None, stopping: Callable[[], bool]) -> int:
-        """Do what is due until nothing is left; returns how much was done.
+        """Run the scheduled jobs until none is due, and return the number of items processed.
 
         Args:
-            moments: When each falls due, as `moments_in` or `moments_alone` told.
-            now: The moment to compare with.
-            moment: The same, where the caller fixed it for every unit of work.
-            stopping: Asked between two batches.
+            moments: When each scheduled job is due, as returned by `moments_in` or `moments_alone`.
+            now: The time with which the due times are compared.
+            moment: The time to use for every unit of work, or None to use the clock.
+            stopping: Is called between batches, and returns True to stop early.
         """
         done = 0
-        for number, earliest in enumerate(moments):
-            while not stopping() and (batch := self._run_one(number, earliest, now, moment)):
-                done += batch
-                earliest = self._when(number)  # noqa: PLW2901 (what is left of it may be due, too)
+        for index, earliest in enumerate(moments):
+            while not stopping() and (item_count := self._run_one(index, earliest, now, moment)):
+                done += item_count
+                earliest = self._when(index)  # noqa: PLW2901 (what is left of it may be due, too)
         return done
 
-    def earliest(self, moments: Moments) -> dt.datetime | None:
-        """Return the earliest of the moments at which duties fall due.
+    def earliest(self, due_times: Moments) -> dt.datetime | None:
+        """Return the earliest time at which a scheduled job is due.
 
-        One whose last batch failed is left out: it is tried at every heartbeat, not without a pause.
+        A job whose last batch failed is ignored, so that it is retried at each poll and not in a busy loop.
         """
-        counted = [moment for number, moment in enumerate(moments) if number not in self._failed]
-        return min((moment for moment in counted if moment is not None), default=None)
+        candidates = [due_at for index, due_at in enumerate(due_times) if index not in self._failed]
+        return min((due_at for due_at in candidates if due_at is not None), default=None)
 
     def moments_in(self, uow: UnitOfWork) -> Moments:
-        """Return when each duty falls due; asked at every heartbeat, so all of them in one look."""
-        for duty in self._duties:
-            if isinstance(duty, AsksWhen):
-                duty.ask_when(uow.session)
-        return [duty.earliest(uow.session) for duty in self._duties]
+        """Return when each scheduled job is due. This runs at every poll, so all share one transaction."""
+        for scheduled_job in self._duties:
+            if isinstance(scheduled_job, AsksWhen):
+                scheduled_job.ask_when(uow.session)
+        return [scheduled_job.earliest(uow.session) for scheduled_job in self._duties]
 
     def moments_alone(self) -> Moments:
-        """Return the same, each asked in a look of its own: one that cannot be read stands in nobody's way."""
-        return [self._when(number) for number in range(len(self._duties))]
+        """Return when each scheduled job is due, using one transaction each so that failures are isolated."""
+        return [self._when(index) for index in range(len(self._duties))]
 
-    def _run_one(self, number: int, earliest: dt.datetime | None, now: dt.datetime, moment: dt.datetime | None) -> int:
+    def _run_one(
+        self, index: int, earliest: dt.datetime | None, now: dt.datetime, fixed_now: dt.datetime | None
+    ) -> int:
         if earliest is None or earliest > now:
-            self._failed.discard(number)
+            self._failed.discard(index)
             return 0
         try:
-            batch = self._do(self._duties[number].run, moment)
+            item_count = self._do(self._duties[index].run, fixed_now)
         except Exception as error:  # noqa: BLE001 - whatever the host does wrong, the engine's jobs must run
-            self._failed.add(number)
-            self._tell("duty_failed", number, error)
+            self._failed.add(index)
+            self._tell("duty_failed", index, error)
             return 0
-        self._failed.discard(number)
-        if batch:
-            log.info("duty_done", extra={"duty": self._name(number), "count": batch})
-        return batch
+        self._failed.discard(index)
+        if item_count:
+            log.info("duty_done", extra={"duty": self._name(index), "count": item_count})
+        return item_count
 
-    def _when(self, number: int) -> dt.datetime | None:
+    def _when(self, index: int) -> dt.datetime | None:
         try:
-            return self._read(lambda uow: self._duties[number].earliest(uow.session))
+            return self._read(lambda uow: self._duties[index].earliest(uow.session))
         except Exception as error:  # noqa: BLE001 - whichever it is: the others must be read
-            self._tell("duty_unreadable", number, error)
+            self._tell("duty_unreadable", index, error)
             return None
 
     def _tell(self, event: str, number: int, error: Exception) -> None:
-        """Log a fault with its frames; a database that is away or busy is none of the duty."""
+        """Log a failure with its traceback, unless the cause is an unavailable or busy database."""
         if isinstance(error, DatabaseUnavailable):
             log.warning("duty_waits", extra={"duty": self._name(number), "reason": error.facts.get("reason", "")})
         else:
             log.warning(event, extra={"duty": self._name(number)}, exc_info=error)
 
-    def _name(self, number: int) -> str:
-        return type(self._duties[number]).__name__
+    def _name(self, index: int) -> str:
+        return type(self._duties[index]).__name__
 
 
 class BatchedMigrations:

@@ -1,4 +1,4 @@
-"""The verbs of migrations, each one unit of work; what they promise in full is told at the services they call."""
+"""The engine's migration methods. Each is one unit of work, documented in full at the service it calls."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The verbs of repairs, each one unit of work; what they promise in full is told at the services they call."""
+"""The engine's repair methods. Each is one unit of work, documented in full at the service it calls."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What verbs stand on: units of work that somebody opens for them."""
+"""The base class through which the engine's public methods open their units of work."""
 
 from __future__ import annotations
 
@@ -23,16 +23,17 @@ class Units(ABC):
 
     @abstractmethod
     def _do(self, actor: Actor | str, verb: Callable[[UnitOfWork], T], now: dt.datetime | None = None) -> T:
-        """Do a verb in a unit of work of its own."""
+        """Run an operation in its own unit of work."""
 
     @abstractmethod
     def _read(self, query: Callable[[UnitOfWork], T]) -> T:
-        """Ask in a reading of its own."""
+        """Run a query in its own read-only unit of work."""
 
-    def _move(self, actor: Actor | str, verb: Callable[[UnitOfWork], Instance]) -> Instance:
-        """Do a verb that moves a run, and return the run as it is after the immediate jobs that this has caused."""
-        run, goes_on = self._do(actor, lambda uow: (verb(uow), bool(uow.woken)))
-        if goes_on:
-            with suppress(DatabaseUnavailable):  # the verb is done: its caller must not repeat it
-                return self._read(lambda uow: uow.instances.get(run.id))
-        return run
+    def _move(self, actor: Actor | str, operation: Callable[[UnitOfWork], Instance]) -> Instance:
+        """Run an operation that advances an instance, and return the instance after its follow-up jobs."""
+        instance, has_follow_up_jobs = self._do(actor, lambda uow: (operation(uow), bool(uow.woken)))
+        if has_follow_up_jobs:
+            # The operation has committed, so the caller must not repeat it.
+            with suppress(DatabaseUnavailable):
+                return self._read(lambda uow: uow.instances.get(instance.id))
+        return instance

@@ -1,4 +1,4 @@
-"""The verbs of the door, each one unit of work; what they promise in full is told at the services they call."""
+"""The engine's public methods. Each is one unit of work, documented in full at the service it calls."""
 
 from __future__ import annotations
 
@@ -58,8 +58,8 @@ class Verbs(MigrationVerbs, RepairVerbs):
         Raises:
             DeploymentRejected: The files fail validation. The error's `problems` lists the reasons.
         """
-        given = _read_files(files, self._database.config.max_file_bytes)
-        return self._do(actor, lambda uow: uow.deployments.deploy(given, note=note, version_tag=version_tag))
+        contents = _read_files(files, self._database.config.max_file_bytes)
+        return self._do(actor, lambda uow: uow.deployments.deploy(contents, note=note, version_tag=version_tag))
 
     # -- instances --------------------------------------------------------------------------------------------------
 
@@ -181,7 +181,7 @@ class Verbs(MigrationVerbs, RepairVerbs):
         `actor` selects the tasks that a person is assigned to or can claim. `order` is `created` (oldest first), `due`
         (earliest due date first) or `ended` (most recently ended first).
         """
-        wanted = TaskFilter(
+        task_filter = TaskFilter(
             instance_id=instance_id,
             business_key=business_key,
             assignee=assignee,
@@ -191,7 +191,7 @@ class Verbs(MigrationVerbs, RepairVerbs):
             element_id=element_id,
             actor=None if actor is None else as_actor(actor),
         )
-        return self._read(lambda uow: uow.tasks.find(wanted, order=order, limit=limit, after=after))
+        return self._read(lambda uow: uow.tasks.find(task_filter, order=order, limit=limit, after=after))
 
     def task(self, task_id: str) -> Task:
         """Return a user task with the variables in its scope, or raise `TaskNotFound`."""
@@ -350,8 +350,8 @@ class Verbs(MigrationVerbs, RepairVerbs):
 
     def verify_audit(self, progress: Progress | None = None, *, anchors: AnchorSeries | None = None) -> AuditReport:
         """Verify the hash chain of every instance's audit log, and compare it with `anchors` if they are given."""
-        known = anchors.anchored if anchors is not None else None
-        report = self._read(lambda uow: uow.history.verify(progress, anchored=known))
+        anchored = anchors.anchored if anchors is not None else None
+        report = self._read(lambda uow: uow.history.verify(progress, anchored=anchored))
         if anchors is None:
             return report
         return dataclasses.replace(report, anchors=anchors.count, anchor_findings=tuple(anchors.findings))
@@ -362,12 +362,12 @@ class Verbs(MigrationVerbs, RepairVerbs):
 
     def take_anchors(self, key: SigningKey) -> list[SignedAnchor]:
         """Sign, store and return anchors (checkpoints) for the audit chains that changed since the last anchor."""
-        taken: list[SignedAnchor] = []
+        new_anchors: list[SignedAnchor] = []
         while (signed := self._do(SYSTEM, lambda uow: uow.anchors.take(key))) is not None:
-            taken.append(signed)
+            new_anchors.append(signed)
             if signed.anchor.complete:
                 break
-        return taken
+        return new_anchors
 
     def anchors(self) -> Iterator[SignedAnchor]:
         """Iterate over all stored audit anchors in sequence order."""
@@ -378,23 +378,27 @@ class Verbs(MigrationVerbs, RepairVerbs):
 
 
 def as_actor(actor: Actor | str) -> Actor:
-    """Take a plain id for a person without capacity or groups."""
+    """Return an `Actor`. A plain ID becomes an actor without a capacity or groups."""
     return actor if isinstance(actor, Actor) else Actor(actor)
 
 
 def _read_files(files: str | Path | Iterable[str | Path] | Mapping[str, bytes], limit: int) -> dict[str, bytes]:
     if isinstance(files, Mapping):
-        if wrong := [name for name, content in files.items() if not isinstance(content, bytes)]:
-            raise InvalidArgument(f"Expected the bytes of each file, but {wrong[0]!r} is none.")
+        if invalid_names := [name for name, content in files.items() if not isinstance(content, bytes)]:
+            raise InvalidArgument(f"Expected the bytes of each file, but {invalid_names[0]!r} is none.")
         return dict(files)
     paths = [Path(files)] if isinstance(files, str | Path) else [Path(name) for name in files]
-    found: dict[str, bytes] = {}
+    contents: dict[str, bytes] = {}
     for path in paths:
-        inside = sorted(item for item in path.iterdir() if item.suffix in _SUFFIXES) if path.is_dir() else [path]
-        for item in inside:
-            if item.name in found:
-                raise InvalidArgument(f"Expected one file of each name, but got {item.name!r} twice.")
-            if (size := item.stat().st_size) > limit:
-                raise DeploymentRejected([TOO_LARGE.problem(file=item.name, limit=limit, size=size)])
-            found[item.name] = item.read_bytes()
-    return found
+        file_paths = (
+            sorted(file_path for file_path in path.iterdir() if file_path.suffix in _SUFFIXES)
+            if path.is_dir()
+            else [path]
+        )
+        for file_path in file_paths:
+            if file_path.name in contents:
+                raise InvalidArgument(f"Expected one file of each name, but got {file_path.name!r} twice.")
+            if (size := file_path.stat().st_size) > limit:
+                raise DeploymentRejected([TOO_LARGE.problem(file=file_path.name, limit=limit, size=size)])
+            contents[file_path.name] = file_path.read_bytes()
+    return contents

@@ -1,1 +1,4 @@
-"""A running instance is put right by hand: `plan` → `service` → `apply` (in memory: `process`, `instance`)."""
+"""Manual repair of running instances.
+
+`plan` defines a repair, `service` checks it and `apply` writes it. `process` and `instance` change the state in memory.
+"""

@@ -1,4 +1,4 @@
-"""Carries a repair out on a locked run, and tells what it has come to: the rows of the run before and after."""
+"""Applies a repair to a locked instance, and reports its effects by comparing the rows before and after."""
 
 from __future__ import annotations
 
@@ -51,18 +51,18 @@ _KINDS: Final[Mapping[str, WaitKind]] = {
 }
 
 Items = Callable[[str], tuple[str, ...]]
-"""Tells on which items of multi-instances a token works, by its id."""
+"""A function that takes a token ID and returns the multi-instance items on which the token works."""
 
 
 def carry_out(
-    run: Run, plan: RepairPlan, steps: Sequence[RepairStep], reason: str, *, revision: int, **also: object
+    run: Run, plan: RepairPlan, steps: Sequence[RepairStep], reason: str, *, revision: int, **extra_details: object
 ) -> RepairVerdict:
-    """Do the steps of a repair that concern tokens and variables; `revision` is that of the run before all of it.
+    """Apply the repair steps that change tokens and variables.
 
-    What `also` says stands in its line of history.
+    `revision` is the instance's revision before the whole repair. `extra_details` are added to the audit entry.
 
     Raises:
-        RepairRefused: Something is in the way; what was written until then has to be taken back.
+        RepairRefused: An obstacle blocks the repair. The caller must roll back what has been written.
     """
     tx, before = run.tx, OpenRows.read(run.tx, run.id)
     tokens = {token.id: token for token in stepper.tokens(tx, run.id)}
@@ -84,30 +84,38 @@ def carry_out(
     except StepFailed as failure:
         obstacle = Obstacle(ObstacleCode.EXPRESSION_FAILED, failure.element_id, message=failure.message)
         raise RepairRefused(RepairVerdict(str(run.id), revision, (obstacle,))) from failure
-    after, found = OpenRows.read(tx, run.id), repaired[-1]
-    ended = [*only_in(run, before, after, items_at(tokens)), *_children_left(run, before, found, items_at(tokens))]
-    opened = list(only_in(run, after, before, found.items_of))
-    moved = tuple(_times(found, after))
-    run.record(REPAIRED, None, _details(steps, tokens, ended, opened, moved) | {"reason": reason, **also}, by=tx.actor)
+    after, repaired_process = OpenRows.read(tx, run.id), repaired[-1]
+    ended = [
+        *only_in(run, before, after, items_at(tokens)),
+        *_children_left(run, before, repaired_process, items_at(tokens)),
+    ]
+    opened = list(only_in(run, after, before, repaired_process.items_of))
+    time_moves = tuple(_times(repaired_process, after))
+    run.record(
+        REPAIRED,
+        None,
+        _details(steps, tokens, ended, opened, time_moves) | {"reason": reason, **extra_details},
+        by=tx.actor,
+    )
     tx.emit(InstanceRepaired(**run_facts(tx, run), reason=reason, variables=submitted))
     run.save()
     path = tx.connection.execute(_PATH, {"run": run.id, "since": revision}).scalars().all()
-    obstacles = tuple(dict.fromkeys(found.instance.obstacles))
+    obstacles = tuple(dict.fromkeys(repaired_process.instance.obstacles))
     verdict = RepairVerdict(
-        str(run.id), revision, obstacles, tuple(ended), tuple(opened), moved, tuple(map(str, path)), run.state
+        str(run.id), revision, obstacles, tuple(ended), tuple(opened), time_moves, tuple(map(str, path)), run.state
     )
     if obstacles:
         raise RepairRefused(verdict)
     return verdict
 
 
-# -- times that ran before -------------------------------------------------------------------------------------------
+# -- earlier timers and due dates ------------------------------------------------------------------------------------
 
 
-def _earlier(run: Run, beside: OpenRows, visited: Mapping[str, dt.datetime]) -> Iterator[Earlier]:
-    """Yield the times of a run, the latest first: of its tasks, of timers that run, and of those that are over."""
-    process = run.deployed.process
-    tasks = run.tx.connection.execute(_TASKS, {"run": run.id}).mappings().all()
+def _earlier(instance: Run, open_rows: OpenRows, visited: Mapping[str, dt.datetime]) -> Iterator[Earlier]:
+    """Yield the timings of an instance's tasks and running timers, newest first, and then of its past timers."""
+    process = instance.deployed.process
+    tasks = instance.tx.connection.execute(_TASKS, {"run": instance.id}).mappings().all()
     for task in tasks:
         yield Earlier(
             task["element_id"],
@@ -118,22 +126,28 @@ def _earlier(run: Run, beside: OpenRows, visited: Mapping[str, dt.datetime]) -> 
             task=str(task["id"]),
             is_open=task["state"] in (TaskState.CREATED, TaskState.ASSIGNED),
         )
-    running = [job for job in beside.jobs if job["kind"] == JobKind.TIMER]
-    several = [element.id for element in process.elements.values() if sum(map(_is_timer, element.events)) > 1]
-    for job in reversed(running):
+    running_timers = [job for job in open_rows.jobs if job["kind"] == JobKind.TIMER]
+    multi_timer_ids = [element.id for element in process.elements.values() if sum(map(_is_timer, element.events)) > 1]
+    for job in reversed(running_timers):
         element = process.elements[job["element_id"]]
-        due_at = None if element.id in several else job["due_at"]
+        due_at = None if element.id in multi_timer_ids else job["due_at"]
         has_fired = ":" in job["wait_id"]
-        follows = _followed(element)
+        followed_task = _followed(element)
         yield Earlier(
-            element.id, job["wait_id"], job["created_at"], due_at, is_open=True, has_fired=has_fired, decided_at=follows
+            element.id,
+            job["wait_id"],
+            job["created_at"],
+            due_at,
+            is_open=True,
+            has_fired=has_fired,
+            decided_at=followed_task,
         )
-    yield from _over(run, process, visited)
+    yield from _over(instance, process, visited)
 
 
-def _over(run: Run, process: Process, visited: Mapping[str, dt.datetime]) -> Iterator[Earlier]:
-    """Yield the timers that have run at elements to which the run has come: they are counted from when it last did."""
-    fired = {row.element_id: row.at for row in run.tx.connection.execute(_FIRED, {"run": run.id})}
+def _over(instance: Run, process: Process, visited: Mapping[str, dt.datetime]) -> Iterator[Earlier]:
+    """Yield the timers of the elements that the instance has visited, each counted from the last visit."""
+    fired = {row.element_id: row.at for row in instance.tx.connection.execute(_FIRED, {"run": instance.id})}
     for element in process.elements.values():
         began = visited.get(element.attached_to or element.id)
         if began is not None and any(map(_is_timer, element.events)):
@@ -146,7 +160,7 @@ def _is_timer(definition: Any) -> bool:
 
 
 def _followed(element: Element) -> str:
-    """Return the task for whose due date a timer stands; empty where it has a time of its own."""
+    """Return the ID of the task whose due date a timer follows, or an empty string if there is none."""
     return element.attached_to or "" if stands_for_due(element) else ""
 
 
@@ -154,42 +168,42 @@ def _followed(element: Element) -> str:
 
 
 def items_at(tokens: Mapping[str, Token]) -> Items:
-    """Return what tells on which items each of these tokens works."""
-    return lambda token: tokens[token].items if token in tokens else ()
+    """Return a function that looks up the multi-instance items of these tokens."""
+    return lambda token_id: tokens[token_id].items if token_id in tokens else ()
 
 
-def only_in(run: Run, these: OpenRows, others: OpenRows, items: Items) -> Iterator[Waiting]:
-    """Yield what a run waits for in one of two states and not in the other; `items` knows the tokens of the first."""
+def only_in(instance: Run, rows: OpenRows, other_rows: OpenRows, item_lookup: Items) -> Iterator[Waiting]:
+    """Yield the waits that are in `rows` but not in `other_rows`. `item_lookup` covers the tokens of `rows`."""
 
     def missing(name: str) -> Iterator[Columns]:
-        known = {row["id"] for row in getattr(others, name)}
-        return (row for row in getattr(these, name) if row["id"] not in known)
+        other_ids = {row["id"] for row in getattr(other_rows, name)}
+        return (row for row in getattr(rows, name) if row["id"] not in other_ids)
 
     for task in missing("tasks"):
-        view = task_view(task, run.deployed.definition)
-        yield Waiting(str(WaitKind.USER_TASK), task["element_id"], task["due_at"], view, _items(task, items))
+        view = task_view(task, instance.deployed.definition)
+        yield Waiting(str(WaitKind.USER_TASK), task["element_id"], task["due_at"], view, _items(task, item_lookup))
     for job in missing("jobs"):
         if job["kind"] in _KINDS:
             due_at = job["due_at"] if job["kind"] == JobKind.TIMER else None
-            yield Waiting(str(_KINDS[job["kind"]]), job["element_id"], due_at, items=_items(job, items))
+            yield Waiting(str(_KINDS[job["kind"]]), job["element_id"], due_at, items=_items(job, item_lookup))
     for row in missing("subscriptions"):
-        yield Waiting(row["kind"], row["element_id"], items=_items(row, items))
+        yield Waiting(row["kind"], row["element_id"], items=_items(row, item_lookup))
 
 
-def _items(row: Columns, items: Items) -> tuple[str, ...]:
-    return items((row["wait_id"] or "").partition(":")[0])
+def _items(row: Columns, item_lookup: Items) -> tuple[str, ...]:
+    return item_lookup((row["wait_id"] or "").partition(":")[0])
 
 
-def _children_left(run: Run, before: OpenRows, process: RepairedProcess, items: Items) -> Iterator[Waiting]:
-    """Yield the called processes for which nobody waits any more: they are called off after the commit."""
+def _children_left(instance: Run, before: OpenRows, process: RepairedProcess, item_lookup: Items) -> Iterator[Waiting]:
+    """Yield the called instances that no token awaits any more. They are cancelled after the commit."""
     for child in before.children:
-        if run.state is not InstanceState.ACTIVE or not process.is_waiting(child["parent_wait_id"]):
-            own = items(child["parent_wait_id"].partition(":")[0])
-            yield Waiting(str(WaitKind.CHILD), child["parent_element_id"], items=own)
+        if instance.state is not InstanceState.ACTIVE or not process.is_waiting(child["parent_wait_id"]):
+            child_items = item_lookup(child["parent_wait_id"].partition(":")[0])
+            yield Waiting(str(WaitKind.CHILD), child["parent_element_id"], items=child_items)
 
 
 def _times(process: RepairedProcess, after: OpenRows) -> Iterator[TimeMove]:
-    """Yield what became of the times that began anew."""
+    """Yield the old and new due time of each timer or task that the repair reopened."""
     due = {row["wait_id"]: row["due_at"] for row in (*after.jobs, *after.tasks) if row["wait_id"] is not None}
     for wait, choice, earlier in process.instance.decided:
         if wait.id in due and not earlier.decided_at:
@@ -203,21 +217,23 @@ def _details(
     opened: Iterable[Waiting],
     times: Iterable[TimeMove],
 ) -> dict[str, object]:
-    done = []
+    step_details = []
     for step in steps:
-        at = [tokens[token] for token in step.tokens if token in tokens]
-        told = {
-            "at": [one.element_id for one in at],
-            "items": [list(one.items) for one in at] if any(one.items for one in at) else [],
+        step_tokens = [tokens[token_id] for token_id in step.tokens if token_id in tokens]
+        optional_details = {
+            "at": [token.element_id for token in step_tokens],
+            "items": [list(token.items) for token in step_tokens] if any(token.items for token in step_tokens) else [],
             "to": step.to,
             "variables": dict(step.variables),
             "basis": step.basis.strip(),
             "scope": tokens[step.scope].element_id if step.scope in tokens else "",
         }
-        done.append({"act": str(step.act), **{name: value for name, value in told.items() if value}})
+        step_details.append(
+            {"act": str(step.act), **{name: value for name, value in optional_details.items() if value}}
+        )
     return {
-        "steps": done,
-        "before": [[one.kind, one.element_id, one.due_at, *one.items] for one in ended],
-        "after": [[one.kind, one.element_id, one.due_at, *one.items] for one in opened],
+        "steps": step_details,
+        "before": [[wait.kind, wait.element_id, wait.due_at, *wait.items] for wait in ended],
+        "after": [[wait.kind, wait.element_id, wait.due_at, *wait.items] for wait in opened],
         "times": [[time.element_id, str(time.choice), time.before, time.after] for time in times],
     }

@@ -1,6 +1,6 @@
-"""A run while it is repaired: what begins anew in it goes on with the time of an earlier one, where that is chosen.
+"""An instance during a repair. A reopened task or timer can keep the timing of an earlier one.
 
-No time that begins anew is decided silently: one for which nobody has chosen is an obstacle.
+There is no default timing: a reopened task or timer without a `TimeChoice` is an obstacle.
 """
 
 from __future__ import annotations
@@ -30,60 +30,60 @@ class Refused(Exception):
 
 @dataclass(frozen=True, slots=True)
 class Earlier:
-    """A time that has run, or runs, at an element to which a repair may bring the run again."""
+    """The timing of a past or running task or timer, at an element to which a repair may return."""
 
     element_id: str
-    wait_id: str  # empty for a timer that is over
+    wait_id: str  # Empty for a timer that has ended.
     since: dt.datetime
-    due_at: dt.datetime | None = None  # of a timer that is over it is not known: it is counted anew
+    due_at: dt.datetime | None = None  # Unknown for a timer that has ended, so it is recalculated.
     follow_up_at: dt.datetime | None = None
     task: str = ""
     is_open: bool = False
     has_fired: bool = False
-    decided_at: str = ""  # of a timer that stands for the due date of its task: that one's element
+    decided_at: str = ""  # For a timer that follows its task's due date, the element ID of that task.
 
 
 @dataclass(frozen=True, slots=True)
 class Times:
-    """All that is known of the times of a run, the latest first, and what was chosen for those that begin anew."""
+    """The previous timings of an instance, newest first, and the choices for reopened tasks and timers."""
 
     earlier: tuple[Earlier, ...] = ()
     choices: Mapping[str, TimeChoice] = field(default_factory=dict)
 
 
 class RepairedInstance(RunningInstance):
-    """A process instance in the step that repairs it."""
+    """A running instance that applies a repair's time choices to the waits that it opens."""
 
     def __init__(self, *arguments: Any) -> None:
         super().__init__(*arguments)
         self.obstacles: list[Obstacle] = []
         self.decided: list[tuple[Wait, TimeChoice, Earlier]] = []
-        self.withdrawn: set[str] = set()  # waits that the repair has ended
-        self.begins_anew = False  # whether tokens were put somewhere; else the run goes on as any does
-        self.instead: dict[str, Earlier] = {}  # by element to which a token was moved: the time that it had before
+        self.withdrawn: set[str] = set()  # The IDs of the waits that the repair has ended.
+        self.begins_anew = False  # Whether the repair has placed a token. If not, waits open normally.
+        self.instead: dict[str, Earlier] = {}  # The previous timing of each moved token, by its target element.
         self._times = Times()
         self._earlier: dict[tuple[str, str], list[Earlier]] = {}
-        self._over: dict[str, tuple[Earlier]] = {}  # timers that run no longer
+        self._over: dict[str, tuple[Earlier]] = {}  # By element ID.
         self._counts = False
         self._stuck: frozenset[str] = frozenset()
 
     def take_times(self, times: Times) -> None:
-        """Note what has run before, and what was chosen."""
+        """Store the previous timings and the time choices, and note which tokens are already stuck."""
         self._times = times
         self._stuck = frozenset(self.parked)
-        for one in times.earlier:
-            if one.wait_id:
-                self._earlier.setdefault((one.element_id, _place_of(one.wait_id)), []).append(one)
+        for timing in times.earlier:
+            if timing.wait_id:
+                self._earlier.setdefault((timing.element_id, _place_of(timing.wait_id)), []).append(timing)
             else:
-                self._over[one.element_id] = (one,)
+                self._over[timing.element_id] = (timing,)
 
     @override
     def run(self, budget: int, avoid: frozenset[str] = frozenset()) -> bool:
-        """Run on; what was stuck before may stay so, but the repair must not end in something that is.
+        """Run the instance. Tokens that were already stuck may stay stuck, but no others may get stuck.
 
         Raises:
-            Refused: An element cannot go on.
-            StepFailed: One at which the run was stuck before cannot go on yet.
+            Refused: A token got stuck after the repair.
+            StepFailed: A token that was stuck before the repair still cannot continue.
         """
         try:
             return super().run(budget, avoid)
@@ -97,7 +97,7 @@ class RepairedInstance(RunningInstance):
 
     @override
     def open_wait(self, wait: Wait, token: Token) -> None:
-        """Note that a token waits, until when it was chosen that it does."""
+        """Open a wait for a token, with the due time that the repair's time choice gives it."""
         earlier = self._find_earlier(wait) if self.begins_anew and not self._counts else None
         if earlier is None:
             super().open_wait(wait, token)
@@ -116,23 +116,23 @@ class RepairedInstance(RunningInstance):
             self._open_timer(wait, token, earlier, keeps=choice is TimeChoice.KEEP)
 
     def _find_earlier(self, wait: Wait) -> Earlier | None:
-        """Return the time that began before where one begins now; none that goes on elsewhere."""
+        """Return the previous timing that a new wait can continue. A wait that is still open is never used."""
         if wait.kind is WaitKind.TIMER:
-            known = (
+            timers = (
                 *self._earlier.get((wait.element_id, _place_of(wait.id)), ()),
                 *self._over.get(wait.element_id, ()),
             )
-            return next((one for one in known if self._is_over(one)), None)
+            return next((timing for timing in timers if self._is_over(timing)), None)
         if wait.kind is not WaitKind.USER_TASK:
             return None
         tasks = self._earlier.get((wait.element_id, _place_of(wait.id)), [])
-        found = next((one for one in tasks if self._is_over(one)), None)
-        if found is not None:
-            tasks.remove(found)  # two tasks do not go on with the time of one
+        previous = next((timing for timing in tasks if self._is_over(timing)), None)
+        if previous is not None:
+            tasks.remove(previous)  # Only one new task can continue a timing.
         else:
-            found = self.instead.pop(wait.element_id, None)
-        has_time = found is not None and any((found.due_at, wait.due_date, wait.follow_up_date))
-        return found if has_time else None
+            previous = self.instead.pop(wait.element_id, None)
+        has_time = previous is not None and any((previous.due_at, wait.due_date, wait.follow_up_date))
+        return previous if has_time else None
 
     def _is_over(self, earlier: Earlier) -> bool:
         return not earlier.is_open or earlier.wait_id in self.withdrawn
@@ -148,13 +148,13 @@ class RepairedInstance(RunningInstance):
 
     def _open_timer(self, wait: Wait, token: Token, earlier: Earlier, *, keeps: bool) -> None:
         spec = token.task_spec
-        is_beside = spec.beside_scope or isinstance(spec, BoundaryEvent)
-        if earlier.has_fired and (is_beside or token.cycle is not None):
+        is_listener = spec.beside_scope or isinstance(spec, BoundaryEvent)
+        if earlier.has_fired and (is_listener or token.cycle is not None):
             if token.cycle is not None or spec.element.interrupting:
                 self.obstacles.append(Obstacle(ObstacleCode.HAS_FIRED, earlier.decided_at or wait.element_id))
             else:
-                self.remove(token)  # it has come, and does not come twice
-        elif earlier.decided_at:  # with its task
+                self.remove(token)  # The timer has already fired and must not fire again.
+        elif earlier.decided_at:  # The timer follows its task's due date.
             super().open_wait(replace(wait, due_at=earlier.due_at or wait.due_at) if keeps else wait, token)
         elif keeps and earlier.due_at is not None and token.cycle is None:
             super().open_wait(replace(wait, due_at=earlier.due_at), token)
@@ -166,5 +166,5 @@ class RepairedInstance(RunningInstance):
 
 
 def _place_of(wait_id: str) -> str:
-    """Return which of several runs of a step a wait belongs to; nothing where there is one."""
+    """Return the iteration of a repeated step to which a wait belongs, or an empty string for other steps."""
     return wait_id.partition(":")[0].partition(".")[2]

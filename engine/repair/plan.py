@@ -1,4 +1,4 @@
-"""A running instance is put right by hand: what is to be done with it, and what comes of that."""
+"""The data types for manually repairing a running instance: plans, steps and verdicts."""
 
 from __future__ import annotations
 
@@ -79,9 +79,9 @@ class RepairPlan:
     @classmethod
     def read(cls, text: str) -> RepairPlan:
         """Deserialise a plan produced by `written`."""
-        found = codec.loads(text)
-        steps = tuple(RepairStep(**{**step, "tokens": tuple(step["tokens"])}) for step in found["steps"])
-        return cls(**{**found, "steps": steps})
+        fields = codec.loads(text)
+        steps = tuple(RepairStep(**{**step, "tokens": tuple(step["tokens"])}) for step in fields["steps"])
+        return cls(**{**fields, "steps": steps})
 
 
 @dataclass(frozen=True, slots=True)
@@ -124,5 +124,5 @@ class RepairRefused(EngineError):
 
     def __init__(self, verdict: RepairVerdict) -> None:
         self.verdict = verdict
-        found = "; ".join(f"{one.code}: {one.message}" for one in verdict.obstacles)
-        super().__init__(f"Expected a repair after which the run is sound, but found: {found}")
+        reasons = "; ".join(f"{obstacle.code}: {obstacle.message}" for obstacle in verdict.obstacles)
+        super().__init__(f"Expected a repair after which the run is sound, but found: {reasons}")

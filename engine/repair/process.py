@@ -1,7 +1,7 @@
-"""The door for repairs: tokens of a run are moved, counted as done or dropped, variables set; then the run goes on.
+"""Repairs an instance in memory by moving, skipping or dropping tokens and by setting variables.
 
-Where tokens are put must be a place in which a run of this version can come to stand with all others of the scope
-(`engine.migration.reachable_states`): no join waits for ever then, and none goes on twice.
+The resulting token positions of each scope must be reachable in the process version (see
+`engine.migration.reachable_states`). This ensures that no join waits forever or fires twice.
 """
 
 from __future__ import annotations
@@ -32,48 +32,48 @@ __all__ = ["Earlier", "Refused", "RepairedProcess", "Times"]
 
 
 class RepairedProcess(LoadedProcess):
-    """A process instance in the step that repairs it."""
+    """A loaded process instance to which repair steps can be applied."""
 
     runs_as: ClassVar[type[RunningInstance]] = RepairedInstance
 
     @property
     def instance(self) -> RepairedInstance:
-        """The run in memory."""
+        """The in-memory instance."""
         assert isinstance(self._instance, RepairedInstance)
         return self._instance
 
     def repair(self, steps: Iterable[RepairStep], times: Times, entered: frozenset[str]) -> None:
-        """Do the steps of a repair; `run` does what follows.
+        """Apply the steps of a repair. Call `run` afterwards to let the instance continue.
 
         Args:
-            steps: What is done, in order.
-            times: What has run before at the elements of the process, and what becomes of it.
-            entered: The elements to which the run has ever come.
+            steps: The repair steps, in order.
+            times: The previous timings of tasks and timers, and the choices for them.
+            entered: The IDs of all elements that the instance has entered.
 
         Raises:
-            Refused: The run would not be sound afterwards.
-            StepFailed: What begins asks for data that the run does not have.
+            Refused: The repair would leave the instance in an invalid state.
+            StepFailed: A starting element needs data that the instance does not have.
         """
         self.instance.take_times(times)
-        repairing = _RepairPass(self, times, entered)
-        todo = [(step, [repairing.find(token_id) for token_id in step.tokens]) for step in steps]
-        for step, tokens in todo:
-            repairing.do(step, tokens)
-        repairing.look_at_states()
+        repair_pass = _RepairPass(self, times, entered)
+        steps_with_tokens = [(step, [repair_pass.find(token_id) for token_id in step.tokens]) for step in steps]
+        for step, tokens in steps_with_tokens:
+            repair_pass.do(step, tokens)
+        repair_pass.look_at_states()
 
 
 class _RepairPass:
-    """One pass over the steps of a repair."""
+    """Applies the steps of one repair and checks the result."""
 
     def __init__(self, process: RepairedProcess, times: Times, entered: frozenset[str]) -> None:
         self._process = process
         self._instance = process.instance
-        self._tasks = {one.wait_id: one for one in times.earlier if one.task and one.is_open}
+        self._tasks = {timing.wait_id: timing for timing in times.earlier if timing.task and timing.is_open}
         self._entered = entered
-        self._touched: dict[int, Any] = {}  # scopes in which tokens were set or dropped
+        self._touched: dict[int, Any] = {}  # The scopes in which tokens were placed or dropped.
 
     def do(self, step: RepairStep, tokens: Sequence[Token]) -> None:
-        """Do one step."""
+        """Apply one repair step to its tokens."""
         if step.act is RepairAct.SET:
             self._set(step)
         elif step.act in (RepairAct.SKIP, RepairAct.LEAVE_OUT):
@@ -86,18 +86,20 @@ class _RepairPass:
             self._put(tokens, step)
 
     def look_at_states(self) -> None:
-        """Refuse what no run of this version can ever come to."""
+        """Refuse the repair if this process version can never reach the resulting token positions."""
         for workflow in self._touched.values():
             tokens = [token for token in workflow.root_tokens() if not token.task_spec.beside_scope]
-            if not tokens:  # a later step has ended it
+            if not tokens:  # A later repair step has ended the scope.
                 continue
-            spots = [(one.task_spec.element.id, (one.flow or "") if one.task_spec.joins else "") for one in tokens]
-            where = tokens[-1].task_spec.element.id
+            locations = [
+                (token.task_spec.element.id, (token.flow or "") if token.task_spec.joins else "") for token in tokens
+            ]
+            element_id = tokens[-1].task_spec.element.id
             try:
-                if not ReachableStates(self._instance.model.process, workflow.spec.name).can_be(spots):
-                    raise _refused(ObstacleCode.NO_SUCH_STATE, where)
+                if not ReachableStates(self._instance.model.process, workflow.spec.name).can_be(locations):
+                    raise _refused(ObstacleCode.NO_SUCH_STATE, element_id)
             except TooManyWays as error:
-                raise _refused(ObstacleCode.CANNOT_TELL, where) from error
+                raise _refused(ObstacleCode.CANNOT_TELL, element_id) from error
 
     # -- data ---------------------------------------------------------------------------------------------------------
 
@@ -108,11 +110,11 @@ class _RepairPass:
             raise _refused(ObstacleCode.NO_SCOPE, message=conflict.message) from conflict
         self._process.take_up()
 
-    # -- a token goes on as if what it waits for were done ------------------------------------------------------------
+    # -- skipping a step ---------------------------------------------------------------------------------------------
 
     def _skip(self, token: Token, step: RepairStep) -> None:
         instance, spec, results = self._instance, token.task_spec, copied(dict(step.variables))
-        inside = instance.subprocesses.get(token.id)
+        inner_scope = instance.subprocesses.get(token.id)
         has_begun = token.state != ON_ITS_WAY or not isinstance(spec, RepeatedActivity)
         if token.state in (AT_A_JOIN, DONE) or isinstance(spec, EventGateway) or not has_begun:
             raise _refused(ObstacleCode.CANNOT_SKIP, spec.element.id)
@@ -121,8 +123,8 @@ class _RepairPass:
         if token.many is not None:
             spec.end_early(token)
             return
-        if inside is not None:
-            instance.terminate_scope(inside)
+        if inner_scope is not None:
+            instance.terminate_scope(inner_scope)
         instance.close_wait(token, CloseReason.CANCELLED)
         if isinstance(spec, ListeningNode):
             instance.close_listeners(token)
@@ -130,7 +132,7 @@ class _RepairPass:
         else:
             instance.complete(token, results)
 
-    # -- tokens end, and perhaps another begins -----------------------------------------------------------------------
+    # -- dropping and moving tokens ----------------------------------------------------------------------------------
 
     def _drop(self, tokens: Sequence[Token]) -> None:
         for token in tokens:
@@ -146,17 +148,22 @@ class _RepairPass:
         workflow = tokens[0].workflow
         if any(token.workflow is not workflow for token in tokens):
             raise _refused(ObstacleCode.OTHER_SCOPE, tokens[0].task_spec.element.id, step.to)
-        way = self._way(workflow, step.to)
+        path = self._way(workflow, step.to)
         if step.act is RepairAct.REPEAT and step.to not in self._entered:
             raise _refused(ObstacleCode.NEVER_THERE, step.to)
-        ended = [wait for token in tokens for wait in self._end(token)]
-        timed = [self._tasks[wait] for wait in ended if wait in self._tasks and self._tasks[wait].due_at is not None]
-        if len(timed) == 1:
-            self._instance.instead[step.to] = timed[0]
-        self._begin(workflow, way)
+        ended_wait_ids = [wait_id for token in tokens for wait_id in self._end(token)]
+        dated_tasks = [
+            self._tasks[wait_id]
+            for wait_id in ended_wait_ids
+            if wait_id in self._tasks and self._tasks[wait_id].due_at is not None
+        ]
+        # The target can inherit a due date only if exactly one ended task had one.
+        if len(dated_tasks) == 1:
+            self._instance.instead[step.to] = dated_tasks[0]
+        self._begin(workflow, path)
 
     def _end(self, token: Token) -> list[str]:
-        """End a token with all that is inside and beside it; return the waits that are over by that."""
+        """Terminate a token with its children and listeners, and return the IDs of the waits that end."""
         self._expect_alive(token)
         spec = token.task_spec
         if token.parent is not token.workflow.task_tree:
@@ -166,7 +173,7 @@ class _RepairPass:
         if isinstance(spec, ComplexJoin):
             raise _refused(ObstacleCode.COMPLEX_GATEWAY, spec.element.id)
         self._refuse_transaction(token)
-        waits = [one.wait_id for one in self._instance.subtree(token) if one.wait is not None]
+        waits = [descendant.wait_id for descendant in self._instance.subtree(token) if descendant.wait is not None]
         self._instance.withdrawn.update(waits)
         if token.state == AT_A_JOIN:
             spec.leave_line(token)
@@ -174,37 +181,37 @@ class _RepairPass:
         return waits
 
     def _way(self, workflow: Any, element_id: str) -> list[FlowNode]:
-        """Return how one comes from a scope to an element in it: sub-processes, each around the next, then that."""
+        """Return the sub-processes between a scope and an element, outermost first, followed by the element."""
         specs = self._instance.model.specs
         spec = specs.get(element_id)
         if spec is None:
             raise _refused(ObstacleCode.UNKNOWN_ELEMENT, element_id)
-        closed = spec.handles_events or spec.element.for_compensation or isinstance(spec, BoundaryEvent)
-        if closed or spec.joins or spec.door is not None:
+        is_event_driven = spec.handles_events or spec.element.for_compensation or isinstance(spec, BoundaryEvent)
+        if is_event_driven or spec.joins or spec.door is not None:
             raise _refused(ObstacleCode.NOT_A_PLACE, element_id)
-        way = [spec]
-        while way[0].scope_spec is not workflow.spec:
-            around = specs.get(way[0].scope_spec.name)
-            if around is None:
+        path = [spec]
+        while path[0].scope_spec is not workflow.spec:
+            enclosing = specs.get(path[0].scope_spec.name)
+            if enclosing is None:
                 raise _refused(ObstacleCode.OTHER_SCOPE, element_id)
-            found = {
-                ObstacleCode.IN_A_BODY: isinstance(around, RepeatedActivity),
-                ObstacleCode.TRANSACTION: around.element.kind is ElementKind.TRANSACTION,
-                ObstacleCode.EVENT_HANDLER: around.handles_events,
-                ObstacleCode.NOT_A_PLACE: isinstance(around, AdHocSubProcess) or around.door is not None,
+            checks = {
+                ObstacleCode.IN_A_BODY: isinstance(enclosing, RepeatedActivity),
+                ObstacleCode.TRANSACTION: enclosing.element.kind is ElementKind.TRANSACTION,
+                ObstacleCode.EVENT_HANDLER: enclosing.handles_events,
+                ObstacleCode.NOT_A_PLACE: isinstance(enclosing, AdHocSubProcess) or enclosing.door is not None,
             }
-            for code, is_so in found.items():
-                if is_so:
+            for code, applies in checks.items():
+                if applies:
                     raise _refused(code, element_id)
-            way.insert(0, around)
-        return way
+            path.insert(0, enclosing)
+        return path
 
-    def _begin(self, workflow: Any, way: Sequence[FlowNode]) -> None:
-        """Let a token arrive; the sub-processes around it are opened for that, and nothing else in them begins."""
+    def _begin(self, workflow: Any, path: Sequence[FlowNode]) -> None:
+        """Start a token at the end of a path, opening the enclosing sub-processes without starting their flow."""
         self._instance.begins_anew = True
         self._touched[id(workflow)] = workflow
-        *around, target = way
-        for spec in around:
+        *subprocesses, target = path
+        for spec in subprocesses:
             assert isinstance(spec, SubProcess)
             host = self._instance.new_token(spec, workflow)
             spec.enter(host)
@@ -213,34 +220,34 @@ class _RepairPass:
             self._touched[id(workflow)] = workflow
         self._instance.set_out(workflow, [target])
 
-    # -- what they share ----------------------------------------------------------------------------------------------
+    # -- shared helpers ----------------------------------------------------------------------------------------------
 
     def find(self, token_id: str) -> Token:
-        """Return a token with which something may be done."""
+        """Return the token with this ID, or refuse the repair if it is gone or must not be changed."""
         token = self._instance.find(token_id)
         spec: Any = None if token is None else token.task_spec
         if token is None or spec.beside_scope or spec.holds_choice or isinstance(spec, (BoundaryEvent, EventPart)):
             raise _refused(ObstacleCode.MOVED_ON)
-        one: Token | None = token
-        while one is not None:
-            if one.driver is not None or one.pending is not None:
+        ancestor: Token | None = token
+        while ancestor is not None:
+            if ancestor.driver is not None or ancestor.pending is not None:
                 raise _refused(ObstacleCode.UNDOING, token.task_spec.element.id)
-            one = one.wrapper or one.workflow.host
+            ancestor = ancestor.wrapper or ancestor.workflow.host
         return token
 
     def _expect_alive(self, token: Token) -> None:
-        """Refuse what an earlier step, or token, has taken along."""
+        """Refuse the repair if the token has already ended with an earlier repair step or another token."""
         if not token.alive:
             raise _refused(ObstacleCode.MOVED_ON, token.task_spec.element.id)
 
     def _refuse_transaction(self, token: Token) -> None:
-        """Refuse to end a transaction whose work nobody would undo."""
-        for one in self._instance.subtree(token):
-            if one.task_spec.element.kind is ElementKind.TRANSACTION:
-                raise _refused(ObstacleCode.TRANSACTION, one.task_spec.element.id)
+        """Refuse to end a transaction sub-process, because its work would not be compensated."""
+        for descendant in self._instance.subtree(token):
+            if descendant.task_spec.element.kind is ElementKind.TRANSACTION:
+                raise _refused(ObstacleCode.TRANSACTION, descendant.task_spec.element.id)
 
     def _take_out(self, token: Token) -> None:
-        """Let a token that was to move, or is stuck, not do what it would have done next."""
+        """Remove a token from the scheduler's queues and from the stuck tokens."""
         self._instance.parked.pop(token.id, None)
         for queue in (self._instance.moving, self._instance.work):
             if token in queue:

@@ -1,4 +1,4 @@
-"""Steps in which somebody decides: a repair neither writes what comes of them nor leads past them."""
+"""Prevents a repair from bypassing a protected decision step or setting its result."""
 
 from __future__ import annotations
 
@@ -20,48 +20,72 @@ _LEFT_OUT: Final = frozenset({ElementKind.USER_TASK, ElementKind.CALL_ACTIVITY})
 
 
 def in_the_way(run: Run, steps: Sequence[RepairStep], calls: Sequence[str]) -> Iterator[Obstacle]:
-    """Yield why steps of a repair would decide for others; `calls` lead to processes in which somebody decides."""
+    """Yield an obstacle for each repair step that would bypass a decision or set its result.
+
+    `calls` are the call activities that lead to processes containing a decision.
+    """
     reserved, process = run.tx.ports.reserved, run.deployed.process
     if reserved is None:
         yield from (Obstacle(ObstacleCode.CANNOT_SKIP) for step in steps if step.act is RepairAct.LEAVE_OUT)
         return
-    stops, ways, tokens = stops_of(reserved, process, calls), Bypasses(process), _tokens(run)
+    stops, bypasses, tokens = stops_of(reserved, process, calls), Bypasses(process), _tokens(run)
     visited = entered(run.tx, run.id) if stops else {}
     for step in steps:
-        at = [tokens[token].element_id for token in step.tokens if token in tokens]
-        if step.act is RepairAct.SET and (decided := writer_of(reserved, process, step.variables)):
-            yield Obstacle(ObstacleCode.DECIDED_THERE, decided)
+        current_ids = [tokens[token_id].element_id for token_id in step.tokens if token_id in tokens]
+        if step.act is RepairAct.SET and (decision_step := writer_of(reserved, process, step.variables)):
+            yield Obstacle(ObstacleCode.DECIDED_THERE, decision_step)
         elif step.act in (RepairAct.SKIP, RepairAct.DROP):
-            within = (one for here in at for one in (here, *ways.inside(here)) if one in stops)
-            yield from (Obstacle(ObstacleCode.DECIDED_THERE, one) for one in within)
-            if decided := writer_of(reserved, process, step.variables):
-                yield Obstacle(ObstacleCode.DECIDED_THERE, decided)
+            affected_decisions = (
+                element_id
+                for current_id in current_ids
+                for element_id in (current_id, *bypasses.inside(current_id))
+                if element_id in stops
+            )
+            yield from (Obstacle(ObstacleCode.DECIDED_THERE, element_id) for element_id in affected_decisions)
+            if decision_step := writer_of(reserved, process, step.variables):
+                yield Obstacle(ObstacleCode.DECIDED_THERE, decision_step)
         elif step.act in (RepairAct.MOVE, RepairAct.REPEAT) and step.to in process.elements:
-            passed = (passed_on_the_way(reserved, process, calls, (here, step.to), visited) for here in at)
-            yield from (Obstacle(ObstacleCode.DECIDED_THERE, one, step.to) for one in passed if one is not None)
+            bypassed = (
+                passed_on_the_way(reserved, process, calls, (current_id, step.to), visited)
+                for current_id in current_ids
+            )
+            yield from (
+                Obstacle(ObstacleCode.DECIDED_THERE, element_id, step.to)
+                for element_id in bypassed
+                if element_id is not None
+            )
         elif step.act is RepairAct.LEAVE_OUT:
-            tasks = (one for one in at if one in stops and process.elements[one].kind in _LEFT_OUT)
-            if len(at) != 1 or not list(tasks):
-                is_over = len(at) < len(step.tokens)
-                yield Obstacle(ObstacleCode.MOVED_ON if is_over else ObstacleCode.CANNOT_SKIP, *at[:1])
-            elif not any(sign.isalpha() for sign in step.basis):
-                yield Obstacle(ObstacleCode.NO_BASIS, *at)
+            tasks = (
+                element_id
+                for element_id in current_ids
+                if element_id in stops and process.elements[element_id].kind in _LEFT_OUT
+            )
+            if len(current_ids) != 1 or not list(tasks):
+                has_missing_tokens = len(current_ids) < len(step.tokens)
+                yield Obstacle(
+                    ObstacleCode.MOVED_ON if has_missing_tokens else ObstacleCode.CANNOT_SKIP, *current_ids[:1]
+                )
+            elif not any(character.isalpha() for character in step.basis):
+                yield Obstacle(ObstacleCode.NO_BASIS, *current_ids)
 
 
-def forgeries(run: Run, steps: Sequence[RepairStep], known: Mapping[str, object]) -> Iterator[Obstacle]:
-    """Yield where steps would exchange what is decided on, or have a decision kept anew; `known` are the variables."""
-    if (reserved := run.tx.ports.reserved) is None:
+def forgeries(
+    instance: Run, steps: Sequence[RepairStep], current_variables: Mapping[str, object]
+) -> Iterator[Obstacle]:
+    """Yield an obstacle for each step that would change a decision's subject or record a decision again."""
+    if (reserved := instance.tx.ports.reserved) is None:
         return
     for step in steps:
-        is_agenda = run.tx.actor.id == SYSTEM.id and step.scope  # the host itself keeps those of its tasks by repairs
-        named = [] if is_agenda else subjects_among(reserved, run.deployed.process, step.variables)
-        # The form of a skipped step hands on what the run has, a choice as text.
-        if any(step.scope or str(step.variables[name]) != str(known.get(name)) for name in named):
+        # The host itself uses repairs to update its tasks' local subjects, such as an agenda.
+        is_host_update = instance.tx.actor.id == SYSTEM.id and step.scope
+        subject_names = [] if is_host_update else subjects_among(reserved, instance.deployed.process, step.variables)
+        # A skipped step's form resubmits the current values, with choices as text, so compare them as text.
+        if any(step.scope or str(step.variables[name]) != str(current_variables.get(name)) for name in subject_names):
             yield Obstacle(ObstacleCode.DECIDED_ON)
-        if step.act in (RepairAct.MOVE, RepairAct.REPEAT) and step.to in run.deployed.process.elements:
-            deciding = kept_anew(reserved, run.deployed.process, step.to)
-            yield from (Obstacle(ObstacleCode.RECORDS_DECISION, one, step.to) for one in deciding)
+        if step.act in (RepairAct.MOVE, RepairAct.REPEAT) and step.to in instance.deployed.process.elements:
+            decision_steps = kept_anew(reserved, instance.deployed.process, step.to)
+            yield from (Obstacle(ObstacleCode.RECORDS_DECISION, element_id, step.to) for element_id in decision_steps)
 
 
-def _tokens(run: Run) -> dict[str, Token]:
-    return {token.id: token for token in stepper.tokens(run.tx, run.id)}
+def _tokens(instance: Run) -> dict[str, Token]:
+    return {token.id: token for token in stepper.tokens(instance.tx, instance.id)}

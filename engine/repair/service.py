@@ -1,4 +1,4 @@
-"""Repairs: an administrator puts a running instance right, one step or several in one transaction."""
+"""The service with which an administrator repairs a running instance, in one transaction."""
 
 from __future__ import annotations
 
@@ -52,9 +52,9 @@ class Repairs:
             InstanceNotFound: The instance does not exist.
             NotAuthorized: The actor lacks permission.
         """
-        found = self._instances.get(instance_id)
-        check(self._tx, act, found)
-        return found
+        instance = self._instances.get(instance_id)
+        check(self._tx, act, instance)
+        return instance
 
     def deciding_calls(self, instance_id: str) -> list[str]:
         """Return the IDs of call activities that lead to a protected decision step and are therefore protected too.
@@ -62,8 +62,8 @@ class Repairs:
         Raises:
             InstanceNotFound: The instance does not exist.
         """
-        found = self._instances.get(instance_id)
-        return deciding_calls(self._tx, found.definition_id, int(found.id))
+        instance = self._instances.get(instance_id)
+        return deciding_calls(self._tx, instance.definition_id, int(instance.id))
 
     def approve(self, plan: RepairPlan, *, reason: str, asked_by: str, single: bool = False) -> RepairVerdict:
         """Apply a repair that another person requested. The audit log names both people.
@@ -100,59 +100,67 @@ class Repairs:
 
     def _carry_out(self, plan: RepairPlan, reason: str, approval: Mapping[str, object]) -> RepairVerdict:
         steps = tuple(replace(step, variables=checked_variables(self._tx, step.variables)) for step in plan.steps)
-        run = lock_run(self._tx, number(plan.instance_id, InstanceNotFound))
-        row: Any = self._tx.connection.execute(_FIND, {"key": run.id}).mappings().one()
-        for act in dict.fromkeys(step.act.asked_as for step in steps):
-            check(self._tx, act, instance_view(row, run.deployed.definition))
-        self._expect_repairable(run, plan)
-        calls = deciding_calls(self._tx, run.deployed.definition.id, run.id)
-        known = self._instances.get(plan.instance_id).variables if any(step.variables for step in steps) else {}
-        if obstacles := tuple(dict.fromkeys([*in_the_way(run, steps, calls)] or forgeries(run, steps, known))):
-            raise RepairRefused(RepairVerdict(str(run.id), run.revision, obstacles, state=run.state))
+        instance = lock_run(self._tx, number(plan.instance_id, InstanceNotFound))
+        row: Any = self._tx.connection.execute(_FIND, {"key": instance.id}).mappings().one()
+        for action in dict.fromkeys(step.act.asked_as for step in steps):
+            check(self._tx, action, instance_view(row, instance.deployed.definition))
+        self._expect_repairable(instance, plan)
+        calls = deciding_calls(self._tx, instance.deployed.definition.id, instance.id)
+        current_variables = (
+            self._instances.get(plan.instance_id).variables if any(step.variables for step in steps) else {}
+        )
+        if obstacles := tuple(
+            dict.fromkeys([*in_the_way(instance, steps, calls)] or forgeries(instance, steps, current_variables))
+        ):
+            raise RepairRefused(RepairVerdict(str(instance.id), instance.revision, obstacles, state=instance.state))
         if any(step.act is RepairAct.END for step in steps):
-            return self._end(run, plan, reason, approval)
-        revision = run.revision
-        why = SkippedSteps(run, self._instances, self._tasks, reason, str(approval.get("asked_by", "")))
-        steps = tuple(map(why.tell, steps))
+            return self._end(instance, plan, reason, approval)
+        revision = instance.revision
+        skipped_steps = SkippedSteps(instance, self._instances, self._tasks, reason, str(approval.get("asked_by", "")))
+        steps = tuple(map(skipped_steps.tell, steps))
         for step in steps:
             if step.act is RepairAct.RETRY:
-                self._retry(run, step)
+                self._retry(instance, step)
         if any(step.act is RepairAct.SET for step in steps):
-            offer_failed_work(run, attempts_at)
-        verdict = carry_out(run, plan, steps, reason, revision=revision, **approval)
+            offer_failed_work(instance, attempts_at)
+        verdict = carry_out(instance, plan, steps, reason, revision=revision, **approval)
         self._tx.dispatch()
         return verdict
 
-    def _expect_repairable(self, run: Run, plan: RepairPlan) -> None:
-        if run.state is InstanceState.SUSPENDED:
-            raise _refused(run, ObstacleCode.SUSPENDED)
-        if run.state is not InstanceState.ACTIVE:
-            raise _refused(run, ObstacleCode.NOT_RUNNING)
-        if plan.revision not in (None, run.revision):
-            raise _refused(run, ObstacleCode.MOVED_ON)
+    def _expect_repairable(self, instance: Run, plan: RepairPlan) -> None:
+        if instance.state is InstanceState.SUSPENDED:
+            raise _refused(instance, ObstacleCode.SUSPENDED)
+        if instance.state is not InstanceState.ACTIVE:
+            raise _refused(instance, ObstacleCode.NOT_RUNNING)
+        if plan.revision not in (None, instance.revision):
+            raise _refused(instance, ObstacleCode.MOVED_ON)
 
-    def _end(self, run: Run, plan: RepairPlan, reason: str, approval: Mapping[str, object]) -> RepairVerdict:
+    def _end(self, instance: Run, plan: RepairPlan, reason: str, approval: Mapping[str, object]) -> RepairVerdict:
         if len(plan.steps) > 1:
-            raise _refused(run, ObstacleCode.NOT_ALONE)
-        if run.parent_id is not None:
-            raise _refused(run, ObstacleCode.IS_CALLED)
-        revision, before = run.revision, OpenRows.read(self._tx, run.id)
-        items = items_at({token.id: token for token in stepper.tokens(self._tx, run.id)})
+            raise _refused(instance, ObstacleCode.NOT_ALONE)
+        if instance.parent_id is not None:
+            raise _refused(instance, ObstacleCode.IS_CALLED)
+        revision, before = instance.revision, OpenRows.read(self._tx, instance.id)
+        item_lookup = items_at({token.id: token for token in stepper.tokens(self._tx, instance.id)})
         if approval:
-            run.record(REPAIRED, None, {"steps": [{"act": "end"}], "reason": reason, **approval}, by=self._tx.actor)
+            instance.record(
+                REPAIRED, None, {"steps": [{"act": "end"}], "reason": reason, **approval}, by=self._tx.actor
+            )
         self._instances.cancel(plan.instance_id, reason=reason)
-        ended = tuple(only_in(run, before, OpenRows.read(self._tx, run.id), items))
-        return RepairVerdict(plan.instance_id, revision, ended=ended, state=run.state)
+        ended = tuple(only_in(instance, before, OpenRows.read(self._tx, instance.id), item_lookup))
+        return RepairVerdict(plan.instance_id, revision, ended=ended, state=instance.state)
 
-    def _retry(self, run: Run, step: RepairStep) -> None:
+    def _retry(self, instance: Run, step: RepairStep) -> None:
         try:
-            if self._incidents.get(step.incident).instance_id == str(run.id):
+            if self._incidents.get(step.incident).instance_id == str(instance.id):
                 self._incidents.retry(step.incident)
                 return
         except (IncidentNotFound, StateConflict) as error:
-            raise _refused(run, ObstacleCode.NOTHING_TO_RETRY, error.message) from error
-        raise _refused(run, ObstacleCode.NOTHING_TO_RETRY)
+            raise _refused(instance, ObstacleCode.NOTHING_TO_RETRY, error.message) from error
+        raise _refused(instance, ObstacleCode.NOTHING_TO_RETRY)
 
 
-def _refused(run: Run, code: ObstacleCode, message: str = "") -> RepairRefused:
-    return RepairRefused(RepairVerdict(str(run.id), run.revision, (Obstacle(code, message=message),), state=run.state))
+def _refused(instance: Run, code: ObstacleCode, message: str = "") -> RepairRefused:
+    return RepairRefused(
+        RepairVerdict(str(instance.id), instance.revision, (Obstacle(code, message=message),), state=instance.state)
+    )

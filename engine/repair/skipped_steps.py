@@ -1,4 +1,4 @@
-"""Tells the host which steps a repair lets a run go on without, and which tasks end by that."""
+"""Notifies the host of the steps that a repair skips, and of the tasks that end as a result."""
 
 from __future__ import annotations
 
@@ -32,7 +32,10 @@ _CALLED: Final = (
 
 @dataclass(frozen=True, slots=True)
 class SkippedSteps:
-    """One repair of a locked run, before any token is touched; `asked_by` is empty where one person does it."""
+    """Reports the skipped steps of one repair of a locked instance, before any token changes.
+
+    `asked_by` is the requester, or empty if the repair was not submitted for approval.
+    """
 
     run: Run
     instances: Instances
@@ -41,54 +44,68 @@ class SkippedSteps:
     asked_by: str
 
     def tell(self, step: RepairStep) -> RepairStep:
-        """Have the host keep what a step leaves undone; return it with what the host lets stand for a decision."""
+        """Have the host record what a repair step skips.
+
+        The step is returned. For a skipped decision, it has the variables that the host supplies as the result.
+        """
         tx = self.run.tx
         if (reserved := tx.ports.reserved) is None:
             return step
         if step.act is RepairAct.LEAVE_OUT:
-            for one in self._left_out(step):
-                said = checked_variables(tx, reserved.leave_out(tx.session, one, tx.now))
-                step = replace(step, variables=said if one.instance.id == str(self.run.id) else {})
+            for skipped in self._left_out(step):
+                result_variables = checked_variables(tx, reserved.leave_out(tx.session, skipped, tx.now))
+                step = replace(step, variables=result_variables if skipped.instance.id == str(self.run.id) else {})
         elif tx.actor.id != SYSTEM.id and self._leads_on(step):
-            for one in self._left_out(step):
-                reserved.note_skipped(tx.session, one, tx.now)
+            for skipped in self._left_out(step):
+                reserved.note_skipped(tx.session, skipped, tx.now)
         return step
 
     def _leads_on(self, step: RepairStep) -> bool:
+        """Return whether a repair step skips or drops a token, or moves it to an element not yet visited."""
         if step.act is RepairAct.MOVE:
             return step.to not in entered(self.run.tx, self.run.id)
         return step.act in (RepairAct.SKIP, RepairAct.DROP)
 
     def _left_out(self, step: RepairStep) -> Iterator[LeftOut]:
+        """Yield the details of each skipped element, once for each affected instance."""
         tx, process = self.run.tx, self.run.deployed.process
         tokens = stepper.tokens(tx, self.run.id)
-        for token in (one for one in tokens if one.id in step.tokens):
+        for token in (candidate for candidate in tokens if candidate.id in step.tokens):
             element, ended = process.elements[token.element_id], self._within(token, tokens)
-            own = [self.tasks.get(one.task) for one in ended if one.task is not None]
-            places = {one.id for one in ended}
-            called = [
+            direct_tasks = [self.tasks.get(ended_token.task) for ended_token in ended if ended_token.task is not None]
+            ended_ids = {ended_token.id for ended_token in ended}
+            child_ids = [
                 row.id
                 for row in tx.connection.execute(_CALLED, {"run": self.run.id})
-                if row.parent_wait_id.partition(":")[0] in places
+                if row.parent_wait_id.partition(":")[0] in ended_ids
             ]
-            runs = {child: list(self._open_in(child)) for child in called}
-            if own or not called:
-                runs[self.run.id] = own
-            for run, tasks in runs.items():
+            tasks_by_instance = {child_id: list(self._open_in(child_id)) for child_id in child_ids}
+            if direct_tasks or not child_ids:
+                tasks_by_instance[self.run.id] = direct_tasks
+            for instance_id, tasks in tasks_by_instance.items():
                 yield LeftOut(
-                    self.instances.get(str(run)), element.id, element.name or element.id, tuple(tasks), self.reason,
-                    step.basis.strip(), self.asked_by, tx.actor,
-                )  # fmt: skip
+                    self.instances.get(str(instance_id)),
+                    element.id,
+                    element.name or element.id,
+                    tuple(tasks),
+                    self.reason,
+                    step.basis.strip(),
+                    self.asked_by,
+                    tx.actor,
+                )
 
     def _within(self, token: Token, tokens: Sequence[Token]) -> list[Token]:
-        """Return a token with those that end with it: in its sub-process, and of its items."""
-        inside = {*Bypasses(self.run.deployed.process).inside(token.element_id), *([token.element_id] * token.whole)}
+        """Return a token and the tokens in its sub-process or multi-instance items, which end with it."""
+        inner_ids = {*Bypasses(self.run.deployed.process).inside(token.element_id), *([token.element_id] * token.whole)}
         depth = len(token.items)
         return [
-            one for one in tokens if one is token or (one.element_id in inside and one.items[:depth] == token.items)
+            other
+            for other in tokens
+            if other is token or (other.element_id in inner_ids and other.items[:depth] == token.items)
         ]
 
-    def _open_in(self, run: int) -> Iterator[Task]:
-        yield from (self.tasks.get(one.id) for one in self.tasks.open_in(str(run), limit=_MOST_TASKS))
-        for child in self.run.tx.connection.execute(_CALLED, {"run": run}).all():
+    def _open_in(self, instance_id: int) -> Iterator[Task]:
+        """Yield the open tasks of an instance and, recursively, of the instances that it called."""
+        yield from (self.tasks.get(task.id) for task in self.tasks.open_in(str(instance_id), limit=_MOST_TASKS))
+        for child in self.run.tx.connection.execute(_CALLED, {"run": instance_id}).all():
             yield from self._open_in(child.id)

@@ -43,16 +43,18 @@ class _Finder:
         self._builtins = {**vars(builtins), "__import__": self._import}
 
     def find_spec(self, name: str, path: Sequence[str] | None, target: ModuleType | None = None) -> ModuleSpec | None:
-        plain = name.removeprefix(self._prefix)
-        if plain.partition(".")[0] != _NAME:
+        unprefixed = name.removeprefix(self._prefix)
+        if unprefixed.partition(".")[0] != _NAME:
             return None
-        if plain != name:
-            spec = PathFinder.find_spec(name, [str(_ENGINE.parent)] if plain == _NAME else path)
+        if unprefixed != name:
+            spec = PathFinder.find_spec(name, [str(_ENGINE.parent)] if unprefixed == _NAME else path)
             if spec is not None and spec.origin is not None:
                 spec.loader = _PrefixedLoader(name, spec.origin, self._builtins)
             return spec
-        others = (one for one in sys.meta_path if not isinstance(one, _Finder) and hasattr(one, "find_spec"))
-        spec = next(filter(None, (one.find_spec(name, path, target) for one in others)), None)
+        other_finders = (
+            finder for finder in sys.meta_path if not isinstance(finder, _Finder) and hasattr(finder, "find_spec")
+        )
+        spec = next(filter(None, (finder.find_spec(name, path, target) for finder in other_finders)), None)
         if spec is None or not _is_ours(spec):
             return None
         spec.loader = _AliasLoader(self._prefix + name, str(spec.origin))

@@ -1,4 +1,4 @@
-"""The engine's tables (bpm_*), one noun a file, and the database they stand in; no verbs."""
+"""The engine's tables (`bpm_*`), one entity per module, and database access. It has no business logic."""
 
 from __future__ import annotations
 

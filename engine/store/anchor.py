@@ -1,4 +1,4 @@
-"""Signed anchors over the audit chains, one after another."""
+"""The table of anchors, which are a sequence of signed checkpoints of the audit chains."""
 
 from __future__ import annotations
 
@@ -9,12 +9,12 @@ from engine.store.base import BIG, Base, Moment, Txt
 
 
 class AnchorRow(Base):
-    """One anchor as it was signed (engine.anchors). Triggers refuse UPDATE and DELETE."""
+    """One anchor, exactly as it was signed (see `engine.audit.anchors`). Triggers reject UPDATE and DELETE."""
 
     __tablename__ = "bpm_anchor"
 
     sequence: Mapped[int] = mapped_column(BIG, primary_key=True, autoincrement=False)  # 1, 2, 3 …
     at: Mapped[Moment]
-    chains: Mapped[int]  # how many it holds
-    content: Mapped[Txt]  # the signed bytes, which are ASCII
+    chains: Mapped[int]  # The number of audit chains that the anchor covers.
+    content: Mapped[Txt]  # The signed bytes, which are ASCII.
     signature: Mapped[bytes] = mapped_column(LargeBinary)

@@ -1,4 +1,4 @@
-"""What all tables share: the metadata with its naming convention, and the types of moments, keys and texts."""
+"""The declarative base of all tables, with its naming convention and the shared column types."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ class Base(DeclarativeBase):
 
 
 def in_utc(moment: dt.datetime) -> dt.datetime:
-    """Return a moment as it is stored; one without a zone is refused (`ValueError`)."""
+    """Convert a timestamp to UTC for storage. Raise `ValueError` if it has no time zone."""
     if moment.tzinfo is None:
         raise ValueError(f"Expected an aware moment, but {moment.isoformat()} has no zone.")
     return moment.astimezone(dt.UTC)
@@ -57,11 +57,11 @@ class UtcDateTime(TypeDecorator[dt.datetime]):
         return value.astimezone(dt.UTC)  # type: ignore[no-any-return]
 
 
-# SQLite counts rows by itself only in a column of exactly this type.
+# SQLite generates primary keys only for a column whose type is exactly INTEGER.
 BIG = BigInteger().with_variant(Integer(), "sqlite")
 
 Key = Annotated[int, mapped_column(BIG, primary_key=True)]
 Ref = Annotated[int, mapped_column(BIG)]
 Moment = Annotated[dt.datetime, mapped_column(UtcDateTime())]
-Json = Annotated[str, mapped_column(Text())]  # written and read by engine.codec
+Json = Annotated[str, mapped_column(Text())]  # Written and read by `engine.codec`.
 Txt = Annotated[str, mapped_column(Text())]

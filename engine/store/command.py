@@ -1,4 +1,4 @@
-"""Commands under an idempotency key, with the answer that a repetition gets."""
+"""The table of commands that ran with an idempotency key, with the result to return if one is repeated."""
 
 from __future__ import annotations
 
@@ -9,10 +9,10 @@ from engine.store.base import Base, Json, Moment, Txt
 
 
 class CommandRow(Base):
-    """One executed command; `digest` tells whether a repetition asks for the same."""
+    """One executed command. `digest` shows whether a repeated call has the same arguments."""
 
     __tablename__ = "bpm_command"
-    __table_args__ = (Index("ix_bpm_command_at", "at"),)  # old ones are cleared by age
+    __table_args__ = (Index("ix_bpm_command_at", "at"),)  # For purging old commands.
 
     key: Mapped[Txt] = mapped_column(primary_key=True)
     digest: Mapped[Txt]

@@ -1,4 +1,7 @@
-"""The database as the engine needs it: SQLite that survives power loss, PostgreSQL in UTC, writers locked at BEGIN."""
+"""Opens and configures database connections for the engine.
+
+SQLite is set up to survive power loss, and its writers take their lock at BEGIN. PostgreSQL sessions use UTC.
+"""
 
 from __future__ import annotations
 
@@ -25,22 +28,25 @@ if TYPE_CHECKING:
 
     from engine.store.write_queue import WriteQueue
 
-_COURTESY: Final = 1.0  # seconds for which writers wait for each other before they wait for SQLite
-_GREETING: Final = 5.0  # seconds that a server has to say that it is still there
+_COURTESY: Final = 1.0  # Seconds that a writer queues before it falls back to SQLite's own locking.
+_GREETING: Final = 5.0  # Seconds that the server has to answer a ping.
 
 
 class _Connection(sqlite3.Connection):
-    """A connection that knows whether its next transaction will write; it waits for no network, so nothing waits."""
+    """An SQLite connection that knows whether its next transaction will write.
 
-    travels = False  # so nothing is asked ahead
-    is_fresh = True  # and nothing happens to it while it is not used
+    It has the same extra methods as the PostgreSQL connection. As there is no network, it defers no statements.
+    """
+
+    travels = False  # There are no network round trips, so nothing is prefetched.
+    is_fresh = True  # An idle SQLite connection cannot go stale.
     will_write = False
     turns: WriteQueue | None = None
     _has_turn = False
     ask = sqlite3.Connection.execute
 
     def begin(self) -> None:
-        """Begin a transaction; one that will write waits for its turn."""
+        """Begin a transaction. A write transaction first waits for its turn in the write queue."""
         if not self.will_write:
             self.execute("BEGIN")
             return
@@ -52,7 +58,7 @@ class _Connection(sqlite3.Connection):
             raise
 
     def end_turn(self) -> None:
-        """Let the next one write."""
+        """Release the write queue for the next writer."""
         if self._has_turn and self.turns is not None:
             self._has_turn = False
             self.turns.give()
@@ -70,19 +76,19 @@ class _Connection(sqlite3.Connection):
         """Do nothing, because SQLite's driver already caches its statements."""
 
     def keep_plans(self) -> None:
-        """Do nothing: a plan is kept for each statement anyway."""
+        """Do nothing, because SQLite already caches the query plan of each statement."""
 
     def later(
         self, sql: str, parameters: Any, _tables: frozenset[str], otherwise: Callable[[], Exception] | None = None
     ) -> None:
-        """Run a statement whose answer nobody wants, unless it changes anything but one row."""
+        """Run a statement and discard its result. Raise `otherwise()`, if given, unless exactly one row changed."""
         changed = self.execute(sql, parameters).rowcount
         if otherwise is not None and changed != 1:
             raise otherwise()
 
 
 class SqliteDialect(SQLiteDialect_pysqlite):
-    """SQLite whose transactions begin when they begin.
+    """An SQLite dialect that sends BEGIN as soon as a transaction starts.
 
     The driver's own BEGIN comes at the first write, too late for read-modify-write.
     """
@@ -115,9 +121,9 @@ registry.register("sqlite.saanphaen", __name__, "SqliteDialect")
 
 
 def begin(connection: Connection, *, writes: bool) -> RootTransaction:
-    """Begin a transaction: one that only reads sees one moment, from its first question to its last.
+    """Begin a transaction. A read-only transaction sees one consistent snapshot in all its queries.
 
-    On SQLite one that will write waits for its turn here, not in the middle.
+    On SQLite, a write transaction waits for the write lock here instead of at its first write.
     """
     raw: Any = connection.connection.dbapi_connection
     if not isinstance(raw, _Connection):
@@ -154,31 +160,32 @@ def open_database(
 
 
 def is_in_memory(url: URL) -> bool:
-    """Tell whether the url names a database that lives in this process only."""
+    """Return whether the URL names an in-memory database."""
     return url.get_backend_name() == "sqlite" and url.database in (None, "", ":memory:")
 
 
 def _open_sqlite(url: URL, busy_timeout_ms: int) -> Engine:
     options: dict[str, Any] = {
-        "hide_parameters": True,  # what people wrote belongs into no error and no log
+        "hide_parameters": True,  # Keeps user data out of error messages and logs.
         "connect_args": {
             "check_same_thread": False,
             "timeout": busy_timeout_ms / 1000,
             "factory": _Connection,
-            "cached_statements": 512,  # we have more than the usual 100, and each is dear to prepare anew
+            "cached_statements": 512,  # The default cache is too small, and preparing a statement is expensive.
         },
     }
     if is_in_memory(url):
         options["poolclass"] = StaticPool
     else:
-        options["max_overflow"] = -1  # nobody waits for a connection: those that stay open never come back to the pool
+        # Unlimited, because connections that are kept open never return to the pool.
+        options["max_overflow"] = -1
     engine = create_engine(url.set(drivername="sqlite+saanphaen"), **options)
-    turns = _turns_at(url, patience=min(_COURTESY, busy_timeout_ms / 1000))
+    write_queue = _turns_at(url, patience=min(_COURTESY, busy_timeout_ms / 1000))
 
     @event.listens_for(engine, "connect")
     def prepare(connection: DBAPIConnection, _entry: ConnectionPoolEntry) -> None:
         assert isinstance(connection, _Connection)
-        connection.turns = turns
+        connection.turns = write_queue
         connection.isolation_level = None
         for pragma in (
             "journal_mode = WAL",
@@ -186,9 +193,9 @@ def _open_sqlite(url: URL, busy_timeout_ms: int) -> Engine:
             "foreign_keys = ON",
             f"busy_timeout = {busy_timeout_ms}",
             "journal_size_limit = 67108864",
-            "wal_autocheckpoint = 4000",  # a page that changes often is written back once, not each time
+            "wal_autocheckpoint = 4000",  # A page that changes often is written back once, not each time.
             "cache_size = -16384",
-            "secure_delete = ON",  # a name that was taken out is not left in the file, nor in its backups
+            "secure_delete = ON",  # Erased names must not remain in the file or its backups.
         ):
             connection.execute(f"PRAGMA {pragma}")
 
@@ -198,59 +205,60 @@ def _open_sqlite(url: URL, busy_timeout_ms: int) -> Engine:
 def _turns_at(url: URL, *, patience: float) -> WriteQueue | None:
     if is_in_memory(url) or sys.platform == "win32":
         return None
-    from engine.store.write_queue import WriteQueue  # what it asks of the system is not there on all of them
+    from engine.store.write_queue import WriteQueue  # It needs system calls that not every platform has.
 
-    with suppress(OSError):  # of a folder that is not there SQLite says so itself
+    with suppress(OSError):  # SQLite reports a missing folder itself.
         return WriteQueue(str(url.database), patience=patience)
     return None
 
 
-def _open_postgresql(url: URL, pool_size: int, patience: float | None) -> Engine:
+def _open_postgresql(url: URL, pool_size: int, timeout: float | None) -> Engine:
     from engine.store.outages import Outage, ServerSilent
     from engine.store.postgresql import DRIVER
 
-    url, options = read_pooling(url, patience=patience)
+    url, options = read_pooling(url, patience=timeout)
     engine = create_engine(
         url.set(drivername=f"postgresql+{DRIVER}"),
         pool_size=pool_size,
         max_overflow=pool_size * 2,
-        pool_use_lifo=True,  # the server's process that worked last has it all at hand
+        pool_use_lifo=True,  # The most recently used server process has the warmest caches.
         hide_parameters=True,
         connect_args=options,
     )
-    silence, failures = Outage(), engine.dialect.loaded_dbapi
+    outage, driver = Outage(), engine.dialect.loaded_dbapi
 
     @event.listens_for(engine, "do_connect")
     def connect(dialect: Dialect, _entry: ConnectionPoolEntry, arguments: Any, named: Any) -> Any:
-        """Connect, unless somebody else has just found the server silent."""
-        silence.ask()
+        """Connect, unless another connection has just found that the server does not respond."""
+        outage.ask()
         try:
             connection: Any = dialect.connect(*arguments, **named)
-        except failures.errors.ConnectionTimeout:
-            silence.notice()
+        except driver.errors.ConnectionTimeout:
+            outage.notice()
             raise
-        connection.be_patient(patience, silence)
+        connection.be_patient(timeout, outage)
         return connection
 
     @event.listens_for(engine, "checkin")
     def note(_connection: DBAPIConnection | None, entry: ConnectionPoolEntry) -> None:
+        """Mark a connection as used when it returns to the pool."""
         entry.info["used"] = True
 
     @event.listens_for(engine, "checkout")
     def test(connection: DBAPIConnection, entry: ConnectionPoolEntry, _proxy: PoolProxiedConnection) -> None:
-        """Ask a connection that has been idle whether the server is still there; a busy one is not asked each time."""
+        """Ping the server if the connection has been idle. A recently used connection is not checked."""
         if "used" in entry.info:
-            silence.ask()  # a new one has done so before
+            outage.ask()  # A new connection has already checked this in `connect`.
         raw: Any = connection
         if raw.is_fresh:
             return
         try:
             with raw.hurried(_GREETING):
                 engine.dialect.do_ping(connection)
-        except failures.Error as error:
+        except driver.Error as error:
             if isinstance(error, ServerSilent):
-                silence.notice()
+                outage.notice()
             raise InvalidatePoolError from error
-        silence.end()
+        outage.end()
 
     return engine

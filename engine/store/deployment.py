@@ -1,4 +1,4 @@
-"""Deployed bundles: acts of deployment, immutable versions of processes, and their files by content."""
+"""The tables of deployments, immutable process and decision versions, and their files by content hash."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from engine.store.base import BIG, Base, Json, Key, Moment, Txt
 
 
 class DeploymentRow(Base):
-    """The act of making files runnable."""
+    """One deployment of a set of files, with its author, time and warnings."""
 
     __tablename__ = "bpm_deployment"
 
@@ -22,7 +22,7 @@ class DeploymentRow(Base):
 
 
 class ResourceRow(Base):
-    """The bytes of one deployed file, kept once however many versions hold it."""
+    """The content of one deployed file, stored once however many versions include it."""
 
     __tablename__ = "bpm_resource"
 
@@ -35,7 +35,7 @@ class DefinitionRow(Base):
 
     __tablename__ = "bpm_process_definition"
     __table_args__ = (
-        UniqueConstraint("key", "version"),  # two administrators at once: one is told to take the next number
+        UniqueConstraint("key", "version"),  # Two concurrent deployments cannot take the same version number.
         Index("ix_bpm_process_definition_deployment_id", "deployment_id"),
         Index("ix_bpm_process_definition_key_version_tag", "key", "version_tag"),
     )
@@ -51,7 +51,8 @@ class DefinitionRow(Base):
     deployed_at: Mapped[Moment]
     author: Mapped[Txt]
     note: Mapped[Txt]
-    jobs_see_scope: Mapped[bool] = mapped_column(server_default=false())  # if false, input mappings hide the rest
+    # If false, a job with input mappings sees only the mapped variables.
+    jobs_see_scope: Mapped[bool] = mapped_column(server_default=false())
 
 
 class BundleFileRow(Base):
@@ -62,13 +63,13 @@ class BundleFileRow(Base):
 
     definition_id: Mapped[int] = mapped_column(BIG, ForeignKey("bpm_process_definition.id"), primary_key=True)
     name: Mapped[Txt] = mapped_column(primary_key=True)
-    kind: Mapped[Txt]  # diagram, form, other
+    kind: Mapped[Txt]  # One of diagram, form or other.
     form_id: Mapped[Txt | None]
     sha256: Mapped[Txt] = mapped_column(ForeignKey("bpm_resource.sha256"))
 
 
 class DecisionRow(Base):
-    """One version of a decision: immutable, with the files that it is made of."""
+    """One immutable version of a decision, with references to its files."""
 
     __tablename__ = "bpm_decision"
     __table_args__ = (
@@ -79,10 +80,10 @@ class DecisionRow(Base):
 
     id: Mapped[Key]
     deployment_id: Mapped[int] = mapped_column(BIG, ForeignKey("bpm_deployment.id"))
-    key: Mapped[Txt]  # the id of the decision or decision service in its file
+    key: Mapped[Txt]  # The ID of the decision or decision service in its file.
     version: Mapped[int]
     version_tag: Mapped[Txt | None]
     name: Mapped[Txt]
     file: Mapped[Txt]
-    files: Mapped[Json]  # name of the file and of those it imports -> sha256 of bpm_resource
+    files: Mapped[Json]  # Maps the names of the file and its imports to their hashes in bpm_resource.
     deployed_at: Mapped[Moment]

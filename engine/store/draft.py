@@ -1,4 +1,4 @@
-"""Drafts of processes: files that somebody edits, and what became of them on their way to a deployment."""
+"""The tables of process drafts: their editable files, undo history and approval events."""
 
 from __future__ import annotations
 
@@ -9,17 +9,17 @@ from engine.store.base import BIG, Base, Key, Moment, Ref, Txt
 
 
 class DraftRow(Base):
-    """A bundle that is edited; `revision` rises with every save, so that a stale one is noticed."""
+    """An editable bundle of process files. `revision` increases with every save, to detect stale saves."""
 
     __tablename__ = "bpm_draft"
     __table_args__ = (
-        Index("ix_bpm_draft_state", "state", "id"),  # the list of drafts, newest first
-        Index("ix_bpm_draft_deployment_id", "deployment_id"),  # how a version came about
+        Index("ix_bpm_draft_state", "state", "id"),  # For listing drafts, newest first.
+        Index("ix_bpm_draft_deployment_id", "deployment_id"),  # For finding the draft behind a version.
     )
 
     id: Mapped[Key]
     title: Mapped[Txt]
-    process_id: Mapped[Txt]  # of the diagram, as last read; empty while it has none
+    process_id: Mapped[Txt]  # As last read from the diagram. Empty if there is none yet.
     base_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("bpm_process_definition.id"))
     revision: Mapped[int]
     state: Mapped[Txt]
@@ -27,22 +27,22 @@ class DraftRow(Base):
     created_by: Mapped[Txt]
     changed_at: Mapped[Moment]
     changed_by: Mapped[Txt]
-    note: Mapped[Txt]  # what the proposal says, and the deployment then
-    version_tag: Mapped[Txt | None]  # by which other diagrams may call the version that comes of it
-    effective_at: Mapped[Moment | None]  # from when an approved one is to be deployed; None: at once
+    note: Mapped[Txt]  # The proposal's note, which becomes the deployment's note.
+    version_tag: Mapped[Txt | None]  # The tag by which other diagrams can call the deployed version.
+    effective_at: Mapped[Moment | None]  # When to deploy the approved draft. None means immediately.
     proposed_by: Mapped[Txt | None]
     deployment_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("bpm_deployment.id"))
 
 
 class DraftFileRow(Base):
-    """A file of a draft; of one that was taken out the name is left, and since when."""
+    """A file of a draft. A removed file (`taken_out`) keeps its name and the revision that removed it."""
 
     __tablename__ = "bpm_draft_file"
 
     draft_id: Mapped[int] = mapped_column(BIG, ForeignKey("bpm_draft.id"), primary_key=True)
     name: Mapped[Txt] = mapped_column(primary_key=True)
     content: Mapped[bytes] = mapped_column(LargeBinary)
-    revision: Mapped[int] = mapped_column(server_default="0")  # of the draft, that last changed it
+    revision: Mapped[int] = mapped_column(server_default="0")  # The draft revision that last changed the file.
     taken_out: Mapped[bool] = mapped_column(server_default=false())
 
 
@@ -52,19 +52,19 @@ class DraftPastRow(Base):
     __tablename__ = "bpm_draft_past"
 
     draft_id: Mapped[int] = mapped_column(BIG, ForeignKey("bpm_draft.id"), primary_key=True)
-    revision: Mapped[int] = mapped_column(primary_key=True)  # that the change made
+    revision: Mapped[int] = mapped_column(primary_key=True)  # The draft revision that the change created.
     name: Mapped[Txt] = mapped_column(primary_key=True)
-    content: Mapped[bytes | None] = mapped_column(LargeBinary)  # None: the change brought the file
-    digest: Mapped[Txt]  # of all files after the change: it can be undone while they are so
+    content: Mapped[bytes | None] = mapped_column(LargeBinary)  # None if the change added the file.
+    digest: Mapped[Txt]  # The hash of all files after the change. Undo requires that they still match it.
 
 
 class DraftEventRow(Base):
-    """What happened to a draft: proposed, returned, approved by whom, deployed; append-only."""
+    """An entry in a draft's append-only log of who proposed, returned, approved or deployed it."""
 
     __tablename__ = "bpm_draft_event"
 
     id: Mapped[Key]
-    draft_id: Mapped[Ref] = mapped_column(ForeignKey("bpm_draft.id"), index=True)  # read with its draft
+    draft_id: Mapped[Ref] = mapped_column(ForeignKey("bpm_draft.id"), index=True)  # Events are read by draft.
     at: Mapped[Moment]
     kind: Mapped[Txt]
     actor: Mapped[Txt]

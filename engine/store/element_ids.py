@@ -8,13 +8,15 @@ from typing import Final
 
 _TOKEN_BITS: Final = 27
 _HASHED: Final = 1 << (_TOKEN_BITS - 1)
-_SHORT_TOKEN: Final = re.compile(r"t([1-9][0-9.]{0,6})")  # as a number in base 11, it stays below `_HASHED`
+# Read as a number in base 11, it stays below `_HASHED`.
+_SHORT_TOKEN: Final = re.compile(r"t([1-9][0-9.]{0,6})")
 
 
 def element_instance_id(instance_id: int | str, token_id: str) -> int:
     """Return the ID of a token's `ElementInstance`. The lowest 27 bits stand for the token."""
-    if short := _SHORT_TOKEN.fullmatch(token_id):  # hashes could collide among thousands of parallel tokens
-        number = int(short[1].replace(".", "a"), 11)
+    # Hashes could collide among thousands of parallel tokens.
+    if short_match := _SHORT_TOKEN.fullmatch(token_id):
+        number = int(short_match[1].replace(".", "a"), 11)
     else:
         number = _HASHED | int.from_bytes(hashlib.sha256(token_id.encode()).digest()) % _HASHED
     return int(instance_id) << _TOKEN_BITS | number

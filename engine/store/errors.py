@@ -1,4 +1,4 @@
-"""What the database said when it could not, in the engine's words."""
+"""Translates database errors into the engine's exceptions."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ from engine.errors import ConcurrentUpdate, DatabaseUnavailable, EngineError, Li
 _FULL: Final = "Expected room on the database's disk, but it is full; nothing was changed."
 _BUSY: Final = "Expected the database within its time, but another writer holds it; nothing was changed."
 _READ_ONLY: Final = "Expected a database that can be written, but it is read-only."
+# Each entry has a text fragment or SQLSTATE to match, a reason code and a message.
 _SAID: Final = (
     ("disk is full", "disk_full", _FULL),
     ("No space left", "disk_full", _FULL),
@@ -20,12 +21,12 @@ _SAID: Final = (
     ("readonly", "read_only", _READ_ONLY),
     ("read-only", "read_only", _READ_ONLY),
     ("locked", "busy", _BUSY),
-    ("57014", "busy", _BUSY),  # the server has ended what took too long
+    ("57014", "busy", _BUSY),  # The server cancelled a statement that took too long.
 )
 _CONFLICTS: Final = frozenset({"40001", "40P01", "55P03"})  # serialization, deadlock, lock not available
 _PROGRAM_LIMIT: Final = "54000"
-_SQLITE_ERROR: Final = 1  # what is wrong is the statement: its text, a table or a column that it names
-_WRONG_STATEMENT: Final = "42"  # the same, as a class of PostgreSQL's states
+_SQLITE_ERROR: Final = 1  # SQLite's code for an invalid statement: bad syntax, or an unknown table or column.
+_WRONG_STATEMENT: Final = "42"  # PostgreSQL's SQLSTATE class for the same errors.
 _MISSING: Final = re.compile(
     r'no such (?:table|column): [\w.]+|table \w+ has no column named \w+|(?:relation|column) [\w." ]+ does not exist'
 )
@@ -33,7 +34,7 @@ _OURS: Final = re.compile(r'(?:table: |relation ")bpm_')
 
 
 def translate(error: DBAPIError | PoolTimeout) -> EngineError | None:
-    """Say in the engine's words what the database said; None for what is the host's own affair."""
+    """Return the engine's exception for a database error, or None if the host has to handle the error."""
     if isinstance(error, PoolTimeout):
         return DatabaseUnavailable("Expected a free connection, but all are in use; try again.", reason="pool")
     text = str(error.orig)
@@ -41,13 +42,14 @@ def translate(error: DBAPIError | PoolTimeout) -> EngineError | None:
     if state in _CONFLICTS:
         return ConcurrentUpdate(reason=state)
     if isinstance(error, IntegrityError):
-        table = getattr(getattr(error.orig, "diag", None), "table_name", None)  # one of the host may point at ours
+        # Prefer the table name to the message, because a host table may refer to an engine table.
+        table = getattr(getattr(error.orig, "diag", None), "table_name", None)
         return ConcurrentUpdate(reason="unique") if "bpm_" in (table or text) else None
     return _of_a_statement(error) if _is_wrong_statement(error) else _of_the_database(error, text, state)
 
 
 def _of_a_statement(error: DBAPIError) -> EngineError | None:
-    """The database has answered; only where it misses a table of the engine is that no affair of the host."""
+    """Return an exception if a statement failed on a missing engine table. Other failures are the host's."""
     missing = what_is_missing(error)
     if missing is None or _OURS.search(missing) is None:
         return None
@@ -58,8 +60,8 @@ def _of_a_statement(error: DBAPIError) -> EngineError | None:
 def _of_the_database(error: DBAPIError, text: str, state: str | None) -> EngineError | None:
     if state == _PROGRAM_LIMIT and "index row" in text:
         return LimitExceeded("A value that serves as a key, a group or an assignee is too long to index. Shorten it.")
-    for sign, reason, message in _SAID:
-        if sign in text or sign == state:
+    for marker, reason, message in _SAID:
+        if marker in text or marker == state:
             return DatabaseUnavailable(message, reason=reason)
     if error.connection_invalidated or isinstance(error, OperationalError | InterfaceError):
         return DatabaseUnavailable(reason="unreachable")
@@ -67,9 +69,9 @@ def _of_the_database(error: DBAPIError, text: str, state: str | None) -> EngineE
 
 
 def what_is_missing(error: DBAPIError) -> str | None:
-    """Return the words with which the database misses a table or column; they quote no value."""
-    found = _MISSING.match(str(error.orig)) if _is_wrong_statement(error) else None
-    return None if found is None else found[0]
+    """Return the part of the error message that names a missing table or column. It contains no data."""
+    match = _MISSING.match(str(error.orig)) if _is_wrong_statement(error) else None
+    return None if match is None else match[0]
 
 
 def _is_wrong_statement(error: DBAPIError) -> bool:

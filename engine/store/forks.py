@@ -1,4 +1,4 @@
-"""A process that forks: whoever holds connections, locks or files is told before and after."""
+"""Notifies objects that hold connections, locks or files before and after the process forks."""
 
 from __future__ import annotations
 
@@ -9,13 +9,13 @@ from weakref import WeakSet
 
 
 class MindsForks:
-    """What must not be shared with a child as it is; `follow_forks` lets it hear of them."""
+    """An object with resources that a child process must not share. Register it with `follow_forks`."""
 
     def before_fork(self) -> None:
-        """Come to rest."""
+        """Pause any activity before the fork."""
 
     def after_fork(self, *, in_child: bool) -> None:
-        """Go on; in the child no other thread is left."""
+        """Resume after the fork. In the child, only the forking thread still exists."""
 
 
 _followers: Final[WeakSet[MindsForks]] = WeakSet()
@@ -23,17 +23,17 @@ _resting: Final[list[MindsForks]] = []
 _one_fork: Final = threading.Lock()
 
 
-def follow_forks(follower: MindsForks) -> None:
-    """Tell it of every fork of this process, as long as it lives."""
+def follow_forks(listener: MindsForks) -> None:
+    """Notify the listener of every fork of this process, until the listener is garbage-collected."""
     with _one_fork:
-        _followers.add(follower)
+        _followers.add(listener)
 
 
 def _before() -> None:
     _one_fork.acquire()
-    for follower in list(_followers):
-        _resting.append(follower)
-        follower.before_fork()
+    for listener in list(_followers):
+        _resting.append(listener)
+        listener.before_fork()
 
 
 def _after(*, in_child: bool) -> None:

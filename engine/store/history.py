@@ -1,4 +1,4 @@
-"""The audit trail: append-only lines, hash-chained per instance."""
+"""The table of the audit log, whose entries are append-only and hash-chained per instance."""
 
 from __future__ import annotations
 
@@ -9,16 +9,19 @@ from engine.store.base import BIG, Base, Json, Moment, Txt
 
 BY_PEOPLE = text("actor <> 'system'")
 ROUTINE = ("element_entered", "task_created")
-"""Most lines, and nobody's acts: they are found within their runs only, and cost a commit no page of an index."""
+"""The most frequent kinds of entry, which record no person's action.
+
+They are searched only within an instance, so the index by kind omits them to keep commits cheap.
+"""
 NO_ROUTINE = text("kind <> 'element_entered' AND kind <> 'task_created'")
 
 
 class HistoryRow(Base):
-    """One line; `hash` covers all columns and the line before. Triggers refuse UPDATE and DELETE."""
+    """One audit entry. `hash` covers all columns and the previous entry. Triggers reject UPDATE and DELETE."""
 
     __tablename__ = "bpm_history"
     __table_args__ = (
-        # The search in all histories: by act and day, and by person and day.
+        # For searching across instances, by action and date or by person and date.
         Index("ix_bpm_history_kind_at", "kind", "at", sqlite_where=NO_ROUTINE, postgresql_where=NO_ROUTINE),
         Index("ix_bpm_history_actor_at", "actor", "at", sqlite_where=BY_PEOPLE, postgresql_where=BY_PEOPLE),
         {"sqlite_with_rowid": False},

@@ -1,4 +1,4 @@
-"""Runs that cannot go on until someone repairs them."""
+"""The table of incidents, which stop an instance until someone repairs it."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Machine work as rows: timers, external work, and what one step leaves to another."""
+"""The table of jobs: timers, external work, and work that one transaction leaves to a later one."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 
 from engine.store.base import BIG, Base, Json, Key, Moment, Txt
 
-# As literals, because a partial index serves only a query that says the same words.
+# These are SQL literals, because a query uses a partial index only if it repeats the index's condition exactly.
 DUE = text("state = 'waiting' AND NOT held AND kind <> 'external'")
 EXTERNAL = text("state IN ('waiting', 'locked') AND kind = 'external'")
 LEASED = text("state = 'locked'")
@@ -16,15 +16,17 @@ TROUBLED = text("error IS NOT NULL AND state IN ('waiting', 'locked', 'failed')"
 
 
 class JobRow(Base):
-    """One job. `held` keeps the jobs of a suspended instance from running; the job row owns time, nothing else does."""
+    """One job. `held` stops the jobs of a suspended instance. Only this row determines when a job runs."""
 
     __tablename__ = "bpm_job"
     __table_args__ = (
-        Index("ix_bpm_job_due", "due_at", "id", sqlite_where=DUE, postgresql_where=DUE),  # what to run next
+        # The next jobs to run.
+        Index("ix_bpm_job_due", "due_at", "id", sqlite_where=DUE, postgresql_where=DUE),
         Index("ix_bpm_job_external", "type", "due_at", "id", sqlite_where=EXTERNAL, postgresql_where=EXTERNAL),
         Index("ix_bpm_job_leased", "type", "lock_until", sqlite_where=LEASED, postgresql_where=LEASED),
         Index("ix_bpm_job_open_wait", "instance_id", "wait_id", sqlite_where=OPEN, postgresql_where=OPEN),
-        Index("ix_bpm_job_troubled", "id", sqlite_where=TROUBLED, postgresql_where=TROUBLED),  # what failed and is open
+        # Open jobs that have failed.
+        Index("ix_bpm_job_troubled", "id", sqlite_where=TROUBLED, postgresql_where=TROUBLED),
         Index("ix_bpm_job_open_definition", "definition_id", sqlite_where=OPEN, postgresql_where=OPEN),
     )
 
@@ -45,4 +47,5 @@ class JobRow(Base):
     lock_owner: Mapped[Txt | None]
     lock_until: Mapped[Moment | None]
     error: Mapped[Txt | None]
-    payload: Mapped[Json | None]  # what the kind needs: variables, headers, message, signal, process to start …
+    # Depends on the kind: variables, headers, a message, a signal or a process to start.
+    payload: Mapped[Json | None]

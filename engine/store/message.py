@@ -1,4 +1,4 @@
-"""Published messages, and who waits for messages and signals."""
+"""The tables of published messages, and of subscriptions to messages and signals."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ NAMED = text("message_id IS NOT NULL")
 
 
 class MessageRow(Base):
-    """A message with its one receiver, or buffered until somebody waits or it expires."""
+    """A message, which is either delivered to one receiver or buffered until it has one or expires."""
 
     __tablename__ = "bpm_message"
     __table_args__ = (
@@ -25,7 +25,7 @@ class MessageRow(Base):
             postgresql_where=BUFFERED,
         ),
         Index("ix_bpm_message_expires_at", "expires_at", sqlite_where=BUFFERED, postgresql_where=BUFFERED),
-        # The same message id twice for one name, key and tenant is one message.
+        # A message ID is unique per name, key and tenant, so a repeated publication is stored once.
         Index(
             "uq_bpm_message_message_id",
             "name",
@@ -51,7 +51,7 @@ class MessageRow(Base):
 
 
 class SubscriptionRow(Base):
-    """A wait for a message or signal: of a running instance, or of a start event (`instance_id` is empty)."""
+    """A subscription to a message or signal, by a running instance or a start event (no `instance_id`)."""
 
     __tablename__ = "bpm_subscription"
     __table_args__ = (
@@ -61,7 +61,7 @@ class SubscriptionRow(Base):
     )
 
     id: Mapped[Key]
-    kind: Mapped[Txt]  # message, signal; of a start event conditional, too
+    kind: Mapped[Txt]  # One of message, signal or (for a start event) conditional.
     name: Mapped[Txt]
     correlation_key: Mapped[Txt | None]
     definition_id: Mapped[int] = mapped_column(BIG, ForeignKey("bpm_process_definition.id"))
@@ -69,5 +69,6 @@ class SubscriptionRow(Base):
     element_id: Mapped[Txt]
     wait_id: Mapped[Txt | None]
     part: Mapped[Txt | None]
-    message_id: Mapped[int | None] = mapped_column(BIG)  # on its way to this receiver
+    # The message that is being delivered to this subscription.
+    message_id: Mapped[int | None] = mapped_column(BIG)
     created_at: Mapped[Moment]

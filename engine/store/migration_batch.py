@@ -1,4 +1,4 @@
-"""Migrations of many instances that were asked for in one act, and what has become of each."""
+"""The tables of migration batches, and of the result for each instance in a batch."""
 
 from __future__ import annotations
 
@@ -7,25 +7,25 @@ from sqlalchemy.orm import Mapped, mapped_column
 
 from engine.store.base import BIG, Base, Json, Key, Moment, Ref, Txt
 
-# As literals, because a partial index serves only a query that says the same words.
+# These are SQL literals, because a query uses a partial index only if it repeats the index's condition exactly.
 UNFINISHED = text("ended_at IS NULL")
 WAITING = text("state = 'waiting'")
 
 
 class MigrationBatchRow(Base):
-    """One act: by which plan, or which act it takes back; it is carried out in the name of who asked for it."""
+    """A request to migrate instances by a plan, or to undo another batch. It runs as the requester."""
 
     __tablename__ = "bpm_migration_batch"
     __table_args__ = (
         Index("ix_bpm_migration_batch_unfinished", "id", sqlite_where=UNFINISHED, postgresql_where=UNFINISHED),
-        Index("ix_bpm_migration_batch_source_id", "source_id", "id"),  # those that left a version, newest first
+        Index("ix_bpm_migration_batch_source_id", "source_id", "id"),  # For listing batches by source version.
     )
 
     id: Mapped[Key]
     source_id: Mapped[Ref] = mapped_column(ForeignKey("bpm_process_definition.id"))
     target_id: Mapped[Ref] = mapped_column(ForeignKey("bpm_process_definition.id"))
     undoes: Mapped[int | None] = mapped_column(BIG, ForeignKey("bpm_migration_batch.id"))
-    plan: Mapped[Json]  # places and times
+    plan: Mapped[Json]  # The element mapping and the time choices.
     reason: Mapped[Txt]
     asked_by: Mapped[Txt]
     capacity: Mapped[Txt]
@@ -49,5 +49,5 @@ class MigrationItemRow(Base):
     batch_id: Mapped[int] = mapped_column(BIG, ForeignKey("bpm_migration_batch.id"), primary_key=True)
     instance_id: Mapped[int] = mapped_column(BIG, ForeignKey("bpm_process_instance.id"), primary_key=True)
     state: Mapped[Txt]
-    obstacles: Mapped[Json | None]  # what was in its way
-    promise: Mapped[Json | None]  # what its preview said, if the requester saw one
+    obstacles: Mapped[Json | None]  # The obstacles that blocked the migration.
+    promise: Mapped[Json | None]  # The `MigrationPromise`, if the requester saw a preview.

@@ -1,4 +1,4 @@
-"""Connections that stay open between units of work: to take one from SQLAlchemy's pool costs as much as a question."""
+"""Keeps connections open between units of work, because a pool checkout costs as much as a query."""
 
 from __future__ import annotations
 
@@ -15,24 +15,25 @@ from engine.errors import DatabaseUnavailable
 from engine.store.database import is_in_memory
 from engine.store.forks import MindsForks, follow_forks
 
-_KEPT: Final = 8  # as many as a web process has threads; each keeps pages of the file in memory
-_FORK_WAITS: Final = 10.0  # seconds, for the units of work of other threads
+_KEPT: Final = 8  # One per thread of a web process. Each caches database pages in memory.
+_FORK_WAITS: Final = 10.0  # Seconds that a fork waits for other threads' units of work.
 _LOOKS_AGAIN: Final = 0.001
 _FORKED: Final = (
     "Expected a fork between units of work, but one was open, and SQLite cannot share that with a child; fork outside"
     " of units of work and handlers, or start the child by `spawn`."
 )
-_of_the_parent: Final[list[object]] = []  # never closed nor collected: that would roll the parent's work back
+# A child never closes or garbage-collects these, because that would roll back its parent's work.
+_of_the_parent: Final[list[object]] = []
 
 
 class OpenConnections(MindsForks):
-    """Lends the connections of a database; they stay open for the next one who asks.
+    """Lends out the connections of a database, and keeps them open for reuse.
 
-    One to a server that has been idle goes back to the pool first, which finds out whether that is still there.
+    An idle PostgreSQL connection first goes back to the pool, which checks that the server still responds.
 
-    A child of a fork makes its own. None to a SQLite file may be open at that moment: the child would believe that it
-    has the locks of its parent, and what it writes could be lost (sqlite.org/howtocorrupt.html). Idle connections to a
-    server are closed too, so that a parent that only supervises its children holds none.
+    A forked child opens its own connections. No connection to an SQLite file may be open during the fork, because the
+    child would assume that it holds its parent's locks and its writes could be lost (sqlite.org/howtocorrupt.html).
+    Idle PostgreSQL connections are closed too, so that a parent that only supervises its children holds none.
     """
 
     def __init__(self, engine: Engine) -> None:
@@ -40,33 +41,37 @@ class OpenConnections(MindsForks):
         self._is_sqlite = engine.dialect.name == "sqlite"
         self._stay_open = True
         self._free: deque[Connection] = deque()
-        self._lent: dict[object, int] = {}  # connections, and places of those that are being made, with their threads
-        self._door = threading.Lock()  # shut during a fork
+        # The thread ID for each lent connection, and for the placeholder of each one being opened.
+        self._lent: dict[object, int] = {}
+        self._door = threading.Lock()  # Held during a fork.
         self._is_spoilt = False
         follow_forks(self)
 
     def lend(self) -> Connection:
-        """Return a connection without a transaction, to be given back.
+        """Return a connection without a transaction. The caller must return it with `take_back`.
 
         Raises:
-            DatabaseUnavailable: This process was forked in the middle of a transaction of SQLite.
+            DatabaseUnavailable: This process was forked during an SQLite transaction.
         """
         if self._is_spoilt:
             raise DatabaseUnavailable(_FORKED, reason="forked")
-        thread, place = threading.get_ident(), object()
-        self._enter(place, thread)
+        thread, placeholder = threading.get_ident(), object()
+        self._enter(placeholder, thread)
         try:
             connection = self._take()
             self._lent[connection] = thread
         finally:
-            del self._lent[place]
+            del self._lent[placeholder]
         return connection
 
-    def _enter(self, place: object, thread: int) -> None:
-        """Count as one who has a connection; during a fork only who has one already, and is waited for, gets more."""
-        has_door = self._door.acquire(blocking=False) or (thread not in self._threads() and self._door.acquire())
-        self._lent[place] = thread
-        if has_door:
+    def _enter(self, placeholder: object, thread: int) -> None:
+        """Register a thread as a borrower, waiting for any fork to finish.
+
+        A thread that already has a connection does not wait, because the fork is waiting for that thread.
+        """
+        has_lock = self._door.acquire(blocking=False) or (thread not in self._threads() and self._door.acquire())
+        self._lent[placeholder] = thread
+        if has_lock:
             self._door.release()
 
     def _take(self) -> Connection:
@@ -75,44 +80,48 @@ class OpenConnections(MindsForks):
             raw: Any = connection.connection.dbapi_connection
             if raw.is_fresh:
                 return connection
-            self._close_free()  # they are older still
+            self._close_free()  # The other free connections have been idle even longer.
             connection.close()
         return self._engine.connect()
 
     def take_back(self, connection: Connection) -> None:
-        """Keep a connection for the next one, unless something is still going on in it."""
+        """Keep a returned connection for reuse, or close it if it is not in a clean state."""
         try:
             self._keep(connection)
         finally:
             self._lent.pop(connection, None)
 
     def _keep(self, connection: Connection) -> None:
-        has_ended = connection.get_transaction() is None  # one whose end failed is still there
-        is_spoilt = connection.invalidated or connection.closed or connection.get_execution_options()
-        if is_spoilt or not has_ended or not self._wants_more():
+        has_ended = connection.get_transaction() is None  # A transaction that failed to end is still set.
+        is_unusable = connection.invalidated or connection.closed or connection.get_execution_options()
+        if is_unusable or not has_ended or not self._wants_more():
             connection.close()
             return
         self._free.append(connection)
-        if not self._stay_open:  # closed by another thread in this very moment
+        if not self._stay_open:  # Another thread has just called `close`.
             self.close()
 
     def _wants_more(self) -> bool:
         if not self._stay_open or len(self._free) >= _KEPT:
             return False
-        pool = self._engine.pool  # that of a server has an end: beyond its size, somebody may be waiting there
+        # A PostgreSQL pool is limited, so another thread may be waiting if it has overflowed.
+        pool = self._engine.pool
         return self._is_sqlite or (isinstance(pool, QueuePool) and pool.overflow() <= 0)
 
     def close(self) -> None:
-        """Give all back that nobody has; from now on none stays open."""
+        """Return all free connections to the pool, and keep none open from now on."""
         self._stay_open = False
         self._close_free()
 
     @override
     def before_fork(self) -> None:
-        """Let the units of work of other threads end, and none begin; they may be waiting for one of this thread."""
+        """Block new units of work, and wait for those of other threads to end.
+
+        If this thread has an open unit of work, it does not wait, because the others may be waiting for it.
+        """
         self._door.acquire()
-        until = time.monotonic() + _FORK_WAITS
-        while (threads := self._threads()) and threading.get_ident() not in threads and time.monotonic() < until:
+        deadline = time.monotonic() + _FORK_WAITS
+        while (threads := self._threads()) and threading.get_ident() not in threads and time.monotonic() < deadline:
             time.sleep(_LOOKS_AGAIN)
         if not self._lent and not is_in_memory(self._engine.url):
             self._close_free()

@@ -1,4 +1,4 @@
-"""What is known of a server that has fallen silent: who asks meanwhile is told at once, instead of waiting in vain."""
+"""A circuit breaker for an unresponsive database server, so that callers fail at once instead of waiting."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from typing import Final
 
 from psycopg import OperationalError
 
-_LASTS: Final = 3.0  # seconds until the next one tries
+_LASTS: Final = 3.0  # Seconds until another caller may try the server.
 
 
 class ServerSilent(OperationalError):
@@ -16,7 +16,7 @@ class ServerSilent(OperationalError):
 
 
 class Outage:
-    """Lets one after the other try whether a silent server answers again, and tells all others at once."""
+    """Lets one caller at a time test an unresponsive server, and fails all other callers at once."""
 
     def __init__(self) -> None:
         self.is_suspected = False
@@ -24,20 +24,20 @@ class Outage:
         self._lock = threading.Lock()
 
     def suspect(self) -> None:
-        """Note that a statement got no answer: the next connection is tried before it is used."""
+        """Record that a statement timed out, so that the next connection is tested before use."""
         self.is_suspected = True
 
     def notice(self) -> None:
-        """Note that the server does not even answer a greeting."""
+        """Record that a ping or connection attempt timed out, and block callers until the next retry."""
         with self._lock:
             self.is_suspected = True
             self._until = time.monotonic() + _LASTS
 
     def ask(self) -> None:
-        """Let the caller try the server.
+        """Check that the caller may try the server now.
 
         Raises:
-            ServerSilent: Somebody else found it silent, or is trying it just now.
+            ServerSilent: Another caller has just found the server unresponsive, or is testing it.
         """
         if not self.is_suspected:
             return
@@ -48,6 +48,6 @@ class Outage:
             self._until = now + _LASTS
 
     def end(self) -> None:
-        """Note that the server answers."""
+        """Record that the server responds again."""
         self.is_suspected = False
         self._until = 0.0

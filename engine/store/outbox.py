@@ -1,4 +1,4 @@
-"""Facts that the host asked to have kept for sending, written in the transaction that made them true."""
+"""The outbox table, which stores the host's outgoing messages in the transaction that caused them."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from engine.store.base import Base, Json, Key, Moment, Txt
 
 
 class OutboxRow(Base):
-    """One fact to be sent; the host deletes what it has sent."""
+    """One message to be sent. The host deletes the row after sending it."""
 
     __tablename__ = "bpm_outbox"
 

@@ -1,8 +1,8 @@
-"""Several statements in one journey to PostgreSQL, given to its client library as they are.
+"""Sends several statements to PostgreSQL in one round trip, using its client library directly.
 
-The driver's cursors look at each statement anew and send each by itself, which costs more than the server needs to do
-it. Here a statement is prepared once for a connection, values go as text (bytes as bytes) and get their types from
-where they stand, and all of a journey leaves in one piece.
+The driver's cursors process each statement again and send it separately, which takes longer than the server needs to
+run it. This module prepares a statement once per connection and sends a whole batch at once. Values are sent as text
+(bytes as binary), and the server infers their types from the SQL.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ from engine.store.outages import ServerSilent
 _MOST_PREPARED: Final = 400
 _GOOD: Final = frozenset({ExecStatus.TUPLES_OK, ExecStatus.COMMAND_OK})
 _AS_TEXT: Final = [PyFormat.TEXT]
-_NOT_ONE: Final = "22012"  # division by zero: see `_of_one_row`
+_NOT_ONE: Final = "22012"  # The SQLSTATE that `_of_one_row` causes on purpose.
 _OUTDATED: Final = b"0A000"  # A schema change has altered the result type of a prepared statement.
 
 Row = tuple[Any, ...]
@@ -33,7 +33,7 @@ Row = tuple[Any, ...]
 
 @dataclass(slots=True)
 class Statement:
-    """What is sent: its text with values as `$1`, and those; `otherwise` makes the error unless it changes one row."""
+    """SQL with `$1` placeholders, and its values. `otherwise` creates the error to raise if no row changes."""
 
     sql: str
     values: Sequence[Any] = ()
@@ -41,7 +41,7 @@ class Statement:
 
 
 class Answer:
-    """What the server said to one statement, as a cursor would show it."""
+    """The result of one statement, with the reading methods of a cursor."""
 
     __slots__ = ("_result", "_rows", "rowcount")
 
@@ -54,7 +54,7 @@ class Answer:
         """Return the name and type ID of each column."""
         if (result := self._result) is None:
             return []
-        return [((result.fname(at) or b"").decode(), result.ftype(at)) for at in range(result.nfields)]
+        return [((result.fname(index) or b"").decode(), result.ftype(index)) for index in range(result.nfields)]
 
     def fetchone(self) -> Row | None:
         """Return the first row."""
@@ -66,55 +66,59 @@ class Answer:
 
 
 class Pipeline:
-    """The journeys of one connection, and what it has prepared on the server."""
+    """Sends batches of statements on one connection, and tracks the statements prepared on the server."""
 
     def __init__(self, connection: BaseConnection[Any]) -> None:
         self.prepares = False
-        self.patience: float | None = None  # seconds without a word of the server
+        self.patience: float | None = None  # The timeout in seconds for a response from the server.
         self._pgconn = connection.pgconn
         self._transformer = Transformer(connection)
         self._names: OrderedDict[str, bytes] = OrderedDict()
         self._named = 0
 
     def make(self, statements: Sequence[Statement], *, unread: int = 0) -> list[Answer]:
-        """Send statements and return their answers but the first `unread`; those after one that fails are not done.
+        """Send statements and return their results, except the first `unread`.
+
+        If a statement fails, the server skips those after it.
 
         Raises:
-            psycopg.Error: The server refused one, or the connection is gone.
+            psycopg.Error: The server rejected a statement, or the connection is lost.
         """
         if self._pgconn.status != ConnStatus.OK:
             raise OperationalError("Expected an open connection, but it is closed.")
-        written = [self._written(each.values) for each in statements]
+        encoded_values = [self._written(statement.values) for statement in statements]
         self._pgconn.enter_pipeline_mode()
         try:
-            places, preparing = self._send(statements, written)
+            result_indexes, preparing = self._send(statements, encoded_values)
             results = self._receive()
         except BaseException:
-            self._pgconn.finish()  # nobody knows what is still under way
+            self._pgconn.finish()  # Unread results may still arrive, so the connection cannot be reused.
             raise
         self._pgconn.exit_pipeline_mode()
-        failed = next((at for at, result in enumerate(results) if result.status not in _GOOD), len(results))
-        for at, sql in preparing:
-            if at >= failed:
+        failed_index = next((index for index, result in enumerate(results) if result.status not in _GOOD), len(results))
+        for index, sql in preparing:
+            if index >= failed_index:
                 del self._names[sql]
-        if failed < len(results):
-            blamed = next(each for each, at in zip(statements, places, strict=True) if at >= failed)
-            if results[failed].error_field(DiagnosticField.SQLSTATE) == _OUTDATED:
-                self._names.pop(blamed.sql, None)
-            _raise(results[failed], blamed)
-        return [self._read(results[at]) for at in places[unread:]]
+        if failed_index < len(results):
+            failed_statement = next(
+                statement for statement, index in zip(statements, result_indexes, strict=True) if index >= failed_index
+            )
+            if results[failed_index].error_field(DiagnosticField.SQLSTATE) == _OUTDATED:
+                self._names.pop(failed_statement.sql, None)
+            _raise(results[failed_index], failed_statement)
+        return [self._read(results[index]) for index in result_indexes[unread:]]
 
     def _send(
         self, statements: Sequence[Statement], written: Sequence[list[bytes | None]]
     ) -> tuple[list[int], list[tuple[int, str]]]:
-        """Send it all; return which results answer the statements, and which tell of one that is being prepared."""
+        """Send all statements. Return the result index of each, and the index and SQL of each PREPARE."""
         pgconn, names = self._pgconn, self._names
-        places: list[int] = []
+        result_indexes: list[int] = []
         preparing: list[tuple[int, str]] = []
         count = 0
-        for each, values in zip(statements, written, strict=True):
-            sql = each.sql if each.otherwise is None else _of_one_row(each.sql)
-            formats = _formats(*map(type, each.values)) if bytes in map(type, each.values) else None
+        for statement, values in zip(statements, written, strict=True):
+            sql = statement.sql if statement.otherwise is None else _of_one_row(statement.sql)
+            formats = _formats(*map(type, statement.values)) if bytes in map(type, statement.values) else None
             if not (self.prepares and values):
                 pgconn.send_query_params(sql.encode(), values, None, formats)
             else:
@@ -128,16 +132,16 @@ class Pipeline:
                 else:
                     names.move_to_end(sql)
                 pgconn.send_query_prepared(name, values, formats)
-            places.append(count)
+            result_indexes.append(count)
             count += 1
         while len(names) > _MOST_PREPARED:
             _sql, name = names.popitem(last=False)
             pgconn.send_query_params(b"DEALLOCATE " + name, None)
         pgconn.pipeline_sync()
-        return places, preparing
+        return result_indexes, preparing
 
     def _receive(self) -> list[PGresult]:
-        """Return a result for all that was sent."""
+        """Return one result for each command that was sent."""
         pgconn = self._pgconn
         poller = select.poll()
         poller.register(pgconn.socket, select.POLLIN | select.POLLOUT)
@@ -175,21 +179,21 @@ class Pipeline:
         return Answer(result.command_tuples or 0, self._transformer.load_rows(0, result.ntuples, tuple), result)
 
     def _written(self, values: Sequence[Any]) -> list[bytes | None]:
-        """Return values as they are sent."""
-        written: list[bytes | None] = []
+        """Encode parameter values for sending."""
+        encoded_values: list[bytes | None] = []
         for value in values:
             if isinstance(value, str):
                 if "\0" in value:
                     raise DataError("PostgreSQL text fields cannot contain NUL (0x00) bytes")
-                written.append(value.encode())
+                encoded_values.append(value.encode())
             elif value is None or type(value) is bytes:
-                written.append(value)
+                encoded_values.append(value)
             elif type(value) is int:
-                written.append(b"%d" % value)
+                encoded_values.append(b"%d" % value)
             else:
-                (other,) = self._transformer.dump_sequence([value], _AS_TEXT)
-                written.append(None if other is None else bytes(other))
-        return written
+                (dumped,) = self._transformer.dump_sequence([value], _AS_TEXT)
+                encoded_values.append(None if dumped is None else bytes(dumped))
+        return encoded_values
 
 
 @lru_cache(maxsize=_MOST_PREPARED)
@@ -199,7 +203,7 @@ def _formats(*kinds: type) -> Sequence[Format]:
 
 @lru_cache(maxsize=_MOST_PREPARED)
 def _of_one_row(sql: str) -> str:
-    """Return a change that the server refuses unless it changes a row: a COMMIT behind it is void, too."""
+    """Wrap a write so that it fails if it changes no row. A COMMIT later in the batch is then skipped too."""
     return f"WITH changed AS ({sql} RETURNING 1) SELECT 1 / count(*) FROM changed"  # noqa: S608 (compiled before)
 
 

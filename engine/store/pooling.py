@@ -1,4 +1,4 @@
-"""The options of connections to PostgreSQL: their limits, and what a pool (pgbouncer) before it can pass on."""
+"""The connection options for PostgreSQL: timeouts, and support for a pooler such as PgBouncer."""
 
 from __future__ import annotations
 
@@ -10,41 +10,44 @@ from engine.errors import InvalidArgument
 
 _PARAMETER: Final = "pooler"
 _BY_TRANSACTION: Final = "transaction"
-_SOONER: Final = 900  # milliseconds for a second of patience
-_AT_START: Final = "-c timezone=UTC -c jit=off"  # to compile a question that takes a millisecond takes hundreds
+_SOONER: Final = 900  # The server's statement timeout is 90% of the client's timeout.
+# JIT compilation can add hundreds of milliseconds to a one-millisecond query.
+_AT_START: Final = "-c timezone=UTC -c jit=off"
 
 
 _LIMITS: Final = {
-    "connect_timeout": 8,  # seconds, of each address of the host
-    "keepalives_idle": 30,  # seconds without a word, before the system asks whether the other machine is there
+    "connect_timeout": 8,  # Seconds for each IP address of the host.
+    "keepalives_idle": 30,  # Idle seconds before the system sends a keepalive probe.
     "keepalives_interval": 10,
     "keepalives_count": 3,
-    "tcp_user_timeout": 30_000,  # milliseconds, until what was sent has to arrive
+    "tcp_user_timeout": 30_000,  # Milliseconds within which sent data must be acknowledged.
 }
 
 
 def read_pooling(url: URL, *, patience: float | None = None) -> tuple[URL, dict[str, Any]]:
-    """Return a url as the driver takes it, and the options of its connections; what the url says itself holds.
+    """Return the URL for the driver and the connection options. Options in the URL take precedence.
 
-    With `patience` the server ends statements that take nearly as many seconds: who asked gives up then.
+    With a timeout in seconds, the server cancels a statement shortly before the client would give up.
 
-    `?pooler=transaction` in a url says that it leads to such a pool: then no statement is prepared on the server, and
-    no option is given at the start that a pool cannot pass on. Moments come in any zone and are read as UTC.
+    `?pooler=transaction` marks a URL that points to a transaction pooler. No statements are then prepared on the
+    server, and no startup options are sent, because a pooler cannot pass them on. Timestamps may then arrive in any
+    time zone, and are converted to UTC.
 
     Raises:
-        InvalidArgument: `pooler` says something else.
+        InvalidArgument: `pooler` has any other value.
     """
-    said = url.query.get(_PARAMETER)
+    pooler = url.query.get(_PARAMETER)
     limits = {name: value for name, value in _LIMITS.items() if name not in url.query}
-    if said is None:
-        ends = "" if patience is None else f" -c statement_timeout={round(patience * _SOONER)}"
-        own = "".join(f" {each}" for each in url.normalized_query.get("options", ()))  # the host's, such as its schema
-        return url, {"options": _AT_START + ends + own, **limits}
-    if said != _BY_TRANSACTION:
-        raise InvalidArgument(f"Expected pooler=transaction in the url, but it says pooler={said}.")
+    if pooler is None:
+        timeout_option = "" if patience is None else f" -c statement_timeout={round(patience * _SOONER)}"
+        # Keep the host's own options, such as its schema.
+        host_options = "".join(f" {option}" for option in url.normalized_query.get("options", ()))
+        return url, {"options": _AT_START + timeout_option + host_options, **limits}
+    if pooler != _BY_TRANSACTION:
+        raise InvalidArgument(f"Expected pooler=transaction in the url, but it says pooler={pooler}.")
     return url.difference_update_query([_PARAMETER]), {"prepare_threshold": None, **limits}
 
 
 def is_pooled(url: URL) -> bool:
-    """Tell whether a url leads to a pool instead of the server itself."""
+    """Return whether a URL points to a connection pooler instead of the server itself."""
     return _PARAMETER in url.query

@@ -1,7 +1,7 @@
-"""PostgreSQL without waiting for every statement: what needs no answer travels with the next that does.
+"""A PostgreSQL dialect that queues writes and sends them with the next query, to save round trips.
 
-The dialect keeps the order for whoever goes through SQLAlchemy: before any statement, savepoint or commit, what was put
-aside is sent. Imported only where PostgreSQL is used: its driver is an extra.
+The order of statements is preserved: the queue is sent before any SQLAlchemy statement, savepoint or commit. This
+module is imported only when PostgreSQL is used, because its driver is an optional dependency.
 """
 
 from __future__ import annotations
@@ -33,50 +33,56 @@ _BEGIN: Final = {
     for level in (None, *psycopg.IsolationLevel)
 }
 _COMMIT: Final = Statement("COMMIT")
-_INTERRUPTED_WITHIN: Final = 0.1  # seconds, as the driver has it
-_IDLE: Final = 1.0  # seconds after which a connection is asked whether it is still there
+_INTERRUPTED_WITHIN: Final = 0.1  # Seconds. This is the driver's default.
+_IDLE: Final = 1.0  # A connection that was idle for longer is pinged before use.
 _KEEP_PLANS: Final = Statement("SET LOCAL plan_cache_mode = force_generic_plan")
 
 
 class Connection(psycopg.Connection[tuple[Any, ...]]):
-    """A connection that sends several statements in one journey."""
+    """A connection that sends several statements in one round trip."""
 
+    # Queries cost a network round trip, so prefetching is worthwhile.
     travels = True
 
     def __init__(self, *arguments: Any, **options: Any) -> None:
         super().__init__(*arguments, **options)
         self._waiting: list[Statement] = []
-        self._ahead: list[tuple[Statement, frozenset[str]]] = []  # questions that will be asked, and of which tables
-        self._answered: dict[str, tuple[Any, Answer, frozenset[str]]] = {}  # those that were, with their values
+        # Queries to prefetch, each with the tables that it reads.
+        self._ahead: list[tuple[Statement, frozenset[str]]] = []
+        # The values, result and tables of each prefetched query, by SQL.
+        self._answered: dict[str, tuple[Any, Answer, frozenset[str]]] = {}
         self._journeys = Pipeline(self)
         self._patience: float | None = None
-        self._outage = Outage()  # nobody else's, while it is being made
+        self._outage = Outage()  # `be_patient` replaces this with the shared one after connecting.
         self.prepares_reads = False
-        self.used_at = time.monotonic()  # when its latest transaction began
+        self.used_at = time.monotonic()  # When the latest transaction began.
 
     def prepare_only_journeys(self) -> None:
-        """Let journeys alone prepare statements, where they may: the driver would drop them all with its own."""
+        """Let only the pipeline prepare statements, if preparing is allowed at all.
+
+        Otherwise the driver would deallocate the pipeline's statements together with its own.
+        """
         self._journeys.prepares = self.prepare_threshold is not None
         self.prepare_threshold = None
 
     def be_patient(self, seconds: float | None, outage: Outage) -> None:
-        """Wait so long for each answer, however long it takes with None; tell where there was none."""
+        """Set the response timeout (None for no timeout), and the `Outage` to which timeouts are reported."""
         self._patience = self._journeys.patience = seconds
         self._outage = outage
 
     @property
     def is_fresh(self) -> bool:
-        """Whether it is used without asking first if the server is still there: it was just now, and none is missed."""
+        """Whether the connection needs no ping, because it was just used and no outage is suspected."""
         return not self._outage.is_suspected and time.monotonic() - self.used_at < _IDLE
 
     @contextmanager
     def hurried(self, seconds: float) -> Iterator[None]:
-        """Wait so long at the most for a while."""
-        usual, self._patience = self._patience, seconds
+        """Use a different response timeout inside the `with` block."""
+        previous_timeout, self._patience = self._patience, seconds
         try:
             yield
         finally:
-            self._patience = usual
+            self._patience = previous_timeout
 
     @override
     def wait(
@@ -88,18 +94,18 @@ class Connection(psycopg.Connection[tuple[Any, ...]]):
         except psycopg.OperationalError as error:
             if timeout is not None or self.pgconn.transaction_status != TransactionStatus.ACTIVE:
                 raise
-            self.pgconn.finish()  # its answer would be taken for that to the next question
+            self.pgconn.finish()  # A late response would be mistaken for the response to the next query.
             self._outage.suspect()
             raise ServerSilent(f"Expected an answer within {limit} s, but there was none.") from error
 
     def reads_one_moment(self, wanted: bool) -> None:  # noqa: FBT001 - what the next BEGIN says
-        """Let the next transaction see the database as it is at its first question, or at each."""
+        """Set whether all queries of the next transaction read the same snapshot (REPEATABLE READ)."""
         level = psycopg.IsolationLevel.REPEATABLE_READ if wanted else None
         if self.isolation_level is not level:
             self.isolation_level = level
 
     def ask(self, sql: str, parameters: Any) -> Answer:
-        """Run a statement whose answer is wanted, after all that was put aside."""
+        """Run a statement after all queued ones and return its result, or return its prefetched result."""
         if self._answered:
             values, answer, _tables = self._answered.get(sql, (None, None, None))
             if answer is not None and values == parameters:
@@ -109,27 +115,29 @@ class Connection(psycopg.Connection[tuple[Any, ...]]):
         return self.ask_all([(sql, parameters)])[0]
 
     def ask_all(self, statements: Iterable[tuple[str, Any]]) -> list[Answer]:
-        """Run statements, none of which needs the answer of another, in one journey with all that was put aside."""
-        before, self._waiting = self._waiting, []
-        ahead, self._ahead = self._ahead, []
+        """Run independent statements in one round trip with the queued ones, and return their results."""
+        queued, self._waiting = self._waiting, []
+        prefetches, self._ahead = self._ahead, []
         if not self.autocommit and self.pgconn.transaction_status == TransactionStatus.IDLE:
-            before.insert(0, _BEGIN[self.isolation_level])
-        asked = [Statement(sql, parameters) for sql, parameters in statements]
+            queued.insert(0, _BEGIN[self.isolation_level])
+        queries = [Statement(sql, parameters) for sql, parameters in statements]
         try:
-            answers = self._journeys.make([*before, *asked, *(each for each, _ in ahead)], unread=len(before))
+            answers = self._journeys.make(
+                [*queued, *queries, *(prefetch for prefetch, _ in prefetches)], unread=len(queued)
+            )
         except ServerSilent:
             self._outage.suspect()
             raise
-        for (each, tables), answer in zip(ahead, answers[len(asked) :], strict=True):
-            self._answered[each.sql] = (each.values, answer, tables)
-        return answers[: len(asked)]
+        for (prefetch, tables), answer in zip(prefetches, answers[len(queries) :], strict=True):
+            self._answered[prefetch.sql] = (prefetch.values, answer, tables)
+        return answers[: len(queries)]
 
     def ask_ahead(self, sql: str, parameters: Any, tables: frozenset[str]) -> None:
-        """Ask this with the next journey; who asks it after that gets this answer, unless its tables have changed."""
+        """Prefetch a query with the next round trip. `ask` reuses the result until one of `tables` changes."""
         self._ahead.append((Statement(sql, parameters), tables))
 
     def keep_plans(self) -> None:
-        """Plan no question of this transaction for its values; said along with the next."""
+        """Make this transaction use cached generic query plans. The setting is sent with the next query."""
         if self._journeys.prepares:
             self._waiting.append(_KEEP_PLANS)
 
@@ -148,20 +156,20 @@ class Connection(psycopg.Connection[tuple[Any, ...]]):
     def later(
         self, sql: str, parameters: Any, tables: frozenset[str], otherwise: Callable[[], Exception] | None = None
     ) -> None:
-        """Put a statement that changes a table aside until the next that is asked for, at the latest until commit."""
+        """Queue a write until the next query or the commit, and discard prefetched results of its tables."""
         if self._answered:
             self._answered = {known: kept for known, kept in self._answered.items() if kept[2].isdisjoint(tables)}
         self._waiting.append(Statement(sql, parameters, otherwise))
 
     def send_waiting(self, *, before: str = "") -> None:
-        """Send what was put aside, before a statement that goes another way and may write."""
+        """Send the queued statements ahead of the SQL `before`, which bypasses the queue and may write."""
         if not before.startswith("SELECT"):
             self._answered.clear()
         if self._waiting:
             self.ask_all(())
 
     def commit_waiting(self) -> bool:
-        """Send what was put aside and commit, in one journey; False when there is nothing to send."""
+        """Send the queued statements and COMMIT in one round trip. Return False if no COMMIT was sent."""
         self._ahead.clear()
         self._answered.clear()
         if not self._waiting or self.autocommit:
@@ -172,23 +180,23 @@ class Connection(psycopg.Connection[tuple[Any, ...]]):
         return True
 
     def forget_waiting(self) -> None:
-        """Drop what was put aside: its transaction is given up."""
+        """Discard the queued statements and prefetches, because their transaction is being rolled back."""
         self._waiting.clear()
         self._ahead.clear()
         self._answered.clear()
 
 
 class PostgresDialect(PGDialect_psycopg):
-    """PostgreSQL whose connections know what waits."""
+    """A PostgreSQL dialect that sends a connection's queued statements before SQLAlchemy's own."""
 
     supports_statement_cache = True
 
     @cached_property
     def of_journeys(self) -> Dialect:
-        """The dialect of what the connections are asked directly: values as `$1`, as the server itself writes them."""
-        own = PGDialect_psycopg(paramstyle="numeric_dollar", dbapi=self.dbapi)  # type: ignore[no-untyped-call]
-        own.server_version_info = self.server_version_info
-        return own
+        """The dialect for compiling pipeline statements, which use the server's native `$1` placeholders."""
+        pipeline_dialect = PGDialect_psycopg(paramstyle="numeric_dollar", dbapi=self.dbapi)  # type: ignore[no-untyped-call]
+        pipeline_dialect.server_version_info = self.server_version_info
+        return pipeline_dialect
 
     @override
     def connect(self, *arguments: Any, **options: Any) -> Any:
@@ -229,7 +237,8 @@ class PostgresDialect(PGDialect_psycopg):
             committed = dbapi_connection.commit_waiting()
         except BaseException:
             if not dbapi_connection.closed:
-                self.do_rollback(dbapi_connection)  # SQLAlchemy takes a commit that fails for the end
+                # SQLAlchemy assumes that a failed commit has ended the transaction.
+                self.do_rollback(dbapi_connection)
             raise
         if not committed:
             super().do_commit(dbapi_connection)  # type: ignore[no-untyped-call]

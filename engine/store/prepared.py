@@ -1,8 +1,8 @@
-"""A statement that is compiled once for each kind of database and then handed to the driver as it is.
+"""Statements that are compiled once per database dialect and then passed directly to the driver.
 
-What every command runs goes this way: SQLAlchemy's own way of executing costs three times what SQLite needs to do the
-work. The statement stays a SQLAlchemy one, with its types; errors are SQLAlchemy's, too. Where somebody listens to the
-statements of an engine, or has them echoed, they take SQLAlchemy's way.
+The statements that every command runs use this module, because SQLAlchemy's execution overhead is three times what
+SQLite needs for the work. Statements keep their SQLAlchemy types and raise SQLAlchemy's errors. If an engine has event
+listeners or echoes its SQL, the statements run through SQLAlchemy as usual.
 """
 
 from __future__ import annotations
@@ -26,47 +26,47 @@ from engine.store.base import UtcDateTime, in_utc
 if TYPE_CHECKING:
     from sqlalchemy import BindParameter, Connection, Dialect, Executable
 
-_TOGETHER: Final = 16  # rows of one INSERT
-_MOMENTS: Final = 64  # that are remembered as the database writes them
-_LENGTHS: Final = (4, 16, 50, 200)  # of lists of keys
+_TOGETHER: Final = 16
+_MOMENTS: Final = 64
+_LENGTHS: Final = (4, 16, 50, 200)  # The list lengths for which `PreparedOfSome` compiles a query.
 Values = Mapping[str, Any]
 Converter = Callable[[Any], Any]
 
 
 @dataclass(frozen=True, slots=True)
 class _Form:
-    """The statement in the words of one database: its text, its parameters in order, its columns."""
+    """A statement compiled for one dialect, with its SQL, parameters and result columns."""
 
     sql: str
-    names: tuple[str, ...]  # of the parameters, in order
-    take: Callable[[Values], Sequence[Any]]  # the values in this order
-    converted: tuple[tuple[int, Converter], ...]  # parameters that the driver takes in another way, by their place
-    defaults: Values  # what the statement itself holds
-    tables: frozenset[str]  # from which it reads, or the one that it changes
+    names: tuple[str, ...]  # The parameter names, in order.
+    take: Callable[[Values], Sequence[Any]]  # Returns the values in parameter order.
+    converted: tuple[tuple[int, Converter], ...]  # By parameter index.
+    defaults: Values  # The values that are bound in the statement itself.
+    tables: frozenset[str]  # The tables that a query reads, or the table that a write changes.
     columns: tuple[str, ...]
-    read: tuple[tuple[str, Converter], ...]  # columns that the driver gives in another way
+    read: tuple[tuple[str, Converter], ...]  # By column name.
 
     def parameters(self, values: Values) -> Sequence[Any]:
-        """Return the values as the driver takes them."""
-        found = self.take({**self.defaults, **values} if self.defaults else values)
+        """Return the values, ordered and converted for the driver."""
+        parameters = self.take({**self.defaults, **values} if self.defaults else values)
         if self.converted:
-            found = list(found)
-            for place, convert in self.converted:
-                if found[place] is not None:
-                    found[place] = convert(found[place])
-        return found
+            parameters = list(parameters)
+            for index, convert in self.converted:
+                if parameters[index] is not None:
+                    parameters[index] = convert(parameters[index])
+        return parameters
 
     def row(self, found: Sequence[Any]) -> dict[str, Any]:
-        """Return a row by the names of its columns."""
+        """Convert a row from the driver to a dictionary by column name."""
         row = dict(zip(self.columns, found, strict=True))
         for name, convert in self.read:
             if row[name] is not None:
                 row[name] = convert(row[name])
         return row
 
-    def first_of(self, found: Sequence[Any]) -> Any:
+    def first_of(self, raw_row: Sequence[Any]) -> Any:
         """Return the first column of a row."""
-        value = found[0]
+        value = raw_row[0]
         if value is not None and self.read and self.read[0][0] == self.columns[0]:
             return self.read[0][1](value)
         return value
@@ -78,7 +78,8 @@ class Prepared:
     def __init__(self, statement: Executable) -> None:
         self._statement: Final = statement
         self._inserts_values: Final = isinstance(statement, Insert) and statement.select is None
-        self._forms: dict[object, _Form] = {}  # by database; of an insert also by its rows and names
+        # By dialect and, for an INSERT, also by row count and column names.
+        self._forms: dict[object, _Form] = {}
 
     def run(self, connection: Connection, values: Values) -> int:
         """Execute the statement and return the number of changed rows."""
@@ -106,31 +107,33 @@ class Prepared:
             return
         raw = _raw(connection)
         if raw is None:
-            for each in values:
-                changed = connection.execute(self._statement, each).rowcount
+            for parameters in values:
+                changed = connection.execute(self._statement, parameters).rowcount
                 if otherwise is not None and changed != 1:
                     raise otherwise()
             return
         if len(values) > 1:
             self._put_several(connection, raw, values, otherwise)
             return
-        form = self._form(connection, values[0])
+        compiled = self._form(connection, values[0])
         try:
-            raw.later(form.sql, form.parameters(values[0]), form.tables, otherwise)
+            raw.later(compiled.sql, compiled.parameters(values[0]), compiled.tables, otherwise)
         except connection.dialect.loaded_dbapi.Error as error:
-            raise _wrapped(connection, form.sql, error) from error
+            raise _wrapped(connection, compiled.sql, error) from error
 
     def _put_several(
         self, connection: Connection, raw: Any, values: Sequence[Values], otherwise: Callable[[], Exception] | None
     ) -> None:
-        together = _TOGETHER if self._inserts_values else 1  # rows to be inserted go several at once
-        for at in range(0, len(values), together):
-            some = values[at : at + together]
-            form = self._form(connection, some[0], len(some))
+        chunk_size = _TOGETHER if self._inserts_values else 1  # An INSERT can carry several rows.
+        for start in range(0, len(values), chunk_size):
+            chunk = values[start : start + chunk_size]
+            compiled = self._form(connection, chunk[0], len(chunk))
             try:
-                raw.later(form.sql, list(chain.from_iterable(map(form.parameters, some))), form.tables, otherwise)
+                raw.later(
+                    compiled.sql, list(chain.from_iterable(map(compiled.parameters, chunk))), compiled.tables, otherwise
+                )
             except connection.dialect.loaded_dbapi.Error as error:
-                raise _wrapped(connection, form.sql, error) from error
+                raise _wrapped(connection, compiled.sql, error) from error
 
     def ahead(self, connection: Connection, values: Values) -> None:
         """Prefetch this query's result together with the next query on the connection.
@@ -139,65 +142,67 @@ class Prepared:
         """
         raw = _raw(connection)
         if raw is not None and raw.travels:
-            form = self._form(connection, values)
-            raw.ask_ahead(form.sql, form.parameters(values), form.tables)
+            compiled = self._form(connection, values)
+            raw.ask_ahead(compiled.sql, compiled.parameters(values), compiled.tables)
 
     def row(self, connection: Connection, values: Values) -> dict[str, Any] | None:
         """Run the query and return its first row as a dictionary, or None if there are no rows."""
         raw = _raw(connection)
         if raw is None:
-            seen = connection.execute(self._statement, values).mappings().first()
-            return None if seen is None else dict(seen)
-        form = self._form(connection, values)
-        found = _ask(connection, raw, form, values).fetchone()
-        return None if found is None else form.row(found)
+            row = connection.execute(self._statement, values).mappings().first()
+            return None if row is None else dict(row)
+        compiled = self._form(connection, values)
+        raw_row = _ask(connection, raw, compiled, values).fetchone()
+        return None if raw_row is None else compiled.row(raw_row)
 
     def rows(self, connection: Connection, values: Values) -> list[dict[str, Any]]:
         """Run the query and return all rows as dictionaries."""
         raw = _raw(connection)
         if raw is None:
-            return [dict(seen) for seen in connection.execute(self._statement, values).mappings()]
-        form = self._form(connection, values)
-        return [form.row(found) for found in _ask(connection, raw, form, values).fetchall()]
+            return [dict(row) for row in connection.execute(self._statement, values).mappings()]
+        compiled = self._form(connection, values)
+        return [compiled.row(raw_row) for raw_row in _ask(connection, raw, compiled, values).fetchall()]
 
     def column(self, connection: Connection, values: Values) -> list[Any]:
         """Run the query and return the first column of every row."""
         raw = _raw(connection)
         if raw is None:
             return list(connection.execute(self._statement, values).scalars())
-        form = self._form(connection, values)
-        return [form.first_of(found) for found in _ask(connection, raw, form, values).fetchall()]
+        compiled = self._form(connection, values)
+        return [compiled.first_of(raw_row) for raw_row in _ask(connection, raw, compiled, values).fetchall()]
 
     def scalar(self, connection: Connection, values: Values) -> Any:
         """Run the query and return the first column of the first row, or None if there are no rows."""
         raw = _raw(connection)
         if raw is None:
             return connection.execute(self._statement, values).scalar()
-        form = self._form(connection, values)
-        found = _ask(connection, raw, form, values).fetchone()
-        return None if found is None else form.first_of(found)
+        compiled = self._form(connection, values)
+        raw_row = _ask(connection, raw, compiled, values).fetchone()
+        return None if raw_row is None else compiled.first_of(raw_row)
 
     def _form(self, connection: Connection, values: Values, rows: int = 1) -> _Form:
         dialect = connection.dialect
-        known = (dialect.name, rows, *values) if self._inserts_values else dialect.name
+        cache_key = (dialect.name, rows, *values) if self._inserts_values else dialect.name
         try:
-            return self._forms[known]
+            return self._forms[cache_key]
         except KeyError:
-            one = _compile(self._statement, dialect, tuple(values) if self._inserts_values else ())
-        form = self._forms[known] = one if rows == 1 else self._many(dialect, one, rows)
-        return form
+            single_row = _compile(self._statement, dialect, tuple(values) if self._inserts_values else ())
+        compiled = self._forms[cache_key] = single_row if rows == 1 else self._many(dialect, single_row, rows)
+        return compiled
 
-    def _many(self, dialect: Dialect, one: _Form, rows: int) -> _Form:
-        """Return the statement for several rows, whose parameters are those of one after another."""
+    def _many(self, dialect: Dialect, single_row: _Form, rows: int) -> _Form:
+        """Compile an INSERT of several rows, whose parameters are ordered row by row."""
         assert isinstance(self._statement, Insert)
-        columns = self._statement.table.c  # their types are said: SQLAlchemy gives them to the first row only
-        several: list[dict[str, BindParameter[Any]]] = [
-            {name: bindparam(f"{name}_{row}", type_=columns[name].type) for name in one.names} for row in range(rows)
+        # The types are explicit, because SQLAlchemy infers them only for the first row.
+        columns = self._statement.table.c
+        row_parameters: list[dict[str, BindParameter[Any]]] = [
+            {name: bindparam(f"{name}_{row}", type_=columns[name].type) for name in single_row.names}
+            for row in range(rows)
         ]
-        form = _compile(self._statement.values(several), dialect, ())
-        if form.names != tuple(f"{name}_{row}" for row in range(rows) for name in one.names):
+        compiled = _compile(self._statement.values(row_parameters), dialect, ())
+        if compiled.names != tuple(f"{name}_{row}" for row in range(rows) for name in single_row.names):
             raise TypeError("Expected the values of one row after those of another, but they are mixed.")
-        return replace(one, sql=form.sql)
+        return replace(single_row, sql=compiled.sql)
 
 
 class PreparedOfSome:
@@ -209,47 +214,50 @@ class PreparedOfSome:
 
     def rows(self, connection: Connection, keys: Collection[str], values: Values | None = None) -> list[dict[str, Any]]:
         """Return the rows for all `keys`. Pass each key once, or a row may be returned twice."""
-        asked, found = list(keys), list[dict[str, Any]]()
-        for start in range(0, len(asked), _LENGTHS[-1]):
-            some = asked[start : start + _LENGTHS[-1]]
-            length = next(length for length in _LENGTHS if length >= len(some))
-            some += some[-1:] * (length - len(some))
-            named = {f"key_{place}": key for place, key in enumerate(some)}
-            found += self._of(length).rows(connection, {**named, **(values or {})})
-        return found
+        all_keys, rows = list(keys), list[dict[str, Any]]()
+        for start in range(0, len(all_keys), _LENGTHS[-1]):
+            chunk = all_keys[start : start + _LENGTHS[-1]]
+            length = next(length for length in _LENGTHS if length >= len(chunk))
+            chunk += chunk[-1:] * (length - len(chunk))
+            key_values = {f"key_{index}": key for index, key in enumerate(chunk)}
+            rows += self._of(length).rows(connection, {**key_values, **(values or {})})
+        return rows
 
     def _of(self, length: int) -> Prepared:
-        made = self._made.get(length)
-        if made is None:
-            keys = [bindparam(f"key_{place}", type_=Text()) for place in range(length)]
-            made = self._made[length] = Prepared(self._make(keys))
-        return made
+        prepared = self._made.get(length)
+        if prepared is None:
+            keys = [bindparam(f"key_{index}", type_=Text()) for index in range(length)]
+            prepared = self._made[length] = Prepared(self._make(keys))
+        return prepared
 
 
 Question = tuple[Prepared, Values]
 
 
-def first_rows(connection: Connection, *asked: Question) -> list[dict[str, Any] | None]:
-    """Run several statements, none of which needs the answer of another, and return the first row of each.
+def first_rows(connection: Connection, *queries: Question) -> list[dict[str, Any] | None]:
+    """Run several independent statements, and return the first row of each.
 
-    They run in this order; where there is a network, they travel together.
+    They run in the given order. On PostgreSQL, they share one round trip.
     """
     raw = _raw(connection)
     if raw is None:
-        return [statement.row(connection, values) for statement, values in asked]
-    forms = [(statement._form(connection, values), values) for statement, values in asked]  # noqa: SLF001 (its own room)
+        return [statement.row(connection, values) for statement, values in queries]
+    compiled_queries = [(statement._form(connection, values), values) for statement, values in queries]  # noqa: SLF001 (its own room)
     try:
-        cursors = raw.ask_all([(form.sql, form.parameters(values)) for form, values in forms])
-        found = [cursor.fetchone() for cursor in cursors]
+        cursors = raw.ask_all([(compiled.sql, compiled.parameters(values)) for compiled, values in compiled_queries])
+        raw_rows = [cursor.fetchone() for cursor in cursors]
     except connection.dialect.loaded_dbapi.Error as error:
-        raise _wrapped(connection, forms[-1][0].sql, error) from error
-    return [None if row is None else form.row(row) for (form, _), row in zip(forms, found, strict=True)]
+        raise _wrapped(connection, compiled_queries[-1][0].sql, error) from error
+    return [
+        None if row is None else compiled.row(row)
+        for (compiled, _), row in zip(compiled_queries, raw_rows, strict=True)
+    ]
 
 
 def keep_plans(connection: Connection) -> None:
-    """Let PostgreSQL carry out what this transaction asks from now on by plans that it keeps.
+    """Make PostgreSQL use cached generic query plans for the rest of this transaction.
 
-    Else it plans anew for each question whose values it takes to matter, which can take longer than the answer.
+    Otherwise it replans each query whose values it considers relevant, which can take longer than running it.
     """
     raw = _raw(connection)
     if raw is not None:
@@ -263,45 +271,45 @@ def prepare_reads(connection: Connection) -> None:
         raw.prepare_reads()
 
 
-def _ask(connection: Connection, raw: Any, form: _Form, values: Values) -> Any:
+def _ask(connection: Connection, raw: Any, compiled: _Form, values: Values) -> Any:
     try:
-        return raw.ask(form.sql, form.parameters(values))
+        return raw.ask(compiled.sql, compiled.parameters(values))
     except connection.dialect.loaded_dbapi.Error as error:
-        raise _wrapped(connection, form.sql, error) from error
+        raise _wrapped(connection, compiled.sql, error) from error
 
 
 def _compile(statement: Any, dialect: Dialect, names: tuple[str, ...]) -> _Form:
     dialect = getattr(dialect, "of_journeys", dialect)
     compiled = statement.compile(dialect=dialect, column_keys=list(names) or None)
     assert isinstance(compiled, SQLCompiler)
-    assert compiled.positiontup is not None  # both databases are given values in their order
+    assert compiled.positiontup is not None  # Both databases take positional parameters.
     if compiled.post_compile_params or compiled.literal_execute_params:
         raise TypeError("Expected a statement whose text is always the same, but it has a list of values inside.")
     binds = {name: bind for bind, name in compiled.bind_names.items()}
     keys = tuple(binds[name].key for name in compiled.positiontup)
-    # No public way leads to its converters and columns; SQLAlchemy is pinned to 2.1.
+    # There is no public API for the converters and columns. SQLAlchemy is pinned to 2.1.
     converters: Mapping[str, Any] = compiled._bind_processors  # noqa: SLF001
     columns = compiled._result_columns  # noqa: SLF001
-    reading: dict[str, Callable[[Any], Any] | None]
-    reading = {entry.keyname: entry.type._cached_result_processor(dialect, None) for entry in columns}  # noqa: SLF001
+    column_converters: dict[str, Callable[[Any], Any] | None]
+    column_converters = {entry.keyname: entry.type._cached_result_processor(dialect, None) for entry in columns}  # noqa: SLF001
     if dialect.name == "sqlite":
-        reading |= {entry.keyname: _parse_utc for entry in columns if isinstance(entry.type, UtcDateTime)}
-    spelled = _without_zone if dialect.name == "sqlite" else _with_zone
+        column_converters |= {entry.keyname: _parse_utc for entry in columns if isinstance(entry.type, UtcDateTime)}
+    format_timestamp = _without_zone if dialect.name == "sqlite" else _with_zone
     return _Form(
         sql=str(compiled),
         names=keys,
-        # Of one name alone the getter would return the bare value.
+        # With a single key, `itemgetter` would return the bare value instead of a sequence.
         take=itemgetter(*keys) if len(keys) > 1 else lambda values: [values[key] for key in keys],
         converted=tuple(
-            (place, spelled if isinstance(binds[name].type, UtcDateTime) else convert)
-            for place, name in enumerate(compiled.positiontup)
+            (index, format_timestamp if isinstance(binds[name].type, UtcDateTime) else convert)
+            for index, name in enumerate(compiled.positiontup)
             # Both drivers take bytes as they are.
             if (convert := converters.get(name)) is not None and not isinstance(binds[name].type, LargeBinary)
         ),
         defaults={bind.key: compiled.params[name] for name, bind in binds.items() if not bind.required and not names},
         tables=frozenset(_tables_of(statement)),
         columns=tuple(entry.keyname for entry in columns),
-        read=tuple((name, convert) for name, convert in reading.items() if convert is not None),
+        read=tuple((name, convert) for name, convert in column_converters.items() if convert is not None),
     )
 
 
@@ -312,7 +320,7 @@ def _tables_of(statement: Any) -> list[str]:
     return [part.name for part in visitors.iterate(statement) if isinstance(part, Table)]
 
 
-@lru_cache(_MOMENTS)  # what a command writes bears the same few
+@lru_cache(_MOMENTS)  # A command writes the same few timestamps many times.
 def _with_zone(moment: dt.datetime) -> str:
     return in_utc(moment).isoformat(" ", "microseconds")
 
@@ -330,19 +338,19 @@ def _parse_utc(stored: str) -> dt.datetime:
 
 
 def _raw(connection: Connection) -> Any:
-    """Return the driver's connection; None where SQLAlchemy must see the statement, or must begin the transaction."""
-    # Asked for every statement, so that it looks itself instead of asking properties (SQLAlchemy is pinned to 2.1).
+    """Return the driver's connection, or None if SQLAlchemy must see the statement or begin the transaction."""
+    # This runs for every statement, so it reads private attributes instead of properties. SQLAlchemy is pinned to 2.1.
     if connection._has_events or connection.engine._has_events or connection._echo:  # noqa: SLF001
         return None
-    begun, pooled = connection._transaction, connection._dbapi_connection  # noqa: SLF001
-    if begun is None or not begun.is_active or pooled is None:
+    transaction, pooled = connection._transaction, connection._dbapi_connection  # noqa: SLF001
+    if transaction is None or not transaction.is_active or pooled is None:
         return None
     raw = pooled.dbapi_connection
     return raw if hasattr(raw, "ask") else None
 
 
 def _wrapped(connection: Connection, sql: str, error: Exception) -> BaseException:
-    """Return what SQLAlchemy would raise; a connection that is broken is given up."""
+    """Return the exception that SQLAlchemy would raise, and invalidate the connection if it is broken."""
     dialect = connection.dialect
     raw: Any = connection.connection.dbapi_connection
     broken = isinstance(error, dialect.loaded_dbapi.Error) and dialect.is_disconnect(error, raw, None)

@@ -38,7 +38,7 @@ def as_statement(sql: str, parameters: object) -> Statement | None:
 
 
 def _fits(value: object, cast: str) -> bool:
-    """Tell whether a value has a cast's type. A bool does not count as an integer, nor a datetime as a date."""
+    """Return whether a value has a cast's type. A bool does not count as an integer, nor a datetime as a date."""
     return (str if isinstance(value, str) else type(value)) is _TYPES[cast]
 
 

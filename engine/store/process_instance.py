@@ -1,4 +1,4 @@
-"""Runs of a process and their stored state, in parts."""
+"""The tables of process instances and of their execution state, which is stored in parts."""
 
 from __future__ import annotations
 
@@ -7,12 +7,16 @@ from sqlalchemy.orm import Mapped, mapped_column
 
 from engine.store.base import BIG, Base, Json, Key, Moment, Txt
 
-# As a literal, because a partial index serves only a query that says the same words.
+# This is an SQL literal, because a query uses a partial index only if it repeats the index's condition exactly.
 UNANCHORED = text("NOT anchored")
 
 
 class InstanceRow(Base):
-    """One run. `lock_version` guards every change; `history_count` and `history_head` anchor its audit chain."""
+    """One process instance.
+
+    `lock_version` detects concurrent changes. `history_count` and `history_head` are the length and last hash of the
+    instance's audit chain.
+    """
 
     __tablename__ = "bpm_process_instance"
     __table_args__ = (
@@ -48,22 +52,24 @@ class InstanceRow(Base):
     parent_wait_id: Mapped[Txt | None]
     parent_part: Mapped[Txt | None]
     parent_element_id: Mapped[Txt | None]
-    root_id: Mapped[int | None] = mapped_column(BIG)  # own id where there is no parent
+    root_id: Mapped[int | None] = mapped_column(BIG)  # The instance's own ID if it has no parent.
     message_name: Mapped[Txt | None]
     message_key: Mapped[Txt | None]
     end_reason: Mapped[Txt | None]
-    incidents: Mapped[int]  # open ones
+    incidents: Mapped[int]  # The number of open incidents.
     lock_version: Mapped[int]
     history_count: Mapped[int]
     history_head: Mapped[bytes] = mapped_column(LargeBinary)
-    anchored: Mapped[bool] = mapped_column(server_default=false())  # whether the last anchor holds this head
-    variables: Mapped[Json | None]  # of the process scope at the end; until then they stand in the state
+    # Whether an audit anchor covers the current `history_head`.
+    anchored: Mapped[bool] = mapped_column(server_default=false())
+    variables: Mapped[Json | None]  # The final process variables. Until the end, they are in the state parts.
     tenant: Mapped[Txt | None]
-    isolated: Mapped[bool] = mapped_column(server_default=false())  # its messages, signals and calls stay in the tenant
+    # Whether the instance's messages, signals and calls stay within its tenant.
+    isolated: Mapped[bool] = mapped_column(server_default=false())
 
 
 class StatePartRow(Base):
-    """A piece of a run's state in the interpreter's own format; part `""` is the head."""
+    """A part of an instance's state in the interpreter's format. The part with an empty name is the head."""
 
     __tablename__ = "bpm_state_part"
 

@@ -1,4 +1,4 @@
-"""The database's revision: what it has, what it must have, and the way up (Alembic, never `create_all`)."""
+"""Reads, checks and upgrades the database's schema revision, always with Alembic and never `create_all`."""
 
 from __future__ import annotations
 
@@ -20,14 +20,14 @@ if TYPE_CHECKING:
     from alembic.config import Config
     from sqlalchemy import Connection, Engine
 
-_ADVISORY_LOCK: Final = 5_170_001  # one upgrade at a time on PostgreSQL; any constant number
+_ADVISORY_LOCK: Final = 5_170_001  # An arbitrary lock key that allows one upgrade at a time on PostgreSQL.
 _VERSIONS: Final = "alembic_version"
-_VERSIONS_BESIDE: Final = "bpm_alembic_version"  # where the usual table is that of the host's own migrations
+_VERSIONS_BESIDE: Final = "bpm_alembic_version"  # Used if the host's migrations own the usual table.
 _OUR_REVISION: Final = re.compile(r"\d{8}_\d{4}")
 _LINKS: Final = re.compile(r"""^(revision|down_revision) = ["'](\w+)["']""", re.MULTILINE)
 _FIRST_TABLE: Final = "bpm_process_instance"
 _INSTALLED: Final = "saanphaen_migrations"  # see setup.py
-_in_memory: Final[dict[bool, sqlite3.Connection]] = {}  # empty databases, by whether they are engine-only
+_in_memory: Final[dict[bool, sqlite3.Connection]] = {}  # Empty databases, by whether they are engine-only.
 
 
 @cache
@@ -37,7 +37,7 @@ def head_revision() -> str:
     This runs at every start, so it reads the migration scripts as text to avoid the memory cost of importing Alembic.
     """
     scripts = [dict(_LINKS.findall(path.read_text("utf-8"))) for path in (_scripts() / "versions").glob("[!_.]*.py")]
-    heads: set[str] = {one["revision"] for one in scripts} - {one.get("down_revision") for one in scripts}
+    heads: set[str] = {script["revision"] for script in scripts} - {script.get("down_revision") for script in scripts}
     assert len(heads) == 1, f"Expected migrations in one line, but they end in {sorted(heads)}."
     return heads.pop()
 
@@ -54,7 +54,7 @@ def knows_revision(revision: str) -> bool:
 
 
 def ensure_not_newer(revision: str | None) -> None:
-    """Refuse a database that a later version of this code has made or upgraded.
+    """Reject a database that a later release has created or upgraded.
 
     Raises:
         DatabaseUnavailable: This code does not know the revision.
@@ -76,7 +76,7 @@ def current_revision(engine: Engine) -> str | None:
 
 
 def is_empty(engine: Engine) -> bool:
-    """Tell whether the database has no table at all."""
+    """Return whether the database has no tables at all."""
     with engine.connect() as connection:
         return not inspect(connection).get_table_names()
 
@@ -99,12 +99,14 @@ def upgrade(engine: Engine, revision: str = "head", *, engine_only: bool | None 
     Raises:
         DatabaseUnavailable: A newer release created or upgraded the database.
     """
-    copied = revision == "head" and is_in_memory(engine.url) and is_empty(engine)
+    uses_template = revision == "head" and is_in_memory(engine.url) and is_empty(engine)
     if engine_only is None:
         engine_only = has_only_engine_tables(engine)
-    if not (copied and engine_only in _in_memory) and not (engine_only and _upgrade_engine_only(engine, revision)):
+    if not (uses_template and engine_only in _in_memory) and not (
+        engine_only and _upgrade_engine_only(engine, revision)
+    ):
         _migrate(engine, revision, up=True)
-    if copied:
+    if uses_template:
         _copy_tables(engine, engine_only=engine_only)
 
 
@@ -120,16 +122,16 @@ def downgrade(engine: Engine, revision: str) -> None:
 
 
 def _copy_tables(engine: Engine, *, engine_only: bool) -> None:
-    """Keep the tables of the first database in memory, and give them to those that come after it."""
+    """Save the first in-memory database as a template, or copy that template into a later one."""
     pooled = engine.raw_connection()
     try:
         driver: Any = pooled.driver_connection
         if engine_only in _in_memory:
             _in_memory[engine_only].backup(driver)
         else:
-            kept = sqlite3.connect(":memory:", check_same_thread=False)
-            driver.backup(kept)
-            _in_memory[engine_only] = kept
+            template = sqlite3.connect(":memory:", check_same_thread=False)
+            driver.backup(template)
+            _in_memory[engine_only] = template
     finally:
         pooled.close()
 
@@ -174,26 +176,26 @@ def _current(connection: Connection) -> str | None:
 
 
 def _version_table(connection: Connection) -> str:
-    """Name the table that holds our revision."""
+    """Return the name of the table that stores this application's schema revision."""
     tables = inspect(connection)
     for name in (ENGINE_VERSIONS, _VERSIONS_BESIDE):
         if tables.has_table(name):
             return name
-    found = None if tables.has_table(_FIRST_TABLE) else _revision_in(connection, _VERSIONS)
-    return _VERSIONS if found is None or _OUR_REVISION.fullmatch(found) else _VERSIONS_BESIDE
+    revision = None if tables.has_table(_FIRST_TABLE) else _revision_in(connection, _VERSIONS)
+    return _VERSIONS if revision is None or _OUR_REVISION.fullmatch(revision) else _VERSIONS_BESIDE
 
 
-def _revision_in(connection: Connection, versions: str) -> str | None:
-    if not inspect(connection).has_table(versions):
+def _revision_in(connection: Connection, table_name: str) -> str | None:
+    if not inspect(connection).has_table(table_name):
         return None
-    found: str | None = connection.execute(select(column("version_num")).select_from(table(versions))).scalar()
-    return found
+    revision: str | None = connection.execute(select(column("version_num")).select_from(table(table_name))).scalar()
+    return revision
 
 
 def _scripts() -> Path:
-    """Return the folder of the migrations, beside this package; never by importing a name that a host may have."""
-    beside = Path(__file__).parents[2]
-    return beside / _INSTALLED if (beside / _INSTALLED).is_dir() else beside / "migrations"
+    """Return the folder of the migration scripts. It is not imported, as the host may use the same name."""
+    root = Path(__file__).parents[2]
+    return root / _INSTALLED if (root / _INSTALLED).is_dir() else root / "migrations"
 
 
 def _config() -> Config:
@@ -201,6 +203,6 @@ def _config() -> Config:
 
     config = Config()
     config.set_main_option("script_location", str(_scripts()).replace("%", "%%"))
-    # File names sort by date; the revision id is the date, so that a list reads as a story.
+    # File names start with the date, as revision IDs do, so that they sort chronologically.
     config.set_main_option("file_template", "%%(year)d%%(month).2d%%(day).2d_%%(hour).2d%%(minute).2d_%%(slug)s")
     return config

@@ -1,7 +1,7 @@
-"""The one SQLite of this product: that of the package pysqlite3, for those of most machines can damage a database.
+"""Provides the SQLite library of `pysqlite3`, because the version on most systems can corrupt a database.
 
-Nothing else may open a file that is used here: of two libraries in one process, the one that closes it first gives back
-the locks of the other (sqlite.org/howtocorrupt.html).
+No other SQLite library in the process may open the same file. When one library closes the file, it also releases the
+other's locks (sqlite.org/howtocorrupt.html).
 """
 
 from __future__ import annotations
@@ -13,11 +13,11 @@ if TYPE_CHECKING:
 else:
     try:
         from pysqlite3 import dbapi2 as sqlite3
-    except ImportError:  # there is none for this kind of machine
+    except ImportError:  # pysqlite3 is not available for this platform.
         import sqlite3
     else:
-        # Of each such value it would ask in vain how to adapt it, which takes ten times as long as binding it.
-        # They are bound as they would be anyway; `{}.get` gives None without a step in Python.
+        # Otherwise the driver searches for an adapter for each such value, which takes ten times as long as binding it.
+        # These adapters do not change what is bound. `{}.get` returns None without running any Python code.
         sqlite3.register_adapter(type(None), {}.get)
         sqlite3.register_adapter(bool, int)
         sqlite3.register_adapter(bytes, bytes)

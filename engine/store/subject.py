@@ -1,9 +1,11 @@
-"""What can be searched by words: the subjects that business keys name, and the names of user tasks.
+"""The tables for text search: the subjects that business keys identify, and the names of user tasks.
 
-Titles repeat without end: thousands of tasks bear the name of one element and are about one subject. So each name and
-each subject stands here once, folded (`engine.search_text`), and a search asks a few rows instead of every task; a task
-that opens or ends writes nothing here. Where the database can, words have an index of their parts of three letters,
-which the migration makes beside the models: FTS5 on SQLite (`bpm_subject_words`), pg_trgm on PostgreSQL.
+Thousands of tasks share one element name and one subject. Each name and subject is therefore stored once, in normalised
+form (`engine.search_text`). A search reads these few rows instead of every task, and opening or ending a task writes
+nothing here.
+
+Where the database supports it, the schema migration adds a trigram index that the models do not declare: FTS5 on SQLite
+(`bpm_subject_words`) or pg_trgm on PostgreSQL.
 """
 
 from __future__ import annotations
@@ -16,17 +18,17 @@ from sqlalchemy.orm import Mapped, mapped_column
 from engine.store.base import BIG, Base, Key, Txt
 
 WORDS_TABLE: Final = "bpm_subject_words"
-"""SQLite's index of words, if its library brings FTS5; triggers keep it."""
+"""The trigram index on SQLite, if the library includes FTS5. Triggers keep it up to date."""
 
 WORDS_INDEX: Final = "ix_bpm_subject_words"
-"""PostgreSQL's index of words, if it has the extension."""
+"""The trigram index on PostgreSQL, if the pg_trgm extension is available."""
 
 SHORTEST_PART: Final = 3
-"""Shorter texts have no part of three letters: they are looked for in every row."""
+"""A shorter search term has no trigram, so searching for it scans every row."""
 
 
 class SubjectRow(Base):
-    """A business key, with the words by which people look for what it names: at first those of the key itself."""
+    """A business key with the searchable text of its subject. Initially, the text is the key itself."""
 
     __tablename__ = "bpm_subject"
 
@@ -36,7 +38,7 @@ class SubjectRow(Base):
 
 
 class TaskNameRow(Base):
-    """The name of a user task of one version of a process; written when that is deployed."""
+    """The searchable name of a user task in one process version. It is written at deployment."""
 
     __tablename__ = "bpm_task_name"
     __table_args__ = ({"sqlite_with_rowid": False},)

@@ -1,4 +1,4 @@
-"""User tasks, and who may take them."""
+"""The tables of user tasks and of the candidates who may claim them."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 
 from engine.store.base import BIG, Base, Json, Key, Moment, Txt
 
-# As literals, because a partial index serves only a query that says the same words.
+# These are SQL literals, because a query uses a partial index only if it repeats the index's condition exactly.
 OPEN = text("state IN ('created', 'assigned')")
 TAKEN = text("state IN ('created', 'assigned') AND assignee IS NOT NULL")
 DONE = text("state = 'completed'")
@@ -19,35 +19,35 @@ DONE_OF = text("state = 'completed' AND business_key IS NOT NULL")
 NAMED = text("words IS NOT NULL")
 
 NOBODY: Final = ""
-"""Stands for the assignee of a task that nobody has taken."""
+"""The placeholder assignee of an unclaimed task."""
 
 ANYBODY: Final = "*"
-"""Stands for the candidates of a task that names none."""
+"""The placeholder candidate of a task that names no candidates."""
 
 NEVER: Final = dt.datetime(9999, 12, 31, tzinfo=dt.UTC)
-"""Stands for the due moment of a task that has none, so that it comes last in the order of urgency."""
+"""The placeholder due time of a task without a due date, so that it sorts last by urgency."""
 
 
 class TaskRow(Base):
-    """A task waiting for a person, or done; its candidates stand here to be read, in `TaskCandidateRow` to be found."""
+    """An open or ended user task. Its candidates are read from here, but searched in `TaskCandidateRow`."""
 
     __tablename__ = "bpm_task"
     __table_args__ = (
         UniqueConstraint("instance_id", "wait_id"),
-        # Inbox: mine, by urgency. Every index more is a page more in every commit,
-        # so they hold only the rows that somebody looks for; pools are found by their candidates, others by instance.
+        # For a user's own tasks, by urgency. Each index adds a page write to every commit, so the indexes cover only
+        # the rows that are queried. Group tasks are found by their candidates, and other tasks by instance.
         Index("ix_bpm_task_open_assignee", "assignee", "due_at", "id", sqlite_where=TAKEN, postgresql_where=TAKEN),
-        # Oversight, and much that waits for others: by urgency, with all that is asked of it.
+        # A covering index by urgency, for oversight and for long "waiting for others" lists.
         Index(
             "ix_bpm_task_open_due_at",
             *("due_at", "id", "business_key", "assignee", "definition_id", "element_id", "state"),
             sqlite_where=OPEN,
             postgresql_where=OPEN,
         ),
-        # Archive: finished by me, newest first.
+        # For the archive of tasks that a user has completed, newest first.
         Index("ix_bpm_task_done_completed_by", "completed_by", "ended_at", sqlite_where=DONE, postgresql_where=DONE),
-        # What waits for others: of which subjects I have done a step, and what is open of a subject, by urgency. The
-        # state stands in it although all are alike, or SQLite would look it up in each row.
+        # The next two serve the "waiting for others" list: the subjects on which a user has completed a task, and a
+        # subject's open tasks by urgency. The state is constant, but without it SQLite would read each table row.
         Index(
             "ix_bpm_task_done_subject",
             *("completed_by", "business_key", "state"),
@@ -57,14 +57,14 @@ class TaskRow(Base):
         Index(
             "ix_bpm_task_open_subject", "business_key", "due_at", "id", sqlite_where=OPEN_OF, postgresql_where=OPEN_OF
         ),
-        # Of much that waits for others, what stands at few steps: all that is asked of it stands in the index.
+        # A covering index for filtering a long "waiting for others" list by a few steps.
         Index(
             "ix_bpm_task_open_step",
             *("definition_id", "element_id", "due_at", "id", "business_key", "assignee", "state"),
             sqlite_where=OPEN_OF,
             postgresql_where=OPEN_OF,
         ),
-        # A search: the few tasks whose name was worked out when they opened.
+        # For searching the few tasks whose name was calculated when they opened.
         Index("ix_bpm_task_named", "id", "words", "business_key", sqlite_where=NAMED, postgresql_where=NAMED),
     )
 
@@ -76,12 +76,12 @@ class TaskRow(Base):
     part: Mapped[Txt]
     element_id: Mapped[Txt]
     name: Mapped[Txt]
-    words: Mapped[Txt | None]  # its name as it is searched, where that is not the name of its step
+    words: Mapped[Txt | None]  # The normalised name for searching, if it differs from the step's name.
     state: Mapped[Txt]
     assignee: Mapped[Txt | None]
     candidate_groups: Mapped[Json | None]
     candidate_users: Mapped[Json | None]
-    handed_by: Mapped[Json | None]  # who has had it and from whom it went to another
+    handed_by: Mapped[Json | None]  # The former assignees from whom the task passed to someone else.
     form_id: Mapped[Txt | None]
     due_at: Mapped[Moment | None]
     follow_up_at: Mapped[Moment | None]
@@ -93,21 +93,21 @@ class TaskRow(Base):
 
 
 class TaskCandidateRow(Base):
-    """A group (`g:`), a user (`u:`) or anybody (`*`) that may take an open task, and who has handed it on (`h:`).
+    """A candidate of an open task: a group (`g:`), a user (`u:`), anybody (`*`) or a former assignee (`h:`).
 
-    Rows go when the task ends.
+    The rows are deleted when the task ends.
 
-    Who has the task and until when it is due stand beside it, in the order in which lists read: what a group can take,
-    and what a person has taken in it, are each one stretch of this table, the most pressing first. So do the step and
-    the subject: a search or filter walks that stretch and looks at nothing else.
+    The primary key includes the assignee and due time in the order that task lists need. A group's unclaimed tasks, and
+    those that one person has claimed, each form one contiguous range with the most urgent first. The step and subject
+    are copied here too, so that a search or filter reads only that range.
     """
 
     __tablename__ = "bpm_task_candidate"
     __table_args__ = ({"sqlite_with_rowid": False},)
 
     candidate: Mapped[Txt] = mapped_column(primary_key=True)
-    assignee: Mapped[Txt] = mapped_column(primary_key=True)  # NOBODY while it can be taken
-    due_at: Mapped[Moment] = mapped_column(primary_key=True)  # NEVER without one
+    assignee: Mapped[Txt] = mapped_column(primary_key=True)  # `NOBODY` while the task is unclaimed.
+    due_at: Mapped[Moment] = mapped_column(primary_key=True)  # `NEVER` if the task has no due date.
     task_id: Mapped[int] = mapped_column(BIG, ForeignKey("bpm_task.id"), primary_key=True)
     definition_id: Mapped[int] = mapped_column(BIG)
     element_id: Mapped[Txt]

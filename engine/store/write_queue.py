@@ -1,9 +1,11 @@
-"""Whose turn it is to write to a SQLite file: who waits is let in as soon as it is free.
+"""A queue for the writers of an SQLite file, which admits the next writer as soon as the file is free.
 
-SQLite lets one write at a time, and the others look again after 1, 2, 5 … 100 ms, while the file may be free: with four
-people at work half of the time nobody wrote. Here the threads of a process stand in a queue, and processes look again
-after a fraction of a millisecond. It is a courtesy only: SQLite's own lock decides, and who has waited long, or cannot
-wait here, goes and asks for that.
+SQLite allows one writer at a time. The others retry after 1, 2, 5 … 100 ms, even if the file is free sooner, so with
+four concurrent users the file is idle half of the time. With this queue, the threads of a process wait on a lock, and
+processes poll after a fraction of a millisecond.
+
+The queue is only advisory. SQLite's own lock protects the file, and a writer that times out or cannot use the queue
+falls back to that lock.
 """
 
 from __future__ import annotations
@@ -21,55 +23,55 @@ from typing_extensions import override
 
 from engine.store.forks import MindsForks, follow_forks
 
-_LOOKS_AGAIN: Final = 0.0002  # seconds, at first
+_LOOKS_AGAIN: Final = 0.0002
 _GROWS: Final = 1.2
 _AT_MOST: Final = 0.002
 
 
 class WriteQueue(MindsForks):
-    """The turns of this process, and of all others that write to a file of the same folder."""
+    """A write lock shared by this process's threads and all processes that write to a file in the same folder."""
 
     def __init__(self, path: str, *, patience: float) -> None:
         self._patience: Final = patience  # seconds
         self._queue: Final = threading.Lock()
-        # Not the file itself: SQLite would lose its own locks on it as soon as this one was closed.
+        # Lock the folder, because closing a descriptor of the file itself would release SQLite's locks.
         self._folder: Final = os.open(Path(path).resolve().parent, os.O_RDONLY)
         weakref.finalize(self, os.close, self._folder)
         follow_forks(self)
 
     @override
     def after_fork(self, *, in_child: bool) -> None:
-        if in_child:  # with the folder as its parent has opened it, it would have the turn whenever that has
+        if in_child:  # Reopen the folder, because an inherited descriptor shares the parent's lock.
             with suppress(OSError):
-                own = os.open(".", os.O_RDONLY, dir_fd=self._folder)
-                os.dup2(own, self._folder, inheritable=False)
-                os.close(own)
+                descriptor = os.open(".", os.O_RDONLY, dir_fd=self._folder)
+                os.dup2(descriptor, self._folder, inheritable=False)
+                os.close(descriptor)
 
     def take(self) -> bool:
-        """Wait for the turn; False when it does not come in time, or this file system knows none."""
-        until = time.monotonic() + self._patience
+        """Wait for the lock. Return False on a timeout, or if the file system does not support locking."""
+        deadline = time.monotonic() + self._patience
         if not self._queue.acquire(timeout=self._patience):
             return False
-        came = False
+        acquired = False
         try:
-            came = self._wait_for_others(until)
+            acquired = self._wait_for_others(deadline)
         finally:
-            if not came:
+            if not acquired:
                 self._queue.release()
-        return came
+        return acquired
 
     def give(self) -> None:
-        """End the turn."""
+        """Release the lock."""
         fcntl.flock(self._folder, fcntl.LOCK_UN)
         self._queue.release()
 
-    def _wait_for_others(self, until: float) -> bool:
+    def _wait_for_others(self, deadline: float) -> bool:
         pause = _LOOKS_AGAIN
         while True:
             try:
                 fcntl.flock(self._folder, fcntl.LOCK_EX | fcntl.LOCK_NB)
             except BlockingIOError:
-                if time.monotonic() > until:
+                if time.monotonic() > deadline:
                     return False
             except OSError:
                 return False
