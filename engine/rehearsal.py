@@ -80,9 +80,8 @@ class Rehearsal:
         self._answers = dict(answers or {})
         self._automatic = automatic
         self._run: Instance | None = None
-        config = replace(
-            config or EngineConfig(), unserved_after=None, lapsed_leases=None
-        )  # who rehearses is the worker
+        # The rehearsal itself acts as the external worker, so the checks for missing workers are disabled.
+        config = replace(config or EngineConfig(), unserved_after=None, lapsed_leases=None)
         self.engine = self._engine_class.open(url, clock=self._clock, ports=ports, config=config)
         try:
             for called in beside:

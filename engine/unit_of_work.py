@@ -76,7 +76,8 @@ class Database(MindsForks):
     def after_fork(self, *, in_child: bool) -> None:
         # A thread that was waiting for the fork may have held the lock.
         if in_child and self._turn is not None:
-            self._turn, self._busy = threading.RLock(), False
+            self._turn = threading.RLock()
+            self._busy = False
 
     def turn(self) -> AbstractContextManager[None]:
         """Return a context manager that locks an in-memory database's only connection, or else does nothing."""
@@ -106,8 +107,8 @@ class _Service(Generic[S]):
         self._name = name
 
     def __get__(self, unit: UnitOfWork, _owner: type) -> S:
-        service = self._make(unit._tx, unit._commands, unit)  # noqa: SLF001 (a part of it)
-        unit.__dict__[self._name] = service  # found there from now on, without this
+        service = self._make(unit._tx, unit._commands, unit)  # noqa: SLF001 (the descriptor is part of the class)
+        unit.__dict__[self._name] = service  # Later lookups find it there and bypass the descriptor.
         return service
 
 

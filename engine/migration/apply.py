@@ -51,7 +51,8 @@ _BEGAN: Final = (
 
 def carry_out(run: Run, plan: MigrationPlan, found: Preview, *, reason: str) -> None:
     """Write the previewed changes to the database, with the snapshot needed to undo them."""
-    tx, migrated = run.tx, found.migrated
+    tx = run.tx
+    migrated = found.migrated
     assert migrated.process is not None
     assert migrated.change is not None
     previous_version = run.deployed.definition.version
@@ -93,9 +94,8 @@ def carry_out(run: Run, plan: MigrationPlan, found: Preview, *, reason: str) -> 
 def retry_stuck(instance: Run, preview: Preview) -> None:
     """Retry the tokens that were stuck in the old version, even if their incident was closed."""
     for job in preview.beside.jobs:
-        if (job["kind"], job["state"]) == (JobKind.CONTINUE, JobState.FAILED) and job[
-            "wait_id"
-        ] in preview.migrated.stuck:
+        is_failed_continuation = (job["kind"], job["state"]) == (JobKind.CONTINUE, JobState.FAILED)
+        if is_failed_continuation and job["wait_id"] in preview.migrated.stuck:
             retry_job(instance, job["id"])
 
 
@@ -119,7 +119,8 @@ def undo(run: Run, *, reason: str, check_version: Callable[[int], None]) -> None
             reason="moved_on" if undo_record else "never_migrated",
         )
     check_version(undo_record["source"])
-    previous_version, tasks_before = run.deployed.definition.version, open_tasks(tx, run.id)
+    previous_version = run.deployed.definition.version
+    tasks_before = open_tasks(tx, run.id)
     message_keys = [
         (row["name"], row["correlation_key"]) for row in undo_record["dropped"] if row["kind"] == WaitKind.MESSAGE
     ]
@@ -181,7 +182,9 @@ def _details(
 
 def _relabel(instance: Run, plan: MigrationPlan, preview: Preview) -> tuple[Journal, list[dict[str, Any]]]:
     """Point the remaining rows at the new version. Return the journal and the dropped subscriptions."""
-    tx, related_rows, journal = instance.tx, preview.beside, Journal(instance.tx.connection)
+    tx = instance.tx
+    related_rows = preview.beside
+    journal = Journal(instance.tx.connection)
     closed_wait_ids = {effect.wait_id for effect in preview.effects if isinstance(effect, WaitClosed)}
     dropped = []
     element_map = {**plan.elements, **dict(preview.verdict.steps)}
@@ -218,7 +221,8 @@ def _relabel(instance: Run, plan: MigrationPlan, preview: Preview) -> tuple[Jour
 
 def _tell(run: Run, changes: Sequence[TaskChange], previous: int, plan_id: str, reason: str) -> None:
     """Emit the migration events, so that the host's listeners can update their own records."""
-    tx, facts = run.tx, run_facts(run.tx, run)
+    tx = run.tx
+    facts = run_facts(run.tx, run)
     tx.emit(InstanceMigrated(**facts, previous_version=previous, plan_id=plan_id))
     for change in changes:
         due_date, since = change.counted or (None, None)
@@ -258,7 +262,8 @@ def _keep_before(
     instance: Run, change: StateChange, previous_parts: Mapping[str, bytes], undo_record: dict[str, Any]
 ) -> None:
     """Store the undo snapshot of this migration, replacing that of any earlier migration."""
-    parts, written = _parts(instance), [*change.written, *change.removed]
+    parts = _parts(instance)
+    written = [*change.written, *change.removed]
     old_snapshot_names = [name for name in parts if name.startswith(_BEFORE)]
     snapshot = {_BEFORE: codec.dumps({**undo_record, "state": _digest(parts), "written": written})}
     snapshot |= {f"{_BEFORE}:{name}": previous_parts[name] for name in written if name in previous_parts}

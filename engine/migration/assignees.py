@@ -18,7 +18,8 @@ _ELIGIBILITY: Final = ("element_id", "candidate_groups", "candidate_users")
 
 def release_if_ineligible(instance: Run, change: TaskChange) -> TaskChange:
     """Return the change, without the assignee if they could not claim the task in the instance's new version."""
-    before, after = change.before, change.after
+    before = change.before
+    after = change.after
     if before["assignee"] is None or all(before[name] == after[name] for name in _ELIGIBILITY):
         return change
     try:

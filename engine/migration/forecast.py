@@ -45,7 +45,8 @@ class Forecast:
 
     def has_passed(self, step: str, visited: Collection[str]) -> bool:
         """Return whether an unreachable step leads to an element that the instance has visited or is at."""
-        all_paths, elements = self._drawn, self.process.elements
+        all_paths = self._drawn
+        elements = self.process.elements
         if step in all_paths.ahead(self._positions, all_paths.returns):
             return False
         current_ids = {position.element_id for position in self._positions}
@@ -140,7 +141,8 @@ class _Avoidance:
 
         If `leaves` is false, only an interrupting boundary event can take the token out of the element.
         """
-        element, exits = self._elements[element_id], self._paths.exits[element_id]
+        element = self._elements[element_id]
+        exits = self._paths.exits[element_id]
         for event in (self._elements[event_id] for event_id in element.boundary):
             if event.interrupting and event.event_kind is not EventKind.COMPENSATE and event.id in ending:
                 return True
@@ -173,12 +175,13 @@ class _Avoidance:
 
     def _interrupts(self, handler: Element) -> bool:
         """Return whether an event sub-process can end the scope around it."""
-        return any(
-            one.interrupting and one.event_kind is not EventKind.COMPENSATE
-            if one.kind is ElementKind.START_EVENT
-            else self._aborts(one)
-            for one in self._paths.inside(handler.id)
-        )
+        for child in self._paths.inside(handler.id):
+            if child.kind is ElementKind.START_EVENT:
+                if child.interrupting and child.event_kind is not EventKind.COMPENSATE:
+                    return True
+            elif self._aborts(child):
+                return True
+        return False
 
     def _aborts(self, element: Element) -> bool:
         """Return whether an element can end its whole scope. A sub-process can only by an uncaught error."""

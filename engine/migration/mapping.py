@@ -34,12 +34,14 @@ def check(old: Process, new: Process, places: Places) -> tuple[Obstacle, ...]:
     target_counts = Counter(places.values())
     obstacles = []
     for element_id, target_id in places.items():
-        before, after = old.elements.get(element_id), new.elements.get(target_id)
+        before = old.elements.get(element_id)
+        after = new.elements.get(target_id)
         if before is None or after is None:
             obstacles.append(Obstacle(ObstacleCode.UNKNOWN_ELEMENT, element_id, target_id))
             continue
         codes = [*_differences(before, after, old, new, places)]
-        codes += [ObstacleCode.DOUBLED] if target_counts[target_id] > 1 else []
+        if target_counts[target_id] > 1:
+            codes.append(ObstacleCode.DOUBLED)
         obstacles += [Obstacle(code, element_id, target_id) for code in codes]
     return tuple(obstacles)
 

@@ -29,10 +29,12 @@ class Paths:
     def __init__(self, process: Process, settled: Mapping[str, bool]) -> None:
         self.process = process
         links = link_targets(process)
-        self.exits = {
-            one.id: Exits({"": links[one.id]}, (links[one.id],)) if one.id in links else _exits(process, one, settled)
-            for one in process.elements.values()
-        }
+        self.exits: dict[str, Exits] = {}
+        for element in process.elements.values():
+            if element.id in links:
+                self.exits[element.id] = Exits(possible={"": links[element.id]}, certain=(links[element.id],))
+            else:
+                self.exits[element.id] = _exits(process, element, settled)
         self._after = {
             element.id: list(self._successors(element, enters=True)) for element in process.elements.values()
         }
@@ -154,7 +156,8 @@ def _exits(process: Process, element: Element, settled: Mapping[str, bool]) -> E
         return Exits(targets, tuple(targets.values()))
     if element.kind in (ElementKind.EVENT_BASED_GATEWAY, ElementKind.COMPLEX_GATEWAY):
         return Exits(targets)
-    possible, certain = {}, []
+    possible = {}
+    certain = []
     for flow in (outgoing for outgoing in flows if outgoing.id != element.default_flow):
         condition_result = True if flow.condition is None else settled.get(flow.id)
         if condition_result is not False:

@@ -28,7 +28,8 @@ def positions_of(instance: Instance) -> frozenset[Position]:
 
 
 def _position(token: Token) -> Position:
-    spec, multi_instance = token.task_spec, token.many
+    spec = token.task_spec
+    multi_instance = token.many
     listening = {child.task_spec for child in token.children}
     return Position(
         spec.element.id,

@@ -110,7 +110,14 @@ def _refused(instance_row: Columns, plan: MigrationPlan, open_rows: OpenRows, mi
 
 def _verdict(instance_row: Columns, plan: MigrationPlan, migrated: Migrated) -> MigrationVerdict:
     obstacles = tuple(dict.fromkeys(migrated.obstacles))
-    return MigrationVerdict(str(instance_row["id"]), plan.id, obstacles, migrated.steps, (), migrated.passed_over)
+    return MigrationVerdict(
+        instance_id=str(instance_row["id"]),
+        plan_id=plan.id,
+        obstacles=obstacles,
+        steps=migrated.steps,
+        times=(),
+        passed_over=migrated.passed_over,
+    )
 
 
 class _RowPreview:
@@ -119,7 +126,8 @@ class _RowPreview:
     def __init__(self, tx: Transaction, plan: MigrationPlan, route: Route, found: Preview) -> None:
         self._tx = tx
         self._plan = plan
-        self._old, self._new = route.source.process, route.target.process
+        self._old = route.source.process
+        self._new = route.target.process
         self._follows = route.follows
         self._found = found
         self._obstacles: list[Obstacle] = []
@@ -127,7 +135,8 @@ class _RowPreview:
 
     def work_out(self) -> Preview:
         """Complete the preview with the task and timer changes, or with the obstacles that prevent them."""
-        migration_preview, retained_waits = self._found, self._found.migrated.kept
+        migration_preview = self._found
+        retained_waits = self._found.migrated.kept
         tasks = {task["wait_id"]: task for task in migration_preview.beside.tasks}
         jobs = {job["wait_id"]: job for job in migration_preview.beside.jobs if job["kind"] == JobKind.TIMER}
         for wait in (wait for wait in retained_waits if wait.kind is WaitKind.USER_TASK):
@@ -158,7 +167,8 @@ class _RowPreview:
         Raises:
             StepFailed: The task's due date is invalid.
         """
-        old_element, new_element = self._old.elements[retained.was], self._new.elements[retained.now]
+        old_element = self._old.elements[retained.was]
+        new_element = self._new.elements[retained.now]
         after = {**row, "definition_id": self._plan.target, "element_id": retained.now}
         if retained.wait is not None:
             after |= _said_otherwise(row, retained.wait, old_element, new_element)
@@ -243,10 +253,12 @@ class _RowPreview:
 
 def _said_otherwise(row: Columns, wait: Wait, old_element: Element, new_element: Element) -> dict[str, object]:
     """Return the task columns whose settings differ in the new version. Other columns keep users' edits."""
-    old, new = old_element.user_task or _NO_SETTINGS, new_element.user_task or _NO_SETTINGS
+    old = old_element.user_task or _NO_SETTINGS
+    new = new_element.user_task or _NO_SETTINGS
     after: dict[str, object] = {}
     if (old.name, old_element.name) != (new.name, new_element.name):
-        after["name"], after["words"] = wait.name or new_element.id, own_words(wait.name, new_element.name)
+        after["name"] = wait.name or new_element.id
+        after["words"] = own_words(wait.name, new_element.name)
     if old.candidate_groups != new.candidate_groups:
         after["candidate_groups"] = write_names(wait.candidate_groups)
     if old.candidate_users != new.candidate_users:

@@ -175,7 +175,8 @@ class ReachableStates:
         The state in which the token stops at a goal location is yielded last, so the search tries it first.
         """
         *others, (element_id, flow) = state.moving
-        element, state = self._process.elements[element_id], state._replace(moving=tuple(others))
+        element = self._process.elements[element_id]
+        state = state._replace(moving=tuple(others))
         if flow == _HAPPENED:
             yield from self._left(state, element)
         elif flow:
@@ -268,9 +269,8 @@ class ReachableStates:
             occupied_ids = {element_id for element_id, _flow in (*resting, *state.waiting)} - {join_id}
             filled = [flow for flow in join.incoming if (join_id, flow) in state.waiting]
             empty = [flow for flow in join.incoming if flow not in filled]
-            if not (occupied_ids & self._before(join, empty, by_events=True)) - self._before(
-                join, filled, by_events=False
-            ):
+            awaited_ids = occupied_ids & self._before(join, empty, by_events=True)
+            if not awaited_ids - self._before(join, filled, by_events=False):
                 return join
         return None
 
@@ -285,7 +285,9 @@ class ReachableStates:
                 if element.id not in reachable:
                     reachable.add(element.id)
                     stack += [self._process.flows[flow_id].target for flow_id in element.outgoing]
-                    stack += [*element.boundary, *([self._links[element.id]] if element.id in self._links else [])]
+                    stack += element.boundary
+                    if element.id in self._links:
+                        stack.append(self._links[element.id])
             cached = self._following[element_id] = frozenset(reachable)
         return cached
 

@@ -24,10 +24,13 @@ def split(old: Process, new: Process, elements: Places) -> tuple[Places, Places]
     }
     if not remapped:
         return elements, {}
-    proposed, target_counts = propose(old, new), Counter(elements.values())
-    existing_ids, redirects = set(proposed.values()), {}
+    proposed = propose(old, new)
+    target_counts = Counter(elements.values())
+    existing_ids = set(proposed.values())
+    redirects = {}
     for source_id, target_id in remapped.items():
-        step, target = old.elements[source_id], new.elements[target_id]
+        step = old.elements[source_id]
+        target = new.elements[target_id]
         scope = new.id if step.scope == old.id else elements.get(step.scope)
         if source_id in proposed or not _can_leave(step) or target.scope != scope or not _is_on_a_flow(target):
             continue
@@ -52,8 +55,10 @@ def exits(old: Process, step: str, element_map: Places) -> dict[str, str]:
 
 def successors(old: Process, new: Process) -> dict[str, str]:
     """Return the element that follows each removed step, unless there are several or a new step comes before it."""
-    proposed, paths = propose(old, new), Paths(old, {})
-    existing_ids, successor_ids = set(proposed.values()), {}
+    proposed = propose(old, new)
+    paths = Paths(old, {})
+    existing_ids = set(proposed.values())
+    successor_ids = {}
     for step in (element for element in old.elements.values() if element.id not in proposed and _can_leave(element)):
         flows = (old.flows[flow_id] for flow_id in exits(old, step.id, proposed))
         next_ids = {proposed[flow.target] for flow in flows if (flow.source, flow.target) not in paths.returns}
@@ -69,7 +74,8 @@ def successors(old: Process, new: Process) -> dict[str, str]:
 
 def next_elements(old: Process, new: Process, step: str, stops: Collection[str]) -> set[str]:
     """Return the elements to which a removed step leads, forward or back, without passing one of `stops`."""
-    successor, returns = successors(old, new).get(step), Paths(old, {}).returns
+    successor = successors(old, new).get(step)
+    returns = Paths(old, {}).returns
     exit_targets = {} if step in stops else exits(old, step, dict.fromkeys(stops, "") | propose(old, new))
     return {
         target_id

@@ -27,16 +27,16 @@ def led_past(
 
     `calls` returns the steps of a version that call processes containing a decision.
     """
-    reserved, (old, new) = tx.ports.reserved, versions
+    reserved = tx.ports.reserved
+    old, new = versions
     remapped_steps = [(before, after) for before, after in steps if before != after] if reserved is not None else []
     if reserved is None or not remapped_steps:
         return
-    deciding_call_ids, entered_ids = calls(plan.target), entered(tx, instance_id)
+    deciding_call_ids = calls(plan.target)
+    entered_ids = entered(tx, instance_id)
     element_map, redirects = split(old, new, plan.elements)
-    visited, stops = (
-        {element_map.get(element_id, element_id) for element_id in entered_ids},
-        stops_of(reserved, new, deciding_call_ids),
-    )
+    visited = {element_map.get(element_id, element_id) for element_id in entered_ids}
+    stops = stops_of(reserved, new, deciding_call_ids)
     proposed = mapping.propose(old, new)
     source_by_target = {after: before for before, after in proposed.items()}
     for before, after in remapped_steps:
@@ -75,6 +75,7 @@ def awaited_words(
     tx: Transaction, instance_id: int, versions: tuple[Process, Process], steps: Sequence[tuple[str, str]]
 ) -> Iterator[Obstacle]:
     """Yield an obstacle if an instance awaits a decision that the new version would handle differently."""
-    reserved, current_steps = tx.ports.reserved, [before for before, _after in steps]
+    reserved = tx.ports.reserved
+    current_steps = [before for before, _after in steps]
     if reserved is not None and (step := reserved.awaits_word(tx.session, instance_id, current_steps, *versions)):
         yield Obstacle(ObstacleCode.AWAITS_WORD, step)

@@ -53,12 +53,10 @@ def entered(tx: Transaction, instance_id: int) -> dict[str, dt.datetime]:
 def last_move(tx: Transaction, instance_id: int) -> Mapping[str, Any] | None:
     """Return the details of an instance's last migration, or None if there is none or it was undone."""
     migration_entries = tx.connection.execute(_MOVES, {"run": instance_id}).all()
-    found: dict[str, Any] | None = (
-        codec.loads(migration_entries[-1].details)
-        if migration_entries and migration_entries[-1].kind == MIGRATED
-        else None
-    )
-    return found
+    if not migration_entries or migration_entries[-1].kind != MIGRATED:
+        return None
+    details: dict[str, Any] = codec.loads(migration_entries[-1].details)
+    return details
 
 
 class Journal:

@@ -118,11 +118,13 @@ class Migrations:
         if destinations := self.suggested_destinations(plan, [verdict]):
             plan = plan.edited(destinations)
             verdict = self.try_out(plan, instance_id)
-        if kept := {one.to: TimeChoice.KEEP for one in verdict.obstacles if one.code is ObstacleCode.TIME_UNDECIDED}:
-            plan = plan.edited(times=kept)
+        undecided = [obstacle.to for obstacle in verdict.obstacles if obstacle.code is ObstacleCode.TIME_UNDECIDED]
+        if undecided:
+            plan = plan.edited(times=dict.fromkeys(undecided, TimeChoice.KEEP))
             verdict = self.try_out(plan, instance_id)
-        if new := {one.to: TimeChoice.RESTART for one in verdict.obstacles if one.code is ObstacleCode.NOTHING_TO_KEEP}:
-            verdict = self.try_out(plan.edited(times=new), instance_id)
+        to_restart = [obstacle.to for obstacle in verdict.obstacles if obstacle.code is ObstacleCode.NOTHING_TO_KEEP]
+        if to_restart:
+            verdict = self.try_out(plan.edited(times=dict.fromkeys(to_restart, TimeChoice.RESTART)), instance_id)
         return plan, verdict
 
     def migrate(
@@ -238,13 +240,15 @@ class Migrations:
         if definition_id not in self._analysed:
             tx = self._tx
             process = tx.models.get(tx.connection, definition_id).process
-            form, called = partial(Deployments(tx).form, definition_id), partial(self._callee, definition_id)
+            form = partial(Deployments(tx).form, definition_id)
+            called = partial(self._callee, definition_id)
             self._analysed[definition_id] = Version(process, form, called, tx.ports.reserved)
         return self._analysed[definition_id]
 
     def _callee(self, caller: int, element: Element) -> Version | None:
         """Return the version that a call activity would start, or None if that is only known at run time."""
-        call, key = element.call, (caller, element.call)
+        call = element.call
+        key = (caller, element.call)
         if call is None or call.process_id.is_feel:
             return None
         if key not in self._callees:

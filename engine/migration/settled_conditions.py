@@ -75,7 +75,8 @@ class SettledConditions:
     @cached_property
     def _repeated(self) -> set[str]:
         """The elements in a loop, and those that several tokens can reach without a join."""
-        paths, elements = self._paths, self._process.elements
+        paths = self._paths
+        elements = self._process.elements
         repeated_ids: set[str] = set()
         for element in elements.values():
             branches = [
@@ -95,12 +96,19 @@ class SettledConditions:
 
     def _shared(self, branches: Collection[str]) -> set[str]:
         """Return the elements that concurrent branches share, unless the branches meet at a joining gateway."""
-        elements, joining = self._process.elements, (ElementKind.PARALLEL_GATEWAY, ElementKind.INCLUSIVE_GATEWAY)
-        reached = [self._paths.after([one]) for one in branches]
-        shared = {one for at, branch in enumerate(reached) for other in reached[:at] for one in branch & other}
-        apart = set[str]().union(*reached) - shared
-        met = shared & {*branches, *(to for at in apart for to in self._paths.exits[at].possible.values())}
-        return shared if len(met) > 1 or any(elements[one].kind not in joining for one in met) else set()
+        elements = self._process.elements
+        joining = (ElementKind.PARALLEL_GATEWAY, ElementKind.INCLUSIVE_GATEWAY)
+        reached = [self._paths.after([start_id]) for start_id in branches]
+        shared: set[str] = set()
+        for index, branch in enumerate(reached):
+            for earlier_branch in reached[:index]:
+                shared |= branch & earlier_branch
+        unshared = set[str]().union(*reached) - shared
+        targets = {target for source in unshared for target in self._paths.exits[source].possible.values()}
+        merge_points = shared & {*branches, *targets}
+        if len(merge_points) > 1 or any(elements[element_id].kind not in joining for element_id in merge_points):
+            return shared
+        return set()
 
     def _is_local(self, element_id: str, names: set[str]) -> bool:
         """Return whether a variable of an enclosing scope may hide the process variable."""
@@ -126,7 +134,12 @@ class SettledConditions:
         written, may_write_any = self._written[element_id]
         host = self._process.elements[element.attached_to or element_id]
         is_automatic = element.work or (host.work and element.event_kind is EventKind.ERROR)
-        return bool(names & written or (may_write_any and (names - self._protected if is_automatic else names)))
+        if names & written:
+            return True
+        if not may_write_any:
+            return False
+        writable_names = names - self._protected if is_automatic else names
+        return bool(writable_names)
 
     @cached_property
     def _protected(self) -> set[str]:

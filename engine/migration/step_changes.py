@@ -90,20 +90,19 @@ def _compare(
     visited = {element_map[element_id] for element_id in entered_ids if element_id in element_map}
     by_certainty = by_certainty and len(after.process.elements) <= _MOST_COMPARED
     for step in _steps(after.process):
-        origin, name = origins.get(step.id), step.name or step.id
+        origin = origins.get(step.id)
+        name = step.name or step.id
         if origin is None:
             outlook = after.outlook(step.id) or (
                 StepOutlook.PASSED if after.has_passed(step.id, visited) else StepOutlook.OFF_ROUTE
             )
             yield StepChange(step.id, name, outlook, is_new=True)
         elif by_certainty or _side(before, origin) != _side(after, step.id):
-            old_outlook, new_outlook = before.outlook(origin), after.outlook(step.id)
-            # A return repeats finished steps as a matter of course, so that is not reported as a change.
-            if (
-                new_outlook is not None
-                and new_outlook != old_outlook
-                and not (origin in entered_ids and new_outlook is StepOutlook.IF_RETURNED and not old_outlook)
-            ):
+            old_outlook = before.outlook(origin)
+            new_outlook = after.outlook(step.id)
+            # Sending an instance back always repeats finished steps, so that is not reported as a change.
+            is_normal_repeat = origin in entered_ids and new_outlook is StepOutlook.IF_RETURNED and not old_outlook
+            if new_outlook is not None and new_outlook != old_outlook and not is_normal_repeat:
                 yield StepChange(step.id, name, new_outlook, again=origin in entered_ids)
     for step in _steps(before.process):
         # A step that keeps its ID but changes its type or sub-process cannot be mapped, and is listed as new above.
@@ -121,22 +120,25 @@ def _in_calls(
     versions: tuple[Version, Version], forecasts: tuple[Forecast, Forecast], element_map: Mapping[str, str], depth: int
 ) -> Iterator[StepChange]:
     """Yield the step changes inside upcoming call activities that will start a different process or version."""
-    (old, new), (before, after) = versions, forecasts
-    for old_call in _steps(old.process) if depth else ():
+    if not depth:
+        return
+    old, new = versions
+    before, after = forecasts
+    for old_call in _steps(old.process):
         if old_call.call is None or old_call.id not in before.ahead or element_map.get(old_call.id) not in after.ahead:
             continue
         new_call = new.process.elements[element_map[old_call.id]]
         if old_call.call == new_call.call and old_call.call.binding != "deployment":
             continue
-        old_callee, new_callee, call_outlook = old.called(old_call), new.called(new_call), after.outlook(new_call.id)
+        old_callee = old.called(old_call)
+        new_callee = new.called(new_call)
+        call_outlook = after.outlook(new_call.id)
         if old_callee is None or new_callee is None or old_callee is new_callee or call_outlook is None:
             continue
         if call_outlook is StepOutlook.WILL and _may_be_cut_short(new.process, new_call):
             call_outlook = StepOutlook.MAY
-        callee_map, callee_forecasts = (
-            mapping.propose(old_callee.process, new_callee.process),
-            (old_callee.from_start(), new_callee.from_start()),
-        )
+        callee_map = mapping.propose(old_callee.process, new_callee.process)
+        callee_forecasts = (old_callee.from_start(), new_callee.from_start())
         for change in (
             *_compare(*callee_forecasts, callee_map, ()),
             *_in_calls((old_callee, new_callee), callee_forecasts, callee_map, depth - 1),

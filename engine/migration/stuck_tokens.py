@@ -24,8 +24,9 @@ def corrected_flow(token: Token, route: Route, scope: ScopeSpec) -> Flow | None:
     gateway = token.task_spec.element
     if gateway.kind not in _GATEWAYS or not (is_stuck(token) or _waits_in_vain(token)):
         return None
-    arrivals = [route.source.process.flows[one] for one in ([token.flow] if token.flow else gateway.incoming)]
-    new_flow_ids = {_counterpart(one, route) for one in arrivals}
+    incoming_ids = [token.flow] if token.flow else gateway.incoming
+    old_flows = [route.source.process.flows[flow_id] for flow_id in incoming_ids]
+    new_flow_ids = {_counterpart(old_flow, route) for old_flow in old_flows}
     nodes = (spec for spec in scope.task_specs.values() if isinstance(spec, FlowNode))
     flows = [flow for node in nodes for flow in node.flows if flow.id in new_flow_ids]
     is_clear = len(flows) == 1 or (len({flow.target for flow in flows}) == 1 and not flows[0].target.joins)
@@ -45,7 +46,8 @@ def _counterpart(flow: SequenceFlow, route: Route) -> str | None:
 
     If the source was removed, the search continues backwards along its only incoming flow.
     """
-    old, new = route.source.process, route.target.process
+    old = route.source.process
+    new = route.target.process
     for _ in old.elements:
         source = old.elements[flow.source]
         if source.id in route.places:

@@ -105,7 +105,8 @@ class TokenPlacement:
     # -- one token ---------------------------------------------------------------------------------------------------
 
     def _place(self, token: Token) -> None:
-        element, parent = token.task_spec.element, _whole(token)
+        element = token.task_spec.element
+        parent = _whole(token)
         scope = self._scope_of(token.workflow)
         if scope is None or (parent is not None and parent.id not in self._specs):
             return  # The enclosing scope or the parent token has no target, so this token needs none.
@@ -116,7 +117,8 @@ class TokenPlacement:
 
     def _keep(self, token: Token, scope: ScopeSpec) -> None:
         """Place a token at the counterpart of its element."""
-        spec, element = token.task_spec, token.task_spec.element
+        spec = token.task_spec
+        element = token.task_spec.element
         target_id = self._route.places.get(element.id)
         target_spec = None if target_id is None else scope.task_specs.get(target_id + spec.name[len(element.id) :])
         is_same_type = isinstance(target_spec, FlowNode) and type(target_spec) is type(spec)
@@ -133,7 +135,8 @@ class TokenPlacement:
                 ObstacleCode.NO_PLACE if target_id is None else ObstacleCode.KIND_CHANGED, element.id, target_id or ""
             )
             return
-        self._specs[token.id], self.before[token.id] = target_spec, spec
+        self._specs[token.id] = target_spec
+        self.before[token.id] = spec
         if not self._is_beside(token):
             self.steps[element.id, target_id] = None
             if is_stuck(token):
@@ -148,7 +151,9 @@ class TokenPlacement:
 
     def _redirect(self, token: Token, target_spec: FlowNode) -> None:
         """Redirect a token from a removed step to another element."""
-        step, target_id, flow = token.task_spec.element.id, target_spec.element.id, None
+        step = token.task_spec.element.id
+        target_id = target_spec.element.id
+        flow = None
         if isinstance(target_spec, Join):
             exit_targets = exits(self._route.source.process, step, self._route.places)
             flow = next(
@@ -163,13 +168,16 @@ class TokenPlacement:
         elif any(descendant.id in self._instance.parked for descendant in self._instance.subtree(token)):
             self._refuse(ObstacleCode.NOT_AT_REST, step)
         else:
-            self._redirected[token.id], self.steps[step, target_id] = target_spec, None
-            self._flows |= {token.id: flow} if flow else {}
+            self._redirected[token.id] = target_spec
+            self.steps[step, target_id] = None
+            if flow:
+                self._flows[token.id] = flow
 
     def _reroute(self, token: Token, flow: Flow) -> None:
         """Put a stuck token on a flow of the new version, because its gateway was replaced or removed."""
         target_spec = flow.target
-        self._specs[token.id], self.before[token.id] = target_spec, token.task_spec
+        self._specs[token.id] = target_spec
+        self.before[token.id] = token.task_spec
         self.steps[token.task_spec.element.id, target_spec.element.id] = None
         self.stuck[token.id] = target_spec.element.id
         if target_spec.joins:
@@ -179,7 +187,8 @@ class TokenPlacement:
 
     def _changes(self, token: Token, new_element: Element) -> Iterator[ObstacleCode]:
         """Yield a code for each reason why the token's state would be invalid at the new element."""
-        spec, old_element = token.task_spec, token.task_spec.element
+        spec = token.task_spec
+        old_element = token.task_spec.element
         unmapped_ids = [element_id for element_id in token.queued or () if element_id not in self._route.places]
         is_open = token.id in self._instance.subprocesses
         checks = {
@@ -213,7 +222,8 @@ class TokenPlacement:
 
     def _is_still_beside(self, token: Token, target_spec: Any) -> bool:
         """Return whether a listener still belongs to the same step, gateway or event sub-process."""
-        spec, parent = token.task_spec, _whole(token)
+        spec = token.task_spec
+        parent = _whole(token)
         if isinstance(spec, ScopeListener):
             return bool(target_spec.handler.element.id == self._route.places.get(spec.handler.element.id))
         if parent is None:
@@ -262,7 +272,8 @@ class TokenPlacement:
         for token_id in (candidate_id for candidate_id in self._flows if self._specs[candidate_id].joins):
             waiting.setdefault((id(instance.index[token_id].workflow), self._specs[token_id]), []).append(token_id)
         for (scope, join), tokens in waiting.items():
-            flows, kind = {self._flows[token_id] for token_id in tokens}, join.element.kind
+            flows = {self._flows[token_id] for token_id in tokens}
+            kind = join.element.kind
             if len(flows) < len(tokens) or {*self.stuck, *self._redirected}.isdisjoint(tokens):
                 continue
             if kind is ElementKind.PARALLEL_GATEWAY and flows == set(join.incoming):
@@ -281,7 +292,8 @@ class TokenPlacement:
 
     def _way(self, flow: str, join: Join) -> str | None:
         """Return the flow into a join that corresponds to an old flow, or None if there is no unique match."""
-        old, new = self._route.source.process, self._route.target.process
+        old = self._route.source.process
+        new = self._route.target.process
         source = old.flows[flow].source
         new_source = self._route.places.get(source)
         direct = [incoming for incoming in join.incoming if new.flows[incoming].source == new_source]
@@ -306,11 +318,14 @@ class TokenPlacement:
 
     def _look_at_states(self) -> None:
         """Check for each scope that the new version can reach the migrated token positions."""
-        old, new, element_map = self._route.source.process, self._route.target.process, self._route.places
+        old = self._route.source.process
+        new = self._route.target.process
+        element_map = self._route.places
         checked: set[tuple[str, tuple[Spot, ...]]] = set()
         is_unchanged: dict[str, bool] = {}
         for workflow in self._instance.workflows():
-            scope, target_scope = workflow.spec.name, self._scope_of(workflow)
+            scope = workflow.spec.name
+            target_scope = self._scope_of(workflow)
             assert target_scope is not None
             tokens = [token for token in workflow.root_tokens() if not token.task_spec.beside_scope]
             locations = self._spots(workflow, tokens)
@@ -331,7 +346,9 @@ class TokenPlacement:
 
     def _never_done(self, states: ReachableStates, scope: str, locations: tuple[Spot, ...]) -> list[str]:
         """Return the steps that the new version requires before these locations but the instance never entered."""
-        process, origins, entered = self._route.target.process, self._route.origins, self._route.entered
+        process = self._route.target.process
+        origins = self._route.origins
+        entered = self._route.entered
         children = [process.elements[element_id] for element_id in process.children.get(scope, ())]
         steps = [
             element.id
@@ -341,7 +358,8 @@ class TokenPlacement:
         passed_over = []
         for element_id in [step for step in steps if origins.get(step) not in entered][:_MOST_NEW]:
             try:
-                passed_over += [] if states.can_be(locations, without=element_id) else [element_id]
+                if not states.can_be(locations, without=element_id):
+                    passed_over.append(element_id)
             except TooManyWays:
                 break  # The list is only informative, so it may be incomplete.
         return passed_over
@@ -388,7 +406,8 @@ def _repeated(element: Element, token: Token) -> tuple[object, ...]:
     """
     if token.many is None:
         return ()
-    multi_instance, loop = element.multi_instance, element.standard_loop
+    multi_instance = element.multi_instance
+    loop = element.standard_loop
     return (
         (multi_instance, loop)
         if token.many.done

@@ -99,7 +99,8 @@ class WaitUpdate:
 
     def _go_on_waiting(self, token: Token, old_spec: Any) -> None:
         """Keep a token's wait, or renew it if its condition, message or signal has changed."""
-        spec, kind = token.task_spec, token.wait
+        spec = token.task_spec
+        kind = token.wait
         assert kind is not None
         retained = Kept(token.wait_id, kind, old_spec.element.id, spec.element.id)
         if kind is WaitKind.USER_TASK:
@@ -107,7 +108,8 @@ class WaitUpdate:
         elif kind is WaitKind.TIMER:
             self._keep_timer(token, old_spec.definition, retained)
         elif kind is WaitKind.CONDITION and old_spec.definition.condition != spec.definition.condition:
-            token.held, self._instance.to_look = None, True
+            token.held = None
+            self._instance.to_look = True
         elif kind in (WaitKind.MESSAGE, WaitKind.SIGNAL) and _awaited(old_spec.definition) != _awaited(spec.definition):
             self._instance.close_wait(token, CloseReason.CANCELLED)
             spec.open(token, spec.scope_for(token), token.id)
@@ -115,7 +117,8 @@ class WaitUpdate:
             self.kept.append(retained)
 
     def _keep_task(self, token: Token, old_element: Element, retained: Kept) -> None:
-        new_element, instance = token.task_spec.element, self._instance
+        new_element = token.task_spec.element
+        instance = self._instance
         settings = [element.user_task or _NO_SETTINGS for element in (old_element, new_element)]
         old_dates, new_dates = ((task.due_date, task.follow_up_date) for task in settings)
         has_time = self._route.due.get(token.wait_id) is not None or new_dates not in (old_dates, (None, None))
@@ -136,7 +139,8 @@ class WaitUpdate:
         self.kept.append(replace(retained, choice=choice, wait=wait, since=since))
 
     def _keep_timer(self, token: Token, old_definition: EventDefinition, retained: Kept) -> None:
-        spec, instance = token.task_spec, self._instance
+        spec = token.task_spec
+        instance = self._instance
         choice: TimeChoice | None = TimeChoice.KEEP
         if spec.element.id not in self._route.follows:
             choice = self._choice(spec.element)
@@ -161,7 +165,8 @@ class WaitUpdate:
 
     def _open_beside(self, token: Token) -> None:
         """Listen for the boundary events and event-based gateway branches that only the new version has."""
-        spec, active_specs = token.task_spec, {child.task_spec for child in token.children}
+        spec = token.task_spec
+        active_specs = {child.task_spec for child in token.children}
         if isinstance(spec, EventGateway) and token.state == LIVE:
             for flow in (flow for flow in spec.flows if flow.target not in active_specs):
                 self._open(flow.target.element, token, partial(spec.let_race, token, flow))
@@ -173,7 +178,8 @@ class WaitUpdate:
 
     def _open_handlers(self, workflow: Any) -> None:
         """Listen for the event sub-processes that only the new version has, if the scope can still start them."""
-        instance, host = self._instance, workflow.host
+        instance = self._instance
+        host = workflow.host
         is_closed = host is not None and (host.closing or host.task_spec.holds_choice)
         if is_closed or is_interrupted(workflow) or instance.only_handlers_left(workflow):
             return
@@ -189,7 +195,8 @@ class WaitUpdate:
     def _open(self, element: Element, host: Token | None, start_waiting: Callable[[], None]) -> None:
         """Open a new wait. A timer starts counting at the time that its `TimeChoice` selects."""
         instance = self._instance
-        since, choice = instance.context.now, None
+        since = instance.context.now
+        choice = None
         if any(definition.timer is not None for definition in element.events) and element.id not in self._route.follows:
             choice = self._choice(element)
             if choice is None or choice is TimeChoice.KEEP:

@@ -88,10 +88,14 @@ class ProcessEngine(Verbs):
     def __init__(self, database: Database, clock: Clock) -> None:
         self._database = database
         self._clock = clock
-        patience = database.config.unserved_after
-        duties = (*database.ports.duties, *(() if patience is None else (WatchOverWork(patience),)))
-        self._duties = Duties(duties, read=self._read, do=lambda verb, moment: self._do(SYSTEM, verb, moment))
-        self.on_due: Callable[[dt.datetime], None] | None = None  # a worker in this process wants to be woken
+        unserved_timeout = database.config.unserved_after
+        scheduled_jobs = list(database.ports.duties)
+        if unserved_timeout is not None:
+            scheduled_jobs.append(WatchOverWork(unserved_timeout))
+        self._duties = Duties(
+            scheduled_jobs, read=self._read, do=lambda operation, now: self._do(SYSTEM, operation, now)
+        )
+        self.on_due: Callable[[dt.datetime], None] | None = None  # Wakes a worker that runs in this process.
 
     @classmethod
     def open(
@@ -271,14 +275,16 @@ class ProcessEngine(Verbs):
             for job_id in due:
                 if stopping():
                     return done + progressed
-                progressed += self.run_job(job_id, now=now) is not Outcome.BUSY
+                if self.run_job(job_id, now=now) is not Outcome.BUSY:
+                    progressed += 1
             done += progressed
             due = self._due_ids(now) if progressed else []
         return done
 
     def run_job(self, job_id: int, *, now: dt.datetime | None = None) -> Outcome:
         """Run one internal job in its own transaction. A failure is recorded on the job and is not raised."""
-        started_at, uow = time.perf_counter(), None
+        started_at = time.perf_counter()
+        uow = None
         try:
             with open_unit(self._database, SYSTEM, now or self._clock.now()) as uow:
                 outcome = uow.jobs.run(job_id)
@@ -305,7 +311,8 @@ class ProcessEngine(Verbs):
     def _look(self, now: dt.datetime | None) -> _Look:
         """Read the due jobs and the next due times. This uses one transaction because workers poll constantly."""
         with open_unit(self._database, SYSTEM, now or self._clock.now(), writes=False) as uow:
-            due, next_job = uow.jobs.due(_BATCH), uow.jobs.earliest_due()
+            due = uow.jobs.due(_BATCH)
+            next_job = uow.jobs.earliest_due()
             with suppress(Exception):  # An error in the host's code must not stop the engine's jobs.
                 return _Look(due, next_job, self._duties.moments_in(uow))
         return _Look(due, next_job, self._duties.moments_alone())

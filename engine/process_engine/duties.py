@@ -44,7 +44,7 @@ class Duties:
         for index, earliest in enumerate(moments):
             while not stopping() and (item_count := self._run_one(index, earliest, now, moment)):
                 done += item_count
-                earliest = self._when(index)  # noqa: PLW2901 (what is left of it may be due, too)
+                earliest = self._when(index)  # noqa: PLW2901 (the job's remaining work may be due too)
         return done
 
     def earliest(self, due_times: Moments) -> dt.datetime | None:
@@ -74,7 +74,7 @@ class Duties:
             return 0
         try:
             item_count = self._do(self._duties[index].run, fixed_now)
-        except Exception as error:  # noqa: BLE001 - whatever the host does wrong, the engine's jobs must run
+        except Exception as error:  # noqa: BLE001 - an error in the host's code must not stop the engine's jobs
             self._failed.add(index)
             self._tell("duty_failed", index, error)
             return 0
@@ -86,7 +86,7 @@ class Duties:
     def _when(self, index: int) -> dt.datetime | None:
         try:
             return self._read(lambda uow: self._duties[index].earliest(uow.session))
-        except Exception as error:  # noqa: BLE001 - whichever it is: the others must be read
+        except Exception as error:  # noqa: BLE001 - the other due times must still be read
             self._tell("duty_unreadable", index, error)
             return None
 

@@ -269,7 +269,7 @@ class Verbs(MigrationVerbs, RepairVerbs):
 
     def fetch_jobs(
         self,
-        type: str,  # noqa: A002 (the word of the diagram)
+        type: str,  # noqa: A002 (matches the attribute name in the diagram)
         *,
         worker: str = "worker",
         limit: int = 1,

@@ -64,7 +64,8 @@ def carry_out(
     Raises:
         RepairRefused: An obstacle blocks the repair. The caller must roll back what has been written.
     """
-    tx, before = run.tx, OpenRows.read(run.tx, run.id)
+    tx = run.tx
+    before = OpenRows.read(run.tx, run.id)
     tokens = {token.id: token for token in stepper.tokens(tx, run.id)}
     visited = entered(tx, run.id)
     times = Times(tuple(_earlier(run, before, visited)), plan.times)
@@ -84,7 +85,8 @@ def carry_out(
     except StepFailed as failure:
         obstacle = Obstacle(ObstacleCode.EXPRESSION_FAILED, failure.element_id, message=failure.message)
         raise RepairRefused(RepairVerdict(str(run.id), revision, (obstacle,))) from failure
-    after, repaired_process = OpenRows.read(tx, run.id), repaired[-1]
+    after = OpenRows.read(tx, run.id)
+    repaired_process = repaired[-1]
     ended = [
         *only_in(run, before, after, items_at(tokens)),
         *_children_left(run, before, repaired_process, items_at(tokens)),
@@ -161,7 +163,9 @@ def _is_timer(definition: Any) -> bool:
 
 def _followed(element: Element) -> str:
     """Return the ID of the task whose due date a timer follows, or an empty string if there is none."""
-    return element.attached_to or "" if stands_for_due(element) else ""
+    if not stands_for_due(element):
+        return ""
+    return element.attached_to or ""
 
 
 # -- before and after -------------------------------------------------------------------------------------------------

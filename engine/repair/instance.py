@@ -159,7 +159,8 @@ class RepairedInstance(RunningInstance):
         elif keeps and earlier.due_at is not None and token.cycle is None:
             super().open_wait(replace(wait, due_at=earlier.due_at), token)
         else:
-            token.cycle, self._counts = None, True
+            token.cycle = None
+            self._counts = True
             with as_of(self, earlier.since):
                 spec.open(token, spec.scope_for(token), wait.token)
             self._counts = False

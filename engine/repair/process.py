@@ -113,7 +113,9 @@ class _RepairPass:
     # -- skipping a step ---------------------------------------------------------------------------------------------
 
     def _skip(self, token: Token, step: RepairStep) -> None:
-        instance, spec, results = self._instance, token.task_spec, copied(dict(step.variables))
+        instance = self._instance
+        spec = token.task_spec
+        results = copied(dict(step.variables))
         inner_scope = instance.subprocesses.get(token.id)
         has_begun = token.state != ON_ITS_WAY or not isinstance(spec, RepeatedActivity)
         if token.state in (AT_A_JOIN, DONE) or isinstance(spec, EventGateway) or not has_begun:

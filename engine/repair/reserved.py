@@ -24,11 +24,14 @@ def in_the_way(run: Run, steps: Sequence[RepairStep], calls: Sequence[str]) -> I
 
     `calls` are the call activities that lead to processes containing a decision.
     """
-    reserved, process = run.tx.ports.reserved, run.deployed.process
+    reserved = run.tx.ports.reserved
+    process = run.deployed.process
     if reserved is None:
         yield from (Obstacle(ObstacleCode.CANNOT_SKIP) for step in steps if step.act is RepairAct.LEAVE_OUT)
         return
-    stops, bypasses, tokens = stops_of(reserved, process, calls), Bypasses(process), _tokens(run)
+    stops = stops_of(reserved, process, calls)
+    bypasses = Bypasses(process)
+    tokens = _tokens(run)
     visited = entered(run.tx, run.id) if stops else {}
     for step in steps:
         current_ids = [tokens[token_id].element_id for token_id in step.tokens if token_id in tokens]

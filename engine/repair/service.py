@@ -81,7 +81,10 @@ class Repairs:
         alone = approves_alone(self._tx, asked_by, single=single)
         self._tx.approves = True
         try:
-            return self._carry_out(plan, reason, {"asked_by": asked_by, **({"alone": True} if alone else {})})
+            approval: dict[str, object] = {"asked_by": asked_by}
+            if alone:
+                approval["alone"] = True
+            return self._carry_out(plan, reason, approval)
         finally:
             self._tx.approves = False
 
@@ -109,9 +112,10 @@ class Repairs:
         current_variables = (
             self._instances.get(plan.instance_id).variables if any(step.variables for step in steps) else {}
         )
-        if obstacles := tuple(
-            dict.fromkeys([*in_the_way(instance, steps, calls)] or forgeries(instance, steps, current_variables))
-        ):
+        obstacles = tuple(dict.fromkeys(in_the_way(instance, steps, calls)))
+        if not obstacles:
+            obstacles = tuple(dict.fromkeys(forgeries(instance, steps, current_variables)))
+        if obstacles:
             raise RepairRefused(RepairVerdict(str(instance.id), instance.revision, obstacles, state=instance.state))
         if any(step.act is RepairAct.END for step in steps):
             return self._end(instance, plan, reason, approval)
@@ -140,7 +144,8 @@ class Repairs:
             raise _refused(instance, ObstacleCode.NOT_ALONE)
         if instance.parent_id is not None:
             raise _refused(instance, ObstacleCode.IS_CALLED)
-        revision, before = instance.revision, OpenRows.read(self._tx, instance.id)
+        revision = instance.revision
+        before = OpenRows.read(self._tx, instance.id)
         item_lookup = items_at({token.id: token for token in stepper.tokens(self._tx, instance.id)})
         if approval:
             instance.record(

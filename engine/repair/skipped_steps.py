@@ -68,10 +68,12 @@ class SkippedSteps:
 
     def _left_out(self, step: RepairStep) -> Iterator[LeftOut]:
         """Yield the details of each skipped element, once for each affected instance."""
-        tx, process = self.run.tx, self.run.deployed.process
+        tx = self.run.tx
+        process = self.run.deployed.process
         tokens = stepper.tokens(tx, self.run.id)
         for token in (candidate for candidate in tokens if candidate.id in step.tokens):
-            element, ended = process.elements[token.element_id], self._within(token, tokens)
+            element = process.elements[token.element_id]
+            ended = self._within(token, tokens)
             direct_tasks = [self.tasks.get(ended_token.task) for ended_token in ended if ended_token.task is not None]
             ended_ids = {ended_token.id for ended_token in ended}
             child_ids = [
@@ -84,19 +86,21 @@ class SkippedSteps:
                 tasks_by_instance[self.run.id] = direct_tasks
             for instance_id, tasks in tasks_by_instance.items():
                 yield LeftOut(
-                    self.instances.get(str(instance_id)),
-                    element.id,
-                    element.name or element.id,
-                    tuple(tasks),
-                    self.reason,
-                    step.basis.strip(),
-                    self.asked_by,
-                    tx.actor,
+                    instance=self.instances.get(str(instance_id)),
+                    element_id=element.id,
+                    name=element.name or element.id,
+                    tasks=tuple(tasks),
+                    reason=self.reason,
+                    basis=step.basis.strip(),
+                    asked_by=self.asked_by,
+                    actor=tx.actor,
                 )
 
     def _within(self, token: Token, tokens: Sequence[Token]) -> list[Token]:
         """Return a token and the tokens in its sub-process or multi-instance items, which end with it."""
-        inner_ids = {*Bypasses(self.run.deployed.process).inside(token.element_id), *([token.element_id] * token.whole)}
+        inner_ids = set(Bypasses(self.run.deployed.process).inside(token.element_id))
+        if token.whole:
+            inner_ids.add(token.element_id)
         depth = len(token.items)
         return [
             other

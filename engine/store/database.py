@@ -225,7 +225,8 @@ def _open_postgresql(url: URL, pool_size: int, timeout: float | None) -> Engine:
         hide_parameters=True,
         connect_args=options,
     )
-    outage, driver = Outage(), engine.dialect.loaded_dbapi
+    outage = Outage()
+    driver = engine.dialect.loaded_dbapi
 
     @event.listens_for(engine, "do_connect")
     def connect(dialect: Dialect, _entry: ConnectionPoolEntry, arguments: Any, named: Any) -> Any:

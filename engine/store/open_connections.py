@@ -55,7 +55,8 @@ class OpenConnections(MindsForks):
         """
         if self._is_spoilt:
             raise DatabaseUnavailable(_FORKED, reason="forked")
-        thread, placeholder = threading.get_ident(), object()
+        thread = threading.get_ident()
+        placeholder = object()
         self._enter(placeholder, thread)
         try:
             connection = self._take()

@@ -112,7 +112,8 @@ class Pipeline:
         self, statements: Sequence[Statement], written: Sequence[list[bytes | None]]
     ) -> tuple[list[int], list[tuple[int, str]]]:
         """Send all statements. Return the result index of each, and the index and SQL of each PREPARE."""
-        pgconn, names = self._pgconn, self._names
+        pgconn = self._pgconn
+        names = self._names
         result_indexes: list[int] = []
         preparing: list[tuple[int, str]] = []
         count = 0

@@ -78,7 +78,8 @@ class Connection(psycopg.Connection[tuple[Any, ...]]):
     @contextmanager
     def hurried(self, seconds: float) -> Iterator[None]:
         """Use a different response timeout inside the `with` block."""
-        previous_timeout, self._patience = self._patience, seconds
+        previous_timeout = self._patience
+        self._patience = seconds
         try:
             yield
         finally:
@@ -98,7 +99,7 @@ class Connection(psycopg.Connection[tuple[Any, ...]]):
             self._outage.suspect()
             raise ServerSilent(f"Expected an answer within {limit} s, but there was none.") from error
 
-    def reads_one_moment(self, wanted: bool) -> None:  # noqa: FBT001 - what the next BEGIN says
+    def reads_one_moment(self, wanted: bool) -> None:  # noqa: FBT001 - a setter for the next BEGIN
         """Set whether all queries of the next transaction read the same snapshot (REPEATABLE READ)."""
         level = psycopg.IsolationLevel.REPEATABLE_READ if wanted else None
         if self.isolation_level is not level:
@@ -116,8 +117,10 @@ class Connection(psycopg.Connection[tuple[Any, ...]]):
 
     def ask_all(self, statements: Iterable[tuple[str, Any]]) -> list[Answer]:
         """Run independent statements in one round trip with the queued ones, and return their results."""
-        queued, self._waiting = self._waiting, []
-        prefetches, self._ahead = self._ahead, []
+        queued = self._waiting
+        self._waiting = []
+        prefetches = self._ahead
+        self._ahead = []
         if not self.autocommit and self.pgconn.transaction_status == TransactionStatus.IDLE:
             queued.insert(0, _BEGIN[self.isolation_level])
         queries = [Statement(sql, parameters) for sql, parameters in statements]
@@ -147,7 +150,8 @@ class Connection(psycopg.Connection[tuple[Any, ...]]):
 
     def run_query(self, query: Statement) -> Answer:
         """Run one of SQLAlchemy's queries. Prefetches stay queued, because they may have to follow a lock."""
-        prefetches, self._ahead = self._ahead, []
+        prefetches = self._ahead
+        self._ahead = []
         try:
             return self.ask_all([(query.sql, query.values)])[0]
         finally:
@@ -158,7 +162,11 @@ class Connection(psycopg.Connection[tuple[Any, ...]]):
     ) -> None:
         """Queue a write until the next query or the commit, and discard prefetched results of its tables."""
         if self._answered:
-            self._answered = {known: kept for known, kept in self._answered.items() if kept[2].isdisjoint(tables)}
+            self._answered = {
+                query: (values, answer, query_tables)
+                for query, (values, answer, query_tables) in self._answered.items()
+                if query_tables.isdisjoint(tables)
+            }
         self._waiting.append(Statement(sql, parameters, otherwise))
 
     def send_waiting(self, *, before: str = "") -> None:
@@ -207,7 +215,8 @@ class PostgresDialect(PGDialect_psycopg):
     @override
     def do_begin(self, dbapi_connection: Any) -> None:
         connection = dbapi_connection.dbapi_connection
-        connection.used_at, connection.prepares_reads = time.monotonic(), False
+        connection.used_at = time.monotonic()
+        connection.prepares_reads = False
 
     @override
     def do_execute(self, cursor: Any, statement: Any, parameters: Any, context: Any = None) -> None:

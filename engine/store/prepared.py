@@ -214,7 +214,8 @@ class PreparedOfSome:
 
     def rows(self, connection: Connection, keys: Collection[str], values: Values | None = None) -> list[dict[str, Any]]:
         """Return the rows for all `keys`. Pass each key once, or a row may be returned twice."""
-        all_keys, rows = list(keys), list[dict[str, Any]]()
+        all_keys = list(keys)
+        rows = list[dict[str, Any]]()
         for start in range(0, len(all_keys), _LENGTHS[-1]):
             chunk = all_keys[start : start + _LENGTHS[-1]]
             length = next(length for length in _LENGTHS if length >= len(chunk))
@@ -242,7 +243,10 @@ def first_rows(connection: Connection, *queries: Question) -> list[dict[str, Any
     raw = _raw(connection)
     if raw is None:
         return [statement.row(connection, values) for statement, values in queries]
-    compiled_queries = [(statement._form(connection, values), values) for statement, values in queries]  # noqa: SLF001 (its own room)
+    compiled_queries = [
+        (statement._form(connection, values), values)  # noqa: SLF001 (same module)
+        for statement, values in queries
+    ]
     try:
         cursors = raw.ask_all([(compiled.sql, compiled.parameters(values)) for compiled, values in compiled_queries])
         raw_rows = [cursor.fetchone() for cursor in cursors]

@@ -46,7 +46,13 @@ def _fits(value: object, cast: str) -> bool:
 def _numbered(sql: str) -> tuple[str, list[tuple[str, str]]]:
     """Return the SQL with `$1` placeholders, and the name and cast of each. GROUP BY needs repeated ones to match."""
     numbers: dict[tuple[str, str], int] = {}
-    numbered = _PLACEHOLDER.sub(lambda one: f"${numbers.setdefault((one[1], one[2]), len(numbers) + 1)}::{one[2]}", sql)
+
+    def replace_placeholder(match: re.Match[str]) -> str:
+        name, cast = match.groups()
+        number = numbers.setdefault((name, cast), len(numbers) + 1)
+        return f"${number}::{cast}"
+
+    numbered = _PLACEHOLDER.sub(replace_placeholder, sql)
     return numbered, list(numbers)
 
 

@@ -102,10 +102,11 @@ def upgrade(engine: Engine, revision: str = "head", *, engine_only: bool | None 
     uses_template = revision == "head" and is_in_memory(engine.url) and is_empty(engine)
     if engine_only is None:
         engine_only = has_only_engine_tables(engine)
-    if not (uses_template and engine_only in _in_memory) and not (
-        engine_only and _upgrade_engine_only(engine, revision)
-    ):
-        _migrate(engine, revision, up=True)
+    has_template = uses_template and engine_only in _in_memory
+    if not has_template:
+        is_upgraded = engine_only and _upgrade_engine_only(engine, revision)
+        if not is_upgraded:
+            _migrate(engine, revision, up=True)
     if uses_template:
         _copy_tables(engine, engine_only=engine_only)
 
