@@ -1,4 +1,4 @@
-"""What the plans area contributes to the engine."""
+"""Declares the handlers, listeners, commands and jobs that the plans area adds to the engine."""
 
 from __future__ import annotations
 
@@ -68,8 +68,8 @@ if TYPE_CHECKING:
     from engine import Duty, EventListener
 
 
-def _handlers(lower: HandlerTable, parties: Parties) -> HandlerTable:
-    return {**lower, **Handlers(parties).table(), external_decisions.WORK: external_decisions.store_decisions}
+def _handlers(base_handlers: HandlerTable, parties: Parties) -> HandlerTable:
+    return {**base_handlers, **Handlers(parties).table(), external_decisions.WORK: external_decisions.store_decisions}
 
 
 def _planning_listeners(working_days: WorkingDays) -> list[Ordered[EventListener]]:

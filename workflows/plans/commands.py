@@ -1,4 +1,7 @@
-"""What pages and the replay do in one unit of work: open a cycle, re-issue a date, upload a file, close a remark."""
+"""Commands that open a cycle, reschedule a step, attach a file or close a remark.
+
+The web pages and the replay call each command in one unit of work.
+"""
 
 from __future__ import annotations
 
@@ -48,19 +51,19 @@ INTAKE = "review-intake"
 
 @dataclass(frozen=True, slots=True)
 class Uploaded:
-    """Where an uploaded file went."""
+    """The result of attaching an uploaded file to a plan."""
 
     file_id: int
     edition: int | None
     sha256: str
     name: str
-    replaced: bool = False  # another file of its kind and name has given way
-    doubles: bool = False  # one of its name stays: of another kind, or sealed with the plan as a whole
+    replaced: bool = False  # it replaced another file of the same kind and name
+    doubles: bool = False  # a file of the same name remains: of another kind, or sealed with the whole plan
 
 
 @dataclass(frozen=True, slots=True)
 class Vacated:
-    """The place of a file that gives way: its name, where it was, and which sealed file it supersedes."""
+    """The name and location of a replaced file, and the sealed file that its replacement supersedes."""
 
     name: str
     to_edition: bool
@@ -68,20 +71,20 @@ class Vacated:
 
 
 def open_cycle(uow: UnitOfWork, new: NewCycle, *, calendar: object = None, circular: object = None) -> str:
-    """Open a cycle and start its process; returns its code.
+    """Open a cycle, start its process and return its code.
 
     An action cycle has no step for its criteria. It starts at once, with this calendar and circular if they are given.
 
     Raises:
-        CycleRefused: It exists, has no units or an external one, or its settings do not fit.
+        CycleRefused: The cycle already exists, has no units or an external unit, or has invalid settings.
         NotAuthorized: The actor may not open cycles.
     """
     ensure_served(uow.session, new.units, uow.now)
     cycle = cycles.create_cycle(uow.session, new, actor=uow.actor, now=uow.now)
-    days_off = cycles.days_off_of(uow.session, cycle)
+    holidays = cycles.days_off_of(uow.session, cycle)
     unit, today = served(uow.session), as_day(uow.now)
     calendar = calendar or proposed_calendar(
-        unit, cycle.kind, new.first_step, today=today, days_off=days_off, notice_days=cycle.notice_days
+        unit, cycle.kind, new.first_step, today=today, days_off=holidays, notice_days=cycle.notice_days
     )
     if is_action := new.kind is CycleKind.ACTION_PLAN:
         cycles.set_calendar(uow.session, cycle, calendar)
@@ -104,7 +107,7 @@ def open_cycle(uow: UnitOfWork, new: NewCycle, *, calendar: object = None, circu
 
 
 def is_intake_closed(uow: UnitOfWork, cycle: Cycle) -> bool:
-    """Tell whether plans are still to come for which nobody gathers a bundle now, or none is reviewed at all."""
+    """Return whether plans still need national review although no batch or review is open for them."""
     if cycle.state != CycleState.ISSUED:
         return False
     if not _reviews(uow, cycle):
@@ -114,34 +117,35 @@ def is_intake_closed(uow: UnitOfWork, cycle: Cycle) -> bool:
 
 
 def reopen_intake(uow: UnitOfWork, cycle_code: str) -> None:
-    """Take plans in again after the intake was closed: for the next bundle, whoever comes then.
+    """Reopen a closed intake, so that the plans that arrive from now on form the next batch.
 
     Raises:
         PlanNotFound: There is no such cycle.
-        IntakeOpen: Plans are taken in already, or none is missing.
+        IntakeOpen: The intake is already open, or no plan is missing.
     """
     cycle = get_cycle(uow.session, cycle_code)
     if not is_intake_closed(uow, cycle):
         raise IntakeOpen(f"Expected the intake of {cycle_code} to be closed with plans missing, but it is not.")
-    if not _reviews(uow, cycle):  # an older one was closed for good; what came since waits to be received
+    if not _reviews(uow, cycle):  # the earlier review has ended, and later plans wait to be received
         uow.instances.start(REVIEW, {"cycle": cycle.code, "kind": cycle.kind}, cycle.code)
         return
-    turn = batches.open_next(uow.session, cycle)
-    uow.messages.correlate(INTAKE, str(turn["key"]), {"bundle": turn["bundle"]})
+    batch = batches.open_next(uow.session, cycle)
+    uow.messages.correlate(INTAKE, str(batch["key"]), {"bundle": batch["bundle"]})
 
 
 def _reviews(uow: UnitOfWork, cycle: Cycle) -> bool:
-    found = uow.instances.find(process_id=REVIEW, business_key=cycle.code, state="active", limit=1)
-    return bool(found)
+    instances = uow.instances.find(process_id=REVIEW, business_key=cycle.code, state="active", limit=1)
+    return bool(instances)
 
 
 def recorders(session: Session, new: NewCycle, now: dt.datetime) -> list[str]:
-    """Return who records criteria that are announced already: the national desk, else the provinces themselves.
+    """Return the candidate groups that record criteria which have already been announced.
 
-    In the installation of a province or cluster, its own planner does.
+    The national cycle desk records them. If it is vacant, the provinces and clusters may too. In the installation of a
+    province or cluster, that unit's planner records them.
     """
-    if (own := served(session)) != NATION:
-        return [planner_of(own)]
+    if (served_unit := served(session)) != NATION:
+        return [planner_of(served_unit)]
     if holders_of(session, CYCLE_DESK, now):
         return [CYCLE_DESK]
     provinces = [unit.unit for unit in new.units if unit.level is Level.PROVINCE]
@@ -161,7 +165,7 @@ def reissue_due(
     unit: str = "",
     withdraws: int | None = None,
 ) -> CycleReissue:
-    """Give a step of the calendar another date, even after it has passed; open tasks follow, their owners are told.
+    """Reschedule a calendar step, even a past one. Open tasks move too, and their owners are notified.
 
     Raises:
         PlanNotFound: There is no such cycle.
@@ -170,7 +174,7 @@ def reissue_due(
     """
     session = uow.session
     cycle = get_cycle(session, cycle_code)
-    kept = cycles.reissue(
+    reissue = cycles.reissue(
         session,
         cycle,
         step=step,
@@ -182,18 +186,20 @@ def reissue_due(
         now=uow.now,
         withdraws=withdraws,
     )
-    moved = moves(session, cycle, step, due, unit)
+    moved_tasks = moves(session, cycle, step, due, unit)
     with managing(uow, cycle):
-        for task, moment in moved:
-            uow.tasks.set_due(task.task_id, moment, reason=kept.reason, order_ref=kept.order_ref)
-    reissued = ReissuedDate(kept, due, following(session, cycle, step, unit), [task for task, _moment in moved])
+        for task, due_at in moved_tasks:
+            uow.tasks.set_due(task.task_id, due_at, reason=reissue.reason, order_ref=reissue.order_ref)
+    reissued = ReissuedDate(
+        reissue, due, following(session, cycle, step, unit), [task for task, _moment in moved_tasks]
+    )
     DATE_REISSUED.get()(session, reissued, uow.now)
     if cycle.state == CycleState.ISSUED:
-        told = {"step": step, "unit": unit or None, "old_due": kept.old_due, "new_due": kept.new_due}
-        told |= {"reason": kept.reason, "order_ref": kept.order_ref}
+        payload = {"step": step, "unit": unit or None, "old_due": reissue.old_due, "new_due": reissue.new_due}
+        payload |= {"reason": reissue.reason, "order_ref": reissue.order_ref}
         with managing(uow, cycle):
-            uow.messages.correlate(REISSUED, cycle.code, {"reissue": told}, time_to_live=dt.timedelta(0))
-    return kept
+            uow.messages.correlate(REISSUED, cycle.code, {"reissue": payload}, time_to_live=dt.timedelta(0))
+    return reissue
 
 
 def attach_file(
@@ -206,41 +212,59 @@ def attach_file(
     to_edition: bool = True,
     supersedes: int | None = None,
 ) -> Uploaded:
-    """Attach a stored file to the working edition of a plan (the next one when the last is frozen), or to the plan.
+    """Attach a stored file to a plan's working edition, or to the plan as a whole.
+
+    If the latest edition is sealed, the next edition is started.
 
     Raises:
         PlanNotFound: There is no such plan.
-        PlanClosed: The plan has come to its end; what was published does not get further editions.
+        PlanClosed: The plan has ended. A published plan gets no further editions.
     """
     document = _at_work(uow, plan_key)
     edition = None
     if to_edition:
         edition = _working_edition(uow, document)
-    place = edition.id if edition is not None else None
-    called = clean_name(name, KIND_OF_TYPE[stored.media_type])
-    if (plain := without_edition(called)) != called and files.namesakes(uow.session, document, place, plain):
-        name = called = plain  # it was downloaded here, and comes back
-    before = {(one.role, one.sha256) for one in files.namesakes(uow.session, document, place, called)}
+    edition_id = edition.id if edition is not None else None
+    file_name = clean_name(name, KIND_OF_TYPE[stored.media_type])
+    if (original_name := without_edition(file_name)) != file_name and files.namesakes(
+        uow.session, document, edition_id, original_name
+    ):
+        # the user is uploading a file that was downloaded from this application
+        name = file_name = original_name
+    files_before = {
+        (namesake.role, namesake.sha256) for namesake in files.namesakes(uow.session, document, edition_id, file_name)
+    }
     with nullcontext() if to_edition else attesting_kept(uow, document):
         file = files.add_file(
-            uow.session, document, stored, name=name, role=role, edition=edition, supersedes=supersedes,
-            actor=uow.actor, now=uow.now,
-        )  # fmt: skip
-    beside = files.namesakes(uow.session, document, place, called)
-    after = {(one.role, one.sha256) for one in beside}
-    gone = {one.supersedes for one in beside}
-    doubles = len({(one.role, one.sha256) for one in beside if one.id not in gone}) > 1
-    replaced = bool(before - after) or (supersedes is None and file.supersedes in {one.id for one in beside})
+            uow.session,
+            document,
+            stored,
+            name=name,
+            role=role,
+            edition=edition,
+            supersedes=supersedes,
+            actor=uow.actor,
+            now=uow.now,
+        )
+    namesakes = files.namesakes(uow.session, document, edition_id, file_name)
+    files_after = {(namesake.role, namesake.sha256) for namesake in namesakes}
+    superseded_ids = {namesake.supersedes for namesake in namesakes}
+    has_duplicate = (
+        len({(namesake.role, namesake.sha256) for namesake in namesakes if namesake.id not in superseded_ids}) > 1
+    )
+    replaced = bool(files_before - files_after) or (
+        supersedes is None and file.supersedes in {namesake.id for namesake in namesakes}
+    )
     number = edition.number if edition is not None else None
-    return Uploaded(file.id, number, file.sha256, file.name, replaced=replaced, doubles=doubles)
+    return Uploaded(file.id, number, file.sha256, file.name, replaced=replaced, doubles=has_duplicate)
 
 
 def begin_edition(uow: UnitOfWork, plan_key: str) -> int:
-    """Begin the next edition as a copy of the last one, unless it is begun; returns its number.
+    """Start the next edition as a copy of the last one, unless it exists, and return its number.
 
     Raises:
         PlanNotFound: There is no such plan, or nothing to copy.
-        PlanClosed: The plan has come to its end.
+        PlanClosed: The plan has ended.
     """
     document = _at_work(uow, plan_key)
     edition = file_copies.begin_as_copy(uow.session, document, actor=uow.actor, now=uow.now)
@@ -256,45 +280,53 @@ def _working_edition(uow: UnitOfWork, document: Document) -> Edition:
 
 
 def give_way(uow: UnitOfWork, plan_key: str, file_id: int) -> Vacated:
-    """Take a file, or its copy, out for another to come; a sealed one of the plan as a whole stays, to be superseded.
+    """Remove a file, or its copy in the working edition, so that another file can replace it.
+
+    A sealed file of the plan as a whole is kept, and the replacement supersedes it.
 
     Raises:
         PlanNotFound: There is no such plan, or the working edition holds no such file.
-        PlanClosed: The plan has come to its end.
+        PlanClosed: The plan has ended.
     """
     document = _at_work(uow, plan_key)
-    named = files.get_file(uow.session, file_id)
-    if named.document_id == document.id and named.edition_id is None:
-        stays = files.went_with_an_edition(uow.session, named)
-        place = Vacated(named.name, to_edition=False, supersedes=named.id if stays else named.supersedes)
-        if not stays:
-            detach_file(uow, named.id)
-        return place
+    selected_file = files.get_file(uow.session, file_id)
+    if selected_file.document_id == document.id and selected_file.edition_id is None:
+        is_sealed = files.went_with_an_edition(uow.session, selected_file)
+        plan_slot = Vacated(
+            selected_file.name, to_edition=False, supersedes=selected_file.id if is_sealed else selected_file.supersedes
+        )
+        if not is_sealed:
+            detach_file(uow, selected_file.id)
+        return plan_slot
     edition = _working_edition(uow, document)
-    file = file_copies.counterpart(uow.session, edition, named) if named.document_id == document.id else None
+    file = (
+        file_copies.counterpart(uow.session, edition, selected_file)
+        if selected_file.document_id == document.id
+        else None
+    )
     if file is None:
         raise PlanNotFound(f"Expected file {file_id} in edition {edition.number}, but it is not there.", file=file_id)
-    gone = Vacated(file.name, to_edition=True)
+    edition_slot = Vacated(file.name, to_edition=True)
     files.remove_file(uow.session, file, now=uow.now)
-    return gone
+    return edition_slot
 
 
 def ensure_room(uow: UnitOfWork, plan_key: str, *, coming: int, quota: int) -> None:
-    """Refuse files that would make those of a plan more than its quota, all in bytes.
+    """Refuse an upload that would take a plan's files over its quota, which is in bytes.
 
     Raises:
         PlanNotFound: There is no such plan.
-        FileRefused: There would be more.
+        FileRefused: The quota would be exceeded.
     """
     files.ensure_room(uow.session, lifecycle.get_document(uow.session, plan_key), coming=coming, quota=quota)
 
 
 def detach_file(uow: UnitOfWork, file_id: int) -> None:
-    """Take a file out of a draft.
+    """Remove a file from a draft.
 
     Raises:
         PlanNotFound: There is no such file.
-        EditionFrozen: Its edition does not change any more.
+        EditionFrozen: The file's edition is sealed.
     """
     file = files.get_file(uow.session, file_id)
     document = uow.session.get_one(Document, file.document_id)
@@ -330,12 +362,12 @@ def close_observation(uow: UnitOfWork, observation_id: int, *, plan_key: str, ed
 
 
 def carry_observation(uow: UnitOfWork, observation_id: int, *, plan_key: str, reason: str) -> None:
-    """Leave a remark that is due in a plan to the next edition, with a reason.
+    """Defer a remark that is due in a plan to the next edition, with a reason.
 
     Raises:
         PlanNotFound: There is no such remark.
         ObservationClosed: Somebody has closed it.
-        ObservationNotDue: It is not due in this plan, or no longer.
+        ObservationNotDue: The remark is not, or no longer, due in this plan.
         ReasonRequired: There is no reason.
     """
     with ending_with_last_answer(uow, plan_key):

@@ -1,1 +1,1 @@
-"""Who may read a plan's editions and files, and the log of who did."""
+"""Controls who may read a plan's editions and files, and logs who read them."""

@@ -1,4 +1,4 @@
-"""Who may read which edition of a plan at each stage (docs/organization/access-control.md)."""
+"""Decides who may read each edition of a plan at each stage (docs/organization/access-control.md)."""
 
 from __future__ import annotations
 
@@ -19,19 +19,19 @@ if TYPE_CHECKING:
 
 
 class Reader(Enum):
-    """What somebody who sees a plan is to it."""
+    """A reader's relationship to a plan that is visible to them."""
 
-    OWN = "own"  # of the unit that makes it
-    PARTNER = "partner"  # whoever is asked for data and opinions, and the plans beside it
-    REVIEWER = "reviewer"  # the region and the nation
+    OWN = "own"  # staff of the unit that writes the plan
+    PARTNER = "partner"  # offices that are asked for data and opinions, and the units of related plans
+    REVIEWER = "reviewer"  # regional and national staff
     WATCHER = "watcher"  # auditors and administrators
 
 
 class Stage(Enum):
-    """How far an edition has come."""
+    """How far an edition has progressed, which decides who may read it."""
 
-    WORKING = "working"  # nobody decides on it yet
-    SENT = "sent"  # to the committee of its own unit
+    WORKING = "working"  # a draft that has not been sent for a decision
+    SENT = "sent"  # sent to the unit's own committee
     CONSULTED = "consulted"
     SUBMITTED = "submitted"
 
@@ -42,27 +42,27 @@ READS: Final = {
     Stage.CONSULTED: frozenset({Reader.OWN, Reader.WATCHER, Reader.PARTNER}),
     Stage.SUBMITTED: frozenset(Reader),
 }
-"""Who reads the files of an edition from which stage on."""
+"""The readers who may open an edition's files at each stage."""
 
 KNOWS_SPEAKERS: Final = frozenset(Reader) - {Reader.PARTNER}
-"""Who reads the names of those who came to a consultation and spoke there, and the papers that hold them."""
+"""The readers who may see who attended and spoke at a consultation, and the files that name those people."""
 
 KNOWS_MATERIAL: Final = frozenset(Reader) - {Reader.PARTNER}
-"""Who reads what other offices have typed as their data, and the unit's analysis of it."""
+"""The readers who may see the data that other offices entered, and the unit's analysis of it."""
 
 _WATCHERS: Final = frozenset({"auditor", "system_admin"})
 
 
 class OfAUnit(Protocol):
-    """A plan, or a row about one."""
+    """A plan, or a row that describes a plan."""
 
     @property
     def unit(self) -> str:
-        """The unit that makes it."""
+        """The code of the unit that writes the plan."""
 
 
 def reader_of(capacity: str, document: OfAUnit) -> Reader:
-    """Return what somebody who acts in a position is to a plan."""
+    """Return the relationship to a plan of a user who works in the given capacity."""
     role, unit = split_group(capacity.partition("#")[0])
     if unit == document.unit:
         return Reader.OWN
@@ -72,52 +72,52 @@ def reader_of(capacity: str, document: OfAUnit) -> Reader:
 
 
 def looks_from_above(capacity: str) -> bool:
-    """Tell whether a position is of a region or the nation, and so a partner of no plan."""
-    known = find_role(split_group(capacity)[0])
-    return known is not None and known.level in (UnitKind.NATION, UnitKind.REGION)
+    """Return whether a position is regional or national. Such a position is never a plan's partner."""
+    role = find_role(split_group(capacity)[0])
+    return role is not None and role.level in (UnitKind.NATION, UnitKind.REGION)
 
 
 def reads_held_opinions(capacity: str, document: OfAUnit) -> bool:
-    """Tell whether somebody reads the opinions that are not taken in: the plan's unit, and auditors."""
+    """Return whether a user may read held opinions. Only the plan's unit and auditors may."""
     return reader_of(capacity, document) is Reader.OWN or split_group(capacity)[0] == "auditor"
 
 
 def reads_file(reader: Reader, role: str, *, withheld: bool) -> bool:
-    """Tell whether somebody reads a file, and its name, in an edition that is open to them."""
+    """Return whether a reader may see a file and its name, in an edition that is open to them."""
     return reader in KNOWS_SPEAKERS or not (role in NAMING_PEOPLE or (withheld and role in WITHHOLDABLE))
 
 
 def read_by(capacity: str | None, document: Document, files: Iterable[PlanFile]) -> list[PlanFile]:
-    """Return those files of a plan that are read in a capacity; without one, all."""
+    """Return the files that a user may read in a capacity, or all files if the capacity is None."""
     reader = Reader.OWN if capacity is None else reader_of(capacity, document)
     return [file for file in files if reads_file(reader, file.role, withheld=file.withheld)]
 
 
 class Staged(Protocol):
-    """What says how far an edition has come."""
+    """The fields of an edition that determine its stage."""
 
     @property
     def number(self) -> int:
-        """Its number."""
+        """The edition's number."""
 
     @property
     def state(self) -> str:
-        """Whether it is a draft."""
+        """The edition's state, which shows whether it is a draft."""
 
     @property
     def sealed_at(self) -> dt.datetime | None:
-        """When it was first sent on."""
+        """When the edition was first submitted."""
 
 
 @dataclass(frozen=True, slots=True)
 class Reached:
-    """How far the editions of a plan have come: from which number on they were consulted, until when submitted."""
+    """The number of a plan's first consulted edition, and the time when the plan was submitted."""
 
     consulted: int | None
     submitted_at: dt.datetime | None
 
     def stage_of(self, edition: Staged) -> Stage:
-        """Return the stage of an edition; one that follows a consulted one is read like it once it is sent on."""
+        """Return an edition's stage. Sealed editions after a consulted one also count as consulted."""
         if edition.state == EditionState.DRAFT:
             return Stage.WORKING
         if self.submitted_at is not None and (edition.sealed_at is None or edition.sealed_at <= self.submitted_at):
@@ -125,39 +125,52 @@ class Reached:
         return Stage.CONSULTED if self.consulted is not None and edition.number >= self.consulted else Stage.SENT
 
     def stage_of_plan(self) -> Stage:
-        """Return the stage of what hangs on the plan as a whole, like minutes and reports."""
+        """Return the stage of the files that belong to the plan as a whole, such as minutes and reports."""
         if self.submitted_at is not None:
             return Stage.SUBMITTED
         return Stage.CONSULTED if self.consulted is not None else Stage.WORKING
 
 
 def reached(session: Session, document: Document) -> Reached:
-    """Return how far the editions of a plan have come."""
+    """Return a plan's first consulted edition and the time when the plan was submitted."""
     numbers = (round_.edition_number for round_ in consultations(session, document.id))
     return Reached(min((number for number in numbers if number is not None), default=None), document.submitted_at)
 
 
 @dataclass(frozen=True, slots=True)
 class Readable:
-    """What somebody reads of a plan: editions, their numbers by id, and the files of the plan as a whole."""
+    """The parts of a plan that a user may read.
+
+    `editions` maps edition IDs to numbers. `whole` covers the files that belong to the plan as a whole.
+    """
 
     editions: dict[int, int]
     whole: bool
 
     def has(self, edition_id: int | None) -> bool:
-        """Tell whether the files of an edition are read, or (without edition) those of the plan as a whole."""
+        """Return whether the user may read an edition's files, or the plan-level files for None."""
         return self.whole if edition_id is None else edition_id in self.editions
 
 
-def readable(session: Session, document: Document, reader: Reader, in_hand: Callable[[], Collection[int]]) -> Readable:
-    """Return what somebody reads; `in_hand` answers the editions before their open tasks, read once sent on."""
-    found = EDITIONS.of(session, document.id)
+def readable(
+    session: Session, document: Document, reader: Reader, load_task_editions: Callable[[], Collection[int]]
+) -> Readable:
+    """Return the editions of a plan that a reader may read.
+
+    `load_task_editions` returns the numbers of the editions that the user's open tasks are about. The user may also
+    read those editions, unless they are drafts.
+    """
+    all_editions = EDITIONS.of(session, document.id)
     if all(reader in readers for readers in READS.values()):
-        return Readable({edition.id: edition.number for edition in found}, whole=True)
-    far = reached(session, document)
-    editions = {one.id: one.number for one in found if reader in READS[far.stage_of(one)]}
-    whole = reader in READS[far.stage_of_plan()]
-    more = [one for one in found if far.stage_of(one) is not Stage.WORKING and not (whole and one.id in editions)]
-    numbers = in_hand() if more else ()
-    given = {one.id: one.number for one in more if one.number in numbers}
-    return Readable(editions | given, whole or bool(given))
+        return Readable({edition.id: edition.number for edition in all_editions}, whole=True)
+    milestones = reached(session, document)
+    editions = {edition.id: edition.number for edition in all_editions if reader in READS[milestones.stage_of(edition)]}
+    reads_plan_files = reader in READS[milestones.stage_of_plan()]
+    candidates = [
+        edition
+        for edition in all_editions
+        if milestones.stage_of(edition) is not Stage.WORKING and not (reads_plan_files and edition.id in editions)
+    ]
+    task_edition_numbers = load_task_editions() if candidates else ()
+    task_editions = {edition.id: edition.number for edition in candidates if edition.number in task_edition_numbers}
+    return Readable(editions | task_editions, reads_plan_files or bool(task_editions))

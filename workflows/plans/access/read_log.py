@@ -1,4 +1,4 @@
-"""Who read which file of a plan: written with every look and download, read by those who answer for the plan."""
+"""Logs every view and download of a plan's files, for the people who are responsible for the plan."""
 
 from __future__ import annotations
 
@@ -14,9 +14,9 @@ from engine import Actor
 from workflows.plans.models import Edition, FileRead, PlanFile, ReturnFile
 
 ONE_READING: Final = dt.timedelta(hours=1)
-"""Parts that a reader of PDF asks for within this time belong to the look that began it."""
+"""Further parts that a PDF viewer requests within this time count as the same read."""
 LONGEST_PAGE: Final = 100
-_MOST_FILES: Final = 500  # of a plan
+_MOST_FILES: Final = 500
 
 
 class ReadingWay(StrEnum):
@@ -30,7 +30,7 @@ class ReadingWay(StrEnum):
 def keep_reading(
     session: Session, file: PlanFile | ReturnFile, *, way: ReadingWay, goes_on: bool, actor: Actor, now: dt.datetime
 ) -> None:
-    """Record that somebody reads a file; a part that goes on with a reading of the last hour is none of its own."""
+    """Record that a user read a file, unless the request continues a read from the last hour."""
     if goes_on and _has_begun(session, file, way, actor, now):
         return
     session.add(
@@ -61,30 +61,38 @@ def readings_of(
 def looked_last(
     session: Session, person: str, files: Collection[int], sha256: str, *, now: dt.datetime
 ) -> FileRead | None:
-    """Return somebody's last reading of one of some files, but for the present one of what has this hash."""
-    own = select(FileRead).where(FileRead.person_id == person, FileRead.file_id.in_(files))
-    before = (FileRead.sha256 != sha256) | (FileRead.at <= now - ONE_READING)
-    return session.scalar(own.where(before, FileRead.way != ReadingWay.COMPARED).order_by(FileRead.id.desc()).limit(1))
+    """Return a person's latest read of any of the files.
+
+    Comparisons do not count, nor does the current read of the file with this hash.
+    """
+    person_reads = select(FileRead).where(FileRead.person_id == person, FileRead.file_id.in_(files))
+    is_earlier_read = (FileRead.sha256 != sha256) | (FileRead.at <= now - ONE_READING)
+    return session.scalar(
+        person_reads.where(is_earlier_read, FileRead.way != ReadingWay.COMPARED).order_by(FileRead.id.desc()).limit(1)
+    )
 
 
 def editions_holding(session: Session, documents: Collection[int]) -> dict[tuple[int, str, str], list[int]]:
-    """Return by plan, name and hash the numbers of the editions in which a file stands: names come again in each."""
-    wanted = select(PlanFile.document_id, PlanFile.name, PlanFile.sha256, Edition.number)
-    wanted = wanted.join(Edition, Edition.id == PlanFile.edition_id).where(PlanFile.document_id.in_(documents))
-    found: dict[tuple[int, str, str], list[int]] = {}
-    for document, name, sha256, number in session.execute(
-        wanted.order_by(Edition.number).limit(_MOST_FILES * len(documents))
+    """Return the numbers of the editions that contain each file, keyed by plan ID, name and hash.
+
+    A name alone is not enough, because the same names recur in every edition.
+    """
+    query = select(PlanFile.document_id, PlanFile.name, PlanFile.sha256, Edition.number)
+    query = query.join(Edition, Edition.id == PlanFile.edition_id).where(PlanFile.document_id.in_(documents))
+    edition_numbers: dict[tuple[int, str, str], list[int]] = {}
+    for document_id, name, sha256, number in session.execute(
+        query.order_by(Edition.number).limit(_MOST_FILES * len(documents))
     ):
-        found.setdefault((document, name, sha256), []).append(number)
-    return found
+        edition_numbers.setdefault((document_id, name, sha256), []).append(number)
+    return edition_numbers
 
 
 def _has_begun(session: Session, file: PlanFile | ReturnFile, way: ReadingWay, actor: Actor, now: dt.datetime) -> bool:
-    begun = select(FileRead.id).where(
+    query = select(FileRead.id).where(
         FileRead.person_id == actor.id,
         FileRead.file_id == file.id,
         FileRead.sha256 == file.sha256,
         FileRead.way == way,
         FileRead.at > now - ONE_READING,
     )
-    return session.scalar(begun.limit(1)) is not None
+    return session.scalar(query.limit(1)) is not None

@@ -1,4 +1,4 @@
-"""Whose plans one may see: the one rule for every page, list and search."""
+"""Decides which plans a user may see. Every page, list and search uses this rule."""
 
 from __future__ import annotations
 
@@ -23,35 +23,38 @@ _SEAT: Final = bindparam("seat", type_=Text())
 
 @dataclass(frozen=True, slots=True)
 class Sight:
-    """How far one sees from a unit: the nation everything, a region or cluster what is in it, a province itself.
+    """The visibility of plans from one unit.
+
+    The nation sees all plans, a region or cluster sees the plans within it, and a province sees its own plan.
 
     A province also sees the plan of its cluster, to which it contributes, but never that of a neighbour. An agency or
-    local government sees its province (`upward` is false), and of others what its own office (`seat`) is consulted on.
+    local government sees its province's plan (`upward` is false), and any other plan on which its own office (`seat`)
+    is consulted.
     """
 
-    home: str = ""  # code of the unit; empty sees nothing
+    home: str = ""  # the unit's code; if it is empty, no plan is visible
     upward: bool = True
     seat: str = ""
 
     @property
     def is_national(self) -> bool:
-        """Tell whether nothing is hidden."""
+        """Whether all plans are visible."""
         return self.home == NATION
 
     def of_units(self) -> ColumnElement[bool]:
-        """Return the condition on `CycleUnit` rows; who belonged to whom is said by each cycle itself."""
+        """Return the condition for visible `CycleUnit` rows. Each cycle stores its own unit hierarchy."""
         if self.is_national:
             return true()
         return _sees(self.home, self.seat, upward=self.upward) if self.home else false()
 
     @property
     def places(self) -> dict[str, str]:
-        """What the statements that are made once are asked with."""
+        """The bind parameters for the cached visibility queries."""
         return {} if self.is_national else {"home": self.home} | ({} if self.upward else {"seat": self.seat})
 
 
 def sees_document(session: Session, sight: Sight, document: Document) -> bool:
-    """Tell whether a plan may be seen. Its own unit and the nation always see it, which needs no query."""
+    """Return whether a plan is visible. Its own unit and the nation always see it, without a query."""
     is_own = sight.is_national or sight.home == document.unit
     if is_own or not is_reading(session):
         return is_own or sees_plan(session, sight, document.cycle_id, document.unit)
@@ -59,69 +62,70 @@ def sees_document(session: Session, sight: Sight, document: Document) -> bool:
 
 
 def sees_plan(session: Session, sight: Sight, cycle_id: int, unit: str) -> bool:
-    """Tell whether the plan of a unit in a cycle may be seen."""
+    """Return whether a unit's plan in a cycle is visible."""
     if not sight.home:
         return False
     session.flush()
-    wanted = _seen_unit(national=sight.is_national, upward=sight.upward)
-    return wanted.scalar(session.connection(), {"cycle": cycle_id, "unit": unit, **sight.places}) is not None
+    query = _seen_unit(national=sight.is_national, upward=sight.upward)
+    return query.scalar(session.connection(), {"cycle": cycle_id, "unit": unit, **sight.places}) is not None
 
 
 @cache
 def _seen_unit(*, national: bool, upward: bool) -> Prepared:
-    sees = true() if national else _sees(_HOME, _SEAT, upward=upward)
-    its = (CycleUnit.cycle_id == bindparam("cycle"), CycleUnit.unit == bindparam("unit"))
-    return Prepared(select(CycleUnit.unit).where(*its, sees))
+    is_visible = true() if national else _sees(_HOME, _SEAT, upward=upward)
+    matches_unit = (CycleUnit.cycle_id == bindparam("cycle"), CycleUnit.unit == bindparam("unit"))
+    return Prepared(select(CycleUnit.unit).where(*matches_unit, is_visible))
 
 
 def seen_plans(session: Session, sight: Sight, plan_keys: Collection[str]) -> set[str]:
-    """Return those of the plans that may be seen."""
+    """Return the subset of the plan keys that is visible."""
     if not plan_keys or not sight.home:
         return set()
-    if len(plan_keys) == 1 and is_reading(session):  # A page about one plan has read it already.
+    if len(plan_keys) == 1 and is_reading(session):  # A page about one plan has already loaded that plan.
         document = find_document(session, next(iter(plan_keys)))
         return {document.plan_key} if document and sees_document(session, sight, document) else set()
     return set(_seen_among(session, plan_keys, sight))
 
 
 @once_per_key
-def _seen_among(session: Session, plan_keys: Collection[str], sight: Sight) -> dict[str, bool]:
+def _seen_among(session: Session, plan_keys: Collection[str], visibility: Sight) -> dict[str, bool]:
     session.flush()
-    wanted = _seen(national=sight.is_national, upward=sight.upward)
-    return {key: True for (key,) in session.connection().execute(wanted, {"keys": list(plan_keys), **sight.places})}
+    query = _seen(national=visibility.is_national, upward=visibility.upward)
+    return {key: True for (key,) in session.connection().execute(query, {"keys": list(plan_keys), **visibility.places})}
 
 
 @cache
 def _seen(*, national: bool, upward: bool) -> Select[str]:
-    """Return the statement, made once: lists ask it with every page."""
-    sees = true() if national else _sees(_HOME, _SEAT, upward=upward)
+    """Build the query for visible plan keys. It is cached because every list page runs it."""
+    is_visible = true() if national else _sees(_HOME, _SEAT, upward=upward)
     return (
         select(Document.plan_key)
         .join(CycleUnit, (CycleUnit.cycle_id == Document.cycle_id) & (CycleUnit.unit == Document.unit))
-        .where(Document.plan_key.in_(bindparam("keys", expanding=True)), sees)
+        .where(Document.plan_key.in_(bindparam("keys", expanding=True)), is_visible)
     )
 
 
 def withheld_keys(sight: Sight) -> Withheld | None:
-    """Return which business keys are kept from somebody: plans that they do not see, and what is the nation's.
+    """Return the business keys that are hidden from a user, or None if nothing is hidden.
 
-    The steps of a cycle itself are about the plans of all. None keeps nothing back; keys of other work are not named.
+    These are the keys of plans that the user cannot see, and all cycle codes, because a cycle's own steps concern every
+    plan. The keys of other processes are not included.
     """
     return None if sight.is_national else Withheld(_withheld(upward=sight.upward), sight.places)
 
 
 @cache
 def _withheld(*, upward: bool) -> Select[tuple[str]]:
-    sees = _sees(_HOME, _SEAT, upward=upward)
-    unseen = (
+    is_visible = _sees(_HOME, _SEAT, upward=upward)
+    hidden_plans = (
         select(Document.plan_key)
         .join(CycleUnit, (CycleUnit.cycle_id == Document.cycle_id) & (CycleUnit.unit == Document.unit))
-        .where(case((sees, 1), else_=0) == 0)  # a unit without a cluster is not seen either, which NOT would not say
+        .where(case((is_visible, 1), else_=0) == 0)  # NOT would miss units whose cluster is NULL
     )
-    return select(unseen.union_all(select(Cycle.code)).subquery().c.plan_key)
+    return select(hidden_plans.union_all(select(Cycle.code)).subquery().c.plan_key)
 
 
-@lru_cache(maxsize=256)  # making the condition takes longer than answering it
+@lru_cache(maxsize=256)  # building the condition takes longer than running it
 def _sees(home: str | BindParameter[str], seat: str | BindParameter[str], *, upward: bool) -> ColumnElement[bool]:
     inside = or_(CycleUnit.unit == home, CycleUnit.cluster == home, CycleUnit.region == home)
     if not upward:
@@ -134,6 +138,8 @@ def _sees(home: str | BindParameter[str], seat: str | BindParameter[str], *, upw
             .correlate(CycleUnit)
         )
         return or_(inside, consulted.exists())
-    own = aliased(CycleUnit)
-    above = select(own.cluster).where(own.cycle_id == CycleUnit.cycle_id, own.unit == home, own.level == Level.PROVINCE)
-    return or_(inside, CycleUnit.unit.in_(above))
+    home_unit = aliased(CycleUnit)
+    home_cluster = select(home_unit.cluster).where(
+        home_unit.cycle_id == CycleUnit.cycle_id, home_unit.unit == home, home_unit.level == Level.PROVINCE
+    )
+    return or_(inside, CycleUnit.unit.in_(home_cluster))

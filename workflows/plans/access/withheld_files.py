@@ -1,4 +1,4 @@
-"""A unit withholds a sealed file from partners, and lets them read it again; the file itself does not change."""
+"""Lets a unit withhold a sealed file from partners and release it again, without changing the file."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ def withholdable(session: Session, document: Document, file_id: int) -> PlanFile
     """Return a file of a plan that its unit may withhold.
 
     Raises:
-        PlanNotFound: The plan has no such file, or it is of a kind that partners always read, or never.
+        PlanNotFound: The plan has no such file, or partners' access to this kind of file is fixed.
     """
     file = get_file(session, file_id)
     if file.document_id != document.id or file.role not in WITHHOLDABLE:
@@ -32,25 +32,25 @@ def withholdable(session: Session, document: Document, file_id: int) -> PlanFile
 
 
 def set_withheld(uow: UnitOfWork, document: Document, file_id: int, *, withholds: bool, reason: str) -> None:
-    """Withhold a file with all its copies, or end that; what holds already is not written again.
+    """Withhold or release a file and all its copies. Nothing is recorded if its state is unchanged.
 
     Raises:
-        PlanNotFound: It cannot be withheld.
+        PlanNotFound: The file cannot be withheld.
         ReasonRequired: There is no reason.
     """
     if not reason.strip():
         raise ReasonRequired("Expected a reason why partners read a file or not, but there is none.")
-    session, by = uow.session, {"actor": uow.actor.id, "capacity": uow.actor.capacity, "at": uow.now}
+    session, actor_columns = uow.session, {"actor": uow.actor.id, "capacity": uow.actor.capacity, "at": uow.now}
     session.refresh(document, with_for_update=True)
     file = withholdable(session, document, file_id)
     if file.withheld != withholds:
-        said = {"sha256": file.sha256, "name": file.name, "withholds": withholds, "reason": reason}
-        session.add(Withholding(document_id=document.id, **said, **by))
+        file_columns = {"sha256": file.sha256, "name": file.name, "withholds": withholds, "reason": reason}
+        session.add(Withholding(document_id=document.id, **file_columns, **actor_columns))
         session.flush()
         session.expire(file)
 
 
 def withholdings_of(session: Session, document: Document) -> Sequence[Withholding]:
-    """Return each time that a file of a plan was withheld or opened again, the latest first."""
-    wanted = select(Withholding).where(Withholding.document_id == document.id)
-    return session.scalars(wanted.order_by(Withholding.id.desc()).limit(_MOST)).all()
+    """Return the records of a plan's files being withheld or released, the latest first."""
+    query = select(Withholding).where(Withholding.document_id == document.id)
+    return session.scalars(query.order_by(Withholding.id.desc()).limit(_MOST)).all()

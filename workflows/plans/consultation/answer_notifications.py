@@ -1,4 +1,4 @@
-"""Tells who gave opinions on a draft that these have their answers: one message for a round."""
+"""Notifies offices that their opinions on a draft have been answered, with one message per round."""
 
 from __future__ import annotations
 
@@ -18,28 +18,28 @@ from workflows.plans.models import Consultation, Document, Opinion
 
 
 def tell_answered(session: Session, consultation: Consultation, document: Document, *, now: dt.datetime) -> None:
-    """Tell each invited office with an inbox here in whose name opinions stand, given before or in the meeting."""
+    """Notify each invited office that has an inbox and gave opinions before or at the meeting."""
     offices = offices_among(invitations_of(session, consultation))
-    given: dict[str, list[Opinion]] = {}
-    theirs = select(Opinion).where(Opinion.consultation_id == consultation.id, Opinion.speaker.in_(offices))
-    for opinion in session.scalars(theirs.where(Opinion.disposition.is_not(None)).order_by(Opinion.id)):
-        given.setdefault(offices[opinion.speaker], []).append(opinion)
-    veil = veil_of(session, document.id)
+    opinions_by_position: dict[str, list[Opinion]] = {}
+    query = select(Opinion).where(Opinion.consultation_id == consultation.id, Opinion.speaker.in_(offices))
+    for opinion in session.scalars(query.where(Opinion.disposition.is_not(None)).order_by(Opinion.id)):
+        opinions_by_position.setdefault(offices[opinion.speaker], []).append(opinion)
+    mask = veil_of(session, document.id)
     notices = {
         holder.person: Notice(
             person_id=holder.person,
             kind=MessageKind.OPINION_ANSWERED,
             key=_key(consultation),
             facts={"business_key": document.plan_key, "group": holder.position, "as": "concerned"}
-            | _answers(given[holder.position], veil),
+            | _answers(opinions_by_position[holder.position], mask),
         )
-        for holder in holders_of_any(session, given, now)
+        for holder in holders_of_any(session, opinions_by_position, now)
     }
     notify(session, list(notices.values()), now=now)
 
 
 def withdraw_answered(session: Session, consultation: Consultation, *, now: dt.datetime) -> None:
-    """Withdraw what was told of answers that are taken back; those that are given then are told anew."""
+    """Withdraw the notifications about answers that were undone. New answers are notified again."""
     offices = offices_among(invitations_of(session, consultation)).values()
     people = {holder.person for holder in holders_of_any(session, offices, now)}
     withdraw(session, people, _key(consultation), now=now)
@@ -49,6 +49,6 @@ def _key(consultation: Consultation) -> str:
     return f"answered:{consultation.id}"
 
 
-def _answers(opinions: list[Opinion], veil: Veil) -> dict[str, object]:
-    counted = Counter(str(opinion.disposition) for opinion in opinions)
-    return {"answers": dict(counted), "reason": veil.over(opinions[0].reason) if len(opinions) == 1 else ""}
+def _answers(opinions: list[Opinion], mask: Veil) -> dict[str, object]:
+    counts = Counter(str(opinion.disposition) for opinion in opinions)
+    return {"answers": dict(counts), "reason": mask.over(opinions[0].reason) if len(opinions) == 1 else ""}

@@ -25,9 +25,9 @@ from workflows.plans.models import (
 from workflows.plans.states import Disposition, Presence, Sector
 
 MEETING = "meeting"
-"""The channel of what was said there, and not before in writing."""
+"""The channel of opinions that were given at the meeting."""
 BEFORE = "before"
-"""That of what an invited office wrote in its task."""
+"""The channel of opinions that an invited office wrote in its task before the meeting."""
 
 TAKEN = (Disposition.ACCEPTED, Disposition.PARTLY)
 """The answers for which the draft is amended."""
@@ -47,10 +47,12 @@ def open_consultation(
     session: Session, document: Document, *, edition: int | None, instance_id: str, now: dt.datetime
 ) -> Consultation:
     """Open the next round of consultation on a plan."""
-    last = session.scalar(select(func.max(Consultation.round)).where(Consultation.document_id == document.id)) or 0
+    last_round = (
+        session.scalar(select(func.max(Consultation.round)).where(Consultation.document_id == document.id)) or 0
+    )
     consultation = Consultation(
         document_id=document.id,
-        round=last + 1,
+        round=last_round + 1,
         edition_number=edition,
         process_instance_id=int(instance_id),
         place="",
@@ -65,15 +67,15 @@ def open_consultation(
 
 
 def put_before(session: Session, instance_id: str, edition: int) -> None:
-    """Let the round of a run be on another edition, while nobody is invited to it."""
+    """Change the edition of a process instance's round, provided that nobody has been invited yet."""
     uninvited = (Consultation.process_instance_id == int(instance_id), Consultation.meeting_date.is_(None))
     session.execute(update(Consultation).where(*uninvited).values(edition_number=edition))
 
 
 def consulted_in(session: Session, instance_id: str) -> int | None:
-    """Return the number of the edition that the round of a run is on."""
-    of_run = select(Consultation.edition_number).where(Consultation.process_instance_id == int(instance_id))
-    return session.scalar(of_run.order_by(Consultation.id.desc()).limit(1))
+    """Return the number of the edition that a process instance's round is about."""
+    query = select(Consultation.edition_number).where(Consultation.process_instance_id == int(instance_id))
+    return session.scalar(query.order_by(Consultation.id.desc()).limit(1))
 
 
 def invite(
@@ -85,19 +87,22 @@ def invite(
     known: Sequence[Mapping[str, str]],
     now: dt.datetime,
 ) -> Sequence[Invitation]:
-    """Write the invitations by sector; `known` are those who have an inbox here (name, unit, role)."""
+    """Store a round's invitations by sector.
+
+    `known_parties` gives the name, unit and role of each party that has an inbox.
+    """
     values = mapping(meeting)
     consultation.meeting_date = day(values, "date")
     consultation.place = text(values, "place")
     consultation.channel = text(values, "channel")
     consultation.letter_number = text(mapping(letter), "document_number")
     inboxes = {party["name"]: party for party in known}
-    already = {row.name for row in invitations_of(session, consultation)}
+    invited_names = {row.name for row in invitations_of(session, consultation)}
     for row in rows(values.get("invitations")):
         name = text(row, "name")
-        if not name or name in already:
+        if not name or name in invited_names:
             continue
-        already.add(name)
+        invited_names.add(name)
         party = inboxes.get(name, {})
         session.add(
             Invitation(
@@ -120,7 +125,7 @@ def attendance_row(invitation: Invitation) -> dict[str, object]:
 
 
 def keep_minutes(session: Session, consultation: Consultation, minutes: object) -> None:
-    """Keep when a meeting was, who came, and its summary."""
+    """Store a meeting's date, attendance and summary."""
     values = mapping(minutes)
     consultation.held_on = day(values, "held_on")
     consultation.summary = text(values, "summary")
@@ -141,7 +146,8 @@ def keep_minutes(session: Session, consultation: Consultation, minutes: object) 
     session.add_all(
         Attendance(
             consultation_id=consultation.id,
-            sector=code(Sector, row["sector"]) if text(row, "sector") else "",  # few sign-in lists say it
+            # few sign-in lists give the sector
+            sector=code(Sector, row["sector"]) if text(row, "sector") else "",
             name=text(row, "name"),
             presence=Presence.ATTENDED,
         )
@@ -151,17 +157,17 @@ def keep_minutes(session: Session, consultation: Consultation, minutes: object) 
 
 
 def drop_minutes(session: Session, consultation: Consultation) -> None:
-    """Forget who came to a meeting whose minutes are taken back; the history of the step keeps it."""
+    """Clear the minutes and attendance when the minutes are undone. The step's history keeps them."""
     consultation.held_on, consultation.summary = None, ""
     session.execute(delete(Attendance).where(Attendance.consultation_id == consultation.id))
     session.flush()
 
 
 def disposition_of(answer: Mapping[str, object]) -> Disposition:
-    """Return what an answer does with its opinion.
+    """Return an answer's disposition, such as accepted or partly accepted.
 
     Raises:
-        ReasonRequired: It does not accept all of it, and does not say why.
+        ReasonRequired: The answer does not accept the opinion in full and gives no reason.
     """
     disposition = code(Disposition, answer.get("disposition"))
     if disposition != Disposition.ACCEPTED and not text(answer, "reason"):
@@ -177,11 +183,11 @@ def invitations_of(session: Session, consultation: Consultation) -> Sequence[Inv
 
 
 def offices_among(invitations: Iterable[Invitation]) -> dict[str, str]:
-    """Return the positions of the invited offices that have an inbox here, by the name that their opinions bear."""
+    """Return the position of each invited office with an inbox, by the speaker name on its opinions."""
     return {row.name: group(row.role, row.unit) for row in invitations if row.unit and row.role}
 
 
 def opinions_of(session: Session, consultation: Consultation) -> Sequence[Opinion]:
-    """Return the opinions of a round that tasks have brought, and that are to be answered."""
-    wanted = select(Opinion).where(Opinion.consultation_id == consultation.id, Opinion.channel.in_((BEFORE, MEETING)))
-    return session.scalars(wanted.where(IS_IN).order_by(Opinion.id)).all()
+    """Return a round's opinions that were entered through tasks and need an answer."""
+    query = select(Opinion).where(Opinion.consultation_id == consultation.id, Opinion.channel.in_((BEFORE, MEETING)))
+    return session.scalars(query.where(IS_IN).order_by(Opinion.id)).all()

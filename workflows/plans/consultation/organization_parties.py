@@ -1,4 +1,4 @@
-"""Whom a plan asks, as the organisation knows them: what lies in the province, or in the cluster's provinces."""
+"""Looks up the offices that a plan consults, which are those in its province or cluster."""
 
 from __future__ import annotations
 
@@ -23,20 +23,20 @@ class KnownParties:
 
     def owing_data(self, session: Session, unit: str, at: dt.datetime) -> Sequence[Party]:  # noqa: ARG002
         """Return the agencies and local governments that owe the plan of a province their data."""
-        return [_party(below) for below in units_below(session, [unit]) if below.owes_data]
+        return [_party(office) for office in units_below(session, [unit]) if office.owes_data]
 
     def of_consultation(self, session: Session, unit: str, at: dt.datetime) -> Sequence[Party]:
         """Return all who must be invited: State Administration Act 2534, s. 53/1 for a province, 53/2 for a cluster.
 
-        Who has nobody to answer here is invited by letter only: unit and role are empty.
+        An office whose position is vacant is invited only by official letter, so its unit and role are empty.
         """
         home = get_unit(session, unit)
         provinces = members_at(session, unit, at) if home.kind == UnitKind.CLUSTER else [unit]
-        parties = [_party(below) for below in units_below(session, provinces) if below.sector]
+        parties = [_party(office) for office in units_below(session, provinces) if office.sector]
         inboxes = {group(party.role, party.unit) for party in parties}
-        held = filled(session, inboxes, at)
+        filled_positions = filled(session, inboxes, at)
         return [
-            party if group(party.role, party.unit) in held else Party("", "", party.name, party.sector)
+            party if group(party.role, party.unit) in filled_positions else Party("", "", party.name, party.sector)
             for party in parties
         ]
 

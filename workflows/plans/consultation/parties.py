@@ -1,4 +1,4 @@
-"""Whom a plan asks: the port by which the room of plans learns of agencies, local governments and partners."""
+"""The interface through which plans look up the agencies, local governments and partners to consult."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from workflows.plans.states import Sector
 
 @dataclass(frozen=True, slots=True)
 class Party:
-    """Somebody with an inbox who is asked for data or invited to a consultation."""
+    """An organisation with an inbox that is asked for data or invited to a consultation."""
 
     unit: str
     role: str
@@ -22,12 +22,12 @@ class Party:
     sector: Sector
 
     def row(self) -> dict[str, str]:
-        """Return it as a context for the process."""
+        """Return the party as a dictionary for use in process variables."""
         return {"unit": self.unit, "role": self.role, "name": self.name, "sector": self.sector}
 
 
 class Parties(Protocol):
-    """Knows the parties of a province or cluster at a moment."""
+    """Looks up the parties of a province or cluster at a given time."""
 
     def owing_data(self, session: Session, unit: str, at: dt.datetime) -> Sequence[Party]:
         """Return the agencies and local governments that send data to the plan of a province."""

@@ -1,4 +1,4 @@
-"""Opinions that were accepted, and editions whose draft is still the one on which they were given."""
+"""Finds editions whose draft is unchanged although opinions on it were accepted."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from workflows.plans.models import Consultation, Edition, Opinion, PlanFile
 from workflows.plans.states import FileRole
 
 _THE_DRAFT: Final = frozenset({FileRole.PLAN, FileRole.FORMS, FileRole.CONTENT})
-"""Minutes, lists and attachments open a new edition too, but amend nothing."""
+"""The files that make up the draft. Minutes, lists and attachments also start an edition, but amend nothing."""
 
 
 class _File(Protocol):
@@ -25,7 +25,10 @@ class _File(Protocol):
 
 
 def with_the_draft_of(number: int, files: Iterable[tuple[int, _File]]) -> set[int]:
-    """Return an edition and those that hold the same draft under whichever names, of files with their editions."""
+    """Return `number` and the numbers of all editions with the same draft, whatever the file names.
+
+    `files` holds pairs of an edition number and a file.
+    """
     drafts: dict[int, set[str]] = {}
     for edition, file in files:
         if file.role in _THE_DRAFT:
@@ -34,13 +37,13 @@ def with_the_draft_of(number: int, files: Iterable[tuple[int, _File]]) -> set[in
 
 
 def unamended_in(session: Session, instance_id: str) -> dict[int, int]:
-    """Return how many opinions the round of a run has accepted, for each edition that has its draft unchanged."""
-    of_run = select(func.count(Opinion.id)).join(Consultation).filter_by(process_instance_id=int(instance_id))
-    accepted = session.scalar(of_run.where(Opinion.disposition.in_(TAKEN))) or 0
+    """Map each edition with an unchanged draft to the number of opinions that the round accepted."""
+    count_query = select(func.count(Opinion.id)).join(Consultation).filter_by(process_instance_id=int(instance_id))
+    accepted = session.scalar(count_query.where(Opinion.disposition.in_(TAKEN))) or 0
     consulted = consulted_in(session, instance_id) if accepted else None
     if consulted is None:
         return {}
-    plan = select(Consultation.document_id).where(Consultation.process_instance_id == int(instance_id))
+    plan_ids = select(Consultation.document_id).where(Consultation.process_instance_id == int(instance_id))
     files = select(Edition.number, PlanFile).join(PlanFile, PlanFile.edition_id == Edition.id)
-    found = session.execute(files.where(Edition.document_id.in_(plan)))
-    return dict.fromkeys(with_the_draft_of(consulted, ((number, file) for number, file in found)), accepted)
+    rows = session.execute(files.where(Edition.document_id.in_(plan_ids)))
+    return dict.fromkeys(with_the_draft_of(consulted, ((number, file) for number, file in rows)), accepted)

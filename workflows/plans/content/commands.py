@@ -1,8 +1,8 @@
-"""What those who write a plan do to its content, each in one unit of work: add, change, move, remove.
+"""Commands that add, change, move and remove the objects of a plan, each in one unit of work.
 
-Each raises PlanNotFound where plan or object is not there, NotAuthorized for others than the plan's writers and
-the office that has the part, and PlanClosed once the plan has come to its end. After a hand-over the first change
-begins the next edition.
+Each command raises PlanNotFound if the plan or object does not exist, NotAuthorized unless the actor is one of the
+plan's writers or from the office assigned to the part, and PlanClosed if the plan has ended. The first change after a
+submission starts the next edition.
 """
 
 from __future__ import annotations
@@ -39,25 +39,25 @@ class StaleRevision(DomainError):
     def __init__(self, uid: str, *, theirs: Item[Body] | None, yours: Body | None) -> None:
         super().__init__(uid=uid, revision=theirs.revision if theirs is not None else None)
         self.theirs = theirs
-        """What stands now; None where it was removed."""
+        """The currently stored object, or None if it was removed."""
         self.yours = yours
-        """What was sent; None where it was to be removed."""
+        """The submitted fields, or None if the user wanted to remove the object."""
 
 
 @dataclass(frozen=True, slots=True)
 class Saved(Generic[B]):
-    """An object as it stands after a command, and the number of the edition in which it does."""
+    """An object's state after a command, and the number of the edition that contains it."""
 
     item: Item[B]
     edition: int
 
 
 def add(uow: UnitOfWork, plan_key: str, body: B, *, parent: str | None = None, before: str | None = None) -> Saved[B]:
-    """Add an object below a parent, or directly to the plan: before another of its kind, else as the last.
+    """Add an object below a parent or at the top level, either before a sibling of its kind or last.
 
     Raises:
         ContentRefused: A field cannot hold its value.
-        ContentMisplaced: Such an object cannot stand there.
+        ContentMisplaced: This kind of object is not allowed there.
         ContentTooLarge: The plan is full.
     """
     uid = new_uid()
@@ -67,10 +67,10 @@ def add(uow: UnitOfWork, plan_key: str, body: B, *, parent: str | None = None, b
 
 
 def change(uow: UnitOfWork, plan_key: str, uid: str, body: B, *, revision: int) -> Saved[B]:
-    """Let an object say something else, beginning from a revision; a save that comes twice is done once.
+    """Replace the fields of an object that was read at `revision`. Repeating a save has no effect.
 
     Raises:
-        StaleRevision: It was changed or removed since; the error has both versions.
+        StaleRevision: The object was changed or removed since then. The error holds both versions.
         ContentRefused: A field cannot hold its value, or the object is of another kind.
     """
     with writing_parts(uow, plan_key) as copy:
@@ -82,10 +82,10 @@ def change(uow: UnitOfWork, plan_key: str, uid: str, body: B, *, revision: int) 
 
 
 def move(uow: UnitOfWork, plan_key: str, uid: str, *, parent: str | None, before: str | None = None) -> Saved[Body]:
-    """Let an object stand elsewhere, with its parts: before another of its kind, else as the last.
+    """Move an object with its parts, placing it either before a sibling of its kind or last.
 
     Raises:
-        ContentMisplaced: It cannot stand there.
+        ContentMisplaced: The object is not allowed there.
     """
     with writing_parts(uow, plan_key) as copy:
         copy.move(uid, parent, before=before)
@@ -93,14 +93,21 @@ def move(uow: UnitOfWork, plan_key: str, uid: str, *, parent: str | None, before
 
 
 def remove(
-    uow: UnitOfWork, plan_key: str, uid: str, *, revision: int, with_parts: bool = False,
+    uow: UnitOfWork,
+    plan_key: str,
+    uid: str,
+    *,
+    revision: int,
+    with_parts: bool = False,
     below: Mapping[str, int] | None = None,
-) -> None:  # fmt: skip
-    """Take an object out as it was seen, its parts in the revisions of `below`; links to it stay, and are findings.
+) -> None:
+    """Remove an object, provided that it has not changed since the user saw it.
+
+    `below` holds the expected revision of each part. Links to the object remain and are reported as findings.
 
     Raises:
-        StaleRevision: It, or the part that the error names, was changed or added since.
-        ContentHasParts: Others stand below it, and are not to go with it.
+        StaleRevision: The object, or the part that the error names, has since been changed or added.
+        ContentHasParts: The object has parts, and `with_parts` is false.
     """
     with writing_parts(uow, plan_key) as copy:
         present = copy.find(uid)
@@ -115,7 +122,7 @@ def remove(
 
 
 def mark_seen(uow: UnitOfWork, plan_key: str, uid: str) -> None:
-    """Say that an object of last year's plan was looked at, and stays as it is."""
+    """Mark an object copied from last year's plan as reviewed, without changing it."""
     with writing_parts(uow, plan_key) as copy:
         copy.mark_seen(uid)
 

@@ -1,4 +1,4 @@
-"""What the room of content refuses, and why."""
+"""The errors that reading or changing a plan's content can raise."""
 
 from __future__ import annotations
 

@@ -13,7 +13,7 @@ from workflows.plans.content.storage.working_copy import WorkingCopy
 
 def update_basis(copy: WorkingCopy, **fields: Any) -> None:
     """Set some fields of the basis, which is added if the plan has none yet."""
-    if found := copy.find(BASIS_UID):
-        copy.change(BASIS_UID, replace(found.body, **fields))
+    if basis := copy.find(BASIS_UID):
+        copy.change(BASIS_UID, replace(basis.body, **fields))
     else:
         copy.add(Item(uid=BASIS_UID, body=AnnualBasis(name="ที่มาและกรอบวงเงิน", **fields)))

@@ -38,7 +38,7 @@ class RankedList:
 
     rows: Sequence[Ranked]
     administration: Sequence[Ranked]
-    total: int  # of both
+    total: int  # the projects plus the administration budget
 
     @property
     def by_part(self) -> dict[int, int]:
@@ -59,7 +59,7 @@ class RankedList:
 def ranked_list(content: Content, *, ministries: bool = False) -> RankedList:
     """Return the requests for the unit's own budget, or those to ministries. Projects not yet placed come last."""
     amounts = content.of_projects(requested_amount)
-    projects = [one for one in content.every(Project) if bool(request_of(one.body).ministry) == ministries]
+    projects = [project for project in content.every(Project) if bool(request_of(project.body).ministry) == ministries]
     rows: list[Ranked] = []
     administration: list[Ranked] = []
     total = 0

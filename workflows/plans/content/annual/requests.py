@@ -31,12 +31,12 @@ class Funder(StrEnum):
 def funder_of(source: str, level: str) -> Funder:
     """Classify a typed budget source. It is the unit's own budget unless it names only other funders."""
     text = re.sub(r"[\s.\u200b]", "", source).lower()
-    own, other = (_CLUSTER, _PROVINCE) if level == "cluster" else (_PROVINCE, _CLUSTER)
-    if own.search(text):
+    own_level, other_level = (_CLUSTER, _PROVINCE) if level == "cluster" else (_PROVINCE, _CLUSTER)
+    if own_level.search(text):
         return Funder.OWN
     if _MINISTRY.search(text):
         return Funder.MINISTRY
-    return Funder.OTHER if other.search(text) or _OUTSIDE.search(text) else Funder.OWN
+    return Funder.OTHER if other_level.search(text) or _OUTSIDE.search(text) else Funder.OWN
 
 
 def basis_of(content: Content) -> AnnualBasis | None:
@@ -51,7 +51,7 @@ def request_of(project: Project) -> Request:
 
 
 def is_requested(frame: Frame, project: Project, amount: Money) -> bool:
-    """Tell whether an amount is requested for the plan's fiscal year from the unit's own budget.
+    """Return whether an amount is requested for the plan's fiscal year from the unit's own budget.
 
     A request to a ministry also counts the amounts whose source is a ministry.
     """
@@ -63,7 +63,9 @@ def is_requested(frame: Frame, project: Project, amount: Money) -> bool:
 def requested_by_activity(content: Content, project: Item[Project]) -> dict[str, int]:
     """Return the satang that each activity of a project requests."""
     return {
-        activity.uid: sum(one.satang for one in activity.body.money if is_requested(content.frame, project.body, one))
+        activity.uid: sum(
+            amount.satang for amount in activity.body.money if is_requested(content.frame, project.body, amount)
+        )
         for activity in content.parts(project.uid, Activity)
     }
 
@@ -76,4 +78,4 @@ def requested_amount(content: Content, project: Item[Project]) -> int:
 def evidence_files(content: Content) -> dict[str, Evidence]:
     """Return the evidence that has a file, by the file's hash."""
     requests = (request_of(project.body) for project in content.every(Project))
-    return {one.sha256: one for request in requests for one in request.evidence if one.sha256}
+    return {evidence.sha256: evidence for request in requests for evidence in request.evidence if evidence.sha256}

@@ -1,4 +1,4 @@
-"""Giving a part of a plan to an office as a task with a due date, and taking it back."""
+"""Assigns a part of a plan to an office as a task with a due date, and withdraws such assignments."""
 
 from __future__ import annotations
 
@@ -28,21 +28,25 @@ _GIVEN_TO_ANOTHER: Final = "ผู้จัดทำแผนมอบหมา�
 
 
 def offices_to_ask(session: Session, unit: str, at: dt.datetime) -> dict[str, str]:
-    """Return by their position the names of the offices of a province or cluster at which somebody would answer."""
+    """Return the names of the staffed offices in a province or cluster, keyed by position."""
     return {
-        group(one.role, one.unit): one.name for one in KnownParties().of_consultation(session, unit, at) if one.unit
+        group(party.role, party.unit): party.name
+        for party in KnownParties().of_consultation(session, unit, at)
+        if party.unit
     }
 
 
 def assign(uow: UnitOfWork, plan_key: str, uid: str, *, position: str, due: dt.date, note: str = "") -> None:
-    """Give an object with all below it to an office; whoever had it is told. The same twice is done once.
+    """Assign an object and its descendants to an office, and notify the office that loses them.
+
+    Repeating an identical assignment has no effect.
 
     Raises:
-        NotAuthorized: The actor is none of the plan's writers.
+        NotAuthorized: The actor is not one of the plan's writers.
         PlanNotFound: The plan has no such object.
-        PlanClosed: Its run was stopped.
-        ContentRefused: The position is none of `offices_to_ask`.
-        ContentTooLarge: As many parts are given away as can be.
+        PlanClosed: The plan's process instance was stopped.
+        ContentRefused: The position is not in `offices_to_ask`.
+        ContentTooLarge: The maximum number of parts is already assigned.
     """
     with writing(uow, plan_key) as copy:
         document, item = copy.document, copy.find(uid)
@@ -53,37 +57,37 @@ def assign(uow: UnitOfWork, plan_key: str, uid: str, *, position: str, due: dt.d
                 raise PlanClosed(f"Expected a plan at work, but the run of {plan_key} is over.", state=document.state)
         if position not in offices_to_ask(uow.session, document.unit, uow.now):
             raise ContentRefused(f"Expected an office of {document.unit}, but got {position!r}.", field="position")
-        given = assigned_parts(uow, document)
-        had = given.pop(uid, None)
-        asked = {"position": position, "due": due.isoformat(), "request": note}
-        if had and had.task and asked.items() <= uow.tasks.get(had.task.id).variables.items():
+        assignments = assigned_parts(uow, document)
+        previous = assignments.pop(uid, None)
+        task_variables = {"position": position, "due": due.isoformat(), "request": note}
+        if previous and previous.task and task_variables.items() <= uow.tasks.get(previous.task.id).variables.items():
             return
-        if len(given) >= MOST_ASSIGNED:
+        if len(assignments) >= MOST_ASSIGNED:
             raise ContentTooLarge(f"Expected at most {MOST_ASSIGNED} parts at offices, but there would be more.")
-        if had and had.position != position:
-            _tell_loss(uow, copy, had, _GIVEN_TO_ANOTHER)
+        if previous and previous.position != position:
+            _tell_loss(uow, copy, previous, _GIVEN_TO_ANOTHER)
         take_back_parts(uow, document, {uid}, reason=_GIVEN_ANEW)
         subject = shortened(item.body.name, LONGEST_SUBJECT) or plan_key
         assignment = ContentAssignment(document_id=document.id, uid=uid, position=position)
-        PART.start(uow, assignment, document.unit, subject, {"plan": document.plan_key, "part": uid, **asked})
+        PART.start(uow, assignment, document.unit, subject, {"plan": document.plan_key, "part": uid, **task_variables})
 
 
 def take_back(uow: UnitOfWork, plan_key: str, uid: str, *, position: str | None = None) -> None:
-    """Let an office have a part no longer; what it wrote stays.
+    """Withdraw a part from its office. The office's edits are kept.
 
     Raises:
-        NotAuthorized: The actor is none of the plan's writers.
-        StaleRevision: The part is with another office than `position`.
+        NotAuthorized: The actor is not one of the plan's writers.
+        StaleRevision: The part is assigned to an office other than `position`.
     """
     with writing(uow, plan_key) as copy:
-        if had := assigned_parts(uow, copy.document).get(uid):
-            if position and position != had.position:
+        if assignment := assigned_parts(uow, copy.document).get(uid):
+            if position and position != assignment.position:
                 raise StaleRevision(uid, theirs=copy.find(uid), yours=None)
-            _tell_loss(uow, copy, had, _TAKEN_BACK)
+            _tell_loss(uow, copy, assignment, _TAKEN_BACK)
         take_back_parts(uow, copy.document, {uid}, reason=_TAKEN_BACK)
 
 
-def _tell_loss(uow: UnitOfWork, copy: WorkingCopy, had: Assigned, reason: str) -> None:
-    item = copy.find(had.uid)
+def _tell_loss(uow: UnitOfWork, copy: WorkingCopy, assignment: Assigned, reason: str) -> None:
+    item = copy.find(assignment.uid)
     facts = {"name": item.body.name if item else "", "reason": reason}
-    tell_of_part(uow.session, copy.document, had.position, facts, run=had.run, now=uow.now)
+    tell_of_part(uow.session, copy.document, assignment.position, facts, run=assignment.run, now=uow.now)

@@ -1,4 +1,4 @@
-"""Takes back from the offices the parts of a plan that has come to its end, or whose run was stopped."""
+"""Withdraws the assigned parts of plans that have ended or whose process instance was stopped."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 _BATCH: Final = 5
 _ENDED: Final = "แผนนี้สิ้นสุดการจัดทำแล้ว"
 _HAS_LEFT_PARTS: Final = (
-    Document.id.in_(select(ContentAssignment.document_id)),  # few: only plans at work keep theirs
+    Document.id.in_(select(ContentAssignment.document_id)),  # few rows, as only open plans keep assignments
     or_(
         *(Document.state == str(state) for state in sorted(FINAL_STATES)),
         Document.id.in_(select(ContentAssignment.document_id).where(ContentAssignment.position == NOBODY)),
@@ -31,24 +31,34 @@ _HAS_LEFT_PARTS: Final = (
 
 
 def leave_parts_of_stopped(session: Session, event: object, now: dt.datetime) -> None:  # noqa: ARG001
-    """Let no office have the parts of a run that is stopped: a plan's, or the part's own (a listener of the engine)."""
+    """Unassign parts when the instance of their plan, or their own instance, is stopped.
+
+    This function is an engine event listener.
+    """
     if isinstance(event, engine.events.InstanceEnded) and event.state != InstanceState.COMPLETED:
-        of_run = select(Document.id).where(Document.process_instance_id == int(event.instance_id))
-        left = ContentAssignment.document_id.in_(of_run) | (ContentAssignment.run == event.instance_id)
-        session.execute(update(ContentAssignment).where(left).values(position=NOBODY))
+        plan_ids = select(Document.id).where(Document.process_instance_id == int(event.instance_id))
+        is_affected = ContentAssignment.document_id.in_(plan_ids) | (ContentAssignment.run == event.instance_id)
+        session.execute(update(ContentAssignment).where(is_affected).values(position=NOBODY))
 
 
 class PartsOfEndedPlans(TimedDuty):
-    """Due as soon as such a plan has any (engine.Duty): the work that ends a plan cannot end other runs."""
+    """A scheduled job that is due as soon as an ended or stopped plan still has assigned parts.
+
+    A separate job is needed because the work that ends a plan cannot end other process instances.
+    """
 
     next_due = Prepared(select(func.min(Document.opened_at).label("due")).where(*_HAS_LEFT_PARTS))
 
     def run(self, uow: UnitOfWork) -> int:
-        """End the tasks of a batch of plans; returns how many plans."""
-        wanted = select(Document).where(*_HAS_LEFT_PARTS).order_by(Document.id).limit(_BATCH)
-        ended = uow.session.scalars(wanted.with_for_update(skip_locked=True)).all()
-        for document in ended:
-            left = select(ContentAssignment.uid).filter_by(document_id=document.id, position=NOBODY)
-            uids = None if document.state in FINAL_STATES else set(uow.session.scalars(left.limit(MOST_ASSIGNED)))
+        """End the offices' tasks for a batch of plans, and return the number of plans."""
+        query = select(Document).where(*_HAS_LEFT_PARTS).order_by(Document.id).limit(_BATCH)
+        documents = uow.session.scalars(query.with_for_update(skip_locked=True)).all()
+        for document in documents:
+            unassigned_uids = select(ContentAssignment.uid).filter_by(document_id=document.id, position=NOBODY)
+            uids = (
+                None
+                if document.state in FINAL_STATES
+                else set(uow.session.scalars(unassigned_uids.limit(MOST_ASSIGNED)))
+            )
             take_back_parts(uow, document, uids, reason=_ENDED)
-        return len(ended)
+        return len(documents)

@@ -1,4 +1,4 @@
-"""An office hands its part in: not with what would print wrongly, and the plan's writers are told."""
+"""Checks a part that an office submits for errors that would print wrongly, and notifies the writers."""
 
 from __future__ import annotations
 
@@ -38,54 +38,71 @@ from workflows.processes.bindings.binding import Binding, Effects
 
 @dataclass(frozen=True, slots=True)
 class Part:
-    """What an office would hand in."""
+    """The part of a plan that an office is about to submit, with its findings and comments."""
 
     uid: str
     document: Document
     whole: Content
     share: Share
-    in_the_way: list[Finding]  # what blocks the plan, and the office can mend by itself
+    in_the_way: list[Finding]  # findings that block the plan and that the office can fix by itself
     others: list[Finding]  # further open findings
-    comments: int  # open ones on it that the office is to see to
+    comments: int  # the number of open comments on the part that the office must resolve
     comments_block: bool
 
 
 def is_for_an_office(finding: Finding) -> bool:
-    """Tell whether an office has a field in which to mend a finding; it has no links to the levels above."""
+    """Return whether an office can fix a finding. Offices cannot edit links to higher-level plans."""
     return finding.code not in (*OF_THE_PLAN, Gap.ISSUE_WITHOUT_NEED) and finding.field != "alignments"
 
 
-def part_of_run(session: Session, run: str) -> Part | None:
-    """Return the part that a run is about; None where no office has it any more."""
-    row = session.scalar(select(ContentAssignment).filter_by(run=run).where(ContentAssignment.position != NOBODY))
-    if row is None:
+def part_of_run(session: Session, instance_id: str) -> Part | None:
+    """Return the part that a process instance is about, or None if it is no longer assigned."""
+    assignment = session.scalar(
+        select(ContentAssignment).filter_by(run=instance_id).where(ContentAssignment.position != NOBODY)
+    )
+    if assignment is None:
         return None
-    document = session.get_one(Document, row.document_id)
-    whole = content_of(session, document)
-    share = Share.of(session, whole, {row.uid: Assigned(row.uid, row.position, run, None)})
-    found = all_findings(whole, trees_of(session, whole), baselines=baseline_findings(session, whole))
-    own = [one for one in found if one.is_open and share.has(whole, one.uid)]
-    own = list(filter(is_for_an_office, own))
+    document = session.get_one(Document, assignment.document_id)
+    content = content_of(session, document)
+    share = Share.of(
+        session, content, {assignment.uid: Assigned(assignment.uid, assignment.position, instance_id, None)}
+    )
+    findings = all_findings(content, trees_of(session, content), baselines=baseline_findings(session, content))
+    office_findings = [finding for finding in findings if finding.is_open and share.has(content, finding.uid)]
+    office_findings = list(filter(is_for_an_office, office_findings))
     rules = rules_on_the_way(session, document)
-    blocks = [one for one in blocking(own, rules) if one.code in MISPRINTS]
-    owned = (one for one in open_comments(session, document.id) if one.owner_position == row.position)
-    comments = sum(share.has(whole, one.uid) for one in owned)
-    others = [one for one in own if one.is_reported and one not in blocks]
-    return Part(row.uid, document, whole, share, blocks, others, comments, comments_block(rules))
+    blocking_findings = [finding for finding in blocking(office_findings, rules) if finding.code in MISPRINTS]
+    office_comments = (
+        comment for comment in open_comments(session, document.id) if comment.owner_position == assignment.position
+    )
+    comment_count = sum(share.has(content, comment.uid) for comment in office_comments)
+    other_findings = [
+        finding for finding in office_findings if finding.is_reported and finding not in blocking_findings
+    ]
+    return Part(
+        assignment.uid,
+        document,
+        content,
+        share,
+        blocking_findings,
+        other_findings,
+        comment_count,
+        comments_block(rules),
+    )
 
 
 def _hand_in(acting: Acting, assignment: ContentAssignment, event: engine.events.TaskCompleted) -> None:
-    """Tell the plan's writers that a part is handed in.
+    """Check a submitted part, and notify the plan's writers.
 
     Raises:
         FindingsBlock: The part has findings that would block the plan.
-        CommentsOpen: It has comments that the office is to see to.
+        CommentsOpen: The part has open comments that the office must resolve.
     """
     if (part := part_of_run(acting.session, assignment.run)) is None:
         return
-    if found := part.in_the_way:
-        codes = ", ".join(dict.fromkeys(one.code for one in found))
-        raise FindingsBlock(f"Expected a part without findings that block, but got: {codes}.", count=len(found))
+    if findings := part.in_the_way:
+        codes = ", ".join(dict.fromkeys(finding.code for finding in findings))
+        raise FindingsBlock(f"Expected a part without findings that block, but got: {codes}.", count=len(findings))
     if part.comments and part.comments_block:
         raise CommentsOpen(count=part.comments)
     facts = {"name": part.whole.items[part.uid].body.name, "part": part.uid, "office": part.share.office.name}
@@ -96,11 +113,15 @@ def _hand_in(acting: Acting, assignment: ContentAssignment, event: engine.events
 def tell_of_part(
     session: Session, document: Document, position: str, facts: dict[str, str], *, run: str, now: dt.datetime
 ) -> None:
-    """Tell those in a position what has become of a part."""
-    said = {"business_key": document.plan_key, "group": position, "as": "concerned", **facts}
-    people = sorted({one.person for one in holders_of_any(session, [position], now)})
+    """Notify the holders of a position that a part was submitted or withdrawn."""
+    notice_facts = {"business_key": document.plan_key, "group": position, "as": "concerned", **facts}
+    people = sorted({holder.person for holder in holders_of_any(session, [position], now)})
     key = f"part:{run}:{now.isoformat()}"
-    notify(session, [Notice(person_id=one, kind=MessageKind.PLAN_PART, key=key, facts=said) for one in people], now=now)
+    notify(
+        session,
+        [Notice(person_id=person_id, kind=MessageKind.PLAN_PART, key=key, facts=notice_facts) for person_id in people],
+        now=now,
+    )
 
 
 PART: Final[Binding[ContentAssignment]] = Binding(

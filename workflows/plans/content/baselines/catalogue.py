@@ -33,7 +33,7 @@ class CatalogueValue:
 
     @property
     def key(self) -> str:
-        """Identifies this version in a form."""
+        """The key that identifies this version in a form."""
         return citation_key(self.citation)
 
     @property
@@ -48,14 +48,14 @@ class CatalogueValue:
 
     @property
     def is_part_year(self) -> bool:
-        """Whether it cannot be compared with yearly targets. A stock at the end of a year can."""
+        """Whether the value cannot be compared with yearly targets. A stock at the end of a year can."""
         is_year_end = self.citation.period[5:] in {"09", "12", "Q4", "09-30", "12-31"}
         is_stock = aggregation_of(self.measure) == Aggregation.LAST
         return self.citation.period_kind not in YEARLY and not (is_stock and is_year_end)
 
 
 def citation_key(citation: Citation) -> str:
-    """Return what identifies one version of a published or calculated number."""
+    """Return the key that identifies one version of a published or calculated number."""
     return f"{citation.series}:{citation.period}:{citation.version}:{citation.calculation}".rstrip(":")
 
 
@@ -105,16 +105,16 @@ def _values(session: Session, query: Select[*tuple[Any, ...]], **parameters: obj
 
 def latest_values(session: Session, series_ids: Collection[int]) -> dict[int, CatalogueValue]:
     """Return the latest number of each series that has one."""
-    found = current_values(session, Series.id.in_(series_ids), Value.period == Series.latest_period)
-    return {one.series.id: one for one in found}
+    values = current_values(session, Series.id.in_(series_ids), Value.period == Series.latest_period)
+    return {value.series.id: value for value in values}
 
 
 def cited_values(session: Session, citations: Iterable[Citation]) -> dict[tuple[int, str], CatalogueValue]:
     """Return today's numbers for cited periods, by series and period."""
-    keys = {(one.series, one.period) for one in citations}
+    keys = {(citation.series, citation.period) for citation in citations}
     series, periods = {key[0] for key in keys}, {key[1] for key in keys}
-    found = current_values(session, Series.id.in_(series), Value.period.in_(periods))
-    return {(one.series.id, one.citation.period): one for one in found}
+    values = current_values(session, Series.id.in_(series), Value.period.in_(periods))
+    return {(value.series.id, value.citation.period): value for value in values}
 
 
 def calculated_values(session: Session, formulas: Collection[Formula]) -> dict[Formula, list[CatalogueValue]]:

@@ -33,7 +33,11 @@ _SUGGESTED: Final = 3
 def ranked_measures(session: Session, catalogues: Collection[str], body: Indicator, search: str = "") -> list[int]:
     """Return the ids of the measures whose names contain the search words, those most like the indicator first."""
     words = fold(search).split()
-    return [one for _score, name, one in _scored(session, catalogues, body) if all(w in fold(name) for w in words)]
+    return [
+        measure_id
+        for _score, name, measure_id in _scored(session, catalogues, body)
+        if all(word in fold(name) for word in words)
+    ]
 
 
 def suggestions(session: Session, catalogues: Collection[str], body: Indicator, area: str) -> list[CatalogueValue]:
@@ -43,8 +47,8 @@ def suggestions(session: Session, catalogues: Collection[str], body: Indicator, 
             return calculated_values(session, [formula])[formula][:1]
         latest = latest_of(session, [body.measure.series])
     else:
-        named = series_by_name(session, next(iter(catalogues), ""), area).get(name_key(body.name, body.unit))
-        if named and (exact := latest_of(session, sorted(named))):
+        series_ids = series_by_name(session, next(iter(catalogues), ""), area).get(name_key(body.name, body.unit))
+        if series_ids and (exact := latest_of(session, sorted(series_ids))):
             return exact[:1]
         best = [key for score, _name, key in _scored(session, catalogues, body)[:_SUGGESTED] if score >= _SIMILAR]
         latest = [value for value in first_choices(session, best, area) if value.series.area == area]
@@ -52,7 +56,10 @@ def suggestions(session: Session, catalogues: Collection[str], body: Indicator, 
 
 
 def fitted(session: Session, pairs: Sequence[tuple[Indicator, CatalogueValue]]) -> list[CatalogueValue]:
-    """Replace each published value with the last complete year of what its indicator means, where there is one."""
+    """Replace each published value with the calculated figure that its indicator needs, if there is one.
+
+    The figure is that of the last complete year.
+    """
     if not pairs:
         return []
     catalogues = {value.measure.catalogue for _, value in pairs}
@@ -64,7 +71,7 @@ def fitted(session: Session, pairs: Sequence[tuple[Indicator, CatalogueValue]]) 
     calculated = calculated_values(session, {formula for formulas in candidates for formula in formulas})
     chosen = []
     for (_, published), formulas in zip(pairs, candidates, strict=True):
-        # Of equal years the first wins, which is the fiscal year, as in the targets.
+        # If years tie, the first formula wins. It uses the fiscal year, as the targets do.
         best = max(
             (formula for formula in formulas if calculated[formula]),
             key=lambda formula: (formula.result != Result.VALUE, calculated[formula][0].citation.period),
@@ -75,7 +82,10 @@ def fitted(session: Session, pairs: Sequence[tuple[Indicator, CatalogueValue]]) 
 
 
 def values_by_formula(session: Session, measure: Measure, series_id: int) -> dict[Formula | None, list[CatalogueValue]]:
-    """Return all that a series offers as baselines, the usual choice first. None has the published values."""
+    """Return a series' possible baselines by formula, the usual choice first.
+
+    The key None holds the published values.
+    """
     series = session.get_one(Series, series_id)
     offered: dict[Formula | None, list[CatalogueValue]] = {None: []} if series.period_kind in YEARLY else {}
     offered.update(calculated_values(session, offered_formulas(session, measure, series)).items())
@@ -93,20 +103,20 @@ def _fitting_formulas(body: Indicator, value: CatalogueValue, population_id: int
 def ranked_series(session: Session, measure_id: int, area: str) -> Sequence[int]:
     """Return the ids of a measure's series with numbers. Those of the area, totals and years come first."""
     query = select(Series).where(Series.measure_id == measure_id, Series.latest_period.is_not(None))
-    return [one.id for one in sorted(session.scalars(query), key=series_order(area, PeriodKind.YEAR))]
+    return [series.id for series in sorted(session.scalars(query), key=series_order(area, PeriodKind.YEAR))]
 
 
 def first_choices(session: Session, measure_ids: Sequence[int], area: str) -> list[CatalogueValue]:
     """Return the latest value of the series that best represents each measure."""
     measures = session.scalars(select(Measure).where(Measure.id.in_(measure_ids))).all()
     leading = leading_series(session, measures, area=area, kind=PeriodKind.YEAR)
-    return latest_of(session, [leading[one][0].id for one in measure_ids if one in leading])
+    return latest_of(session, [leading[measure_id][0].id for measure_id in measure_ids if measure_id in leading])
 
 
 def latest_of(session: Session, series_ids: Sequence[int]) -> list[CatalogueValue]:
     """Return the latest values of some series, in their order."""
-    found = latest_values(session, series_ids)
-    return [found[one] for one in series_ids if one in found]
+    latest = latest_values(session, series_ids)
+    return [latest[series_id] for series_id in series_ids if series_id in latest]
 
 
 def series_by_name(session: Session, catalogue: str, area: str) -> dict[str, set[int]]:
@@ -117,25 +127,26 @@ def series_by_name(session: Session, catalogue: str, area: str) -> dict[str, set
         .join(MeasureName, MeasureName.measure_id == Measure.id)
         .where(MeasureName.catalogue == catalogue, Series.area == area, Series.period_kind.in_(YEARLY))
     )
-    found: dict[str, set[int]] = {}
+    series_ids: dict[str, set[int]] = {}
     for row in session.execute(query):
         if row.label:
-            found.setdefault(name_key(row.label, row.unit), set()).add(row.id)
+            series_ids.setdefault(name_key(row.label, row.unit), set()).add(row.id)
         if not parts_named(row.dimensions):
-            found.setdefault(row.key, set()).add(row.id)
-    return found
+            series_ids.setdefault(row.key, set()).add(row.id)
+    return series_ids
 
 
-def equal_value(session: Session, named: Mapping[str, set[int]], body: Indicator) -> CatalogueValue | None:
+def equal_value(session: Session, series_ids_by_name: Mapping[str, set[int]], body: Indicator) -> CatalogueValue | None:
     """Return the value with the name, unit, year and number of a typed baseline, among `series_by_name`."""
-    base, series = body.baseline, named.get(name_key(body.name, body.unit))
+    base, series = body.baseline, series_ids_by_name.get(name_key(body.name, body.unit))
     if base is None or not series:
         return None
-    found = current_values(session, Series.id.in_(series), Value.period == str(base.year))
-    return next((one for one in found if one.citation.value == base.value), None)
+    candidates = current_values(session, Series.id.in_(series), Value.period == str(base.year))
+    return next((candidate for candidate in candidates if candidate.citation.value == base.value), None)
 
 
 def _scored(session: Session, catalogues: Collection[str], body: Indicator) -> list[tuple[float, str, int]]:
+    """Return each measure's similarity to an indicator with its name and ID, the most similar first."""
     query = select(Measure.id, Measure.name, Measure.unit).where(
         Measure.catalogue.in_(catalogues), Measure.archived_at.is_(None), Measure.latest_period.is_not(None)
     )

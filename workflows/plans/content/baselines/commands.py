@@ -102,9 +102,11 @@ def with_latest_baselines(session: Session, content: Content, latest: Mapping[st
         baseline, series_id = latest[item.uid]
         if body.baseline and (body.baseline.year or 0) >= (baseline.year or 0):
             continue
-        years = calculated[formulas[item.uid]] if item.uid in formulas else []
-        of_year = next((figure for figure in years if figure.citation.period == str(baseline.year)), None)
-        if value := citable.get((series_id or 0, str(baseline.year)), of_year):
+        yearly_figures = calculated[formulas[item.uid]] if item.uid in formulas else []
+        calculated_value = next(
+            (figure for figure in yearly_figures if figure.citation.period == str(baseline.year)), None
+        )
+        if value := citable.get((series_id or 0, str(baseline.year)), calculated_value):
             cited = _citing(session, content.frame.unit, body, value)
             measure = replace(cited.measure, area=body.area) if cited.measure else None
             body = replace(cited, place=body.place, measure=measure)
@@ -123,6 +125,7 @@ def _indicator(copy: WorkingCopy, uid: str) -> Indicator:
 
 
 def _chosen(uow: UnitOfWork, unit: str, key: str) -> CatalogueValue:
+    """Return the catalogue value for a key, checking that it is accessible and still current."""
     parts = _KEY.fullmatch(key)
     if parts is None or (series := uow.session.get(Series, int(parts[1]))) is None:
         raise MeasureNotFound
@@ -136,12 +139,12 @@ def _chosen(uow: UnitOfWork, unit: str, key: str) -> CatalogueValue:
             raise MeasureNotFound
         if formula not in formulas_for(measure, series, formula.population_id):
             raise DataChanged
-        found = [value for value in calculated_values(uow.session, [formula])[formula] if value.key == key]
+        matches = [value for value in calculated_values(uow.session, [formula])[formula] if value.key == key]
     else:
-        found = current_values(uow.session, Series.id == series.id, Value.period == parts[2])
-    if not found or found[0].key != key:
+        matches = current_values(uow.session, Series.id == series.id, Value.period == parts[2])
+    if not matches or matches[0].key != key:
         raise DataChanged
-    return found[0]
+    return matches[0]
 
 
 def _linked(uow: UnitOfWork, copy: WorkingCopy, body: Indicator, key: str) -> Indicator:
@@ -149,6 +152,7 @@ def _linked(uow: UnitOfWork, copy: WorkingCopy, body: Indicator, key: str) -> In
 
 
 def _citing(session: Session, unit: str, body: Indicator, value: CatalogueValue) -> Indicator:
+    """Return the indicator linked to a catalogue value, with that value as its baseline."""
     measure, series = value.measure, value.series
     is_elsewhere = series.area != unit
     area = series.area if is_elsewhere and series.level in _PLACES else ""
@@ -175,15 +179,18 @@ def _citing(session: Session, unit: str, body: Indicator, value: CatalogueValue)
         unit=value.unit or body.unit,
         source=value.citation.source,
         place=body.place if body.area == area else Place(area=area) if area else None,
-        direction=body.direction or next((one for one in Direction if one == measure.direction), None),
+        direction=body.direction
+        or next((direction for direction in Direction if direction == measure.direction), None),
         formula=body.formula or measure.method,
         owner=body.owner or _owner(session, value),
     )
 
 
 def _area_name(series: Series) -> str:
-    known = clusters().get(series.area) or regions().get(series.area)
-    return series.place or (known.name_th if known else "ทั้งประเทศ" if series.area == NATION else series.area)
+    cluster_or_region = clusters().get(series.area) or regions().get(series.area)
+    return series.place or (
+        cluster_or_region.name_th if cluster_or_region else "ทั้งประเทศ" if series.area == NATION else series.area
+    )
 
 
 def _owner(session: Session, value: CatalogueValue) -> Party | None:

@@ -11,6 +11,6 @@ _ORDER: Final[tuple[type[Body], ...]] = (Target, Issue, Indicator, ProjectSet, P
 
 
 def all_indicators(content: Content) -> list[Item[Body]]:
-    """Return those of the targets, of the issues, of the library and of the projects, in this order."""
-    tops = [item for kind in _ORDER for item in content.parts(None, kind)]
-    return [item for top in tops for item in content.within(top.uid) if isinstance(item.body, Indicator)]
+    """Return the indicators of the targets, the issues, the library and the projects, in this order."""
+    roots = [item for kind in _ORDER for item in content.parts(None, kind)]
+    return [item for root in roots for item in content.within(root.uid) if isinstance(item.body, Indicator)]

@@ -36,19 +36,23 @@ _SYNONYMS: Final = {
 
 def likeness(indicator: Indicator, name: str, unit: str) -> float:
     """Return from 0 to 1 how much a measure resembles an indicator, by their names or by their subjects."""
-    wanted = _subject(indicator.name)
-    offered = _subject(name)
-    by_subject = _overlap(wanted, offered) if wanted and (_REVENUE in wanted) == (_REVENUE in offered) else 0
+    indicator_subject = _subject(indicator.name)
+    measure_subject = _subject(name)
+    by_subject = (
+        _overlap(indicator_subject, measure_subject)
+        if indicator_subject and (_REVENUE in indicator_subject) == (_REVENUE in measure_subject)
+        else 0
+    )
     score = max(_overlap(indicator.name, name), 0.95 * by_subject)
     is_level = _result(indicator.name, indicator.unit) == Result.VALUE
     return score * (0.8 if is_level and indicator.unit and unit and fold(indicator.unit) != fold(unit) else 1)
 
 
 def wanted_result(indicator: Indicator, measure: Measure) -> Result:
-    """Return what has to be calculated from a measure for an indicator."""
-    wanted = _result(indicator.name, indicator.unit)
-    is_published = wanted == _result(measure.name, measure.unit) or PERCENT.search(f"{measure.name} {measure.unit}")
-    return Result.VALUE if is_published else wanted
+    """Return the calculation, such as growth, that an indicator needs from a measure."""
+    required = _result(indicator.name, indicator.unit)
+    is_published = required == _result(measure.name, measure.unit) or PERCENT.search(f"{measure.name} {measure.unit}")
+    return Result.VALUE if is_published else required
 
 
 def _result(name: str, unit: str) -> Result:
@@ -60,6 +64,7 @@ def _result(name: str, unit: str) -> Result:
 
 
 def _subject(name: str) -> str:
+    """Reduce a name to what it measures, by unifying synonyms and removing filler words."""
     text = name.lower().replace("_", " ")
     for word, synonyms in _SYNONYMS.items():
         text = synonyms.sub(word, text)
@@ -67,10 +72,11 @@ def _subject(name: str) -> str:
 
 
 def _overlap(first: str, second: str) -> float:
+    """Return the Dice coefficient of the trigrams of two names."""
     left, right = map(_trigrams, (first, second))
     return 2 * len(left & right) / (len(left) + len(right))
 
 
 def _trigrams(name: str) -> set[str]:
     text = "".join(fold(name).split())
-    return {text[at : at + 3] for at in range(max(len(text) - 2, 1))}
+    return {text[start : start + 3] for start in range(max(len(text) - 2, 1))}

@@ -54,7 +54,7 @@ def _trend(indicator: Indicator, values: Iterable[CatalogueValue]) -> Sparkline 
 
 
 def _precedes(value: CatalogueValue, baseline: Citation) -> bool:
-    """Tell whether a value is of the years just before a baseline, with no change of method or boundary since."""
+    """Return whether a value is from the years just before a baseline, with no series break in between."""
     earlier = value.citation
     if (earlier.series, earlier.calculation) != (baseline.series, baseline.calculation):
         return False

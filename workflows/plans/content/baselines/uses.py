@@ -80,7 +80,7 @@ def indicators_using(
 
 
 def rests_on(session: Session, citation: Citation, values: Collection[tuple[int, str, Decimal | None]]) -> bool:
-    """Tell whether a cited number is, or was calculated from, one of these triples of series, period and number."""
+    """Return whether a cited number is, or was calculated from, one of the (series, period, number) tuples."""
     formula = formula_of(citation)
     if formula is None:
         return (citation.series, citation.period, citation.value) in values
@@ -93,8 +93,8 @@ def _index(session: Session, file: PlanFile, *, is_draft: bool) -> _Index:
         rows = session.execute(STORED.where(ContentObject.kind == Kind.INDICATOR), {"plan": file.document_id})
         items = [item_of(Stored._make(row)) for row in rows]
     else:
-        cuts = cut_up(sealed_bytes(session, file.sha256))[1].values()
-        items = [item_in(cut.entry()) for cut in cuts if cut.kind == Kind.INDICATOR]
+        segments = cut_up(sealed_bytes(session, file.sha256))[1].values()
+        items = [item_in(segment.entry()) for segment in segments if segment.kind == Kind.INDICATOR]
     index: defaultdict[int | str, list[Item[Indicator]]] = defaultdict(list)
     for item in cast("list[Item[Indicator]]", items):
         body = item.body

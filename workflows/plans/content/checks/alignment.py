@@ -1,4 +1,4 @@
-"""The trees above one plan, with the nodes that its objects name."""
+"""Loads the reference trees of higher-level plans, with the nodes that a plan's objects align with."""
 
 from __future__ import annotations
 
@@ -19,16 +19,16 @@ _MAX_COMPARED: Final = 1_000  # nodes of one tree
 
 
 def judgements_for(frame: Frame) -> list[str]:
-    """Return the levels in which people say how well an object serves a node, the best first."""
+    """Return the ratings for how well an object serves a node, the best first."""
     return [row["words"] for row in rows_for("judgements.csv", frame)]
 
 
 def trees_of(
     session: Session, content: Content, *, sealed_at: dt.datetime | None = None, also: Iterable[tuple[str, str]] = ()
 ) -> Trees:
-    """Return what holds in the fiscal year of a plan; for a sealed edition, what was known when it was sealed."""
-    named = {(one.tree, one.node) for item in content.aligned for one in item.body.alignments}
-    return trees_for(session, content.frame.unit, content.frame.fiscal_year, {*named, *also}, known_at=sealed_at)
+    """Return the reference trees for a plan's fiscal year, as they were at `sealed_at` if it is given."""
+    linked_nodes = {(alignment.tree, alignment.node) for item in content.aligned for alignment in item.body.alignments}
+    return trees_for(session, content.frame.unit, content.frame.fiscal_year, {*linked_nodes, *also}, known_at=sealed_at)
 
 
 def suggested_nodes(

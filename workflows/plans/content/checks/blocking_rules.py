@@ -1,4 +1,4 @@
-"""Which finding keeps an edition back at which step: a table that administrators change."""
+"""Decides which findings block an edition at each step. Administrators can change these rules."""
 
 from __future__ import annotations
 
@@ -43,9 +43,14 @@ from workflows.plans.models import Document, Edition, PlanFile
 
 HANDING_OVER: Final = (*SENDING_STEPS, MEETING, RESOLVING)
 MISPRINTS: Final = (
-    Gap.NO_NAME, Gap.UNREADABLE, Gap.SMALL_AMOUNT, Gap.SUM_MISMATCH, Gap.YEAR_OUTSIDE, Gap.PERIOD_REVERSED,
-)  # fmt: skip
-"""What would print wrongly. Gaps of the chain only warn, until an administrator says otherwise."""
+    Gap.NO_NAME,
+    Gap.UNREADABLE,
+    Gap.SMALL_AMOUNT,
+    Gap.SUM_MISMATCH,
+    Gap.YEAR_OUTSIDE,
+    Gap.PERIOD_REVERSED,
+)
+"""Findings that would print wrongly. Gaps in the plan's logic only warn, unless an administrator changes that."""
 _STRICTEST_FIRST: Final = (Demand.REQUIRED, Demand.REASON, Demand.FREE)
 _FREE: Final = Rule(Demand.FREE)
 _SHIPPED: Final = dict.fromkeys((*MISPRINTS, Gap.BASELINE_EXPIRED, Gap.BASELINE_PART_YEAR), Rule(Demand.REASON)) | {
@@ -67,13 +72,13 @@ class FindingsBlock(DomainError):
 
 
 def rules_at(session: Session, step: SendingStep) -> dict[Gap, Rule]:
-    """Return what a step asks of each kind of finding: that it is mended, mended or set aside, or nothing."""
+    """Return a step's rule for each kind of finding: it must be fixed, be fixed or dismissed, or is ignored."""
     return _rules(step, _changed(session))
 
 
 @once_per_reading
 def _changed(session: Session) -> dict[tuple[str, str, str], Rule]:
-    """Return what administrators have set, by process, element and kind of finding."""
+    """Return the rules that administrators have set, by process, element and kind of finding."""
     session.flush()
     return {
         (row["process_id"], row["element_id"], row["code"]): Rule(
@@ -83,19 +88,22 @@ def _changed(session: Session) -> dict[tuple[str, str, str], Rule]:
     }
 
 
-def _rules(step: SendingStep, changed: Mapping[tuple[str, str, str], Rule]) -> dict[Gap, Rule]:
+def _rules(step: SendingStep, overrides: Mapping[tuple[str, str, str], Rule]) -> dict[Gap, Rule]:
     step = RESOLVING if step == RANKING else step  # the planner learns before the meeting what would block it
-    shipped = _SHIPPED if step in HANDING_OVER else {}
-    return {gap: changed.get((step.process_id, step.element_id, gap)) or shipped.get(gap, _FREE) for gap in Gap}
+    defaults = _SHIPPED if step in HANDING_OVER else {}
+    return {gap: overrides.get((step.process_id, step.element_id, gap)) or defaults.get(gap, _FREE) for gap in Gap}
 
 
 def rules_on_the_way(session: Session, document: Document) -> dict[Gap, Rule]:
-    """Return the strictest that any step on a plan's way asks of each kind of finding."""
+    """Return the strictest rule for each kind of finding among the steps that a plan passes through."""
     signing = signing_of(document)
-    steps = [one for one in HANDING_OVER if one.process_id in {signing.process_id, "consultation"}]
-    changed = _changed(session)
-    tables = [_rules(step, changed) for step in (*steps, signing)]
-    return {gap: min((one[gap] for one in tables), key=lambda rule: _STRICTEST_FIRST.index(rule.demand)) for gap in Gap}
+    steps = [step for step in HANDING_OVER if step.process_id in {signing.process_id, "consultation"}]
+    overrides = _changed(session)
+    rules_by_step = [_rules(step, overrides) for step in (*steps, signing)]
+    return {
+        gap: min((rules[gap] for rules in rules_by_step), key=lambda rule: _STRICTEST_FIRST.index(rule.demand))
+        for gap in Gap
+    }
 
 
 def change_rule(
@@ -108,10 +116,10 @@ def change_rule(
     actor: Actor,
     now: dt.datetime,
 ) -> bool:
-    """Let a kind of finding block a step more or less than until now; False when it is so already.
+    """Change how strictly a kind of finding blocks a step, and return whether the rule changed.
 
     Raises:
-        RuleChanged: What was `seen` holds no longer, and somebody else has changed it to a third.
+        RuleChanged: Somebody else has changed the rule to a value other than `seen` and `demand`.
     """
     take_turns(session)
     guard(session, actor, "findings")
@@ -120,34 +128,38 @@ def change_rule(
         return False
     if seen not in {None, present}:
         raise RuleChanged(f"Expected {gap} to be {seen} at {step.element_id}, but it is {present}.")
-    who = {"actor": actor.id, "capacity": actor.capacity, "at": now}
-    session.add(FindingRule(process_id=step.process_id, element_id=step.element_id, code=gap, demand=demand, **who))
+    actor_columns = {"actor": actor.id, "capacity": actor.capacity, "at": now}
+    session.add(
+        FindingRule(process_id=step.process_id, element_id=step.element_id, code=gap, demand=demand, **actor_columns)
+    )
     session.flush()
     return True
 
 
 def blocking(findings: Iterable[Finding], rules: Mapping[Gap, Rule]) -> list[Finding]:
-    """Return those that keep an edition back; two projects that were told apart are no finding any more."""
+    """Return the findings that block an edition. Projects confirmed as distinct never block."""
     return [
-        one
-        for one in findings
-        if (rules[one.code].demand is Demand.REASON and one.is_open)
-        or (rules[one.code].demand is Demand.REQUIRED and not one.is_told_apart)
+        finding
+        for finding in findings
+        if (rules[finding.code].demand is Demand.REASON and finding.is_open)
+        or (rules[finding.code].demand is Demand.REQUIRED and not finding.is_told_apart)
     ]
 
 
 def comments_block(rules: Mapping[Gap, Rule]) -> bool:
-    """Tell whether open comments keep an edition back; to settle one is to set it aside."""
+    """Return whether open comments block an edition. Resolving a comment counts as dismissing it."""
     return rules[Gap.OPEN_COMMENT].demand is not Demand.FREE
 
 
-def examined(session: Session, file: PlanFile, written: bytes | None = None) -> tuple[Content, list[Finding]]:
-    """Return a file of content with all its findings, answered ones too; `written` is its `bytes_of`, if at hand.
+def examined(session: Session, file: PlanFile, file_bytes: bytes | None = None) -> tuple[Content, list[Finding]]:
+    """Return a file's content and all its findings, including answered ones.
+
+    Callers that already have the result of `bytes_of` can pass it as `file_bytes`.
 
     Raises:
-        SealBroken: It is not what was sealed.
+        SealBroken: The file differs from what was sealed.
     """
-    content = from_file(written or bytes_of(session, file))
+    content = from_file(file_bytes or bytes_of(session, file))
     sealed_at = session.get_one(Edition, file.edition_id).sealed_at
     strays = strays_in(session, content, sealed_at=sealed_at)
     baselines = baseline_findings(session, content, sealed=sealed_at is not None)
@@ -157,25 +169,25 @@ def examined(session: Session, file: PlanFile, written: bytes | None = None) -> 
     return content, all_findings(content, trees, strays=strays, baselines=baselines, live=live)
 
 
-def open_findings(read: UnitOfWork, found: EditionContent) -> list[Finding]:
-    """Return what is to mend in an edition, measured by the trees that hold for it."""
-    _edition, file = content_file(read, found.content.frame.plan, found.edition)
-    return [one for one in examined(read.session, file, found.file)[1] if one.is_open]
+def open_findings(read: UnitOfWork, edition_content: EditionContent) -> list[Finding]:
+    """Return an edition's open findings, checked against the reference trees that apply to it."""
+    _edition, file = content_file(read, edition_content.content.frame.plan, edition_content.edition)
+    return [finding for finding in examined(read.session, file, edition_content.file)[1] if finding.is_open]
 
 
 def objections(session: Session, file: PlanFile, step: SendingStep) -> Iterator[DomainError]:
-    """Yield for what a file of content does not pass a step (plans.written.Examiner)."""
+    """Yield an error for each reason why a content file may not pass a step."""
     rules = rules_at(session, step)
-    if comments_block(rules) and (waiting := open_comments(session, file.document_id)):
-        yield CommentsOpen(count=len(waiting))
+    if comments_block(rules) and (comments := open_comments(session, file.document_id)):
+        yield CommentsOpen(count=len(comments))
     try:
-        written = bytes_of(session, file)
-        ensure_images_intact(session, file, written)
+        file_bytes = bytes_of(session, file)
+        ensure_images_intact(session, file, file_bytes)
         may_block = any(rule.demand is not Demand.FREE for rule in rules.values())
-        if may_block and (found := blocking(examined(session, file, written)[1], rules)):
-            codes = ", ".join(dict.fromkeys(one.code for one in found))
+        if may_block and (findings := blocking(examined(session, file, file_bytes)[1], rules)):
+            codes = ", ".join(dict.fromkeys(finding.code for finding in findings))
             yield FindingsBlock(
-                f"Expected no finding that blocks {step.element_id}, but got: {codes}.", count=len(found)
+                f"Expected no finding that blocks {step.element_id}, but got: {codes}.", count=len(findings)
             )
-    except (SealBroken, ImageUnavailable) as broken:
-        yield broken
+    except (SealBroken, ImageUnavailable) as error:
+        yield error

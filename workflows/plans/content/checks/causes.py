@@ -35,22 +35,25 @@ _ORDER: Final = (*ON_THE_TOTAL, Gap.UNREADABLE, *OF_THE_PLAN, Gap.TARGET_SURPASS
 
 def mark_consequences(content: Content, findings: Sequence[Finding]) -> list[Finding]:
     """Flag the open findings that another open finding explains. They remain listed, because rules may block them."""
-    in_field = {(one.code, *_location(content, one)) for one in findings if one.is_open}
+    in_field = {(finding.code, *_location(content, finding)) for finding in findings if finding.is_open}
     in_item = {(code, uid) for code, uid, _field in in_field}
     in_plan = {code for code, _uid in in_item}
 
-    def is_explained(one: Finding) -> bool:
+    def is_explained(finding: Finding) -> bool:
         return (
-            any((code, one.uid, one.field) in in_field for code in _CAUSED_IN_FIELD.get(one.code, ()))
-            or any((code, one.uid) in in_item for code in _CAUSED_IN_ITEM.get(one.code, ()))
-            or not in_plan.isdisjoint(_CAUSED_IN_PLAN.get(one.code, ()))
+            any((code, finding.uid, finding.field) in in_field for code in _CAUSED_IN_FIELD.get(finding.code, ()))
+            or any((code, finding.uid) in in_item for code in _CAUSED_IN_ITEM.get(finding.code, ()))
+            or not in_plan.isdisjoint(_CAUSED_IN_PLAN.get(finding.code, ()))
         )
 
-    return [replace(one, is_consequence=True) if one.is_open and is_explained(one) else one for one in findings]
+    return [
+        replace(finding, is_consequence=True) if finding.is_open and is_explained(finding) else finding
+        for finding in findings
+    ]
 
 
 def by_seriousness(finding: Finding) -> tuple[bool, int, int]:
-    """Return a sort key: the total, the plan as a whole, other matters for deciders, then clerical gaps."""
+    """Return a sort key: the total, the whole plan, other findings that affect decisions, then clerical gaps."""
     is_name = finding.code is Gap.UNMATCHED and finding.field in MEANT
     return not finding.bears_on_decision, _ORDER.index(finding.code), [*MEANT].index(finding.field) if is_name else 0
 

@@ -29,10 +29,10 @@ from workflows.plans.content.objects.tree import Content, Frame
 
 _LONGEST_NAME: Final = 60
 _DIGITS: Final = re.compile(r"\d(?:[ .-]?\d){8,}")  # a mistyped number is not detected, and must not be quoted either
-_excerpts: Final = Cache[str, tuple[int, str]](4_000_000, weigh=lambda one: one[0] + 1)
+_excerpts: Final = Cache[str, tuple[int, str]](4_000_000, weigh=lambda entry: entry[0] + 1)
 
 _RowTexts = tuple[tuple[str, str, int], ...]  # each cell's column, text and column span
-_mentions: Final = Cache[str, tuple[int, list[Mention]]](4_000_000, weigh=lambda one: one[0] + 1)
+_mentions: Final = Cache[str, tuple[int, list[Mention]]](4_000_000, weigh=lambda entry: entry[0] + 1)
 _findings: Final = WeakKeyDictionary[Content, list[Finding]]()
 _latest: Final = Cache[Frame, tuple[list[tuple[str, tuple[Block, ...]]], list[Finding]]](4)
 
@@ -40,7 +40,7 @@ _latest: Final = Cache[Frame, tuple[list[tuple[str, tuple[Block, ...]]], list[Fi
 def chapter_findings(content: Content) -> list[Finding]:
     """Return the findings in the text of all chapters. An edit outside the chapters reuses the previous result."""
     if content not in _findings:
-        chapters = [(one.uid, one.body.blocks) for one in content.every(Section)]
+        chapters = [(section.uid, section.body.blocks) for section in content.every(Section)]
         latest = _latest.get(content.frame)
         _findings[content] = latest[1] if latest and latest[0] == chapters else _examine(dict(chapters))
         _latest.put(content.frame, (chapters, _findings[content]))
@@ -71,22 +71,30 @@ def _texts(row: Row) -> _RowTexts:
 def _totals_of(block: Block) -> Sequence[str]:
     if block.live or not (table := block.table):
         return ()
-    columns = tuple(one.id for one in table.columns)
+    columns = tuple(column.id for column in table.columns)
     return _wrong_totals(block.caption, columns, tuple(map(_texts, table.rows)), table.header_rows or 1)
 
 
 @lru_cache(maxsize=256)
-def _wrong_totals(caption: str, columns: tuple[str, ...], rows: tuple[_RowTexts, ...], head: int) -> Sequence[str]:
-    """A merged amount counts once, but a merged heading applies to each of its columns."""
-    places, cells = {column: at for at, column in enumerate(columns)}, [[""] * len(columns) for _row in rows]
-    for number, row in enumerate(rows):
+def _wrong_totals(
+    caption: str, columns: tuple[str, ...], rows: tuple[_RowTexts, ...], header_rows: int
+) -> Sequence[str]:
+    """Describe a table's wrong totals.
+
+    A merged amount counts once, but a merged heading applies to each of its columns.
+    """
+    column_indexes, cells = (
+        {column: index for index, column in enumerate(columns)},
+        [[""] * len(columns) for _row in rows],
+    )
+    for row_index, row in enumerate(rows):
         for column, text, span in row:
-            for step in range(span if number < head else 1):
-                cells[number][places[column] + step] = text
+            for offset in range(span if row_index < header_rows else 1):
+                cells[row_index][column_indexes[column] + offset] = text
     return [
-        ", ".join(filter(None, (_name(caption), _name(*cells[one.row - 1]), _name(one.heading))))
-        + f": {format_trimmed(one.stated)} ≠ {format_trimmed(one.stated - one.difference)}"
-        for one in wrong_totals(cells, head, caption)
+        ", ".join(filter(None, (_name(caption), _name(*cells[total.row - 1]), _name(total.heading))))
+        + f": {format_trimmed(total.stated)} ≠ {format_trimmed(total.stated - total.difference)}"
+        for total in wrong_totals(cells, header_rows, caption)
     ]
 
 
@@ -96,19 +104,20 @@ def _name(*texts: str) -> str:
 
 def _stale_mentions(chapters: Mapping[str, Sequence[Block]]) -> Iterator[Finding]:
     numbers = number_book(
-        (uid, [_outline(one) for one in blocks if one.caption or one.live]) for uid, blocks in chapters.items()
+        (uid, [_outline(block) for block in blocks if block.caption or block.live]) for uid, blocks in chapters.items()
     )
     labels: dict[tuple[str, str], Label] = {
-        key: (CAPTION_LABELS[one.kind].removesuffix("ที่"), str(one.number)) for key, one in numbers.captions.items()
+        key: (CAPTION_LABELS[caption.kind].removesuffix("ที่"), str(caption.number))
+        for key, caption in numbers.captions.items()
     }
-    known = set(labels.values())
-    for uid, blocks in chapters.items() if known else ():
-        for at, block in enumerate(blocks):
+    known_labels = set(labels.values())
+    for uid, blocks in chapters.items() if known_labels else ():
+        for index, block in enumerate(blocks):
             if mentions := _mentions_in(text := run_text(block)):
-                below = [one for one in blocks[at + 1 : at + 3] if not is_unit_line(one)][:1]
-                following = [labels[uid, one.id] for one in below if (uid, one.id) in labels]
-                for found in doubtful(mentions, known, following):
-                    yield Finding(Gap.STALE_MENTION, uid, "blocks", text[found.start : found.end])
+                below = [next_block for next_block in blocks[index + 1 : index + 3] if not is_unit_line(next_block)][:1]
+                following = [labels[uid, next_block.id] for next_block in below if (uid, next_block.id) in labels]
+                for mention in doubtful(mentions, known_labels, following):
+                    yield Finding(Gap.STALE_MENTION, uid, "blocks", text[mention.start : mention.end])
 
 
 def _outline(block: Block) -> Block:
@@ -123,7 +132,7 @@ def _mentions_in(text: str) -> list[Mention]:
 
 
 def personal_places(block: Block) -> Iterator[str]:
-    """Yield the name of each affected column of a table, and an excerpt of each other affected text."""
+    """Yield where a block has personal data: the name of a table column, or an excerpt of other text."""
     yield from filter(None, map(_excerpt, (block.caption, block.source) if block.table else _written(block)))
     if (table := block.table) and (affected := {column for row in table.rows for column in _columns(row)}):
         for at, column in enumerate(table.columns):
@@ -143,7 +152,7 @@ def _heading(table: Table, column: str) -> str:
 
 
 def _written(*blocks: Block) -> list[str]:
-    return [one.text for block in blocks for one in texts(block) if one.role != "link"]
+    return [fragment.text for block in blocks for fragment in texts(block) if fragment.role != "link"]
 
 
 @once_per_row
@@ -158,7 +167,7 @@ def _excerpt(text: str) -> str:
 def _up_to_number(text: str) -> str:
     """Return the words before the first number and a placeholder, or nothing if the text has no such number."""
     for line in text.split("\n"):
-        if (found := find_number(line)) and found[1] not in PLACEHOLDERS.values():
-            words = _DIGITS.sub("…", canonical(line).partition(found[1])[0])
-            return tidy(f"{shortened(words, _LONGEST_NAME)} {PLACEHOLDERS[found[0]]}")
+        if (match := find_number(line)) and match[1] not in PLACEHOLDERS.values():
+            prefix = _DIGITS.sub("…", canonical(line).partition(match[1])[0])
+            return tidy(f"{shortened(prefix, _LONGEST_NAME)} {PLACEHOLDERS[match[0]]}")
     return ""

@@ -68,7 +68,7 @@ def baseline_updates(session: Session, content: Content) -> Updates:
     if not cited:
         return {}
     current = cited_values(session, cited.values())
-    latest = latest_values(session, {one.series for one in cited.values()})
+    latest = latest_values(session, {citation.series for citation in cited.values()})
     calculated = calculated_values(session, set(filter(None, map(formula_of, cited.values()))))
     part_years = {
         item.uid: (item.body, value)
@@ -79,15 +79,21 @@ def baseline_updates(session: Session, content: Content) -> Updates:
     updates = Updates()
     for uid, yearly in zip(part_years, fitted(session, list(part_years.values())), strict=True):
         updates[_finding(Gap.BASELINE_PART_YEAR, uid, cited[uid])] = None if yearly.is_part_year else yearly
-    for uid, old in cited.items():
-        same = current.get((old.series, old.period))
-        newest = latest.get(old.series)
-        if formula := formula_of(old):
-            same = next((year for year in calculated[formula] if year.citation.period == old.period), None)
+    for uid, old_citation in cited.items():
+        same_period = current.get((old_citation.series, old_citation.period))
+        newest = latest.get(old_citation.series)
+        if formula := formula_of(old_citation):
+            same_period = next(
+                (year for year in calculated[formula] if year.citation.period == old_citation.period), None
+            )
             newest = next(iter(calculated[formula]), None)
-        for code, new in _compare(old, same, newest, today):
-            about = new.citation if new and code in {Gap.BASELINE_NEWER, Gap.BASELINE_REVISED} else old
-            updates[_finding(code, uid, about)] = new
+        for code, replacement in _compare(old_citation, same_period, newest, today):
+            about = (
+                replacement.citation
+                if replacement and code in {Gap.BASELINE_NEWER, Gap.BASELINE_REVISED}
+                else old_citation
+            )
+            updates[_finding(code, uid, about)] = replacement
     return updates
 
 
@@ -96,7 +102,7 @@ def _finding(code: Gap, uid: str, about: Citation) -> Finding:
 
 
 def has_expired(value: CatalogueValue, today: dt.date) -> bool:
-    """Tell whether a value's successor was due before today. Earlier periods expired correspondingly earlier."""
+    """Return whether a value's successor was due before today. Earlier periods expired correspondingly earlier."""
     measure, kind = value.measure, value.series.period_kind
     if measure.expires_on is None:
         return False
@@ -113,6 +119,7 @@ def has_expired(value: CatalogueValue, today: dt.date) -> bool:
 def _compare(
     cited: Citation, current: CatalogueValue | None, latest: CatalogueValue | None, today: dt.date
 ) -> Iterator[tuple[Gap, CatalogueValue | None]]:
+    """Yield each kind of finding that applies to a citation, with the value that could replace it."""
     if current is None:
         yield Gap.BASELINE_WITHDRAWN, latest
         return

@@ -1,6 +1,7 @@
-"""What writers say to a finding: they set it aside with a reason, say what two projects are, or link to a node.
+"""Lets writers dismiss a finding, classify two similar projects, or link an object to a reference node.
 
-An answer stands in its object, so it is logged and sealed with it. Each verb raises what `writing` raises.
+An answer is stored in its object, so it is logged and sealed with that object. Each command raises the same errors as
+`writing`.
 """
 
 from __future__ import annotations
@@ -40,19 +41,19 @@ class NodeRefused(DomainError):
 
 
 def answer(uow: UnitOfWork, plan_key: str, key: str, *, reason: str, likeness: Likeness | None = None) -> None:
-    """Set the finding of a key aside, or say what its pair is; it holds for as long as the finding stays the same.
+    """Dismiss a finding, or classify its two projects. The answer applies until the finding changes.
 
     Raises:
-        FindingGone: There is no such finding now, or it has another answer.
-        ReasonRequired: Nothing says why.
+        FindingGone: The finding no longer exists, or already has a different answer.
+        ReasonRequired: The finding is dismissed without a reason.
     """
     with writing(uow, plan_key) as copy:
         finding = _finding(uow, copy, key)
         likeness, reason = likeness if finding.other else None, reason.strip()
         if likeness is None and not reason:
             raise ReasonRequired("Expected a reason why the finding is set aside, but got none.")
-        if (said := finding.answer) is not None:
-            if (said.likeness, said.reason) == (likeness, reason):
+        if (existing_answer := finding.answer) is not None:
+            if (existing_answer.likeness, existing_answer.reason) == (likeness, reason):
                 return
             raise FindingGone
         record_answer(uow, copy, finding, reason=reason, likeness=likeness)
@@ -62,19 +63,25 @@ def record_answer(
     uow: UnitOfWork, copy: WorkingCopy, finding: Finding, *, reason: str, likeness: Likeness | None = None
 ) -> None:
     """Store the actor's answer in the item that a finding is about."""
-    given = Answer(
-        code=finding.code, field=finding.field, about=finding.about, likeness=likeness, reason=reason,
-        by=uow.actor.id, capacity=uow.actor.capacity, on=uow.now.astimezone(BANGKOK).date(),
-    )  # fmt: skip
+    new_answer = Answer(
+        code=finding.code,
+        field=finding.field,
+        about=finding.about,
+        likeness=likeness,
+        reason=reason,
+        by=uow.actor.id,
+        capacity=uow.actor.capacity,
+        on=uow.now.astimezone(BANGKOK).date(),
+    )
     body = _body(copy, finding.uid)
-    copy.change(finding.uid, replace(body, answers=(*body.answers, given)))
+    copy.change(finding.uid, replace(body, answers=(*body.answers, new_answer)))
 
 
 def reopen(uow: UnitOfWork, plan_key: str, key: str, *, seen: str | None = None) -> None:
-    """Take the answer to a finding back.
+    """Withdraw the answer to a finding.
 
     Raises:
-        FindingGone: There is no such finding now, or the `version_of` its answer is not the one that was `seen`.
+        FindingGone: The finding no longer exists, or its answer's version differs from `seen`.
     """
     with writing(uow, plan_key) as copy:
         finding = _finding(uow, copy, key)
@@ -82,7 +89,13 @@ def reopen(uow: UnitOfWork, plan_key: str, key: str, *, seen: str | None = None)
             raise FindingGone
         for uid in filter(None, (finding.uid, finding.other)):
             body = _body(copy, uid)
-            copy.change(uid, replace(body, answers=tuple(one for one in body.answers if one != finding.answer)))
+            copy.change(
+                uid,
+                replace(
+                    body,
+                    answers=tuple(stored_answer for stored_answer in body.answers if stored_answer != finding.answer),
+                ),
+            )
 
 
 def lock_alignments(uow: UnitOfWork, plan_key: str, uid: str) -> tuple[Alignment, ...]:
@@ -93,27 +106,33 @@ def lock_alignments(uow: UnitOfWork, plan_key: str, uid: str) -> tuple[Alignment
 
 
 def align(
-    uow: UnitOfWork, plan_key: str, uid: str, *wanted: Alignment, serves: bool, seen: Collection[str] | None = None
+    uow: UnitOfWork, plan_key: str, uid: str, *alignments: Alignment, serves: bool, seen: Collection[str] | None = None
 ) -> None:
-    """Say that an object serves nodes above the plan, or that it does so no longer.
+    """Link an object to nodes of higher-level plans, or remove those links if `serves` is false.
 
     Raises:
-        NodeRefused: One cannot be chosen, or is judged in a level that the table has not.
-        ReasonRequired: One is judged, and nothing says why.
-        StaleRevision: It would replace or remove a link whose `version_of` is not among those `seen`.
+        NodeRefused: A node cannot be selected, or a judgement is not in the table of judgements.
+        ReasonRequired: A judgement has no reason.
+        StaleRevision: A link would be replaced or removed, but its version is not in `seen`.
     """
     with writing(uow, plan_key) as copy:
-        named = {(one.tree, one.node): one for one in wanted}
-        known = trees_of(uow.session, copy.content(), also=named).nodes
-        if serves and not all(one in known and known[one].selectable and not known[one].dropped for one in named):
+        alignments_by_key = {(alignment.tree, alignment.node): alignment for alignment in alignments}
+        nodes = trees_of(uow.session, copy.content(), also=alignments_by_key).nodes
+        if serves and not all(
+            key in nodes and nodes[key].selectable and not nodes[key].dropped for key in alignments_by_key
+        ):
             raise NodeRefused
-        if any(one.judgement not in {"", *judgements_for(copy.frame)} for one in wanted):
+        if any(alignment.judgement not in {"", *judgements_for(copy.frame)} for alignment in alignments):
             raise NodeRefused
-        if any(one.judgement and not one.reason.strip() for one in wanted):
+        if any(alignment.judgement and not alignment.reason.strip() for alignment in alignments):
             raise ReasonRequired("Expected a reason for the judgement, but got none.", field="reason")
         body = _body(copy, uid)
-        others = tuple(one for one in body.alignments if (one.tree, one.node) not in named)
-        added = [replace(one, name=known[key].name) for key, one in named.items()] if serves else []
+        others = tuple(
+            alignment for alignment in body.alignments if (alignment.tree, alignment.node) not in alignments_by_key
+        )
+        added = (
+            [replace(alignment, name=nodes[key].name) for key, alignment in alignments_by_key.items()] if serves else []
+        )
         replaced = set(body.alignments).difference(others, added)
         if seen is not None and any(version_of(link) not in seen for link in replaced):
             raise StaleRevision(uid, theirs=copy.find(uid), yours=None)
@@ -124,11 +143,11 @@ def _finding(uow: UnitOfWork, copy: WorkingCopy, key: str) -> Finding:
     content = copy.content()
     strays, baselines = strays_in(uow.session, content), baseline_findings(uow.session, content)
     live = live_findings(uow.session, content) + lesson_findings(uow.session, content)
-    every = all_findings(content, trees_of(uow.session, content), strays=strays, baselines=baselines, live=live)
-    found = next((one for one in every if one.key == key), None)
-    if found is None:
+    findings = all_findings(content, trees_of(uow.session, content), strays=strays, baselines=baselines, live=live)
+    finding = next((candidate for candidate in findings if candidate.key == key), None)
+    if finding is None:
         raise FindingGone
-    return found
+    return finding
 
 
 def _body(copy: WorkingCopy, uid: str) -> Body:

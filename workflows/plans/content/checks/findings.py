@@ -1,6 +1,7 @@
-"""What lacks or does not fit in the content of a plan: the chain in both directions, sums, years, baselines, doubles.
+"""Checks a plan's content for missing links, wrong sums and years, missing baselines, and duplicates.
 
-The chain: need → issue → guideline → indicator → project → activity, and issue → the levels above the plan.
+Links are checked in both directions along the chain need → issue → guideline → indicator → project → activity. Each
+issue must also link to higher-level plans.
 """
 
 from __future__ import annotations
@@ -28,7 +29,7 @@ from workflows.plans.content.objects.kinds import (
     ProjectSet,
     Section,
     Target,
-)  # fmt: skip
+)
 from workflows.plans.content.objects.linked_goals import links_chapter
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Direction, Kind, Likeness, Place, Stage, Typed
@@ -57,80 +58,104 @@ OF_A_BRIEF: Final = ("reason", "objectives", "output", "outcome")
 
 
 def by_weight(finding: Finding) -> tuple[bool, bool]:
-    """Return what sorts open doubles first, then all else that can still change the total."""
-    weighs = finding.is_open and finding.bears_on_total
-    return not weighs, weighs and finding.other is None
+    """Return a sort key that puts open duplicates first, then other findings that can change the total."""
+    affects_total = finding.is_open and finding.bears_on_total
+    return not affects_total, affects_total and finding.other is None
 
 
 def findings_of(content: Content, trees: Trees | None = None) -> list[Finding]:
     """Return the open findings."""
-    return [one for one in all_findings(content, trees or Trees()) if one.is_open]
+    return [finding for finding in all_findings(content, trees or Trees()) if finding.is_open]
 
 
 def all_findings(
-    content: Content, trees: Trees, *, of_projects: Collection[Gap] = frozenset(Gap),
-    among: Collection[str] | None = None, strays: Collection[str] = (), baselines: Collection[Finding] = (),
+    content: Content,
+    trees: Trees,
+    *,
+    of_projects: Collection[Gap] = frozenset(Gap),
+    among: Collection[str] | None = None,
+    strays: Collection[str] = (),
+    baselines: Collection[Finding] = (),
     live: Collection[Finding] = (),
-) -> list[Finding]:  # fmt: skip
-    """Return all findings with their answers, object by object; doubles come last.
+) -> list[Finding]:
+    """Return all findings with their answers, in the order of their objects. Duplicates come last.
 
-    Of sets, projects and their parts, only the kinds `of_projects` are returned; with `among`, they are complete
-    only for these projects. `strays` are what `offers.merged.strays_in` has found, and `baselines` come from
-    `checks.cited_baselines.baseline_findings`.
+    For sets, projects and their parts, only the kinds in `of_projects` are returned. If `among` is given, the findings
+    are complete only for those projects. `strays` come from `strays_in`, and `baselines` come from `baseline_findings`.
     """
     served = set[str]().union(*content.of_projects(served_by).values())
-    sets, beside = content.every(ProjectSet), {one.uid for one in content.beside_projects}
-    found = [*_beside_projects(content, served), *(one for item in sets for one in _of_any(content, item))]
-    found += [Finding(Gap.SET_WITHOUT_PROJECT, one.uid) for one in sets if not content.parts(one.uid, Project)]
-    own = content.of_projects(_in_project)
-    found += chain.from_iterable(own.values() if among is None else (own[uid] for uid in among))
-    found += [
+    project_sets, non_project_uids = content.every(ProjectSet), {item.uid for item in content.beside_projects}
+    findings = [
+        *_beside_projects(content, served),
+        *(finding for item in project_sets for finding in _of_any(content, item)),
+    ]
+    findings += [
+        Finding(Gap.SET_WITHOUT_PROJECT, project_set.uid)
+        for project_set in project_sets
+        if not content.parts(project_set.uid, Project)
+    ]
+    findings_by_project = content.of_projects(_in_project)
+    findings += chain.from_iterable(
+        findings_by_project.values() if among is None else (findings_by_project[uid] for uid in among)
+    )
+    findings += [
         Finding(Gap.GUIDELINE_OF_OTHER_ISSUE, uid, Kind.GUIDELINE, content.items[guideline].body.name)
         for uid, guidelines in content.of_projects(misplaced_guidelines).items()
         for guideline in guidelines
     ]
-    found += [Finding(Gap.LEFT_OF_OFFER, uid, "name") for uid in strays]
-    found += [*baselines, *live, *chapter_findings(content)]
-    found += [one for item in content.aligned for one in _above(item, trees)]
+    findings += [Finding(Gap.LEFT_OF_OFFER, uid, "name") for uid in strays]
+    findings += [*baselines, *live, *chapter_findings(content)]
+    findings += [finding for item in content.aligned for finding in _above(item, trees)]
     for indicator in content.every(Indicator):
-        found += _of_indicator(content, indicator, is_served=indicator.uid in served)
-    found = [one for one in found if one.code in of_projects or one.uid in beside or one.code in OF_THE_PLAN]
+        findings += _of_indicator(content, indicator, is_served=indicator.uid in served)
+    findings = [
+        finding
+        for finding in findings
+        if finding.code in of_projects or finding.uid in non_project_uids or finding.code in OF_THE_PLAN
+    ]
     if is_action_key(content.frame.plan):
-        found = [one for one in found if one.uid not in beside and _concerns_one_year(content, one)]
-    found.sort(key=lambda one: content.places[one.uid])
+        findings = [
+            finding
+            for finding in findings
+            if finding.uid not in non_project_uids and _concerns_one_year(content, finding)
+        ]
+    findings.sort(key=lambda finding: content.places[finding.uid])
     if Gap.DUPLICATE in of_projects or Gap.ALIKE in of_projects:
-        found += [one for one in _doubles(content, among) if one.code in of_projects]
-    return mark_consequences(content, [_answered(content, one) for one in found])
+        findings += [finding for finding in _doubles(content, among) if finding.code in of_projects]
+    return mark_consequences(content, [_answered(content, finding) for finding in findings])
 
 
 def _concerns_one_year(content: Content, finding: Finding) -> bool:
-    """An action plan's project may run for several years, and cannot link to what its development plan lacks."""
+    """Return whether a finding applies to an annual action plan.
+
+    Its projects may run for several years, and cannot link to objects that the development plan lacks.
+    """
     if finding.code is Gap.YEAR_OUTSIDE:
         return finding.field.startswith("money.")
     if finding.code is Gap.UNMATCHED and finding.field in (Kind.ISSUE, Kind.GUIDELINE, Kind.PROGRAMME):
-        return any(one.body.kind == finding.field for one in content.beside_projects)
+        return any(item.body.kind == finding.field for item in content.beside_projects)
     if finding.code is Gap.PROJECT_WITHOUT_GUIDELINE:
         return bool(content.every(Guideline))
     if finding.code is Gap.PROJECT_WITHOUT_INDICATOR:
-        return any(isinstance(one.body, Indicator) for one in content.beside_projects)
+        return any(isinstance(item.body, Indicator) for item in content.beside_projects)
     return finding.code not in OF_THE_PLAN
 
 
 def _beside_projects(content: Content, served: Collection[str]) -> Iterator[Finding]:
     items = content.beside_projects
-    joined = {link.uid for one in items if isinstance(one.body, Need | Issue) for link in one.body.links}
+    linked_uids = {link.uid for item in items if isinstance(item.body, Need | Issue) for link in item.body.links}
     if not content.every(Target):
-        yield from (Finding(Gap.PLAN_WITHOUT_TARGET, one.uid) for one in content.every(Issue)[:1])
+        yield from (Finding(Gap.PLAN_WITHOUT_TARGET, issue.uid) for issue in content.every(Issue)[:1])
     if not content.every(Issue):
-        yield from (Finding(Gap.PLAN_WITHOUT_ISSUE, one.uid) for one in content.every(Target)[:1])
+        yield from (Finding(Gap.PLAN_WITHOUT_ISSUE, target.uid) for target in content.every(Target)[:1])
     if not content.every(Target) and not content.every(Issue):
-        yield from (Finding(Gap.PLAN_ONLY_PROJECTS, one.uid) for one in content.every(Project)[:1])
+        yield from (Finding(Gap.PLAN_ONLY_PROJECTS, project.uid) for project in content.every(Project)[:1])
     for item in items:
         yield from _of_any(content, item)
-        if isinstance(item.body, Need) and item.uid not in joined and not _links(content, item, Kind.ISSUE):
+        if isinstance(item.body, Need) and item.uid not in linked_uids and not _links(content, item, Kind.ISSUE):
             yield Finding(Gap.NEED_WITHOUT_ISSUE, item.uid, "links")
         elif isinstance(item.body, Issue):
-            yield from _of_issue(content, cast("Item[Issue]", item), is_wanted=item.uid in joined)
+            yield from _of_issue(content, cast("Item[Issue]", item), is_wanted=item.uid in linked_uids)
         elif isinstance(item.body, Guideline) and item.uid not in served:
             yield Finding(Gap.GUIDELINE_WITHOUT_PROJECT, item.uid)
         elif isinstance(item.body, Section) and not (
@@ -140,24 +165,30 @@ def _beside_projects(content: Content, served: Collection[str]) -> Iterator[Find
 
 
 def _in_project(content: Content, project: Item[Project]) -> list[Finding]:
-    own = [one for item in content.within(project.uid) for one in _of_any(content, item)]
-    return [*own, *_of_project(content, project), *_of_money(content, project)]
+    common_findings = [finding for item in content.within(project.uid) for finding in _of_any(content, item)]
+    return [*common_findings, *_of_project(content, project), *_of_money(content, project)]
 
 
 def _of_any(content: Content, item: Item[Body]) -> Iterator[Finding]:
     body = item.body
     if not body.name.strip():
         yield Finding(Gap.NO_NAME, item.uid, "name")
-    yield from (Finding(gap_of(one), item.uid, one.field, one.text) for one in body.typed if not _waits(one))
+    yield from (Finding(gap_of(typed), item.uid, typed.field, typed.text) for typed in body.typed if not _waits(typed))
     for link in body.links:
-        is_own = link.uid is None and link.kind is Kind.INDICATOR and isinstance(body, Project)  # "… 250 ราย"
-        if link.uid not in content.items and not is_own:
+        is_project_indicator = (
+            link.uid is None and link.kind is Kind.INDICATOR and isinstance(body, Project)
+        )  # "… 250 ราย"
+        if link.uid not in content.items and not is_project_indicator:
             yield Finding(Gap.LINK_BROKEN if link.uid else Gap.UNMATCHED, item.uid, link.kind, link.typed)
     if isinstance(body, Project | Activity):
-        yield from (Finding(Gap.UNMATCHED, item.uid, "unit", one.name) for one in body.parties if one.unit is None)
-    yield from (Finding(Gap.UNMATCHED, item.uid, "place", one.text) for one in _places(body) if one.area is None)
+        yield from (
+            Finding(Gap.UNMATCHED, item.uid, "unit", party.name) for party in body.parties if party.unit is None
+        )
+    yield from (Finding(Gap.UNMATCHED, item.uid, "place", place.text) for place in _places(body) if place.area is None)
     yield from (
-        Finding(Gap.POINT_SWAPPED, item.uid, "place", point_words(at)) for at in _places(body) if is_swapped(at)
+        Finding(Gap.POINT_SWAPPED, item.uid, "place", point_words(place))
+        for place in _places(body)
+        if is_swapped(place)
     )
     for amount in body.money if isinstance(body, Activity) else ():
         if amount.stage is Stage.ASKED and 0 < amount.satang < SMALL:
@@ -167,13 +198,13 @@ def _of_any(content: Content, item: Item[Body]) -> Iterator[Finding]:
 
 
 def gap_of(typed: Typed) -> Gap:
-    """Return why a text is kept as typed."""
+    """Return the kind of finding for a text that could not be stored as a value."""
     is_money = typed.field.partition(".")[0] in {"money", "total"}
     return Gap.SMALL_AMOUNT if is_money and would_be_cut(typed.text) else Gap.UNREADABLE
 
 
 def _waits(typed: Typed) -> bool:
-    """Tell whether a text was read, and only waits for the figure to which it belongs."""
+    """Return whether a text is valid, and is stored as typed only until its figure is entered."""
     is_year = typed.field == "baseline_year" and read_year(typed.text) is not None
     return is_year or typed.field in {"source", "expense"}
 
@@ -183,67 +214,76 @@ def _of_issue(content: Content, issue: Item[Issue], *, is_wanted: bool) -> Itera
         yield Finding(Gap.ISSUE_WITHOUT_NEED, issue.uid, "links")
     if not content.parts(issue.uid, Guideline):
         yield Finding(Gap.ISSUE_WITHOUT_GUIDELINE, issue.uid)
-    if not any(isinstance(one.body, Indicator) for one in content.within(issue.uid)):
+    if not any(isinstance(part.body, Indicator) for part in content.within(issue.uid)):
         yield Finding(Gap.ISSUE_WITHOUT_INDICATOR, issue.uid)
     if not issue.body.alignments:
         yield Finding(Gap.ISSUE_NOT_ALIGNED, issue.uid, "alignments")
 
 
 def _of_indicator(content: Content, indicator: Item[Indicator], *, is_served: bool) -> Iterator[Finding]:
-    """Data for development are asked for nothing, unless a project serves them."""
-    body, above = indicator.body, content.above(indicator)
-    targets = {one.year for one in body.values if one.target is not None}
-    if above is None and not is_served:
+    """Yield an indicator's findings. A top-level indicator is checked only if a project serves it."""
+    body, parent = indicator.body, content.above(indicator)
+    target_years = {yearly.year for yearly in body.values if yearly.target is not None}
+    if parent is None and not is_served:
         return
     yield from (
-        Finding(Gap.YEAR_OUTSIDE, indicator.uid, f"targets.{y}") for y in sorted(targets - {*content.frame.years})
+        Finding(Gap.YEAR_OUTSIDE, indicator.uid, f"targets.{year}")
+        for year in sorted(target_years - {*content.frame.years})
     )
     yield from _going_back(indicator)
     if (surpassed := surpassed_targets(body)) and (measured := latest_measurement(body)):
         year, target = min(surpassed.items())
         yield Finding(Gap.TARGET_SURPASSED, indicator.uid, f"targets.{year}", f"{measured[1]:,f} → {target:,f}")
-    if above is not None and isinstance(above.body, Project | Activity):
+    if parent is not None and isinstance(parent.body, Project | Activity):
         return
-    if not is_served and above is not None and isinstance(above.body, Issue | Guideline):
+    if not is_served and parent is not None and isinstance(parent.body, Issue | Guideline):
         yield Finding(Gap.INDICATOR_WITHOUT_PROJECT, indicator.uid)
     if body.baseline is None:
         yield Finding(Gap.NO_BASELINE, indicator.uid, "baseline")
     if not body.source.strip():
         yield Finding(Gap.NO_SOURCE, indicator.uid, "source")
-    yield from (Finding(Gap.NO_TARGET, indicator.uid, f"targets.{y}") for y in content.frame.years if y not in targets)
+    yield from (
+        Finding(Gap.NO_TARGET, indicator.uid, f"targets.{year}")
+        for year in content.frame.years
+        if year not in target_years
+    )
 
 
 def _going_back(indicator: Item[Indicator]) -> Iterator[Finding]:
     body = indicator.body
-    aims = sorted((one.year, one.target) for one in body.values if one.target is not None) if body.direction else []
-    for (_before, old), (year, new) in pairwise(aims):
+    targets = (
+        sorted((yearly.year, yearly.target) for yearly in body.values if yearly.target is not None)
+        if body.direction
+        else []
+    )
+    for (_before, old), (year, new) in pairwise(targets):
         if new < old if body.direction is Direction.UP else new > old:
             yield Finding(Gap.TARGET_GOES_BACK, indicator.uid, f"targets.{year}", f"{old:,f} → {new:,f}")
 
 
 def _of_project(content: Content, project: Item[Project]) -> Iterator[Finding]:
-    body, uid, parts = project.body, project.uid, [one.body for one in content.within(project.uid)]
+    body, uid, parts = project.body, project.uid, [part.body for part in content.within(project.uid)]
     yield from _of_serving(content, uid)
     if not content.parts(uid, Activity):
         yield Finding(Gap.PROJECT_WITHOUT_ACTIVITY, uid)
-    if empty := [name for name in OF_A_BRIEF if not getattr(body, name).strip()]:
-        yield Finding(Gap.BRIEF_INCOMPLETE, uid, empty[0], " ".join(empty))
-    working = [one for one in parts if isinstance(one, Project | Activity)]
-    if not any(one.parties for one in working):
+    if empty_fields := [name for name in OF_A_BRIEF if not getattr(body, name).strip()]:
+        yield Finding(Gap.BRIEF_INCOMPLETE, uid, empty_fields[0], " ".join(empty_fields))
+    project_and_activities = [part for part in parts if isinstance(part, Project | Activity)]
+    if not any(part.parties for part in project_and_activities):
         yield Finding(Gap.NO_OFFICE, uid, "unit")
-    areas = [place.area for one in working for place in one.places]
+    areas = [place.area for part in project_and_activities for place in part.places]
     if not areas:
         yield Finding(Gap.NO_PLACE, uid, "place")
     if None not in areas and len(provinces_served(content, uid)) == 1:
         yield Finding(Gap.ONE_PROVINCE, uid, "place")
     if body.first_year and body.last_year and body.first_year > body.last_year:
         yield Finding(Gap.PERIOD_REVERSED, uid, "last_year")
-    elif body.last_year and body.last_year not in content.frame.years:  # it may have begun under the plan before
+    elif body.last_year and body.last_year not in content.frame.years:  # it may have begun in the previous plan
         yield Finding(Gap.YEAR_OUTSIDE, uid, "last_year")
 
 
 def _of_serving(content: Content, uid: str) -> Iterator[Finding]:
-    kinds = {content.items[one].body.kind for one in content.of_projects(served_by)[uid]}
+    kinds = {content.items[served_uid].body.kind for served_uid in content.of_projects(served_by)[uid]}
     if kinds.isdisjoint((Kind.ISSUE, Kind.GUIDELINE)) and content.every(Issue):
         yield Finding(Gap.PROJECT_WITHOUT_ISSUE, uid, Kind.ISSUE)
     if Kind.GUIDELINE not in kinds:
@@ -265,16 +305,18 @@ def _of_money(content: Content, project: Item[Project]) -> Iterator[Finding]:
 
 
 def _above(item: Item[Body], trees: Trees) -> Iterator[Finding]:
-    """Yield what is wrong with the way up; only trees that hold are asked for."""
-    for one in item.body.alignments:
-        known = trees.nodes.get((one.tree, one.node))
-        if known is not None and (known.dropped or known.is_reused(one.name)):
-            yield Finding(Gap.NODE_DROPPED, item.uid, "alignments", f"{one.node} {known.linked_name(one.name)}")
-        elif one.tree in trees.versions and (known is None or not known.selectable):
-            yield Finding(Gap.NODE_UNKNOWN, item.uid, "alignments", one.node)
-    if isinstance(item.body, Issue) and (named := {one.tree for one in item.body.alignments}):
+    """Yield the findings about links to higher-level plans. Only applicable trees require a link."""
+    for alignment in item.body.alignments:
+        node = trees.nodes.get((alignment.tree, alignment.node))
+        if node is not None and (node.dropped or node.is_reused(alignment.name)):
+            yield Finding(
+                Gap.NODE_DROPPED, item.uid, "alignments", f"{alignment.node} {node.linked_name(alignment.name)}"
+            )
+        elif alignment.tree in trees.versions and (node is None or not node.selectable):
+            yield Finding(Gap.NODE_UNKNOWN, item.uid, "alignments", alignment.node)
+    if isinstance(item.body, Issue) and (linked_trees := {alignment.tree for alignment in item.body.alignments}):
         for gap, national in ((Gap.ISSUE_NOT_REGIONAL, False), (Gap.ISSUE_NOT_NATIONAL, True)):
-            if (held := trees.of_level(national=national)) and named.isdisjoint(held):
+            if (applicable_trees := trees.of_level(national=national)) and linked_trees.isdisjoint(applicable_trees):
                 yield Finding(gap, item.uid, "alignments")
 
 
@@ -284,28 +326,37 @@ def _doubles(content: Content, among: Collection[str] | None) -> Iterator[Findin
         paired.add(pair.again.uid)
         code = Gap.DUPLICATE if pair.likely is Likeness.SAME else Gap.ALIKE
         yield Finding(code, pair.again.uid, "name", pair.first.body.name, other=pair.first.uid, likely=pair.likely)
-    for again, first in like_taken(content, among):
-        if again.uid not in paired:
-            yield Finding(Gap.ALIKE, again.uid, "name", first.body.name, other=first.uid)
+    for duplicate, first in like_taken(content, among):
+        if duplicate.uid not in paired:
+            yield Finding(Gap.ALIKE, duplicate.uid, "name", first.body.name, other=first.uid)
 
 
 def _answered(content: Content, finding: Finding) -> Finding:
-    """Return a finding with what was said to it; of a pair that holds whichever of the two comes first."""
-    own = content.items[finding.uid].body.answers
+    """Return a finding with its latest answer. For a pair, either project may hold the answer."""
+    stored_answers = content.items[finding.uid].body.answers
     if finding.other is None:
-        said = [one for one in own if (one.code, one.field, one.about) == (finding.code, finding.field, finding.about)]
+        matches = [
+            answer
+            for answer in stored_answers
+            if (answer.code, answer.field, answer.about) == (finding.code, finding.field, finding.about)
+        ]
     else:
-        said = [one for one in own if one.about == finding.other]
-        said += [one for one in content.items[finding.other].body.answers if one.about == finding.uid]
-    return replace(finding, answer=said[-1]) if said else finding
+        matches = [answer for answer in stored_answers if answer.about == finding.other]
+        matches += [answer for answer in content.items[finding.other].body.answers if answer.about == finding.uid]
+    return replace(finding, answer=matches[-1]) if matches else finding
 
 
 def served_by(content: Content, project: Item[Project]) -> set[str]:
-    """Return what a project serves: by its links and those of its set and parts; with an indicator, its parent."""
+    """Return the IDs of the objects that a project, its set or its parts link to.
+
+    A link to an indicator also counts for that indicator's parent.
+    """
     items = content.around(project)
-    linked = [one for item in items for link in item.body.links if (one := content.linked(link))]
-    measured = {one.parent for one in linked if isinstance(one.body, Indicator) and one.parent is not None}
-    return {one.uid for one in linked} | measured
+    linked = [target for item in items for link in item.body.links if (target := content.linked(link))]
+    indicator_parents = {
+        target.parent for target in linked if isinstance(target.body, Indicator) and target.parent is not None
+    }
+    return {target.uid for target in linked} | indicator_parents
 
 
 def misplaced_guidelines(content: Content, project: Item[Body]) -> list[str]:
@@ -313,7 +364,9 @@ def misplaced_guidelines(content: Content, project: Item[Body]) -> list[str]:
     links = (link for item in content.around(project) for link in item.body.links)
     issues = {link.uid for link in links if link.kind is Kind.ISSUE and link.uid in content.items}
     linked = map(content.linked, project.body.links if issues else ())
-    return [one.uid for one in linked if one and isinstance(one.body, Guideline) and one.parent not in issues]
+    return [
+        target.uid for target in linked if target and isinstance(target.body, Guideline) and target.parent not in issues
+    ]
 
 
 def _links(content: Content, item: Item[Body], kind: Kind) -> bool:

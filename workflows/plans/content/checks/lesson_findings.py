@@ -10,7 +10,10 @@ from workflows.plans.content.objects.tree import Content
 
 
 def lesson_findings(session: Session, content: Content) -> list[Finding]:
-    """Return one finding with their number. It omits their texts, because a dismissal is sealed with the plan."""
+    """Return one finding with the number of open lessons.
+
+    The finding omits the lessons' texts, because a dismissal is sealed with the plan.
+    """
     if not content.items or not (count := open_lessons(session, content.frame.plan)):
         return []
     item = results_chapter(content) or next(iter(content.beside_projects or content.items.values()))

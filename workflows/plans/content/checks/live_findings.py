@@ -19,20 +19,22 @@ def live_findings(session: Session, content: Content, *, sealed: bool = False) -
     """Return one finding for each chapter and measure. A sealed edition has only those that its writers explained."""
     chapters = content.every(Section)
     if sealed:
-        answers = ((item.uid, one) for item in chapters for one in item.body.answers if one.code == Gap.LIVE_BEHIND)
-        return [Finding(Gap.LIVE_BEHIND, uid, one.field, one.about) for uid, one in answers]
+        answers = (
+            (item.uid, answer) for item in chapters for answer in item.body.answers if answer.code == Gap.LIVE_BEHIND
+        )
+        return [Finding(Gap.LIVE_BEHIND, uid, answer.field, answer.about) for uid, answer in answers]
     queries = [(item.uid, block.live) for item in chapters for block in item.body.blocks if block.live]
     cited = cited_measures(session, content.frame.unit, {measure_of(live) for _uid, live in queries})
-    found = []
+    findings = []
     for uid, live in queries:
-        own = cited.get(measure_of(live))
-        if gap := live_gap(session, content, live, own):
-            found.append(Finding(gap, uid, "blocks", _about(gap, own) if own else ""))
-    return list(dict.fromkeys(found))
+        cited_measure = cited.get(measure_of(live))
+        if gap := live_gap(session, content, live, cited_measure):
+            findings.append(Finding(gap, uid, "blocks", _about(gap, cited_measure) if cited_measure else ""))
+    return list(dict.fromkeys(findings))
 
 
 def live_gap(session: Session, content: Content, live: Live, cited: Cited | None) -> Gap | None:
-    """Return what is wrong with one query, if anything."""
+    """Return the kind of finding for one live query, or None if the query has no problem."""
     if live.query in PLAN_QUERIES:
         return Gap.LIVE_BROKEN if has_lost_issue(content, live) else None
     if cited is None:

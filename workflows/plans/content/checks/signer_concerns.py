@@ -1,4 +1,4 @@
-"""Selects the findings that are put before a signer."""
+"""Selects the findings that are shown to a signer."""
 
 from __future__ import annotations
 

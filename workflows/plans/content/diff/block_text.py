@@ -29,10 +29,10 @@ def row_text(cells: Iterable[Cell]) -> str:
 
 
 def block_lines(block: Block) -> list[str]:
-    """Return all that a block says: a line for each of its texts, table rows and images."""
+    """Return a block's content as one line for each text, table row and image."""
     table = table_in(block)
     return [
-        *(one.text for one in texts(block) if not (one.row and one.role == "text")),
+        *(fragment.text for fragment in texts(block) if not (fragment.row and fragment.role == "text")),
         *(row_text(row.cells) for row in (table.rows if table else ())),
         *(f"ภาพ {image.sha256[:SHORT_HASH]}" for image in images([block])),
     ]

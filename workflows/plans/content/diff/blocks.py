@@ -1,4 +1,4 @@
-"""Compares two versions of a chapter by paragraph and by cell. Formatting and the order of rows are no difference."""
+"""Compares two versions of a chapter by paragraph and by cell, ignoring formatting and row order."""
 
 from __future__ import annotations
 
@@ -17,14 +17,14 @@ _Pair = tuple[int | None, int | None]
 
 
 class Axis(NamedTuple):
-    """A row or column: its number from 1, and the text by which a reader knows it."""
+    """A row or column, with its number (from 1) and the text that identifies it to a reader."""
 
     number: int
     name: str
 
 
 class Difference(NamedTuple):
-    """What differs in a block, row or cell."""
+    """One difference in a block, row or cell."""
 
     aspect: str  # text, caption, source, footnote, link, alt, image, view or span
     old: str
@@ -48,27 +48,30 @@ class TableIndex:
 
     def __init__(self, table: Table | None) -> None:
         self.table = table = table or Table(columns=(), rows=())
-        self.cells = {(one.row, one.column): one.cell for one in placed(table)}
-        own = {at: " ".join(cell_text(cell).split()) for at, cell in self.cells.items()}
-        self._texts = [tuple(own[one.row, one.column] for one in row) for row in grid(table)]
+        self.cells = {(placement.row, placement.column): placement.cell for placement in placed(table)}
+        cell_texts = {position: " ".join(cell_text(cell).split()) for position, cell in self.cells.items()}
+        self._texts = [tuple(cell_texts[placement.row, placement.column] for placement in row) for row in grid(table)]
         names = (next((text for text in row if any(map(str.isalpha, text))), row[0]) for row in self._texts)
         self.rows = [Axis(*one) for one in enumerate(names, 1)]
         self.columns = [
-            Axis(at + 1, " ".join(dict.fromkeys(row[at] for row in self._texts[: table.header_rows])).strip())
-            for at in range(len(table.columns))
+            Axis(index + 1, " ".join(dict.fromkeys(row[index] for row in self._texts[: table.header_rows])).strip())
+            for index in range(len(table.columns))
         ]
 
     def row_keys(self) -> list[Sequence[Hashable]]:
-        """Return what identifies each row, the surest first. Imports and live tables give ids by position."""
+        """Return the keys that identify each row, the most reliable first.
+
+        An ID alone is the least reliable, because imports and live tables assign IDs by position.
+        """
         rows = zip(self.table.rows, self._texts, self.rows, strict=True)
         return [
             ((row.id, text), any(text) and text, (row.id, axis.name), axis.name, row.id) for row, text, axis in rows
         ]
 
     def column_keys(self) -> list[Sequence[Hashable]]:
-        """Return the same for each column."""
+        """Return the keys that identify each column, the most reliable first."""
         columns = zip(self.table.columns, self.columns, strict=True)
-        return [((one.id, axis.name), axis.name, one.id, axis.number) for one, axis in columns]
+        return [((column.id, axis.name), axis.name, column.id, axis.number) for column, axis in columns]
 
 
 def block_changes(old: Sequence[Block], new: Sequence[Block]) -> Iterator[BlockChange]:
@@ -82,19 +85,25 @@ def block_changes(old: Sequence[Block], new: Sequence[Block]) -> Iterator[BlockC
 
 def _paired(old: Sequence[Block], new: Sequence[Block]) -> Iterator[_Pair]:
     """Pair blocks by id, else by text, else by order. A table or figure is recognised wherever it has moved."""
-    figures = _matched(*([_figure_keys(one) for one in side] for side in (old, new)))
-    moved = {to: at for at, to in figures if at is not None and to is not None}
-    taken, both = set(moved.values()), {one.id for one in old} & {one.id for one in new}
-    keys = ([(one.id, "") if one.id in both else ("", run_text(one)) for one in side] for side in (old, new))
-    for _tag, start, end, first, last in SequenceMatcher(None, next(keys), next(keys), autojunk=False).get_opcodes():
-        waiting = deque(at for at in range(start, end) if at not in taken)
-        for to in range(first, last):
-            if to in moved:
-                yield moved[to], to
+    figures = _matched(*([_figure_keys(block) for block in side] for side in (old, new)))
+    moved = {
+        new_index: old_index for old_index, new_index in figures if old_index is not None and new_index is not None
+    }
+    moved_old_indexes, shared_ids = set(moved.values()), {block.id for block in old} & {block.id for block in new}
+    keys = (
+        [(block.id, "") if block.id in shared_ids else ("", run_text(block)) for block in side] for side in (old, new)
+    )
+    for _tag, old_start, old_end, new_start, new_end in SequenceMatcher(
+        None, next(keys), next(keys), autojunk=False
+    ).get_opcodes():
+        unpaired = deque(old_index for old_index in range(old_start, old_end) if old_index not in moved_old_indexes)
+        for new_index in range(new_start, new_end):
+            if new_index in moved:
+                yield moved[new_index], new_index
             else:
-                kinds = {old[waiting[0]].kind, new[to].kind} if waiting else set()
-                yield waiting.popleft() if kinds and (len(kinds) == 1 or kinds <= TEXT_KINDS) else None, to
-        yield from ((at, None) for at in waiting)
+                kinds = {old[unpaired[0]].kind, new[new_index].kind} if unpaired else set()
+                yield unpaired.popleft() if kinds and (len(kinds) == 1 or kinds <= TEXT_KINDS) else None, new_index
+        yield from ((old_index, None) for old_index in unpaired)
 
 
 def _figure_keys(block: Block) -> Sequence[Hashable]:
@@ -105,36 +114,42 @@ def _figure_keys(block: Block) -> Sequence[Hashable]:
 
 def _matched(old: Sequence[Sequence[Hashable]], new: Sequence[Sequence[Hashable]]) -> list[_Pair]:
     """Pair items by their first key, the rest by their second, and so on. An empty key matches nothing."""
-    found: dict[int, int] = {}
-    free = dict.fromkeys(range(len(old)))
+    matches: dict[int, int] = {}
+    unmatched = dict.fromkeys(range(len(old)))
     for old_keys, new_keys in zip(zip_longest(*old), zip_longest(*new), strict=False):
-        waiting: defaultdict[Hashable, deque[int]] = defaultdict(deque)
-        for at in free:
-            waiting[old_keys[at]].append(at)
-        for to, key in enumerate(new_keys):
-            if key and to not in found and waiting[key]:
-                found[to] = waiting[key].popleft()
-                del free[found[to]]
-    return [*((found.get(to), to) for to in range(len(new))), *((at, None) for at in free)]
+        candidates: defaultdict[Hashable, deque[int]] = defaultdict(deque)
+        for old_index in unmatched:
+            candidates[old_keys[old_index]].append(old_index)
+        for new_index, key in enumerate(new_keys):
+            if key and new_index not in matches and candidates[key]:
+                matches[new_index] = candidates[key].popleft()
+                del unmatched[matches[new_index]]
+    return [
+        *((matches.get(new_index), new_index) for new_index in range(len(new))),
+        *((old_index, None) for old_index in unmatched),
+    ]
 
 
 def _in_tables(old: Table | None, new: Table | None) -> Iterator[Difference]:
     if old == new:
         return
-    was, now = TableIndex(old), TableIndex(new)
-    columns = _matched(was.column_keys(), now.column_keys())
-    for at, to in _matched(was.row_keys(), now.row_keys()):
-        row = was.rows[at or 0] if to is None else now.rows[to]
-        if at is None or to is None:
-            sides = (() if index is None else side.table.rows[index].cells for side, index in ((was, at), (now, to)))
-            yield from (one._replace(row=row) for one in _in_rows(*sides))
+    old_table, new_table = TableIndex(old), TableIndex(new)
+    columns = _matched(old_table.column_keys(), new_table.column_keys())
+    for old_row, new_row in _matched(old_table.row_keys(), new_table.row_keys()):
+        row = old_table.rows[old_row or 0] if new_row is None else new_table.rows[new_row]
+        if old_row is None or new_row is None:
+            sides = (
+                () if index is None else side.table.rows[index].cells
+                for side, index in ((old_table, old_row), (new_table, new_row))
+            )
+            yield from (difference._replace(row=row) for difference in _in_rows(*sides))
             continue
-        for left, right in columns:
-            column = was.columns[left or 0] if right is None else now.columns[right]
-            before = None if left is None else was.cells.get((at, left))
-            after = None if right is None else now.cells.get((to, right))
+        for old_column, new_column in columns:
+            column = old_table.columns[old_column or 0] if new_column is None else new_table.columns[new_column]
+            before = None if old_column is None else old_table.cells.get((old_row, old_column))
+            after = None if new_column is None else new_table.cells.get((new_row, new_column))
             if before != after:
-                yield from (one._replace(row=row, column=column) for one in _in_cells(before, after))
+                yield from (difference._replace(row=row, column=column) for difference in _in_cells(before, after))
 
 
 def _in_rows(old: Sequence[Cell], new: Sequence[Cell]) -> Iterator[Difference]:
@@ -149,25 +164,28 @@ def _in_cells(old: Cell | None, new: Cell | None) -> Iterator[Difference]:
 
 
 def _differences(old: Sequence[Block], new: Sequence[Block]) -> Iterator[Difference]:
-    was, now = _aspects(old), _aspects(new)
-    before, after = ([one.image for one in side if one.image] for side in (old, new))
-    before_view, after_view = ("".join(one.live.view for one in side if one.live) for side in (old, new))
+    old_aspects, new_aspects = _aspects(old), _aspects(new)
+    old_images, new_images = ([block.image for block in side if block.image] for side in (old, new))
+    before_view, after_view = ("".join(block.live.view for block in side if block.live) for side in (old, new))
     if before_view and after_view and before_view != after_view:
         yield Difference("view", before_view, after_view)
-    for aspect, text in now.items():
-        if text != was[aspect]:
-            yield Difference(aspect, was[aspect], text, (before, after) if aspect == "image" else ((), ()))
+    for aspect, text in new_aspects.items():
+        if text != old_aspects[aspect]:
+            yield Difference(
+                aspect, old_aspects[aspect], text, (old_images, new_images) if aspect == "image" else ((), ())
+            )
 
 
 def _aspects(blocks: Sequence[Block]) -> dict[str, str]:
-    runs, pictures = [run for one in blocks for run in one.runs], [one.image for one in blocks if one.image]
-    found = {
-        "text": [run_text(one) for one in blocks],
+    """Return the text to compare for each aspect of some blocks, such as captions and footnotes."""
+    runs, pictures = [run for block in blocks for run in block.runs], [block.image for block in blocks if block.image]
+    texts_by_aspect = {
+        "text": [run_text(block) for block in blocks],
         "footnote": [run.footnote for run in runs],
         "link": list(dict.fromkeys(run.link for run in runs)),
-        "caption": [one.caption for one in blocks],
-        "image": [one.sha256 for one in pictures],
-        "alt": [one.alt for one in pictures],
-        "source": [one.source for one in blocks],
+        "caption": [block.caption for block in blocks],
+        "image": [picture.sha256 for picture in pictures],
+        "alt": [picture.alt for picture in pictures],
+        "source": [block.source for block in blocks],
     }
-    return {aspect: "\n".join(filter(None, parts)) for aspect, parts in found.items()}
+    return {aspect: "\n".join(filter(None, parts)) for aspect, parts in texts_by_aspect.items()}

@@ -1,4 +1,4 @@
-"""Two contents side by side, by uid: which objects have come, gone, moved or changed, and by how much money."""
+"""Compares two versions of a plan by object ID, reporting each change and its effect on the budget."""
 
 from __future__ import annotations
 
@@ -17,52 +17,61 @@ _Whole = list[tuple[str | None, Body]]
 
 @dataclass(frozen=True, slots=True)
 class Change:
-    """What has become of an object; a project stands for all its parts."""
+    """A change to one object. Changes to a project's parts are reported on the project."""
 
-    act: Act  # MOVED: and it says the same
+    act: Act  # MOVED only if the object is otherwise unchanged
     item: Item[Body]
-    satang: int  # more than before, of a project
+    satang: int  # the increase in a project's budget
     is_moved: bool = False
 
 
 def changes_between(old: Content, new: Content) -> list[Change]:
-    """Return the changes, those that move most money first; answers and carried-over years are none."""
-    before, after, later = _wholes(old), _wholes(new), years_later(old, new)
-    elsewhere = moved_between(old.items.values(), new.items.values())
+    """Return the changes, the largest budget change first.
+
+    Answers to findings, and years that shifted with the plan's period, do not count as changes.
+    """
+    before, after, year_shift = _wholes(old), _wholes(new), years_later(old, new)
+    moved_uids = moved_between(old.items.values(), new.items.values())
     found = [
         Change(
-            act, (new if uid in after else old).items[uid], _of_project(new, uid) - _of_project(old, uid),
-            is_moved=uid in elsewhere,
+            act,
+            (new if uid in after else old).items[uid],
+            _of_project(new, uid) - _of_project(old, uid),
+            is_moved=uid in moved_uids,
         )
         for uid in {**after, **before}
-        if (act := _act(before.get(uid), after.get(uid), later, is_moved=uid in elsewhere))
-    ]  # fmt: skip
+        if (act := _act(before.get(uid), after.get(uid), year_shift, is_moved=uid in moved_uids))
+    ]
     return sorted(found, key=lambda one: -abs(one.satang))
 
 
 def done_to(old: Content, new: Content, uid: str) -> Act | None:
-    """Return what was done to one object with all that is below it; None where nothing was."""
-    was, now = (_whole(one.within(uid)) if uid in one.items else None for one in (old, new))
-    beside = (one.parts(one.items[uid].parent, Body) if uid in one.items else () for one in (old, new))
-    return _act(was, now, years_later(old, new), is_moved=uid in moved_between(*beside))
+    """Return how an object and its descendants changed, or None if they did not."""
+    before, after = (_whole(content.within(uid)) if uid in content.items else None for content in (old, new))
+    siblings = (
+        content.parts(content.items[uid].parent, Body) if uid in content.items else () for content in (old, new)
+    )
+    return _act(before, after, years_later(old, new), is_moved=uid in moved_between(*siblings))
 
 
 def moved_between(old: Iterable[Node], new: Iterable[Node]) -> set[str]:
-    """Return what stands below another parent, or out of its order; who only makes room has not moved."""
-    was, now = ({one.uid: one.parent for one in side} for side in (old, new))
-    if [one for one in was.items() if one[0] in now] == [one for one in now.items() if one[0] in was]:
+    """Return the IDs of objects that changed parent or order. Shifting to make room is not a move."""
+    old_parents, new_parents = ({node.uid: node.parent for node in side} for side in (old, new))
+    if [one for one in old_parents.items() if one[0] in new_parents] == [
+        one for one in new_parents.items() if one[0] in old_parents
+    ]:
         return set()
-    found = {uid for uid, parent in now.items() if was.get(uid, parent) != parent}
-    rows: defaultdict[str | None, tuple[list[str], list[str]]] = defaultdict(lambda: ([], []))
-    for side, (own, other) in enumerate(((was, now), (now, was))):
-        for uid, parent in own.items():
-            if uid in other and uid not in found:
-                rows[parent][side].append(uid)
-    for before, after in rows.values():
+    moved_uids = {uid for uid, parent in new_parents.items() if old_parents.get(uid, parent) != parent}
+    children: defaultdict[str | None, tuple[list[str], list[str]]] = defaultdict(lambda: ([], []))
+    for side, (parents, other_parents) in enumerate(((old_parents, new_parents), (new_parents, old_parents))):
+        for uid, parent in parents.items():
+            if uid in other_parents and uid not in moved_uids:
+                children[parent][side].append(uid)
+    for before, after in children.values():
         if before != after:
             blocks = SequenceMatcher(None, before, after, autojunk=False).get_matching_blocks()
-            found |= set(before) - {uid for at, _to, size in blocks for uid in before[at : at + size]}
-    return found
+            moved_uids |= set(before) - {uid for start, _to, size in blocks for uid in before[start : start + size]}
+    return moved_uids
 
 
 def years_later(old: Content, new: Content) -> int:
@@ -71,37 +80,39 @@ def years_later(old: Content, new: Content) -> int:
 
 
 def asked_for(content: Content, uid: str) -> int | None:
-    """Return the satang of a set, a project or an activity; None of any other object, and of one that is not there."""
+    """Return the satang that a set, project or activity requests, or None for other or missing objects."""
     has_money = uid in content.items and isinstance(content.items[uid].body, ProjectSet | Project | Activity)
     return sum(content.money(uid).values()) if has_money else None
 
 
 def has_other_years(old: Content, new: Content, uid: str) -> bool:
-    """Tell whether an object of both asks for other sums by year; years that moved with the period are the same."""
+    """Return whether an object's yearly amounts differ, other than by shifting with the plan's period."""
     if asked_for(new, uid) is None:
         return False
-    was, now = ({year: satang for year, satang in one.money(uid).items() if satang} for one in (old, new))
-    return now not in (was, {year + years_later(old, new): satang for year, satang in was.items()})
+    before, after = ({year: satang for year, satang in content.money(uid).items() if satang} for content in (old, new))
+    return after not in (before, {year + years_later(old, new): satang for year, satang in before.items()})
 
 
-def _act(was: _Whole | None, now: _Whole | None, later: int, *, is_moved: bool) -> Act | None:
-    if was == now or (later and was and [(above, moved(body, later)) for above, body in was] == now):
+def _act(before: _Whole | None, after: _Whole | None, year_shift: int, *, is_moved: bool) -> Act | None:
+    if before == after or (
+        year_shift and before and [(parent, moved(body, year_shift)) for parent, body in before] == after
+    ):
         return Act.MOVED if is_moved else None
-    return Act.ADDED if was is None else Act.REMOVED if now is None else Act.CHANGED
+    return Act.ADDED if before is None else Act.REMOVED if after is None else Act.CHANGED
 
 
 def _wholes(content: Content) -> dict[str, _Whole]:
-    projects = {one.uid: content.within(one.uid) for one in content.every(Project)}
-    parts = {one.uid for within in projects.values() for one in within[1:]}
+    projects = {project.uid: content.within(project.uid) for project in content.every(Project)}
+    parts = {part.uid for subtree in projects.values() for part in subtree[1:]}
     return {uid: _whole(projects.get(uid, [item])) for uid, item in content.items.items() if uid not in parts}
 
 
 def _whole(items: Sequence[Item[Body]]) -> _Whole:
-    """Return what an object and its parts say, and where the parts stand."""
-    top = items[0]
+    """Return the fields of an object and its parts, without answers, and the parent of each part."""
+    root = items[0]
     return [
-        (None if one is top else one.parent, replace(one.body, answers=()) if one.body.answers else one.body)
-        for one in items
+        (None if item is root else item.parent, replace(item.body, answers=()) if item.body.answers else item.body)
+        for item in items
     ]
 
 

@@ -1,4 +1,4 @@
-"""Two files of content compared by their bytes, without reading the bulk of what is the same in both."""
+"""Compares two content files by their bytes, without parsing most of the objects that are identical."""
 
 from __future__ import annotations
 
@@ -16,7 +16,10 @@ _EMPTY: Final = {str(kind): body() for kind, body in BODIES.items()}
 
 
 class Compared(NamedTuple):
-    """The changes between two contents; of the objects that play no part in them, these know at most the place."""
+    """The changes between two versions of a plan's content.
+
+    In `old` and `new`, objects that the changes do not involve are missing or are empty placeholders.
+    """
 
     old: Content
     new: Content
@@ -25,73 +28,90 @@ class Compared(NamedTuple):
 
     @property
     def before(self) -> int:
-        """What the old one asks for in all years."""
+        """The satang that the old version requests over all years."""
         return sum(self.years[0].values())
 
     @property
     def after(self) -> int:
-        """What the new one does."""
+        """The satang that the new version requests over all years."""
         return sum(self.years[1].values())
 
 
 def side_by_side(old: bytes, new: bytes, *, known: Content | None = None) -> Compared:
-    """Compare two canonical files; `known` is what the new one says, where that has been read."""
-    (old_frame, was), (new_frame, now) = cut_up(old), cut_up(new)
-    same = {uid for uid, one in now.items() if was.get(uid) == one}
-    to_count = {uid for uid in same if now[uid].kind != Kind.SECTION and may_have_unread(now[uid].rest)}
-    elsewhere = moved_between(was.values(), now.values())
-    wanted = _concerned(was, now, same - to_count - elsewhere)  # both sides tell how many amounts their sums leave out
-    come = {uid: known.items[uid] if known else item_in(now[uid].entry()) for uid in wanted & now.keys()}
-    gone = {uid: item_in(was[uid].entry()) for uid in (wanted & was.keys()) - same}
-    linked = {link.uid for one in (*come.values(), *gone.values()) for link in one.body.links}
-    linked |= {cuts[uid].parent for uid in elsewhere for cuts in (was, now)}
-    come |= {uid: item_in(now[uid].entry()) for uid in same - wanted if uid in linked}
-    above, unread = {one.parent for one in now.values()}, [now[uid] for uid in same - come.keys()]
-    come |= {one.uid: _placed(one) for one in unread if one.kind != Kind.ACTIVITY or one.uid in above}
-    sides = (
-        Content(old_frame, filter(None, map((come | gone).get, was))),
-        Content(new_frame, filter(None, map(come.get, now))),
+    """Compare two canonical files. `known` is the new file's content, if the caller has parsed it."""
+    (old_frame, old_segments), (new_frame, new_segments) = cut_up(old), cut_up(new)
+    identical = {uid for uid, segment in new_segments.items() if old_segments.get(uid) == segment}
+    with_unreadable_amounts = {
+        uid for uid in identical if new_segments[uid].kind != Kind.SECTION and may_have_unread(new_segments[uid].rest)
+    }
+    moved_uids = moved_between(old_segments.values(), new_segments.values())
+    to_parse = _concerned(
+        old_segments, new_segments, identical - with_unreadable_amounts - moved_uids
+    )  # both sides tell how many amounts their sums leave out
+    new_items = {
+        uid: known.items[uid] if known else item_in(new_segments[uid].entry()) for uid in to_parse & new_segments.keys()
+    }
+    old_items = {uid: item_in(old_segments[uid].entry()) for uid in (to_parse & old_segments.keys()) - identical}
+    linked = {link.uid for item in (*new_items.values(), *old_items.values()) for link in item.body.links}
+    linked |= {segments[uid].parent for uid in moved_uids for segments in (old_segments, new_segments)}
+    new_items |= {uid: item_in(new_segments[uid].entry()) for uid in identical - to_parse if uid in linked}
+    parent_uids, unparsed = (
+        {segment.parent for segment in new_segments.values()},
+        [new_segments[uid] for uid in identical - new_items.keys()],
     )
-    rest = asked_in(one.entry() for one in unread if one.kind == Kind.ACTIVITY)
-    before, after = (rest.copy() for _side in sides)
+    new_items |= {
+        segment.uid: _placed(segment)
+        for segment in unparsed
+        if segment.kind != Kind.ACTIVITY or segment.uid in parent_uids
+    }
+    sides = (
+        Content(old_frame, filter(None, map((new_items | old_items).get, old_segments))),
+        Content(new_frame, filter(None, map(new_items.get, new_segments))),
+    )
+    unparsed_budget = asked_in(segment.entry() for segment in unparsed if segment.kind == Kind.ACTIVITY)
+    before, after = (unparsed_budget.copy() for _side in sides)
     for years, side in zip((before, after), sides, strict=True):
-        for one in side.every(Activity):
-            years.update(side.money(one.uid))
+        for activity in side.every(Activity):
+            years.update(side.money(activity.uid))
     return Compared(*sides, changes_between(*sides), (before, after))
 
 
 def one_of_both(old: bytes, new: bytes, uid: str) -> tuple[Content, Content]:
-    """Return of two canonical files only one object, with what is above and below it, and what these serve."""
+    """Read one object from two canonical files, with its ancestors, descendants and linked objects."""
     return _around(old, uid), _around(new, uid)
 
 
 def _around(file: bytes, uid: str) -> Content:
-    frame, cuts = cut_up(file)
-    own = [cuts[uid], *walk(by_parent(cuts.values()), uid)] if uid in cuts else []
-    items = {one.uid: item_in(one.entry()) for one in own}
-    named = [link.uid for one in items.values() for link in one.body.links] + [one.parent for one in own[:1]]
-    while named:
-        if (cut := cuts.get(named.pop() or "")) is not None and cut.uid not in items:
-            items[cut.uid] = item_in(cut.entry())
-            named.append(cut.parent)
-    return Content(frame, filter(None, map(items.get, cuts)))
+    frame, segments = cut_up(file)
+    subtree = [segments[uid], *walk(by_parent(segments.values()), uid)] if uid in segments else []
+    items = {part.uid: item_in(part.entry()) for part in subtree}
+    pending_uids = [link.uid for item in items.values() for link in item.body.links] + [
+        root.parent for root in subtree[:1]
+    ]
+    while pending_uids:
+        if (segment := segments.get(pending_uids.pop() or "")) is not None and segment.uid not in items:
+            items[segment.uid] = item_in(segment.entry())
+            pending_uids.append(segment.parent)
+    return Content(frame, filter(None, map(items.get, segments)))
 
 
-def _concerned(was: Mapping[str, Cut], now: Mapping[str, Cut], same: Collection[str]) -> set[str]:
-    """Return what differs, or is a project in which something does, with all that stands below it."""
-    before, after = by_parent(was.values()), by_parent(now.values())
-    tops = {uid for uid in (*was, *now) if uid not in same}
+def _concerned(old: Mapping[str, Cut], new: Mapping[str, Cut], same: Collection[str]) -> set[str]:
+    """Return the IDs of changed objects, of the projects that contain them, and of all their descendants."""
+    before, after = by_parent(old.values()), by_parent(new.values())
+    roots = {uid for uid in (*old, *new) if uid not in same}
     reordered = {uid for uid in same if before.get(uid) != after.get(uid)}
-    tops |= {project for uid in tops | reordered for cuts in (was, now) if (project := _project_of(cuts, uid))}
-    return tops | {one.uid for uid in tops for parts in (before, after) for one in walk(parts, uid)}
+    roots |= {
+        project for uid in roots | reordered for segments in (old, new) if (project := _project_of(segments, uid))
+    }
+    return roots | {descendant.uid for uid in roots for parts in (before, after) for descendant in walk(parts, uid)}
 
 
-def _project_of(cuts: Mapping[str, Cut], uid: str) -> str | None:
-    one = cuts.get(uid)
-    while one is not None and one.kind != Kind.PROJECT:
-        one = cuts.get(one.parent or "")
-    return one.uid if one else None
+def _project_of(segments: Mapping[str, Cut], uid: str) -> str | None:
+    segment = segments.get(uid)
+    while segment is not None and segment.kind != Kind.PROJECT:
+        segment = segments.get(segment.parent or "")
+    return segment.uid if segment else None
 
 
-def _placed(cut: Cut) -> Item[Body]:
-    return Item(uid=cut.uid, parent=cut.parent, body=_EMPTY[cut.kind])
+def _placed(segment: Cut) -> Item[Body]:
+    return Item(uid=segment.uid, parent=segment.parent, body=_EMPTY[segment.kind])

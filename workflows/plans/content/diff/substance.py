@@ -1,4 +1,4 @@
-"""Whether the substance of a plan has changed, on which the duty to consult hangs: a proposal; a person judges."""
+"""Suggests whether a plan has changed in substance, which requires consultation. A person decides."""
 
 from __future__ import annotations
 
@@ -27,12 +27,15 @@ from workflows.plans.records import EDITIONS, consultations, standing_decisions
 from workflows.plans.states import CONSENTING, EditionState, Subject
 
 MEASURED: Final = frozenset({Kind.TARGET, Kind.ISSUE, Kind.GUIDELINE})
-"""What the indicators of the plan itself stand below; others are data, or a project's own."""
+"""The parents of plan-level indicators. Other indicators are background data or belong to a project."""
 
 
 @dataclass(frozen=True, slots=True)
 class Thresholds:
-    """What counts as substance: any change of some kinds of objects, and more than so many per cent."""
+    """The limits above which a change is substantive.
+
+    Any change to an object of one of the `kinds` counts. `money` and `projects` are percentages.
+    """
 
     kinds: Collection[str]
     money: int
@@ -41,7 +44,7 @@ class Thresholds:
 
 @dataclass(frozen=True, slots=True)
 class Share:
-    """How much of what there was has changed, and how many per cent may."""
+    """The changed part of an earlier total (`of`), with the threshold in per cent."""
 
     changed: int
     of: int
@@ -49,23 +52,23 @@ class Share:
 
     @property
     def is_over(self) -> bool:
-        """Whether that is substance."""
+        """Whether the change exceeds the threshold."""
         return 100 * self.changed > self.threshold * self.of
 
 
 @dataclass(frozen=True, slots=True)
 class Substance:
-    """What speaks for a change of substance."""
+    """The evidence for a substantive change."""
 
     changes: Sequence[Change]  # of the kinds that count
-    money: Share  # satang that projects have gained, or lost, whichever is more
-    projects: Share  # that have come or gone
-    gained: int  # satang, of all projects that ask for more or have come
+    money: Share  # the larger of the satang gained and lost by projects
+    projects: Share  # projects that were added or removed
+    gained: int  # satang added by new projects and by budget increases
     lost: int
 
     @property
     def has_changed(self) -> bool:
-        """What is proposed."""
+        """Whether the evidence suggests a substantive change."""
         return bool(self.changes) or self.money.is_over or self.projects.is_over
 
 
@@ -78,14 +81,16 @@ class Baseline:
 
 
 def substance_of(compared: Compared, thresholds: Thresholds) -> Substance:
-    """Return what the changes between two contents mean; results, sources, links, blanks and order are no substance."""
+    """Assess changes against the thresholds, ignoring results, sources, links, spacing and order."""
     changes = compared.changes
-    gained, lost = (sum(max(sign * one.satang, 0) for one in changes) for sign in (1, -1))
-    exchanged = [one for one in changes if isinstance(one.item.body, Project) and one.act in {Act.ADDED, Act.REMOVED}]
+    gained, lost = (sum(max(sign * change.satang, 0) for change in changes) for sign in (1, -1))
+    added_or_removed = [
+        change for change in changes if isinstance(change.item.body, Project) and change.act in {Act.ADDED, Act.REMOVED}
+    ]
     return Substance(
-        [one for one in changes if one.item.body.kind in thresholds.kinds and _counts(compared, one)],
+        [change for change in changes if change.item.body.kind in thresholds.kinds and _counts(compared, change)],
         Share(max(gained, lost), compared.before, thresholds.money),
-        Share(len(exchanged), len(compared.old.every(Project)), thresholds.projects),
+        Share(len(added_or_removed), len(compared.old.every(Project)), thresholds.projects),
         gained,
         lost,
     )
@@ -93,29 +98,32 @@ def substance_of(compared: Compared, thresholds: Thresholds) -> Substance:
 
 def has_changed_tables(compared: Compared) -> bool:
     """Return whether the text of a table in a chapter differs. No total or threshold counts its amounts."""
-    uids = (one.item.uid for one in compared.changes if isinstance(one.item.body, Section))
+    uids = (change.item.uid for change in compared.changes if isinstance(change.item.body, Section))
     return any(_table_rows(compared.old, uid) != _table_rows(compared.new, uid) for uid in uids)
 
 
 def _table_rows(content: Content, uid: str) -> list[list[str]]:
     body = content.items[uid].body if uid in content.items else None
-    tables = [one.table for one in body.blocks if one.table and not one.live] if isinstance(body, Section) else []
+    tables = (
+        [block.table for block in body.blocks if block.table and not block.live] if isinstance(body, Section) else []
+    )
     return [[*map(cell_text, row.cells)] for table in tables for row in table.rows]
 
 
 def consulted_on(session: Session, document: Document) -> list[int]:
     """Return the numbers of the editions on which a meeting was held, round by round."""
-    held = (round_ for round_ in consultations(session, document.id) if round_.held_on is not None)
-    return [round_.edition_number for round_ in held if round_.edition_number]
+    held_rounds = (round_ for round_ in consultations(session, document.id) if round_.held_on is not None)
+    return [round_.edition_number for round_ in held_rounds if round_.edition_number]
 
 
 def heard_last(session: Session, document: Document, number: int) -> Edition | None:
     """Return the edition against which the substance of another is judged, so that small changes add up.
 
-    That is the one consulted on last, not what was made of it; else the plan in force, else the first that was sent on.
+    This is the last edition that was consulted on, without later amendments. Failing that, it is the plan in force, or
+    else the first edition that was submitted.
     """
-    if heard := consulted_on(session, document):
-        return find_edition(session, document, heard[-1])
+    if consulted_numbers := consulted_on(session, document):
+        return find_edition(session, document, consulted_numbers[-1])
     if (in_force := edition_in_force(session, document)) is not None and file_of(session, in_force) is not None:
         return in_force
     sent = (edition for edition in EDITIONS.of(session, document.id) if edition.state != EditionState.DRAFT)
@@ -138,38 +146,42 @@ def approved_by_committee(session: Session, document: Document) -> int | None:
 def baselines_of(session: Session, document: Document, edition: Edition) -> list[Baseline]:
     """Return the editions against which a change of substance is judged.
 
-    The committee's edition counts too, unless a later one was consulted on: a draft that undoes what the committee
-    approved can be identical to the one that was heard.
+    The committee's edition counts too, unless a later one was consulted on. A draft that undoes what the committee
+    approved can be identical to the consulted edition.
     """
-    heard, number = heard_last(session, document, edition.number), approved_by_committee(session, document)
-    found = [Baseline(heard)] if heard else []
+    reference, number = heard_last(session, document, edition.number), approved_by_committee(session, document)
+    baselines = [Baseline(reference)] if reference else []
     if number and number != edition.number and number > max(consulted_on(session, document), default=0):
         approved = get_edition(session, document, number)
-        if approved is not heard:
-            found.append(Baseline(approved, is_approved=True))
-    return [one for one in found if one.edition.id != edition.id]
+        if approved is not reference:
+            baselines.append(Baseline(approved, is_approved=True))
+    return [baseline for baseline in baselines if baseline.edition.id != edition.id]
 
 
 def is_of_the_plan(content: Content, item: Item[Body]) -> bool:
-    """Tell an indicator of the plan itself from others; any other object is of the plan."""
+    """Return whether an object is a plan-level indicator, or is not an indicator at all."""
     if not isinstance(item.body, Indicator):
         return True
-    above = content.above(item)
-    return above is not None and above.body.kind in MEASURED
+    parent = content.above(item)
+    return parent is not None and parent.body.kind in MEASURED
 
 
 def _counts(compared: Compared, change: Change) -> bool:
     old, new, uid = compared.old, compared.new, change.item.uid
-    was, now = (
-        one.items[uid].body if uid in one.items and is_of_the_plan(one, one.items[uid]) else None for one in (old, new)
+    before, after = (
+        content.items[uid].body if uid in content.items and is_of_the_plan(content, content.items[uid]) else None
+        for content in (old, new)
     )
-    if was is None or now is None:
-        return was is not now
-    return _gist(now) not in (_gist(was), _gist(moved(was, years_later(old, new))))
+    if before is None or after is None:
+        return before is not after
+    return _gist(after) not in (_gist(before), _gist(moved(before, years_later(old, new))))
 
 
 def _gist(body: Body) -> Body:
+    """Return an object's fields without those whose change is never substantive."""
     if isinstance(body, Indicator):
-        aims = tuple(YearValue(year=one.year, target=one.target) for one in body.values if one.target is not None)
-        body = replace(body, source="", owner=None, baseline=None, measure=None, values=aims)
+        targets = tuple(
+            YearValue(year=yearly.year, target=yearly.target) for yearly in body.values if yearly.target is not None
+        )
+        body = replace(body, source="", owner=None, baseline=None, measure=None, values=targets)
     return replace(body, name="".join(fold(body.name).split()), links=(), alignments=(), codes=(), typed=(), answers=())

@@ -1,4 +1,4 @@
-"""Two versions of a text, word by word; Thai has no blanks between words, so a list of them tells (ADR 16)."""
+"""Compares two texts word by word. Thai has no spaces between words, so a word list splits it (ADR 16)."""
 
 from __future__ import annotations
 
@@ -17,39 +17,42 @@ from engine import fold
 _THAI: Final = "[ก-ฮะ-\u0e3aเ-ๅ\u0e47-\u0e4e]+"
 _STRETCH: Final = re.compile(rf"({_THAI})|\d+(?:[.,]\d+)*|[A-Za-z]+|\s+|.")
 _LETTER: Final = re.compile("[เ-ไ]*.[ะ-\u0e3aๅ\u0e47-\u0e4e]*")
-"""A consonant with its vowels and marks: no word begins or ends within it."""
-_LONGEST: Final = 12  # such letters of a word
-_BEGINNING: Final = 4  # signs
+"""A consonant with its vowels and marks. No word begins or ends inside such a cluster."""
+_LONGEST: Final = 12
+_BEGINNING: Final = 4  # characters
 _MOST_PAIRS: Final = 1_000_000
-"""Of words that are compared; beyond, all between the first and the last difference is one."""
-_SHORTEST_KEPT: Final = 3  # signs between two changes; so few make one of them
+"""Above this many word pairs, everything from the first difference to the last counts as one change."""
+_SHORTEST_KEPT: Final = 3  # two changes are merged if at most this many characters separate them
 _LEAST_KEPT: Final = 0.25
-"""Of the shorter version; fewer signs are the same by chance."""
+"""If less than this share of the shorter text is unchanged, the matches are treated as coincidence."""
 
 Piece = tuple[str, bool]
 """Some text, and whether the other version lacks it."""
 
 
 class Edit(StrEnum):
-    """What has become of some words."""
+    """Whether some words were kept, removed or added."""
 
     KEPT = "kept"
     REMOVED = "removed"
     ADDED = "added"
 
 
-def redline(one: str, other: str) -> tuple[list[Piece], list[Piece]]:
-    """Return each of two versions in pieces; ๑๕ is 15, and one gap is as another."""
-    words = words_of(one), words_of(other)
-    own, others = _differing(words)
-    return _pieces(words[0], own), _pieces(words[1], others)
+def redline(first: str, second: str) -> tuple[list[Piece], list[Piece]]:
+    """Split two texts into shared and differing pieces. ๑๕ equals 15, and all runs of spaces are equal."""
+    words = words_of(first), words_of(second)
+    first_differs, second_differs = _differing(words)
+    return _pieces(words[0], first_differs), _pieces(words[1], second_differs)
 
 
 def in_one(old: str, new: str) -> list[tuple[str, Edit]]:
-    """Return both versions as one text, what went before what came; one that was written anew is not cut up."""
-    anew = [(text, edit) for text, edit in ((old, Edit.REMOVED), (new, Edit.ADDED)) if text.strip()]
+    """Merge two versions into one list of edits, with each removal before its addition.
+
+    A text that was mostly rewritten is returned as one removal and one addition.
+    """
+    full_replacement = [(text, edit) for text, edit in ((old, Edit.REMOVED), (new, Edit.ADDED)) if text.strip()]
     if not (old and new):
-        return anew
+        return full_replacement
     words = words_of(old), words_of(new)
     was, now = (deque(zip(*side, strict=True)) for side in zip(words, _differing(words), strict=True))
     edits: list[tuple[str, Edit]] = []
@@ -63,12 +66,12 @@ def in_one(old: str, new: str) -> list[tuple[str, Edit]]:
         else:
             edits += [one for one in ((gone, Edit.REMOVED), (come, Edit.ADDED), (stands, Edit.KEPT)) if one[0]]
             gone = come = ""
-    kept = sum(len(text) for text, edit in edits if edit is Edit.KEPT)
-    return edits if kept >= _LEAST_KEPT * min(len(old), len(new)) else anew
+    unchanged_length = sum(len(text) for text, edit in edits if edit is Edit.KEPT)
+    return edits if unchanged_length >= _LEAST_KEPT * min(len(old), len(new)) else full_replacement
 
 
 def _taken(words: deque[tuple[str, bool]]) -> str:
-    """Take those from the front that the other version lacks."""
+    """Remove the leading words that the other version lacks, and return them as text."""
     text = ""
     while words and words[0][1]:
         text += words.popleft()[0]
@@ -76,45 +79,51 @@ def _taken(words: deque[tuple[str, bool]]) -> str:
 
 
 def _differing(words: tuple[list[str], list[str]]) -> tuple[list[bool], list[bool]]:
-    """Return of each word of two versions whether the other lacks it."""
+    """Return, for each word of both versions, whether the other version lacks it."""
     first, second = ([_key(word) for word in side] for side in words)
-    start = _alike(first, second)
-    end = _alike(first[start:][::-1], second[start:][::-1])
-    first, second = first[start : len(first) - end], second[start : len(second) - end]
+    prefix_length = _alike(first, second)
+    suffix_length = _alike(first[prefix_length:][::-1], second[prefix_length:][::-1])
+    first, second = (
+        first[prefix_length : len(first) - suffix_length],
+        second[prefix_length : len(second) - suffix_length],
+    )
     differs = [True] * len(first), [True] * len(second)
     if len(first) * len(second) <= _MOST_PAIRS:
-        for *places, size in SequenceMatcher(lambda key: not key, first, second).get_matching_blocks():
-            for side, at in zip(differs, places, strict=True):
-                side[at : at + size] = [False] * size
-    own, others = ([False] * start + side + [False] * end for side in differs)
-    return own, others
+        for *starts, size in SequenceMatcher(lambda key: not key, first, second).get_matching_blocks():
+            for side, match_start in zip(differs, starts, strict=True):
+                side[match_start : match_start + size] = [False] * size
+    first_differs, second_differs = ([False] * prefix_length + side + [False] * suffix_length for side in differs)
+    return first_differs, second_differs
 
 
 def words_of(text: str) -> list[str]:
-    """Return the words, numbers, signs and gaps of a text; together they are the text."""
+    """Split a text into words, numbers, symbols and whitespace, without dropping any character."""
     return [word for found in _STRETCH.finditer(text) for word in (_cut(found[1]) if found[1] else [found[0]])]
 
 
-def _cut(stretch: str) -> Iterator[str]:
-    """Yield the fewest words that leave the fewest letters unknown; these stay together, as a name does."""
-    known, longest = _words(), _longest()
-    edges = [0, *(found.end() for found in _LETTER.finditer(stretch))]
+def _cut(text: str) -> Iterator[str]:
+    """Split Thai text so that it has the fewest unknown clusters, and then the fewest words.
+
+    Adjacent unknown clusters, such as those of a name, are yielded as one word.
+    """
+    dictionary, max_lengths = _words(), _longest()
+    edges = [0, *(match.end() for match in _LETTER.finditer(text))]
     last = len(edges) - 1
-    best = [(0, 0, last)] * len(edges)  # from each edge on: unknown letters, words, and the next edge
-    for at in reversed(range(last)):
-        best[at] = (best[at + 1][0] + 1, best[at + 1][1] + 1, at + 1)
-        end = edges[at] + longest.get(stretch[edges[at] : edges[at] + _BEGINNING], _BEGINNING)
-        for to in range(at + 1, min(at + _LONGEST, last) + 1):
-            if edges[to] > end:
+    best = [(0, 0, last)] * len(edges)  # from each edge on: unknown clusters, word count, next edge
+    for start in reversed(range(last)):
+        best[start] = (best[start + 1][0] + 1, best[start + 1][1] + 1, start + 1)
+        max_offset = edges[start] + max_lengths.get(text[edges[start] : edges[start] + _BEGINNING], _BEGINNING)
+        for stop in range(start + 1, min(start + _LONGEST, last) + 1):
+            if edges[stop] > max_offset:
                 break
-            if stretch[edges[at] : edges[to]] in known:
-                best[at] = min(best[at], (best[to][0], best[to][1] + 1, to))
-    at, pieces = 0, []
-    while at < last:
-        pieces.append(stretch[edges[at] : edges[best[at][2]]])
-        at = best[at][2]
-    for is_known, some in groupby(pieces, known.__contains__):
-        words = list(some)
+            if text[edges[start] : edges[stop]] in dictionary:
+                best[start] = min(best[start], (best[stop][0], best[stop][1] + 1, stop))
+    start, pieces = 0, []
+    while start < last:
+        pieces.append(text[edges[start] : edges[best[start][2]]])
+        start = best[start][2]
+    for is_known, group in groupby(pieces, dictionary.__contains__):
+        words = list(group)
         yield from words if is_known else ["".join(words)]
 
 
@@ -125,7 +134,7 @@ def _words() -> frozenset[str]:
 
 @cache
 def _longest() -> dict[str, int]:
-    """Return how many signs the longest word has that begins with some."""
+    """Return the length of the longest dictionary word for each prefix."""
     return {word[:_BEGINNING]: len(word) for word in sorted(_words(), key=len)}
 
 
@@ -133,10 +142,10 @@ def _key(word: str) -> str:
     return fold(word) if word[0].isdecimal() else word.strip(" \t\u00a0")
 
 
-def _alike(one: Sequence[str], other: Sequence[str]) -> int:
-    return sum(1 for _pair in takewhile(lambda pair: pair[0] == pair[1], zip(one, other, strict=False)))
+def _alike(first: Sequence[str], second: Sequence[str]) -> int:
+    return sum(1 for _pair in takewhile(lambda pair: pair[0] == pair[1], zip(first, second, strict=False)))
 
 
 def _pieces(words: Sequence[str], differs: Sequence[bool]) -> list[Piece]:
-    runs = groupby(zip(words, differs, strict=True), lambda pair: pair[1])
-    return [("".join(word for word, _differs in run), is_other) for is_other, run in runs]
+    groups = groupby(zip(words, differs, strict=True), lambda pair: pair[1])
+    return [("".join(word for word, _differs in group), is_different) for is_different, group in groups]

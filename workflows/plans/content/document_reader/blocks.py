@@ -18,24 +18,27 @@ def chapter_blocks(passages: Sequence[Passage], *, top_level: int = 0, paragraph
 
     `paragraphs` are the texts already in the plan. A live block is a placeholder whose ID is its bookmark.
     """
-    top_level = top_level or min((one.level for one in passages if one.level), default=1)
+    top_level = top_level or min((passage.level for passage in passages if passage.level), default=1)
     blocks: list[Block] = []
-    for one in counted([labelled for passage in passages for labelled in passage.blocks()]):
-        if one.kind is BlockKind.HEADING:
-            blocks.append(replace(one, level=max(0, one.level + 1 - top_level)))
+    for block in counted([labelled for passage in passages for labelled in passage.blocks()]):
+        if block.kind is BlockKind.HEADING:
+            blocks.append(replace(block, level=max(0, block.level + 1 - top_level)))
         else:
-            blocks += as_paragraphs(one) if is_too_large(one) else [one]
+            blocks += as_paragraphs(block) if is_too_large(block) else [block]
     return with_captions(_without_idle_breaks(blocks), paragraphs)
 
 
 def _without_idle_breaks(blocks: Iterable[Block]) -> Iterator[Block]:
-    """A chapter begins in portrait, and its end also ends a landscape section."""
-    current = wanted = False
-    for one in blocks:
-        if one.kind is BlockKind.SECTION_BREAK:
-            wanted = one.landscape
+    """Drop section breaks that change no block's page orientation.
+
+    A chapter begins in portrait, and its end also ends a landscape section.
+    """
+    is_landscape = next_is_landscape = False
+    for block in blocks:
+        if block.kind is BlockKind.SECTION_BREAK:
+            next_is_landscape = block.landscape
             continue
-        if wanted != current:
-            current = wanted
-            yield Block(kind=BlockKind.SECTION_BREAK, landscape=wanted)
-        yield one
+        if next_is_landscape != is_landscape:
+            is_landscape = next_is_landscape
+            yield Block(kind=BlockKind.SECTION_BREAK, landscape=next_is_landscape)
+        yield block

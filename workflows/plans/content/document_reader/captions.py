@@ -1,4 +1,7 @@
-"""Attaches captions and source lines to their tables and figures. The plan numbers them, so typed numbers go."""
+"""Attaches captions and source lines to their tables and figures.
+
+Typed caption numbers are removed, because the plan numbers its captions itself.
+"""
 
 from __future__ import annotations
 
@@ -38,6 +41,8 @@ def is_unit_line(block: Block) -> bool:
 
 
 class _Captions:
+    """Walks through blocks, moving neighbouring captions and source lines into their table or figure."""
+
     def __init__(self, blocks: Iterable[Block], paragraphs: Collection[str]) -> None:
         self._coming, self._done, self._paragraphs = deque(blocks), list[Block](), paragraphs
         self._free_from = 0  # earlier paragraphs belong to another figure
@@ -55,39 +60,42 @@ class _Captions:
             caption = caption or self._below(block)
             source = source or self._source()
             title = " ".join(map(self._text, caption))
-            title = title[found.end() :] if (found := CAPTION.match(title)) else title
+            title = title[match.end() :] if (match := CAPTION.match(title)) else title
             if block == MISSING_FIGURE:
                 self._done += [*caption, *unit, *source]
             elif not title or (title.endswith("(ต่อ)") and title not in self._paragraphs):  # it gets no number
                 self._done += [*caption, *unit, replace(block, source=_source_text(source))]
             else:
                 title += f" ({block.caption})" if block.caption not in title else ""
-                label = found[0] if found else ""
+                label = match[0] if match else ""
                 self._done += [*unit, replace(block, id=label, caption=title, source=_source_text(source, caption))]
             self._free_from = len(self._done)
         return self._done
 
     def _in_cell(self, cell: Cell) -> Cell:
-        return replace(cell, blocks=tuple(replace(one, id="") for one in with_captions(cell.blocks, self._paragraphs)))
+        return replace(
+            cell, blocks=tuple(replace(block, id="") for block in with_captions(cell.blocks, self._paragraphs))
+        )
 
     def _text(self, block: Block) -> str:
+        """Return a block's text if it could be a caption or source line, or else an empty string."""
         is_free = block.id == CAPTION_STYLE or tidy(run_text(block)) not in self._paragraphs
         return tidy(flat_text(block.runs)) if is_free and block.kind is BlockKind.PARAGRAPH else ""
 
-    def _is_caption(self, line: Block, of: Block, *, is_above: bool) -> bool:
+    def _is_caption(self, line: Block, figure: Block, *, is_above: bool) -> bool:
         text = self._text(line)
-        found, is_styled = CAPTION.match(text), line.id == CAPTION_STYLE
-        if not found:
+        match, is_styled = CAPTION.match(text), line.id == CAPTION_STYLE
+        if not match:
             return is_styled and bool(text) and not _SOURCE.match(text)
-        is_figure = not of.table or of.id == FROM_CHART or bool(images([of]))
-        fits = (is_above or of.table is not None) if found["table"] else is_figure
+        is_figure = not figure.table or figure.id == FROM_CHART or bool(images([figure]))
+        fits = (is_above or figure.table is not None) if match["table"] else is_figure
         return fits and (is_styled or len(text) <= _LONGEST)
 
     def _above(self, block: Block) -> list[Block]:
-        """A caption may have up to three lines."""
+        """Remove and return the caption above a block. It may have up to three lines."""
         for start in reversed(range(max(self._free_from, len(self._done) - 3), len(self._done))):
             first, *rest = lines = self._done[start:]
-            if self._is_caption(first, block, is_above=True) and all(self._continues(first, one) for one in rest):
+            if self._is_caption(first, block, is_above=True) and all(self._continues(first, line) for line in rest):
                 del self._done[start:]
                 return lines
         return []
@@ -102,12 +110,13 @@ class _Captions:
         return is_alike or bool(CAPTION.fullmatch(self._text(first)))
 
     def _below(self, block: Block) -> list[Block]:
+        """Remove and return the caption below a block, unless it belongs to the next table."""
         if not self._coming or not self._is_caption(self._coming[0], block, is_above=False):
             return []
-        found = CAPTION.match(self._text(self._coming[0]))
-        ahead = (self._coming[at] for at in range(1, min(3, len(self._coming))))
-        following = next((one for one in ahead if not self._continues(self._coming[0], one)), None)
-        return [] if found and found["table"] and following and following.table else [self._coming.popleft()]
+        match = CAPTION.match(self._text(self._coming[0]))
+        ahead = (self._coming[index] for index in range(1, min(3, len(self._coming))))
+        following = next((next_block for next_block in ahead if not self._continues(self._coming[0], next_block)), None)
+        return [] if match and match["table"] and following and following.table else [self._coming.popleft()]
 
     def _source(self) -> list[Block]:
         text = self._text(self._coming[0]) if self._coming else ""
@@ -115,7 +124,10 @@ class _Captions:
 
 
 def _source_text(source: Collection[Block], caption: Collection[Block] = ()) -> str:
-    """Captions and sources are plain text, so their footnotes and link targets are added to the source."""
-    text = "".join(_SOURCE.sub("", tidy(flat_text(one.runs)), count=1) for one in source)
-    more = dict.fromkeys(run.footnote or run.link for one in (*source, *caption) for run in one.runs)
-    return " ".join([text, *(f"({one})" for one in more if one.rstrip("/") not in text)]).strip()
+    """Return the source line, followed by the footnotes and link targets of the source and caption.
+
+    Captions and sources are stored as plain text, so those would otherwise be lost.
+    """
+    text = "".join(_SOURCE.sub("", tidy(flat_text(block.runs)), count=1) for block in source)
+    notes = dict.fromkeys(run.footnote or run.link for block in (*source, *caption) for run in block.runs)
+    return " ".join([text, *(f"({note})" for note in notes if note.rstrip("/") not in text)]).strip()

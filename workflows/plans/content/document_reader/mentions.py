@@ -39,23 +39,23 @@ def mentions_in(text: str) -> Iterator[Mention]:
     """Yield the mentions in reading order."""
     for first in _MENTION.finditer(text):
         word = first["word"].lower()
-        found: re.Match[str] | None = first
-        while found:
-            label = _SYNONYMS.get(word, word), re.sub("[-–]", ".", canonical(found["number"]))
-            yield Mention(label, found.start(0 if found is first else "number"), found.end(), found is first)
-            found = _NEXT.match(text, found.end())
+        match: re.Match[str] | None = first
+        while match:
+            label = _SYNONYMS.get(word, word), re.sub("[-–]", ".", canonical(match["number"]))
+            yield Mention(label, match.start(0 if match is first else "number"), match.end(), match is first)
+            match = _NEXT.match(text, match.end())
 
 
 def doubtful(mentions: Sequence[Mention], known: Collection[Label], following: Collection[Label]) -> list[Mention]:
     """Return a paragraph's mentions that match no caption, or that introduce a caption with another number."""
-    other = {word for word, _number in {*following} - {one.label for one in mentions}}
-    return [one for one in mentions if one.label not in known or one.label[0] in other]
+    mismatched_words = {word for word, _number in {*following} - {mention.label for mention in mentions}}
+    return [mention for mention in mentions if mention.label not in known or mention.label[0] in mismatched_words]
 
 
 def renumbered(block: Block, captions: Mapping[Label, Caption]) -> Block:
     """Return a paragraph whose mentions have the numbers of their captions, in the digits that were typed."""
     text = run_text(block)
-    if not (mentions := [one for one in mentions_in(text) if one.label in captions]):
+    if not (mentions := [mention for mention in mentions_in(text) if mention.label in captions]):
         return block
     characters = list(text)  # a mention may span several runs
     for label, start, end, has_word in mentions:

@@ -1,9 +1,10 @@
-"""Reads a file as a Word document, by its content and whatever its name says.
+"""Reads a Word document, which it recognises by content rather than by file name.
 
 The reader leaves out a table of contents, and removes the page numbers and catchwords that people type at page breaks,
 as in official letters. It reports phone and ID numbers, by column if they are in a table.
 
-When the product's own plan book comes back, only its written chapters count, and its lists become lists again.
+If the file is a plan book that this application generated, only its written chapters are read, and its lists are
+restored.
 """
 
 from __future__ import annotations
@@ -60,10 +61,10 @@ _LONGEST_QUOTE: Final = 300
 
 
 def read_text(content: bytes) -> Text:
-    """Return the passages of a document, and what is odd about it or was left out.
+    """Return a document's passages, with notes on anomalies and skipped content.
 
     Raises:
-        FileUnreadable: It is none that can be read; `reason` says why, `kind` among the facts what it is.
+        FileUnreadable: The file is not a readable document. `reason` says why, and the fact `kind` gives its type.
     """
     package = _opened(content)
     main = _main_part(package)
@@ -71,25 +72,36 @@ def read_text(content: bytes) -> Text:
     new_runs = partial(Runs, styles, dict(asides_of(package, main, styles)), links_of(package, main))
     drawings = Drawings(package, main)
     body = Body(element, styles, numbering, drawings, new_runs)
-    seen = list(body.read()) if body.is_book else without_page_marks(body.read())
-    leading, kept, last = _with_text(without_printed(with_typed_contents(seen)))
-    if not kept:
-        is_scan = bool(drawings.images) or any(code in LOST_PICTURES for code, _text in last)
+    all_paragraphs = list(body.read()) if body.is_book else without_page_marks(body.read())
+    leading, paragraphs, trailing_notes = _with_text(without_printed(with_typed_contents(all_paragraphs)))
+    if not paragraphs:
+        is_scan = bool(drawings.images) or any(code in LOST_PICTURES for code, _text in trailing_notes)
         raise FileUnreadable("Expected a text, but there is none.", reason=Reason.EMPTY, kind="scan" * is_scan)
-    is_book = any(one.passage.mark for one in kept)
-    kept = with_styled_headings(list(with_lists(kept))) if is_book else with_headings(kept)
-    if sum(one.passage.shape is Shape.HEADING for one in kept) > MOST_HEADINGS:
+    is_book = any(paragraph.passage.mark for paragraph in paragraphs)
+    paragraphs = with_styled_headings(list(with_lists(paragraphs))) if is_book else with_headings(paragraphs)
+    if sum(paragraph.passage.shape is Shape.HEADING for paragraph in paragraphs) > MOST_HEADINGS:
         raise too_long()
-    notes = [*_left_out([*(one.odd for one in kept), last]), *_checked(kept, is_book=is_book), *_tabbed(kept)]
+    notes = [
+        *_left_out([*(paragraph.odd for paragraph in paragraphs), trailing_notes]),
+        *_checked(paragraphs, is_book=is_book),
+        *_tabbed(paragraphs),
+    ]
     if not body.is_book and (headers := page_headers(package, main)):
         notes.append(Note(code=Odd.PAGE_HEADER, block=1, text=shortened(tidy(headers), _LONGEST_QUOTE)))
-    used = images([*leading, *(block for one in kept for block in (one.passage.form, *one.passage.attached))])
-    files = {one.sha256: drawings.images[one.sha256] for one in used}
-    return Text([one.passage for one in kept], sorted(notes, key=lambda one: one.block), leading, files)
+    used_images = images(
+        [
+            *leading,
+            *(block for paragraph in paragraphs for block in (paragraph.passage.form, *paragraph.passage.attached)),
+        ]
+    )
+    files = {image.sha256: drawings.images[image.sha256] for image in used_images}
+    return Text(
+        [paragraph.passage for paragraph in paragraphs], sorted(notes, key=lambda note: note.block), leading, files
+    )
 
 
 def is_document(content: bytes, name: str) -> bool:
-    """Tell whether a file is meant as a text: by its content, and where that cannot be opened by its name."""
+    """Return whether a file is a text document, judging by its name only if it cannot be opened."""
     try:
         return bool(_main_part(_opened(content)))
     except FileUnreadable as error:
@@ -126,137 +138,165 @@ def _another(kind: str, reason: Reason = Reason.NOT_A_DOCUMENT) -> FileUnreadabl
     return FileUnreadable(f"Expected a document as .docx, but got another kind: {kind}.", reason=reason, kind=kind)
 
 
-def _with_text(seen: Iterable[Seen]) -> tuple[list[Block], list[Seen], list[tuple[Odd, str]]]:
+def _with_text(paragraphs: Iterable[Seen]) -> tuple[list[Block], list[Seen], list[tuple[Odd, str]]]:
     """Return the figures before all text, the passages with text, and the notes after the last of them.
 
     Each passage gets the notes since the one before it, and the figures up to the next.
     """
-    kept: list[Seen] = []
+    with_text: list[Seen] = []
     leading: list[Block] = []
     attached, follows_gap = leading, False
-    odd: list[tuple[Odd, str]] = []
-    for one in seen:
-        odd += [note for note in one.odd if not one.is_contents or note[0] is not Odd.HIDDEN_TEXT]
-        is_chapter = one.passage.level and one.passage.label  # Word writes บทที่ 1, and the title follows
-        if not (one.passage.pieces or one.passage.cells or is_chapter):
-            attached += one.passage.attached
+    pending_notes: list[tuple[Odd, str]] = []
+    for paragraph in paragraphs:
+        pending_notes += [note for note in paragraph.odd if not paragraph.is_contents or note[0] is not Odd.HIDDEN_TEXT]
+        is_chapter = paragraph.passage.level and paragraph.passage.label  # Word writes บทที่ 1, and the title follows
+        if not (paragraph.passage.pieces or paragraph.passage.cells or is_chapter):
+            attached += paragraph.passage.attached
             follows_gap = True
             continue
-        if one.is_contents:
-            odd.append((Odd.CONTENTS, one.passage.lines[-1] if one.passage.lines else one.passage.text))
+        if paragraph.is_contents:
+            pending_notes.append(
+                (Odd.CONTENTS, paragraph.passage.lines[-1] if paragraph.passage.lines else paragraph.passage.text)
+            )
         else:
             attached = []
-            kept.append(replace(one, passage=replace(one.passage, attached=attached), odd=odd, follows_gap=follows_gap))
-            odd, follows_gap = [], False
-    return leading, kept, odd
+            with_text.append(
+                replace(
+                    paragraph,
+                    passage=replace(paragraph.passage, attached=attached),
+                    odd=pending_notes,
+                    follows_gap=follows_gap,
+                )
+            )
+            pending_notes, follows_gap = [], False
+    return leading, with_text, pending_notes
 
 
-def _left_out(places: Sequence[Sequence[tuple[Odd, str]]]) -> Iterator[Note]:
-    told: set[Odd] = set()
-    for block, odd in enumerate(places, 1):
-        found: list[tuple[Odd, str]] = []
-        for code, same in groupby(odd, lambda one: one[0]):
-            texts = [text for _code, text in same]
+def _left_out(notes_by_block: Sequence[Sequence[tuple[Odd, str]]]) -> Iterator[Note]:
+    reported_codes: set[Odd] = set()
+    for block, raw_notes in enumerate(notes_by_block, 1):
+        merged: list[tuple[Odd, str]] = []
+        for code, group in groupby(raw_notes, lambda note: note[0]):
+            texts = [text for _code, text in group]
             texts = ["".join(texts)] if code in _IN_PIECES else texts[-1:] if code is Odd.CONTENTS else texts
-            found += [(code, text) for text in texts]
-        for code, text in dict.fromkeys(found):
-            if code not in _TOLD_ONCE or code not in told:
-                told.add(code)
+            merged += [(code, text) for text in texts]
+        for code, text in dict.fromkeys(merged):
+            if code not in _TOLD_ONCE or code not in reported_codes:
+                reported_codes.add(code)
                 yield Note(code=code, block=block, text=shortened(tidy(text), _LONGEST_QUOTE))
 
 
 def _tabbed(passages: Sequence[Seen]) -> Iterator[Note]:
     """Report adjacent lines with tabs once. A single tab aligns nothing."""
-    for has_tabs, group in groupby(enumerate(passages, 1), lambda it: it[1].inner_tabs > 0 and not it[1].passage.level):
+    for has_tabs, group in groupby(
+        enumerate(passages, 1), lambda pair: pair[1].inner_tabs > 0 and not pair[1].passage.level
+    ):
         lines = list(group)
-        if has_tabs and sum(one.inner_tabs for _block, one in lines) > 1:
+        if has_tabs and sum(paragraph.inner_tabs for _block, paragraph in lines) > 1:
             block, first = lines[0]
             yield Note(code=Odd.TABS, block=block, text=shortened(tidy(first.passage.text), _LONGEST_QUOTE))
 
 
 def _checked(passages: Sequence[Seen], *, is_book: bool) -> Iterator[Note]:
-    """The book gives all headings within a chapter its last level."""
-    level, tables, before = 0, 0, ""
-    for block, passage in enumerate((one.passage for one in passages), 1):
+    """Yield notes on personal data, skipped heading levels and wrong totals.
+
+    A plan book may skip levels, because it gives all headings within a chapter the lowest level.
+    """
+    level, tables, previous_text = 0, 0, ""
+    for block, passage in enumerate((paragraph.passage for paragraph in passages), 1):
         yield from personal_data(passage, block)
         if 0 < level < passage.level - 1 and not is_book:
             yield Note(code=Odd.LEVEL_SKIPPED, block=block, text=passage.text)
         if passage.shape is Shape.TABLE:
             tables += 1
-            for row, _heading, _stated, difference, satang in wrong_totals(passage.cells, passage.header_rows, before):
+            for row, _heading, _stated, difference, satang in wrong_totals(
+                passage.cells, passage.header_rows, previous_text
+            ):
                 text = format_trimmed(difference)
                 yield Note(code=Odd.TOTAL_MISMATCH, block=block, text=text, table=tables, row=row, difference=satang)
-        level, before = passage.level or level, passage.text
+        level, previous_text = passage.level or level, passage.text
 
 
 def without_printed(passages: Iterable[Seen]) -> Iterator[Seen]:
-    """Yield all; what the layout has added or made from the plan's data is empty, and only chapters keep a mark."""
-    within = 0  # the level of the part that is left out
-    for one in passages:
-        said = one.passage
-        if printed_as(said.mark) and said.level:
-            within = 0
-            yield one
+    """Yield all passages, emptying those that the book's layout added or generated from plan data.
+
+    Only chapter headings keep their bookmark.
+    """
+    skipped_level = 0  # the heading level of the part being skipped, or 0
+    for paragraph in passages:
+        passage = paragraph.passage
+        if printed_as(passage.mark) and passage.level:
+            skipped_level = 0
+            yield paragraph
             continue
-        within = 0 if 0 < said.level <= within and said.text else within
-        if said.mark == PART and said.level and not within:
-            within = said.level
-            yield Seen(passage=NOTHING, odd=[*one.odd, (Odd.PRINTED, said.text)])
-        elif within or (said.mark and said.mark == of_line(said.text)):
-            breaks = [block for block in said.attached if block.kind is BlockKind.SECTION_BREAK]
-            yield Seen(passage=replace(NOTHING, attached=breaks), odd=one.odd)
+        skipped_level = 0 if 0 < passage.level <= skipped_level and passage.text else skipped_level
+        if passage.mark == PART and passage.level and not skipped_level:
+            skipped_level = passage.level
+            yield Seen(passage=NOTHING, odd=[*paragraph.odd, (Odd.PRINTED, passage.text)])
+        elif skipped_level or (passage.mark and passage.mark == of_line(passage.text)):
+            breaks = [block for block in passage.attached if block.kind is BlockKind.SECTION_BREAK]
+            yield Seen(passage=replace(NOTHING, attached=breaks), odd=paragraph.odd)
         else:
-            yield replace(one, passage=replace(said, mark="")) if said.mark else one
+            yield replace(paragraph, passage=replace(passage, mark="")) if passage.mark else paragraph
 
 
 def with_lists(passages: Iterable[Seen]) -> Iterator[Seen]:
-    """Yield all; books of earlier releases have list markers as text, and nobody counts them anew after a change."""
+    """Yield all passages, turning typed list markers into list items with fresh numbers.
+
+    Books from earlier releases have list markers as text, which users do not renumber after a change.
+    """
     count = 0
-    for one in passages:
-        said = one.passage
-        marker = _MARKER.match(said.text) if one.is_listed and said.shape is Shape.PARAGRAPH else None
+    for paragraph in passages:
+        passage = paragraph.passage
+        marker = _MARKER.match(passage.text) if paragraph.is_listed and passage.shape is Shape.PARAGRAPH else None
         count = count + 1 if marker and marker[1] else 0
         if marker:
             form = Block(kind=BlockKind.NUMBERED, start=count) if count else Block(kind=BlockKind.BULLET)
-            pieces = _after(said.pieces, marker.end())
-            said = replace(said, shape=Shape.ITEM, pieces=pieces, label=f"{count}." * bool(count), form=form)
-        yield replace(one, passage=said)
+            pieces = _after(passage.pieces, marker.end())
+            passage = replace(passage, shape=Shape.ITEM, pieces=pieces, label=f"{count}." * bool(count), form=form)
+        yield replace(paragraph, passage=passage)
 
 
-def _after(pieces: Sequence[Piece], signs: int) -> list[Piece]:
-    found = []
-    for one in pieces:
-        found += [one._replace(text=one.text[signs:])] if signs < len(one.text) or one.footnote else []
-        signs = max(signs - len(one.text), 0)
-    return found
+def _after(pieces: Sequence[Piece], count: int) -> list[Piece]:
+    remaining = []
+    for piece in pieces:
+        remaining += [piece._replace(text=piece.text[count:])] if count < len(piece.text) or piece.footnote else []
+        count = max(count - len(piece.text), 0)
+    return remaining
 
 
 def without_page_marks(passages: Iterable[Seen]) -> list[Seen]:
     """Return all passages, with a note in place of each page number and catchword."""
-    found = list(passages)
-    filled = [at for at, one in enumerate(found) if one.passage.pieces or one.passage.cells]
+    paragraphs = list(passages)
+    non_empty = [
+        index for index, paragraph in enumerate(paragraphs) if paragraph.passage.pieces or paragraph.passage.cells
+    ]
     following = ""
-    for before, index, after in reversed(list(zip([0, *filled], filled, [*filled[1:], len(found)], strict=False))):
-        one = found[index] = _without_marked_lines(found[index], following)
-        passage, text = one.passage, _start_of(one)
+    for before, index, after in reversed(
+        list(zip([0, *non_empty], non_empty, [*non_empty[1:], len(paragraphs)], strict=False))
+    ):
+        paragraph = paragraphs[index] = _without_marked_lines(paragraphs[index], following)
+        passage, text = paragraph.passage, _start_of(paragraph)
         if len(text) <= _LONGEST and not (passage.cells or passage.label):
-            at_break = any(near.has_page_break for near in found[before : after + 1])
-            at_top = _is_catchword(_start_of(found[before]), following, is_placed=_is_right(found[before]))
-            is_aside = (one.is_centred or _is_right(one)) and not passage.level
+            at_break = any(neighbour.has_page_break for neighbour in paragraphs[before : after + 1])
+            at_top = _is_catchword(_start_of(paragraphs[before]), following, is_placed=_is_right(paragraphs[before]))
+            is_aside = (paragraph.is_centred or _is_right(paragraph)) and not passage.level
             is_number = _DASHED.fullmatch(text) or ((at_break or at_top) and is_aside and _BARE.fullmatch(text))
-            if is_number or _is_catchword(text, following, is_placed=at_break or _is_right(one)):
-                found[index] = replace(one, passage=NOTHING, odd=[*one.odd, (Odd.PAGE_MARK, passage.text)])
+            if is_number or _is_catchword(text, following, is_placed=at_break or _is_right(paragraph)):
+                paragraphs[index] = replace(
+                    paragraph, passage=NOTHING, odd=[*paragraph.odd, (Odd.PAGE_MARK, passage.text)]
+                )
                 continue
         following = text
-    return found
+    return paragraphs
 
 
-def _without_marked_lines(one: Seen, following: str) -> Seen:
+def _without_marked_lines(paragraph: Seen, following: str) -> Seen:
     """Remove the marks that only a line break separates from the rest of their paragraph."""
-    if not any("\n" in piece.text for piece in one.passage.pieces):
-        return one
+    if not any("\n" in piece.text for piece in paragraph.passage.pieces):
+        return paragraph
     lines: list[list[Piece]] = [[]]
-    for piece in one.passage.pieces:
+    for piece in paragraph.passage.pieces:
         first, *others = piece.text.split("\n")
         lines[-1].append(piece._replace(text=first))
         lines += [[piece._replace(text=f"\n{text}")] for text in others]
@@ -268,16 +308,16 @@ def _without_marked_lines(one: Seen, following: str) -> Seen:
             line.clear()
         else:
             following = text or following
-    passage = replace(one.passage, pieces=joined([piece for line in lines for piece in line]))
-    return replace(one, passage=passage, odd=[*one.odd, *reversed(marks)]) if marks else one
+    passage = replace(paragraph.passage, pieces=joined([piece for line in lines for piece in line]))
+    return replace(paragraph, passage=passage, odd=[*paragraph.odd, *reversed(marks)]) if marks else paragraph
 
 
-def _is_right(one: Seen) -> bool:
-    return one.is_pushed_right or one.passage.form.align is Align.RIGHT
+def _is_right(paragraph: Seen) -> bool:
+    return paragraph.is_pushed_right or paragraph.passage.form.align is Align.RIGHT
 
 
-def _start_of(one: Seen) -> str:
-    passage = one.passage
+def _start_of(paragraph: Seen) -> str:
+    passage = paragraph.passage
     return _compact(passage.label + "".join(passage.cells[0] if passage.cells else [passage.text]))
 
 
@@ -286,7 +326,7 @@ def _compact(text: str) -> str:
 
 
 def _is_catchword(text: str, following: str, *, is_placed: bool) -> bool:
-    """A catchword repeats the first words of the next page, with a slash, dots or both."""
+    """Return whether a text is a catchword: the next page's first words, with a slash, dots or both."""
     words = text.strip("/.…")
     has_slash, has_dots = text.strip(".…") != words, text.rstrip("/").endswith(("..", "…"))
     if not any(map(str.isalnum, words)):
@@ -300,17 +340,21 @@ def personal_data(passage: Passage, block: int) -> Iterator[Note]:
     """Yield one note for each affected column of a table, and one for the other text of a passage."""
     for index, column in enumerate(zip(*passage.cells, strict=True), 1):
         if numbers := _numbers(column):
-            heading = tidy(" ".join(one for one in column[: passage.header_rows] if not find_number(one)))
+            heading = tidy(" ".join(cell for cell in column[: passage.header_rows] if not find_number(cell)))
             yield Note(
-                code=Odd.PERSONAL_DATA, block=block, text=numbers[0], column=index, heading=shortened(heading, 60),
+                code=Odd.PERSONAL_DATA,
+                block=block,
+                text=numbers[0],
+                column=index,
+                heading=shortened(heading, 60),
                 count=len(numbers),
-            )  # fmt: skip
+            )
     others = [passage.text, *(piece.footnote for piece in passage.pieces)]
-    others += [one.text for one in texts(passage.form) if one.role in {"footnote", "alt"}]
-    others += [one.text for attached in passage.attached for one in texts(attached)]
+    others += [fragment.text for fragment in texts(passage.form) if fragment.role in {"footnote", "alt"}]
+    others += [fragment.text for attached in passage.attached for fragment in texts(attached)]
     yield from (Note(code=Odd.PERSONAL_DATA, block=block, text=number) for number in _numbers(others)[:1])
 
 
 def _numbers(cells: Sequence[str]) -> list[str]:
-    found = (next(filter(None, map(find_number, cell.split("\n"))), None) for cell in cells if cell)
-    return [one[1] for one in found if one]
+    matches = (next(filter(None, map(find_number, cell.split("\n"))), None) for cell in cells if cell)
+    return [match[1] for match in matches if match]

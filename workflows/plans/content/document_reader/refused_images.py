@@ -15,22 +15,26 @@ def without_images(text: Text, hashes: Collection[str]) -> Text:
     notes = list(text.notes)
 
     def is_refused(block: Block) -> bool:
-        return any(one.sha256 in hashes for one in images([block]))
+        return any(image.sha256 in hashes for image in images([block]))
 
     def in_cell(cell: Cell) -> Cell:
-        return replace(cell, blocks=tuple(replace(one, id="") for one in cell.blocks if not is_refused(one)))
+        return replace(cell, blocks=tuple(replace(block, id="") for block in cell.blocks if not is_refused(block)))
 
-    def kept(blocks: Iterable[Block], place: int) -> list[Block]:
-        found = list(blocks)
-        for index, one in enumerate(found):
-            if is_refused(one):
+    def drop_refused(blocks: Iterable[Block], place: int) -> list[Block]:
+        updated = list(blocks)
+        for index, block in enumerate(updated):
+            if is_refused(block):
                 notes.append(Note(code=Odd.IMAGE_QUOTA, block=place))
-                found[index] = replace(one, table=map_cells(one.table, in_cell)) if one.table else MISSING_FIGURE
-        return found
+                updated[index] = (
+                    replace(block, table=map_cells(block.table, in_cell)) if block.table else MISSING_FIGURE
+                )
+        return updated
 
-    leading = kept(text.leading, 1)
+    leading = drop_refused(text.leading, 1)
     passages = [
-        replace(one, form=kept([one.form], place)[0], attached=kept(one.attached, place + 1))
-        for place, one in enumerate(text.passages, 1)
+        replace(
+            passage, form=drop_refused([passage.form], place)[0], attached=drop_refused(passage.attached, place + 1)
+        )
+        for place, passage in enumerate(text.passages, 1)
     ]
-    return Text(passages, sorted(dict.fromkeys(notes), key=lambda one: one.block), leading)
+    return Text(passages, sorted(dict.fromkeys(notes), key=lambda note: note.block), leading)

@@ -1,4 +1,4 @@
-"""Whether the totals of a table in a text are the sums of their rows."""
+"""Checks that the totals of a table in a document equal the sums of their rows."""
 
 from __future__ import annotations
 
@@ -18,12 +18,12 @@ from workflows.imports.readers.values.amounts import named_scale, read_number, s
 _NOT_ADDED: Final = re.compile(r"ร้อยละ|%|เฉลี่ย|อัตรา|สัดส่วน|หนาแน่น|ดัชนี|ต่อ(?:คน|หัว|ไร่|หน่วย|ครัวเรือน)|/ ?[ก-ฮเ-ไ]")
 _FEWEST_ROWS: Final = 2
 _LARGEST: Final = 10**18
-"""Of a figure, and of a difference in satang; what is longer is a code, or a slip."""
+"""The limit for a figure, and for a difference in satang. A larger number is a code or a typing error."""
 
 
 @dataclass(slots=True)
 class _Sum:
-    """Of a column, since some row."""
+    """The running sum of a column. It becomes unknown when a cell holds text other than numbers."""
 
     value: Decimal = Decimal(0)
     rows: int = 0
@@ -34,11 +34,11 @@ class _Sum:
             value, rows, self.is_known = _cell_sum(text)
             self.value, self.rows = self.value + value, self.rows + rows
 
-    def is_near(self, written: Decimal) -> bool:
-        """Figures with decimals were rounded, each by up to half of its last place."""
-        places = int(written.as_tuple().exponent)
-        slack = Decimal(self.rows + 1).scaleb(places) / 2 if written % 1 or self.value % 1 else 0
-        return abs(written - self.value) <= slack
+    def is_near(self, stated: Decimal) -> bool:
+        """Return whether a total matches the sum, given that each decimal figure may have been rounded."""
+        places = int(stated.as_tuple().exponent)
+        tolerance = Decimal(self.rows + 1).scaleb(places) / 2 if stated % 1 or self.value % 1 else 0
+        return abs(stated - self.value) <= tolerance
 
 
 class WrongTotal(NamedTuple):
@@ -47,7 +47,7 @@ class WrongTotal(NamedTuple):
     row: int  # from 1
     heading: str
     stated: Decimal
-    difference: Decimal  # stated less computed
+    difference: Decimal  # the stated total minus the computed sum
     satang: int  # the difference
 
 
@@ -55,26 +55,29 @@ def wrong_totals(cells: Sequence[Sequence[str]], header_rows: int, caption: str)
     """Yield the last wrong total of each row."""
     if not any(map(_is_total, cells[header_rows:])):
         return
-    heads = cells[:header_rows]
-    columns = [" ".join(one_line(row[at]) for row in heads) for at in range(len(cells[0]))]
-    added = [at for at, heading in enumerate(columns) if at and not _NOT_ADDED.search(heading)]
-    since, every, totals = ({at: _Sum() for at in added} for _kind in range(3))
+    headers = cells[:header_rows]
+    columns = [" ".join(one_line(row[column]) for row in headers) for column in range(len(cells[0]))]
+    summable = [column for column, heading in enumerate(columns) if column and not _NOT_ADDED.search(heading)]
+    since_last_total, all_rows, totals = ({column: _Sum() for column in summable} for _kind in range(3))
     for number, row in enumerate(cells[header_rows:], header_rows + 1):
-        if heads and row[0] and row[0] == heads[0][0]:  # the headings go on, or stand there again
+        if headers and row[0] and row[0] == headers[0][0]:  # a continued or repeated header row
             continue
         if not _is_total(row):
-            for at in added:
-                since[at].add(row[at])
-                every[at].add(row[at])
+            for column in summable:
+                since_last_total[column].add(row[column])
+                all_rows[column].add(row[column])
             continue
-        found = [(at, _difference(row[at], since[at], every[at], totals[at])) for at in reversed(added)]
-        for at, difference in [one for one in found if one[1]][:1]:
-            satang = round(difference * (named_scale(columns[at]) or named_scale(caption) or 1) * SATANG_PER_BAHT)
+        differences = [
+            (column, _difference(row[column], since_last_total[column], all_rows[column], totals[column]))
+            for column in reversed(summable)
+        ]
+        for column, difference in [pair for pair in differences if pair[1]][:1]:
+            satang = round(difference * (named_scale(columns[column]) or named_scale(caption) or 1) * SATANG_PER_BAHT)
             if abs(satang) < _LARGEST:
-                yield WrongTotal(number, columns[at], _figure(row[at]) or Decimal(0), difference, satang)
-        for at in added:
-            totals[at].add(row[at])
-            since[at] = _Sum()
+                yield WrongTotal(number, columns[column], _figure(row[column]) or Decimal(0), difference, satang)
+        for column in summable:
+            totals[column].add(row[column])
+            since_last_total[column] = _Sum()
 
 
 @lru_cache(maxsize=20_000)  # a table is checked again after each edit
@@ -95,10 +98,15 @@ def _is_total(row: Sequence[str]) -> bool:
 
 
 def _difference(text: str, *sums: _Sum) -> Decimal:
-    """A total may mean the rows since the last one, all rows, or the totals above it."""
-    written, meant = _figure(text), [one for one in sums if one.rows]
-    if written is None or "%" in text or not all(one.is_known for one in sums):
+    """Return how far a stated total is from the nearest sum, or 0 if it matches or cannot be checked.
+
+    A total may cover the rows since the last total, all rows, or the totals above it.
+    """
+    stated, candidates = _figure(text), [column_sum for column_sum in sums if column_sum.rows]
+    if stated is None or "%" in text or not all(column_sum.is_known for column_sum in sums):
         return Decimal(0)
-    if all(one.rows < _FEWEST_ROWS for one in meant) or any(one.is_near(written) for one in meant):
+    if all(column_sum.rows < _FEWEST_ROWS for column_sum in candidates) or any(
+        column_sum.is_near(stated) for column_sum in candidates
+    ):
         return Decimal(0)
-    return min((written - one.value for one in meant), key=abs)
+    return min((stated - column_sum.value for column_sum in candidates), key=abs)

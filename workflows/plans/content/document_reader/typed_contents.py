@@ -31,32 +31,42 @@ _IGNORED: Final = re.compile(r"[\s.…_:-]")
 _TAIL: Final = 24
 _LONGEST_LINE: Final = 200
 _MOST_WITHOUT_PAGE: Final = 2
-"""Unnumbered lines in a row: a title that is broken, or a chapter whose parts have the pages."""
+"""The limit on consecutive unnumbered lines, such as a wrapped title or a chapter whose sections have the pages."""
 _MOST_WAITING: Final = 30
 _FEWEST_UNTITLED: Final = 3
 _FRONT_MATTER: Final = 100  # paragraphs
-_LONGEST_LABEL: Final = len("ส่วนที่")  # The number after such a word is no page.
+_LONGEST_LABEL: Final = len("ส่วนที่")  # The number after such a word is not a page number.
 
 
 def with_typed_contents(passages: Sequence[Seen]) -> list[Seen]:
-    """Return all passages, with the titles and lines of contents marked."""
+    """Return all passages, marking the titles and entries of tables of contents."""
     marked = set(_Contents(passages).find())
-    return [replace(one, is_contents=True) if index in marked else one for index, one in enumerate(passages)]
+    return [
+        replace(paragraph, is_contents=True) if index in marked else paragraph
+        for index, paragraph in enumerate(passages)
+    ]
 
 
 class _Contents:
+    """Finds the passages that belong to a typed table of contents.
+
+    An `index` counts all passages, and a `position` counts only those that are not empty.
+    """
+
     def __init__(self, passages: Sequence[Seen]) -> None:
         self._passages = passages
-        self._texts = [canonical(one.passage.text).lower() for one in passages]
-        self._filled = [index for index, one in enumerate(passages) if self._texts[index] or one.passage.cells]
+        self._texts = [canonical(paragraph.passage.text).lower() for paragraph in passages]
+        self._filled = [
+            index for index, paragraph in enumerate(passages) if self._texts[index] or paragraph.passage.cells
+        ]
         self._last: dict[str, int] = {}  # where each short line occurs last, also joined with the line before it
         self._openings = {index: self._opening(index) for index in self._filled}
         self._last_opening = {opening: index for index, opening in self._openings.items() if opening}
-        before = ""
+        previous_key = ""
         for index in self._filled:
             if key := self._key(index, self._texts[index]):
-                self._last[key] = self._last[before + key] = index
-            before = key
+                self._last[key] = self._last[previous_key + key] = index
+            previous_key = key
 
     def find(self) -> Iterator[int]:
         position = 0
@@ -70,7 +80,11 @@ class _Contents:
                 position += 1
 
     def _begins_untitled(self, position: int) -> bool:
-        """Numbered lines near the start prove it, if their pages rise. Lines without a page may stand between them."""
+        """Return whether a table of contents without a title begins here.
+
+        That requires numbered lines with rising page numbers near the start of the document. Lines without a page
+        number may come between them.
+        """
         pages: list[tuple[int, ...]] = []
         for index in self._filled[position : position + _MOST_WAITING] if position < _FRONT_MATTER else ():
             if not self._is_numbered(index):
@@ -106,32 +120,37 @@ class _Contents:
                 end, position, is_usual=has_bare_lines and (begins_text or is_title)
             ):
                 end = position
-            waiting = self._filled[end:position]
-            if begins_text or (is_title and waiting):
+            pending = self._filled[end:position]
+            if begins_text or (is_title and pending):
                 break
             if is_title:
                 end, has_pages = position + 1, False
             elif is_entry or points_ahead or (not has_pages and self._recurs(index)):
-                has_bare_lines |= bool(waiting)
+                has_bare_lines |= bool(pending)
                 has_pages |= (is_entry or (points_ahead and self._may_have_page(index))) and not _COLUMNS.fullmatch(
                     self._texts[index]
                 )
-                listed.update(map(self._stem, (*waiting, index)))
-                openings.update(self._openings[line] for line in (*waiting, index))
+                listed.update(map(self._stem, (*pending, index)))
+                openings.update(self._openings[line] for line in (*pending, index))
                 end = position + 1
-            elif not self._may_wait(index, waiting):
+            elif not self._may_wait(index, pending):
                 break
         return end
 
     def _are_last_lines(self, start: int, end: int, *, is_usual: bool) -> bool:
-        """Numbered lines without a page close the contents if a new page follows, or if others have no page either."""
+        """Return whether some numbered lines without page numbers are the last entries of the contents.
+
+        They are if a new page follows, or if other entries have no page number either (`is_usual`).
+        """
         lines = self._filled[start:end]
         if not lines or self._is_on_new_page(start) or not all(map(self._is_numbered, lines)):
             return False
-        return self._is_on_new_page(end) or (is_usual and not any(_CHAPTER.match(self._texts[at]) for at in lines))
+        return self._is_on_new_page(end) or (
+            is_usual and not any(_CHAPTER.match(self._texts[index]) for index in lines)
+        )
 
     def _begins_text(self, position: int, listed: set[str]) -> bool:
-        """The text begins with a heading that the contents have listed, or with any line above a long paragraph."""
+        """Return whether the body text begins here, with a listed heading or a line above a long paragraph."""
         index, *following = self._filled[position : position + 2]
         stem = self._stem(index)
         if self._is_title(index) or not stem:
@@ -141,20 +160,20 @@ class _Contents:
 
     def _is_on_new_page(self, position: int) -> bool:
         between = self._passages[self._filled[position - 1] + 1 : self._filled[position] + 1]
-        return any(one.has_page_break for one in between)
+        return any(paragraph.has_page_break for paragraph in between)
 
     def _is_title(self, index: int) -> bool:
         return len(self._texts[index]) < _LONGEST_LINE and bool(_TITLE.fullmatch(self._texts[index].replace(" ", "")))
 
     def _is_entry(self, index: int, *, is_first: bool) -> bool:
-        one = self._passages[index]
-        if one.passage.shape is Shape.TABLE:
-            cells = [canonical(row[-1]) for row in one.passage.cells if row[-1].strip()]
+        paragraph = self._passages[index]
+        if paragraph.passage.shape is Shape.TABLE:
+            cells = [canonical(row[-1]) for row in paragraph.passage.cells if row[-1].strip()]
             pages = [cell for cell in cells if all(re.fullmatch(_PAGE, word) for word in _words(cell))]
             return is_first and 2 * len(pages) > len(cells)
         text = self._texts[index]
         has_page = self._has_page(index) or (_LAST_WORD.search(text[-_TAIL:]) and self._recurs_without_page(index))
-        return one.is_contents or bool(has_page or _COLUMNS.fullmatch(text))
+        return paragraph.is_contents or bool(has_page or _COLUMNS.fullmatch(text))
 
     def _has_page(self, index: int) -> bool:
         text = self._texts[index]
@@ -163,19 +182,24 @@ class _Contents:
         )
         return bool(is_apart) and len(text.replace(".", "")) <= _LONGEST_LINE
 
-    def _may_wait(self, index: int, waiting: Sequence[int]) -> bool:
+    def _may_wait(self, index: int, pending: Sequence[int]) -> bool:
+        """Return whether an unrecognised line could still belong to the contents if an entry follows."""
         if self._passages[index].passage.shape not in {Shape.PARAGRAPH, Shape.ITEM} or not self._stem(index):
             return False
-        return len(waiting) < (_MOST_WAITING if self._is_numbered(index) else _MOST_WITHOUT_PAGE)
+        return len(pending) < (_MOST_WAITING if self._is_numbered(index) else _MOST_WITHOUT_PAGE)
 
     def _is_numbered(self, index: int) -> bool:
         return bool(self._stem(index) and (self._passages[index].passage.label or _NUMBERED.match(self._texts[index])))
 
     def _recurs(self, index: int) -> bool:
+        """Return whether a line's text, without its page number, occurs again further down."""
         return self._last.get(self._stem(index), 0) > index + 1
 
     def _points_ahead(self, index: int, *, may_lack_page: bool, follows_entry: bool) -> bool:
-        """Tell whether a line announces a later one. Sentences also begin alike, so it needs a number or a page."""
+        """Return whether a line refers to a later one.
+
+        Ordinary sentences can also begin alike, so the line must be numbered or have a page number.
+        """
         if not self._opening_recurs(index):
             return False
         if self._is_numbered(index):
@@ -206,8 +230,8 @@ class _Contents:
         """Return the small numbers at the end of a line, which may be its pages in any notation."""
         text = self._texts[index]
         chapter = _CHAPTER_NUMBER.match(text)
-        found = _LAST_NUMBERS.search(text, max(chapter.end() if chapter else 1, len(text) - _TAIL))
-        return tuple(map(int, re.findall(r"\d+", found[0]))) if found else ()
+        match = _LAST_NUMBERS.search(text, max(chapter.end() if chapter else 1, len(text) - _TAIL))
+        return tuple(map(int, re.findall(r"\d+", match[0]))) if match else ()
 
     def _recurs_without_page(self, index: int) -> bool:
         stem = self._key(index, _LAST_WORD.sub("", self._texts[index][: 2 * _LONGEST_LINE]))
@@ -220,6 +244,7 @@ class _Contents:
         return self._key(index, _LAST_WORD.sub("", text) if is_paged else text)
 
     def _key(self, index: int, text: str) -> str:
+        """Return a line's text without spaces and separators, or an empty string if the line is long."""
         if len(text) > 2 * _LONGEST_LINE:
             return ""
         key = _IGNORED.sub("", canonical(self._passages[index].passage.label) + text)
@@ -227,5 +252,5 @@ class _Contents:
 
 
 def _words(cell: str) -> list[str]:
-    """Return the pages in a cell, which may list those of several lines."""
+    """Return the page numbers in a cell, which may cover several entries."""
     return re.sub(r" ?([-–—]) ?", r"\1", cell).split()

@@ -28,18 +28,27 @@ class Anchored(NamedTuple):
 def figures_in(body: Body) -> dict[str, Block]:
     """Return the tables and figures of a chapter by id."""
     blocks = body.blocks if isinstance(body, Section) else ()
-    return {one.id: one for one in blocks if one.table or one.image or one.live}
+    return {block.id: block for block in blocks if block.table or block.image or block.live}
 
 
 def find_anchor(body: Body, anchor: str) -> Anchored | None:
-    """Return what a block id or cell key names, or None if it is not in the chapter."""
+    """Return the target of a block ID or cell key, or None if it is not in the chapter."""
     block_id, _slash, cell = anchor.partition("/")
     block = figures_in(body).get(block_id)
     if block is None or not cell:
         return Anchored(block) if block else None
     index, (row_id, _slash, column_id) = TableIndex(block.table), cell.partition("/")
-    row = next((index.rows[at] for at, one in enumerate(index.table.rows) if one.id == row_id), None)
-    column = next((index.columns[at] for at, one in enumerate(index.table.columns) if one.id == column_id), None)
+    row = next(
+        (index.rows[position] for position, candidate in enumerate(index.table.rows) if candidate.id == row_id), None
+    )
+    column = next(
+        (
+            index.columns[position]
+            for position, candidate in enumerate(index.table.columns)
+            if candidate.id == column_id
+        ),
+        None,
+    )
     return Anchored(block, row, column) if row and column else None
 
 
@@ -52,5 +61,5 @@ def cell_anchor(body: Body, block_id: str, row: int, column: int) -> str:
     table = figures_in(body).get(block_id, Block()).table
     if table is None or not (0 < row <= len(table.rows) and 0 < column <= len(table.columns)):
         raise AnchorRefused(field="row")
-    found = grid(table)[row - 1][column - 1]
-    return cell_key(block_id, found.row_id, found.cell.column)
+    placement = grid(table)[row - 1][column - 1]
+    return cell_key(block_id, placement.row_id, placement.cell.column)

@@ -27,7 +27,7 @@ _EMPTY_CELL: Final = (Block(),)
 
 
 def as_json(blocks: Iterable[Block]) -> str:
-    """Return blocks as the editor gets them."""
+    """Return blocks as JSON for the editor."""
     return to_json(tuple(blocks)).decode()
 
 
@@ -35,15 +35,15 @@ def from_json(text: str) -> list[Block]:
     """Return the tidied blocks that the editor has sent.
 
     Raises:
-        ContentRefused: They are not of the schema of a chapter, or exceed a limit.
+        ContentRefused: The blocks do not match a chapter's schema, or exceed a limit.
     """
     if len(text) > 3 * MAX_BYTES:  # escapes and default values make the sent text longer than the stored one
         raise ChapterTooLarge(field="blocks")
     try:
-        said = orjson.loads(text)
+        raw_blocks = orjson.loads(text)
     except orjson.JSONDecodeError as error:
         raise ContentRefused("Expected paragraphs as JSON, but got another text.", field="blocks") from error
-    return list(checked_blocks(tidied(read(Section, {"blocks": said}).blocks)))
+    return list(checked_blocks(tidied(read(Section, {"blocks": raw_blocks}).blocks)))
 
 
 def tidied(blocks: Iterable[Block]) -> list[Block]:
@@ -52,7 +52,7 @@ def tidied(blocks: Iterable[Block]) -> list[Block]:
 
 
 def from_lines(text: str, base: Sequence[Block]) -> list[Block]:
-    """Return the blocks of a plain field that began with `base`; those that stay or change keep their ids."""
+    """Parse a plain text field that was filled from `base`. Kept and edited blocks retain their IDs."""
     text = clean(text).rstrip()
     return tidied(base if text == as_lines(base).rstrip() else read_lines(text.split("\n") if text else [], base))
 
@@ -66,8 +66,8 @@ def as_text(version: Version) -> str:
 
 def differences(version: Version, other: Version) -> list[tuple[str, bool]]:
     """Return a version in pieces, each with whether its words differ from the other."""
-    own, others = as_text(version), as_text(other)
-    return _compared(own, others)[0] if own <= others else _compared(others, own)[1]
+    text, other_text = as_text(version), as_text(other)
+    return _compared(text, other_text)[0] if text <= other_text else _compared(other_text, text)[1]
 
 
 _compared: Final = lru_cache(maxsize=1)(redline)  # a page shows both sides of one comparison in turn
@@ -87,17 +87,18 @@ def _tidy_row(row: Row) -> Row:
 
 
 def _tidy_cell(cell: Cell) -> Cell:
-    blocks = tuple(_tidy_block(replace(one, id="") if one.id else one) for one in cell.blocks)
+    blocks = tuple(_tidy_block(replace(block, id="") if block.id else block) for block in cell.blocks)
     if blocks == _EMPTY_CELL:
         return replace(cell, blocks=())
     return cell if blocks == cell.blocks else replace(cell, blocks=blocks)
 
 
 def _joined(runs: Iterable[Run]) -> Iterator[Run]:
-    safe = (replace(one, link="") if one.link and not is_safe_link(one.link) else one for one in runs)
-    for _format, group in groupby((one for one in safe if one.text or one.footnote), _FORMAT):
-        same = list(group)
-        if same[0].footnote:
-            yield from (Run(text=one.text, footnote=one.footnote) for one in same)
-        elif text := mended("".join([one.text for one in same])):
-            yield same[0] if text == same[0].text else replace(same[0], text=text)
+    """Merge adjacent runs with the same formatting, dropping empty runs and unsafe links."""
+    safe = (replace(run, link="") if run.link and not is_safe_link(run.link) else run for run in runs)
+    for _format, group in groupby((run for run in safe if run.text or run.footnote), _FORMAT):
+        same_format = list(group)
+        if same_format[0].footnote:
+            yield from (Run(text=run.text, footnote=run.footnote) for run in same_format)
+        elif text := mended("".join([run.text for run in same_format])):
+            yield same_format[0] if text == same_format[0].text else replace(same_format[0], text=text)

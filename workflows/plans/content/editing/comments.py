@@ -1,6 +1,9 @@
-"""Comments on the objects of a working copy: each has an owner, who is told, and is settled before the hand-over.
+"""Comments on the objects of a working copy.
 
-They are no part of what is sealed. The plan's unit reads all; an office those that it has written or owns.
+Each comment has an owner, who is notified, and is resolved ("settled") before the plan is submitted.
+
+Comments are not sealed with the plan. The plan's unit reads all of them, and an office reads those that it wrote or
+owns.
 """
 
 from __future__ import annotations
@@ -42,7 +45,7 @@ IS_OPEN: Final = ContentComment.settled_at.is_(None) & (
     .where(ContentObject.document_id == ContentComment.document_id, ContentObject.uid == ContentComment.uid)
     .exists()
 )
-"""One on an object that was removed waits for nobody, until that is brought back."""
+"""The condition for open comments. A comment on a removed object is not open until the object is restored."""
 
 
 class CommentRefused(DomainError):
@@ -75,122 +78,136 @@ class CommentsOpen(DomainError):
     code = "comments_open"
 
 
-def share_read(read: UnitOfWork, document: Document, whole: Content, actor: Actor) -> Share | None:
-    """Return what an office reads of a working copy; None for the plan's unit.
+def share_read(read: UnitOfWork, document: Document, content: Content, actor: Actor) -> Share | None:
+    """Return the share of a working copy that an office may read, or None for the plan's own unit.
 
     Raises:
-        NotAuthorized: The actor reads nothing of it.
+        NotAuthorized: The actor may not read any of the working copy.
     """
     try:
         POLICY.check_unit(read.session, "read_working_copy", actor, read.now, unit=document.unit)
     except NotAuthorized:
-        if given := assigned_parts(read, document, to=POLICY.positions(read.session, actor, read.now)):
-            return Share.of(read.session, whole, given)
+        if assignments := assigned_parts(read, document, to=POLICY.positions(read.session, actor, read.now)):
+            return Share.of(read.session, content, assignments)
         raise
     return None
 
 
-def owners_for(read: UnitOfWork, document: Document, whole: Content, uid: str, *, of: Actor | None) -> list[Holder]:
-    """Return who writes an object: the plan's writers, then its offices; `of` an office, no other one."""
-    own = POLICY.positions(read.session, of, read.now) if of else None
-    given = sorted(assigned_parts(read, document, to=own).values(), key=lambda one: one.position)
+def owners_for(read: UnitOfWork, document: Document, content: Content, uid: str, *, of: Actor | None) -> list[Holder]:
+    """Return the possible owners of a comment: the plan's writers, then the object's assigned offices.
+
+    If `office_actor` is given, offices other than that actor's are excluded.
+    """
+    office_positions = POLICY.positions(read.session, of, read.now) if of else None
+    assignments = sorted(
+        assigned_parts(read, document, to=office_positions).values(), key=lambda assignment: assignment.position
+    )
     positions = [drafters_of(document)] + [
         position
-        for position, parts in groupby(given, lambda one: one.position)
-        if Share.of(read.session, whole, {one.uid: one for one in parts}).has(whole, uid)
+        for position, parts in groupby(assignments, lambda assignment: assignment.position)
+        if Share.of(read.session, content, {assignment.uid: assignment for assignment in parts}).has(content, uid)
     ]
-    found = {(one.position, one.person): one for one in holders_of_any(read.session, positions, read.now)}
-    return sorted(found.values(), key=lambda one: positions.index(one.position))
+    holders = {(holder.position, holder.person): holder for holder in holders_of_any(read.session, positions, read.now)}
+    return sorted(holders.values(), key=lambda holder: positions.index(holder.position))
 
 
 def comment(
     uow: UnitOfWork, plan_key: str, uid: str, text: str, *, owner: str, position: str, quote: str = "", anchor: str = ""
 ) -> None:
-    """Comment on an object, and tell the owner; the same twice is one.
+    """Comment on an object and notify the owner. An identical open comment is not added again.
 
     Raises:
-        NotAuthorized: The actor reads nothing of the working copy.
-        PlanNotFound: They read no such object.
-        PlanClosed: The plan has come to its end.
-        CommentRefused: Nothing is said, or too much.
+        NotAuthorized: The actor may not read any of the working copy.
+        PlanNotFound: The object does not exist or is not visible to the actor.
+        PlanClosed: The plan has ended.
+        CommentRefused: The text is empty or too long.
         AnchorRefused: The `anchor` names no table, figure or cell of the object.
-        OwnerRefused: The owner is none of `owners_for` in this position.
-        TooManyComments: As many are open as can be.
+        OwnerRefused: `owners_for` does not list the owner in this position.
+        TooManyComments: The plan already has the maximum number of open comments.
     """
     session, document = uow.session, get_document(uow.session, plan_key)
     session.refresh(document, with_for_update=True)
-    whole = content_of(session, document)
-    share = share_read(uow, document, whole, uow.actor)
-    if uid not in whole.items or (share and not share.has(whole, uid)):
+    content = content_of(session, document)
+    share = share_read(uow, document, content, uow.actor)
+    if uid not in content.items or (share and not share.has(content, uid)):
         raise PlanNotFound(f"Expected an object {uid!r} in {plan_key}, but there is none.", uid=uid)
     ensure_at_work(document)
     if not 0 < len(text) <= LONGEST:
         raise CommentRefused(field="text")
-    if anchor and find_anchor(whole.items[uid].body, anchor) is None:
+    if anchor and find_anchor(content.items[uid].body, anchor) is None:
         raise AnchorRefused(field="anchor")
-    owners = owners_for(uow, document, whole, uid, of=uow.actor if share else None)
-    if not any((one.person, one.position) == (owner, position) for one in owners):
+    owners = owners_for(uow, document, content, uid, of=uow.actor if share else None)
+    if not any((holder.person, holder.position) == (owner, position) for holder in owners):
         raise OwnerRefused(field="owner")
-    waiting, quote = open_comments(session, document.id), shortened(quote, LONGEST_QUOTE)
-    said = (uid, anchor, text, owner, uow.actor.id)
-    if any((one.uid, one.anchor, one.text, one.owner, one.asked_by) == said for one in waiting):
+    unresolved, quote = open_comments(session, document.id), shortened(quote, LONGEST_QUOTE)
+    identity = (uid, anchor, text, owner, uow.actor.id)
+    if any((other.uid, other.anchor, other.text, other.owner, other.asked_by) == identity for other in unresolved):
         return
-    if len(waiting) >= MOST_OPEN:
+    if len(unresolved) >= MOST_OPEN:
         raise TooManyComments
     row = ContentComment(
-        document_id=document.id, uid=uid, anchor=anchor, quote=quote, text=text, owner=owner, owner_position=position,
-        asked_by=uow.actor.id, asked_as=uow.actor.capacity.partition("#")[0], asked_at=uow.now, answer="",
-    )  # fmt: skip
+        document_id=document.id,
+        uid=uid,
+        anchor=anchor,
+        quote=quote,
+        text=text,
+        owner=owner,
+        owner_position=position,
+        asked_by=uow.actor.id,
+        asked_as=uow.actor.capacity.partition("#")[0],
+        asked_at=uow.now,
+        answer="",
+    )
     session.add(row)
     session.flush()
-    _tell(uow, whole, row, owner, position)
+    _tell(uow, content, row, owner, position)
 
 
 def settle(uow: UnitOfWork, plan_key: str, number: int, answer: str = "") -> None:
-    """Settle a comment, and tell whoever wrote it; the same twice is done once.
+    """Resolve a comment and notify its author. Repeating the same answer has no effect.
 
     Raises:
-        NotAuthorized: The actor is none of those who `may_settle` it.
-        PlanNotFound: They read no such comment.
-        PlanClosed: The plan has come to its end.
+        NotAuthorized: `may_settle` does not allow the actor to resolve the comment.
+        PlanNotFound: The comment does not exist or is not visible to the actor.
+        PlanClosed: The plan has ended.
         CommentRefused: The answer is too long.
-        CommentSettled: Somebody was faster.
+        CommentSettled: The comment has already been resolved.
     """
     session, document = uow.session, get_document(uow.session, plan_key)
-    whole, held = content_of(session, document), POLICY.positions(session, uow.actor, uow.now)
-    seen = seen_by(held if share_read(uow, document, whole, uow.actor) else None)
-    row = session.scalar(select(ContentComment).filter_by(document_id=document.id, id=number).where(seen))
+    content, positions = content_of(session, document), POLICY.positions(session, uow.actor, uow.now)
+    is_visible = seen_by(positions if share_read(uow, document, content, uow.actor) else None)
+    row = session.scalar(select(ContentComment).filter_by(document_id=document.id, id=number).where(is_visible))
     if row is None:
         raise PlanNotFound(f"Expected a comment {number} in {plan_key}, but there is none.", comment=number)
     ensure_at_work(document)
-    if not may_settle(row, document, uow.actor.id, held):
+    if not may_settle(row, document, uow.actor.id, positions):
         raise NotAuthorized("Expected its owner, its author or a writer of the plan.", act="write_content")
     if len(answer) > LONGEST:
         raise CommentRefused(field="answer")
     if (row.settled_by, row.answer) == (uow.actor.id, answer):
         return
-    waiting = update(ContentComment).filter_by(id=number, settled_at=None).returning(ContentComment.id)
-    if session.scalar(waiting.values(answer=answer, settled_by=uow.actor.id, settled_at=uow.now)) is None:
+    update_if_open = update(ContentComment).filter_by(id=number, settled_at=None).returning(ContentComment.id)
+    if session.scalar(update_if_open.values(answer=answer, settled_by=uow.actor.id, settled_at=uow.now)) is None:
         raise CommentSettled
     settle_proposal(session, [row.owner], about=_key(row), now=uow.now, kind=MessageKind.PLAN_COMMENT)
     if may_act_in(session, row.asked_by, [row.asked_as], uow.now):
-        _tell(uow, whole, row, row.asked_by, row.asked_as, answer=answer)
+        _tell(uow, content, row, row.asked_by, row.asked_as, answer=answer)
 
 
 def may_settle(row: ContentComment, document: Document, person: str, positions: Collection[str]) -> bool:
-    """Tell whether somebody wrote a comment, is in its owner's position, or writes the plan."""
+    """Return whether a person wrote the comment, holds its owner's position, or writes the plan."""
     return person == row.asked_by or row.owner_position in positions or drafters_of(document) in positions
 
 
 def seen_by(office: Collection[str] | None) -> ColumnElement[bool]:
-    """Return the condition on comments that an office in some positions reads them; without one, the plan's unit."""
+    """Return the condition for comments that an office's positions may read. None means the plan's unit."""
     return true() if office is None else ContentComment.owner_position.in_(office) | ContentComment.asked_as.in_(office)
 
 
 def open_comments(session: Session, document_id: int) -> Sequence[ContentComment]:
-    """Return those that wait for somebody, the oldest first."""
-    wanted = select(ContentComment).filter_by(document_id=document_id).where(IS_OPEN)
-    return session.scalars(wanted.order_by(ContentComment.id).limit(2 * MOST_OPEN)).all()
+    """Return a plan's open comments, the oldest first."""
+    query = select(ContentComment).filter_by(document_id=document_id).where(IS_OPEN)
+    return session.scalars(query.order_by(ContentComment.id).limit(2 * MOST_OPEN)).all()
 
 
 def _tell(

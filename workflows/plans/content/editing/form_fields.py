@@ -1,4 +1,4 @@
-"""The fields of an object as the texts of a form and back; what a field cannot hold is kept as it was typed."""
+"""Converts an object's fields to and from form texts. Text that cannot be parsed is kept as typed."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ OWN: Final[Mapping[Kind, tuple[str, ...]]] = {
     Kind.PROGRAMME: ("name",),
     Kind.INDICATOR: ("name", "unit", "direction", *BASELINE, "source", "owner", "place", "formula"),
 }
-"""The kinds that are written here, with their fields beside years and links."""
+"""The kinds of object that these forms edit, with their fields other than yearly values and links."""
 LINKS_TO: Final = {Kind.NEED: Kind.ISSUE, Kind.ISSUE: Kind.NEED}
 LONG: Final = frozenset({"objectives", "formula"})
 TICKED: Final = "1"
@@ -47,19 +47,19 @@ _RANKS: Final = range(1, 10_000)
 
 
 def is_field(body: Body, key: str) -> bool:
-    """Tell whether an object has such a field here."""
+    """Return whether an object's form has a field with this key."""
     if key.startswith(_LINK):
         return body.kind in LINKS_TO
     return key in OWN.get(body.kind, ()) or (isinstance(body, Indicator) and _OF_YEAR.fullmatch(key) is not None)
 
 
 def link_key(link: Link) -> str:
-    """Return the field that is ticked while an object has a link."""
+    """Return the key of the checkbox that represents a link."""
     return _LINK + (link.uid or hashlib.sha256(link.typed.encode()).hexdigest()[:16])
 
 
 def normal(key: str, text: str) -> str:
-    """Return what was typed as it is shown back: `๒,๕๐๐` is `2,500`, `-` in a number is nothing."""
+    """Normalise typed text for display: `๒,๕๐๐` becomes `2,500`, and `-` in a number field becomes empty."""
     if key in LONG:
         return mended(clean(text)).strip()
     text = tidy(clean(text))
@@ -83,12 +83,12 @@ def without_unit(key: str, text: str, unit: str) -> str:
 
 
 def shown(body: Body, key: str) -> str:
-    """Return what a field says."""
-    typed = next((one.text for one in body.typed if one.field == key and key != "source"), None)
+    """Return the text that a form shows for a field."""
+    typed = next((entry.text for entry in body.typed if entry.field == key and key != "source"), None)
     if typed is not None:
         return typed
     if key.startswith(_LINK):
-        return TICKED if any(link_key(one) == key for one in body.links) else ""
+        return TICKED if any(link_key(link) == key for link in body.links) else ""
     if isinstance(body, Indicator) and key in BASELINE:
         base = body.baseline
         said = (figure_text(base.value), _year_text(base.year), TICKED * base.provisional) if base else ("", "", "")
@@ -96,23 +96,23 @@ def shown(body: Body, key: str) -> str:
     if isinstance(body, Indicator) and _OF_YEAR.fullmatch(key):
         row, value = _of_year(body, key)
         return figure_text(value.target if row == TARGETS else value.actual)
-    held: Any = without_number(body.name) if (body.kind, key) == (Kind.ISSUE, "name") else getattr(body, key)
-    if held is not None and key == "place":
-        return str(held.text or full_name(held.area or ""))
-    return str(held.name or held.unit or "") if isinstance(held, Party) else str(held or "")
+    field_value: Any = without_number(body.name) if (body.kind, key) == (Kind.ISSUE, "name") else getattr(body, key)
+    if field_value is not None and key == "place":
+        return str(field_value.text or full_name(field_value.area or ""))
+    return str(field_value.name or field_value.unit or "") if isinstance(field_value, Party) else str(field_value or "")
 
 
-def taken(body: Body, key: str, text: str, around: Callable[[], Surroundings]) -> Body:
-    """Return an object with a normal text in one of its fields.
+def taken(body: Body, key: str, text: str, load_surroundings: Callable[[], Surroundings]) -> Body:
+    """Return a copy of an object with one field set from normalised text.
 
     Raises:
         ContentRefused: The field is a choice, and the text is none of its values.
     """
     if key.startswith(_LINK):
         added = (Link(kind=LINKS_TO[body.kind], uid=key.removeprefix(_LINK)),) if text else ()
-        return replace(body, links=(*(one for one in body.links if link_key(one) != key), *added))
+        return replace(body, links=(*(link for link in body.links if link_key(link) != key), *added))
     if isinstance(body, Indicator) and key in BASELINE:
-        return _with_baseline(body, {one: shown(body, one) for one in BASELINE} | {key: text})
+        return _with_baseline(body, {name: shown(body, name) for name in BASELINE} | {key: text})
     if isinstance(body, Indicator) and _OF_YEAR.fullmatch(key):
         return _with_figure(body, key, text)
     if isinstance(body, Need) and key == "urgency":
@@ -121,10 +121,10 @@ def taken(body: Body, key: str, text: str, around: Callable[[], Surroundings]) -
         return replace(body, urgency=rank).keeping(key, text if rank is None else "")
     value: object = text
     if text and key == "place":
-        value = around().sure_place(text)
+        value = load_surroundings().sure_place(text)
     elif text and key == "owner":
-        value = Party(name=text, unit=around().office(text))
-    others = {name: one for name, one in plain(body).items() if name != key}
+        value = Party(name=text, unit=load_surroundings().office(text))
+    others = {name: field_value for name, field_value in plain(body).items() if name != key}
     return read(type(body), {**others, key: plain(value)} if text else others)
 
 
@@ -133,27 +133,27 @@ def figure_text(figure: Decimal | None) -> str:
     return "" if figure is None else format_trimmed(figure)
 
 
-def _with_baseline(body: Indicator, said: Mapping[str, str]) -> Indicator:
-    value, year, provisional = (said[one] for one in BASELINE)
+def _with_baseline(body: Indicator, texts: Mapping[str, str]) -> Indicator:
+    value, year, provisional = (texts[name] for name in BASELINE)
     figure = _figure(value)
     if body.citation:
         body = without_source(body, body.citation)
-    base = None if figure is None else Baseline(value=figure, year=_year(year), provisional=bool(provisional))
-    body = replace(body, baseline=base).keeping("baseline", "" if base else value)
-    return body.keeping("baseline_year", "" if base and base.year else year)
+    baseline = None if figure is None else Baseline(value=figure, year=_year(year), provisional=bool(provisional))
+    body = replace(body, baseline=baseline).keeping("baseline", "" if baseline else value)
+    return body.keeping("baseline_year", "" if baseline and baseline.year else year)
 
 
 def _with_figure(body: Indicator, key: str, text: str) -> Indicator:
     (row, value), figure = _of_year(body, key), _figure(text)
     value = replace(value, target=figure) if row == TARGETS else replace(value, actual=figure)
-    own = () if value.target is None and value.actual is None else (value,)
-    values = (*(one for one in body.values if one.year != value.year), *own)
+    updated = () if value.target is None and value.actual is None else (value,)
+    values = (*(yearly for yearly in body.values if yearly.year != value.year), *updated)
     return replace(body, values=values).keeping(key, text if figure is None else "")
 
 
 def _of_year(body: Indicator, key: str) -> tuple[str, YearValue]:
     row, _, year = key.partition(".")
-    return row, next((one for one in body.values if one.year == int(year)), YearValue(year=int(year)))
+    return row, next((yearly for yearly in body.values if yearly.year == int(year)), YearValue(year=int(year)))
 
 
 def _figure(text: str) -> Decimal | None:

@@ -1,4 +1,4 @@
-"""One save of a form: what somebody has changed since their page was made goes into what stands now."""
+"""Saves a form by merging the user's changes since the page loaded into the current object."""
 
 from __future__ import annotations
 
@@ -26,12 +26,12 @@ if TYPE_CHECKING:
 
 T = TypeVar("T")
 LINES: Final = "lines"
-"""The plain field that stands for the editor."""
+"""The plain text field that is used in place of the rich text editor."""
 
 
 @dataclass(frozen=True, slots=True)
 class Sent:
-    """What a form says, what it began with, and which versions were chosen."""
+    """A form's submitted values, its initial values (`base`), and the versions chosen in conflicts."""
 
     values: Mapping[str, str]
     base: Mapping[str, str]
@@ -39,41 +39,45 @@ class Sent:
 
     @classmethod
     def of(cls, form: Mapping[str, str]) -> Sent:
-        """Read a form; its fields are those that it began with.
+        """Read a form. Only the fields listed in its `base` are read.
 
         Raises:
-            ContentRefused: It does not say what it began with.
+            ContentRefused: The form's `base` is malformed.
         """
         try:
             base = orjson.loads(form.get("base") or "{}")
         except orjson.JSONDecodeError:
             base = None
-        if not isinstance(base, dict) or not all(isinstance(one, str) for one in base.values()):
+        if not isinstance(base, dict) or not all(isinstance(text, str) for text in base.values()):
             raise ContentRefused("Expected the texts that the form began with, but got others.", field="base")
         values = {key: form.get(key, "") for key in base}
         if BLOCKS in base and BLOCKS not in form:
-            began = chapter_text.from_json(base[BLOCKS])
+            base_blocks = chapter_text.from_json(base[BLOCKS])
             values[BLOCKS] = chapter_text.as_json(
-                chapter_text.from_lines(form[LINES], began) if LINES in form else began
+                chapter_text.from_lines(form[LINES], base_blocks) if LINES in form else base_blocks
             )
         return cls(values, base, {form.get("choose", "")})
 
 
 @dataclass(slots=True)
 class Outcome:
-    """How a form goes on. Where both have changed, it keeps its text and its old base, until one is chosen."""
+    """The state with which a form continues after a save.
+
+    A field in conflict keeps the user's text and its old base until the user chooses a version.
+    """
 
     uid: str
     kind: Kind
     revision: int = 0
     values: dict[str, str] = field(default_factory=dict)
     base: dict[str, str] = field(default_factory=dict)
-    behind: dict[str, str] = field(default_factory=dict)  # the base of a field that goes on with what it sent
+    # the base to use if the field keeps its submitted text
+    behind: dict[str, str] = field(default_factory=dict)
     clashes: list[Clash[Any]] = field(default_factory=list)
 
 
 def save(uow: UnitOfWork, plan_key: str, uid: str, sent: Sent) -> Outcome | None:
-    """Save all that nobody else has changed otherwise; None where the object has been removed.
+    """Save all changes that do not conflict with another user's. Return None if the object was removed.
 
     Raises:
         ContentRefused: The form has a field or a value that the object cannot have.
@@ -94,20 +98,20 @@ def save(uow: UnitOfWork, plan_key: str, uid: str, sent: Sent) -> Outcome | None
     return outcome
 
 
-def _with_fields(uow: UnitOfWork, copy: WorkingCopy, body: Body, sent: Sent, outcome: Outcome) -> Body:
-    keys = [key for key in sent.base if key != BLOCKS]
-    unit = form_fields.normal("unit", sent.values.get("unit", body.unit)) if isinstance(body, Indicator) else ""
-    base = {key: form_fields.normal(key, sent.base[key]) for key in keys}
-    yours = {key: form_fields.normal(key, form_fields.without_unit(key, sent.values[key], unit)) for key in keys}
+def _with_fields(uow: UnitOfWork, copy: WorkingCopy, body: Body, form: Sent, outcome: Outcome) -> Body:
+    keys = [key for key in form.base if key != BLOCKS]
+    unit = form_fields.normal("unit", form.values.get("unit", body.unit)) if isinstance(body, Indicator) else ""
+    base = {key: form_fields.normal(key, form.base[key]) for key in keys}
+    yours = {key: form_fields.normal(key, form_fields.without_unit(key, form.values[key], unit)) for key in keys}
     theirs = {key: form_fields.normal(key, form_fields.shown(body, key)) for key in keys}
-    if body.kind is Kind.ISSUE and "name" in keys:  # its position numbers it
+    if body.kind is Kind.ISSUE and "name" in keys:  # an issue's number comes from its position
         base["name"] = without_number(base["name"])
         yours["name"] = without_number(yours["name"])
-    merged = merge(base, yours, theirs, sent.chosen)
-    around = cache(lambda: Surroundings.of(uow.session, copy.frame.unit))
+    merged = merge(base, yours, theirs, form.chosen)
+    load_surroundings = cache(lambda: Surroundings.of(uow.session, copy.frame.unit))
     for key, text in merged.kept.items():
         if text != theirs[key]:
-            body = form_fields.taken(body, key, text, around)
+            body = form_fields.taken(body, key, text, load_surroundings)
     if isinstance(body, Indicator) and "source" in keys:  # the form must show that a cited source was removed
         merged.kept["source"] = form_fields.normal("source", reconciled(body).source)
     outcome.values |= but(merged.kept, yours, merged.clashes)
@@ -117,18 +121,20 @@ def _with_fields(uow: UnitOfWork, copy: WorkingCopy, body: Body, sent: Sent, out
     return body
 
 
-def _with_text(body: Section, sent: Sent, outcome: Outcome) -> Section:
-    base, yours = (chapter_text.from_json(side[BLOCKS]) for side in (sent.base, sent.values))
+def _with_text(body: Section, form: Sent, outcome: Outcome) -> Section:
+    base, yours = (chapter_text.from_json(side[BLOCKS]) for side in (form.base, form.values))
     theirs = tuple(chapter_text.tidied(body.blocks))
-    merged = merge_text(base, yours, theirs, sent.chosen)
-    shown = outcome.values[BLOCKS] = chapter_text.as_json(merged.shown)
+    merged = merge_text(base, yours, theirs, form.chosen)
+    shown_json = outcome.values[BLOCKS] = chapter_text.as_json(merged.shown)
     for side, blocks in ((outcome.base, merged.base), (outcome.behind, merged.behind)):
-        side[BLOCKS] = shown if blocks == merged.shown else chapter_text.as_json(blocks)
+        side[BLOCKS] = shown_json if blocks == merged.shown else chapter_text.as_json(blocks)
     outcome.clashes += merged.clashes
     return body if merged.kept == theirs else replace(body, blocks=merged.kept)
 
 
-def but(usual: Mapping[str, T], instead: Mapping[str, T], clashes: Sequence[Clash[T]]) -> dict[str, T]:
-    """Return one side, with the other where they clash."""
+def but(values: Mapping[str, T], overrides: Mapping[str, T], clashes: Sequence[Clash[T]]) -> dict[str, T]:
+    """Return `values` with the conflicting fields taken from `overrides`."""
     keys = {one.key for one in clashes}
-    return {key: one for key, one in usual.items() if key not in keys} | {k: instead[k] for k in keys if k in instead}
+    return {key: one for key, one in values.items() if key not in keys} | {
+        k: overrides[k] for k in keys if k in overrides
+    }

@@ -1,4 +1,4 @@
-"""Says for all objects of a plan at once what typed names mean: something that is there, or that is made for them."""
+"""Resolves typed names throughout a plan, to existing offices, areas and objects or to new objects."""
 
 from __future__ import annotations
 
@@ -35,45 +35,53 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 NEW: Final = "new:"
-"""Begins the choice to make an object of a name; the uid of its issue follows, where it stands below one."""
+"""The prefix of a choice that creates an object. The ID of the parent issue follows, if there is one."""
 
 
-def meanings(session: Session, content: Content, name: str) -> dict[str, str]:
-    """Return the names of all that a name in a field may mean, by uid or code."""
+def meanings(session: Session, content: Content, field: str) -> dict[str, str]:
+    """Return the labels of everything that a name in this field could refer to, by ID or code."""
     from geothai import districts
 
     provinces = provinces_around(content.frame.unit)
-    if name == OFFICE:
-        offices = (one for code in provinces for one in offices_by_name(session, code).values())
-        return {one.code: one.name_th for one in sorted(offices, key=lambda one: one.name_th) if not one.closed_at}
-    if name == PLACE:
-        codes = (one for code in provinces for one in (code, *(its.code for its in districts(code[len("TH-") :]))))
+    if field == OFFICE:
+        offices = (office for code in provinces for office in offices_by_name(session, code).values())
+        return {
+            office.code: office.name_th
+            for office in sorted(offices, key=lambda office: office.name_th)
+            if not office.closed_at
+        }
+    if field == PLACE:
+        codes = (
+            area
+            for code in provinces
+            for area in (code, *(district.code for district in districts(code[len("TH-") :])))
+        )
         return {code: full_name(code) for code in codes}
-    return {one.uid: label_of(content, one) for one in objects_for(content, name) if one.body.name.strip()}
+    return {item.uid: label_of(content, item) for item in objects_for(content, field) if item.body.name.strip()}
 
 
 def same_names(session: Session, content: Content, typed: Sequence[TypedName]) -> dict[str, str]:
-    """Return by their keys what names mean for certain: the one thing so called, however it is spelt or shortened."""
-    fields = {one.field for one in typed}
-    around = Surroundings.of(session, content.frame.unit) if OFFICE in fields else None
+    """Return the unambiguous match of each typed name by its key, allowing for spelling and abbreviation."""
+    fields = {typed_name.field for typed_name in typed}
+    surroundings = Surroundings.of(session, content.frame.unit) if OFFICE in fields else None
     objects = {name: Names(objects_for(content, name)) for name in fields}
-    found = {}
-    for one in typed:
-        meant, is_guessed = objects[one.field].find(one.text)
-        if meant is None or is_guessed:
-            meant, is_guessed = objects[one.field].find(one.stem)
-        if meant is not None and not is_guessed:
-            found[one.key] = meant.uid
-        elif around is not None and one.field == OFFICE and (code := around.office(one.text)):
-            found[one.key] = code
-    return found
+    matches = {}
+    for typed_name in typed:
+        target, is_guessed = objects[typed_name.field].find(typed_name.text)
+        if target is None or is_guessed:
+            target, is_guessed = objects[typed_name.field].find(typed_name.stem)
+        if target is not None and not is_guessed:
+            matches[typed_name.key] = target.uid
+        elif surroundings is not None and typed_name.field == OFFICE and (code := surroundings.office(typed_name.text)):
+            matches[typed_name.key] = code
+    return matches
 
 
-def makings(content: Content, name: str) -> dict[str, str]:
-    """Return the choices that make an object of a name, each with the name of the issue below which it would stand."""
-    if name in (Kind.GUIDELINE, Kind.INDICATOR):
-        return {f"{NEW}{one.uid}": label_of(content, one) for one in content.every(Issue)}
-    return {NEW: ""} if MEANT[name] else {}
+def makings(content: Content, field: str) -> dict[str, str]:
+    """Return the choices that create an object from a name, each with the label of its parent issue."""
+    if field in (Kind.GUIDELINE, Kind.INDICATOR):
+        return {f"{NEW}{issue.uid}": label_of(content, issue) for issue in content.every(Issue)}
+    return {NEW: ""} if MEANT[field] else {}
 
 
 def default_addition(content: Content, typed: TypedName) -> str | None:
@@ -85,32 +93,35 @@ def default_addition(content: Content, typed: TypedName) -> str | None:
 
 
 def match(uow: UnitOfWork, plan_key: str, chosen: Mapping[str, str]) -> tuple[int, int]:
-    """Give names, by their keys, what was chosen; return for how many that was done, and for how many it cannot be.
+    """Apply the choice for each name's key, and return how many choices were applied and how many were invalid.
 
-    A name that is matched already is neither. Raises what `writable` raises.
+    A name that is already matched counts as neither. Raises the same errors as `writable`.
     """
     with writing(uow, plan_key) as copy:
         content = copy.content()
-        asked = [one for one in as_named(content) if chosen.get(one.key)]
+        requested = [typed_name for typed_name in as_named(content) if chosen.get(typed_name.key)]
         offered = {
-            name: meanings(uow.session, content, name) | makings(content, name) for name in {one.field for one in asked}
+            name: meanings(uow.session, content, name) | makings(content, name)
+            for name in {typed_name.field for typed_name in requested}
         }
-        done = [one for one in asked if chosen[one.key] in offered[one.field]]
-        for typed in sorted(done, key=lambda one: issue_number(one.text) if one.field == Kind.ISSUE else 0):
+        valid = [typed_name for typed_name in requested if chosen[typed_name.key] in offered[typed_name.field]]
+        for typed in sorted(
+            valid, key=lambda typed_name: issue_number(typed_name.text) if typed_name.field == Kind.ISSUE else 0
+        ):
             _give(copy, typed, chosen[typed.key], offered[typed.field][chosen[typed.key]])
-    return len(done), len(asked) - len(done)
+    return len(valid), len(requested) - len(valid)
 
 
-def _give(copy: WorkingCopy, typed: TypedName, choice: str, called: str) -> None:
+def _give(copy: WorkingCopy, typed: TypedName, choice: str, label: str) -> None:
     if choice.startswith(NEW):
         parent, choice = choice.removeprefix(NEW) or None, new_uid()
         name = stored_name(typed.text) if typed.field == Kind.ISSUE else typed.text
         copy.add(Item(uid=choice, parent=parent, body=BODIES[Kind(typed.field)](name=name)))
-    meant = copy.find(choice)
+    target = copy.find(choice)
     for item in filter(None, map(copy.find, typed.uids)):
         if typed.field == OFFICE:
-            copy.change(item.uid, with_office(item.body, typed, choice, called), seen=not item.unseen)
+            copy.change(item.uid, with_office(item.body, typed, choice, label), seen=not item.unseen)
         elif typed.field == PLACE:
             copy.change(item.uid, with_area(item.body, typed, choice), seen=not item.unseen)
-        elif meant is not None:
-            copy.change(item.uid, with_object(item.body, typed, meant), seen=not item.unseen)
+        elif target is not None:
+            copy.change(item.uid, with_object(item.body, typed, target), seen=not item.unseen)

@@ -27,7 +27,10 @@ if TYPE_CHECKING:
 REGISTER: Final = "register"
 """The choice that adds a typed office to the register."""
 OFFICE_REGISTRAR: Final = Hook[Callable[["UnitOfWork", str, str, Sequence[str]], Mapping[str, str]]]("office registrar")
-"""Takes the plan's unit, a province and names. It checks the permission, and returns the offices' codes by name."""
+"""Registers offices, given the plan's unit, a province and their names.
+
+The hook checks the permission, and returns the offices' codes by name.
+"""
 _SEVERAL: Final = re.compile(r"[/,;\n]|(?:\s|และ|ร่วมกับ)(?:สำนักงาน|สนง\.|องค์การบริหาร|เทศบาล|อบต\.)")
 _MAX_NAME: Final = 200
 
@@ -71,11 +74,11 @@ def register_and_match(uow: UnitOfWork, plan_key: str, chosen: Mapping[str, str]
         return match(uow, plan_key, chosen)
     document = writable(uow, plan_key)
     missing = missing_offices(uow.session, content_of(uow.session, document))
-    wanted = {key: office for key, office in missing.items() if chosen.get(key) == REGISTER}
-    provinces = sorted({office.province for office in wanted.values()})
+    to_register = {key: office for key, office in missing.items() if chosen.get(key) == REGISTER}
+    provinces = sorted({office.province for office in to_register.values()})
     choices = dict(chosen)
     for province in provinces:
-        names = {key: office.name for key, office in wanted.items() if office.province == province}
+        names = {key: office.name for key, office in to_register.items() if office.province == province}
         codes = OFFICE_REGISTRAR.get()(uow, document.unit, province, list(names.values()))
         choices |= {key: codes[name] for key, name in names.items() if name in codes}
     counts = match(uow, plan_key, choices)

@@ -65,16 +65,18 @@ def match_with_answers(
     if not merged:
         return register_and_match(uow, plan_key, chosen)
     additions = _additions(working_copy(uow, plan_key), chosen)
-    done, gone = register_and_match(uow, plan_key, {key: choice for key, choice in chosen.items() if key not in merged})
+    matched, invalid = register_and_match(
+        uow, plan_key, {key: choice for key, choice in chosen.items() if key not in merged}
+    )
     by_name = {issue.body.name: issue.uid for issue in working_copy(uow, plan_key).every(Issue)}
     uids: dict[str, str] = {}
     for name in additions:
         other = merged.get(name.key)
         uids[name.key] = uids.get(other, other) if other else by_name.get(stored_name(name.text), name.key)
-    also_done, also_gone = match(uow, plan_key, {key: uid for key, uid in uids.items() if key in merged})
+    merged_matched, merged_invalid = match(uow, plan_key, {key: uid for key, uid in uids.items() if key in merged})
     for uid in (uid for key, uid in uids.items() if key not in merged):
         _drop_suffix(uow, plan_key, uid, [name.text for name in additions if uids[name.key] == uid])
-    return done + also_done, gone + also_gone
+    return matched + merged_matched, invalid + merged_invalid
 
 
 def _drop_suffix(uow: UnitOfWork, plan_key: str, uid: str, names: list[str]) -> None:

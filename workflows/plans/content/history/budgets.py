@@ -35,7 +35,7 @@ def with_budget(body: Body, budget: Pieces) -> Body:
     fields = plain(body)
     if (old := budget_of(fields)) == budget:
         return body
-    return body_of(body.kind, budget | {key: one for key, one in pieces_of(fields).items() if key not in old})
+    return body_of(body.kind, budget | {key: piece for key, piece in pieces_of(fields).items() if key not in old})
 
 
 def conflicting_projects(content: Content, entries: Sequence[Entry]) -> dict[str, str]:
@@ -44,23 +44,23 @@ def conflicting_projects(content: Content, entries: Sequence[Entry]) -> dict[str
     for entry in entries:
         if entry.act is Act.CHANGED and entry.field in _AMOUNTS and entry.uid in content.items:
             changes[entry.uid, entry.field].append([budget_of(side) for side in entry.said])
-    found = {}
-    for (uid, field), own in changes.items():
-        item, (olds, news) = content.items[uid], zip(*own, strict=True)
-        if olds != news and isinstance(item.body, Project | Activity):
+    conflicts = {}
+    for (uid, field), field_changes in changes.items():
+        item, (old_budgets, new_budgets) = content.items[uid], zip(*field_changes, strict=True)
+        if old_budgets != new_budgets and isinstance(item.body, Project | Activity):
             present = budget_of({field: plain(item.body).get(field)})
-            if present != olds[0] and (*olds[1:], present) != news:
-                found[uid if isinstance(item.body, Project) else item.parent or ""] = uid
-    return found
+            if present != old_budgets[0] and (*old_budgets[1:], present) != new_budgets:
+                conflicts[uid if isinstance(item.body, Project) else item.parent or ""] = uid
+    return conflicts
 
 
-def budgets_before(log: Log, line: int, bodies: Mapping[str, Body]) -> dict[str, Pieces]:
-    """Return the budgets that some objects had before a line of the log."""
+def budgets_before(log: Log, entry_id: int, bodies: Mapping[str, Body]) -> dict[str, Pieces]:
+    """Return the budgets that some objects had before an entry of the change log."""
     fields = {uid: dict(plain(body)) for uid, body in bodies.items()}
     is_relevant = ContentChange.uid.in_(fields) & ContentChange.field.in_(("", *_AMOUNTS, *_DEPENDENT))
-    for entry in log.latest(ContentChange.id >= line, is_relevant):
+    for entry in log.latest(ContentChange.id >= entry_id, is_relevant):
         if entry.act is Act.CHANGED:
             fields[entry.uid][entry.field] = entry.old
         elif entry.act is not Act.MOVED:
             fields[entry.uid] = dict(entry.said[0])
-    return {uid: budget_of(one) for uid, one in fields.items()}
+    return {uid: budget_of(object_fields) for uid, object_fields in fields.items()}

@@ -1,4 +1,4 @@
-"""What others have done to the projects and indicators of an office since it began to write, from the log."""
+"""Lists the changes that others made to an office's projects and indicators since its first edit."""
 
 from __future__ import annotations
 
@@ -28,44 +28,44 @@ _MOST_READ: Final = 2_000
 
 @dataclass(slots=True)
 class Done:
-    """All that others did to one project or indicator, and the office has not changed since."""
+    """Others' changes to one project or indicator that the office has not overwritten since."""
 
     uid: str
     name: str
-    at: dt.datetime  # last
+    at: dt.datetime  # the time of the latest change
     by: list[str] = field(default_factory=list)  # names, the latest first
     is_indicator: bool = False
     former_name: str = ""
     amounts: dict[tuple[int, str], tuple[int, int]] = field(default_factory=dict)  # satang, by year and activity
     figures: dict[str, tuple[Decimal | None, Decimal | None]] = field(default_factory=dict)  # before and after, by cell
-    fields: set[str] = field(default_factory=set)  # of the project itself; `activities` for any of theirs
+    fields: set[str] = field(default_factory=set)  # changed fields; `activities` covers any activity
     is_removed: bool = False
-    is_anothers: bool = False  # it stands in the plan, and is the office's no longer
+    is_anothers: bool = False  # still in the plan, but no longer in the office's share
 
     @property
     def satang(self) -> int:
-        """How much more it asks for than before."""
+        """The increase in the requested budget."""
         return sum(after - before for before, after in self.amounts.values())
 
 
-def done_by_others(session: Session, document: Document, whole: Content, share: Share) -> list[Done]:
-    """Return what was the office's and others have changed or removed, the latest first."""
+def done_by_others(session: Session, document: Document, content: Content, share: Share) -> list[Done]:
+    """Return the office's objects that others have changed or removed, the latest first."""
     log, unit = ContentChange, share.office.unit
-    here = log.document_id == document.id
-    is_own = log.capacity.endswith(f"@{unit}") | log.capacity.contains(f"@{unit}#")
-    began = session.scalar(select(func.min(log.id)).where(here, is_own))
-    if began is None:
+    in_plan = log.document_id == document.id
+    by_office = log.capacity.endswith(f"@{unit}") | log.capacity.contains(f"@{unit}#")
+    first_edit_id = session.scalar(select(func.min(log.id)).where(in_plan, by_office))
+    if first_edit_id is None:
         return []
-    project_of = {one.uid: uid for uid in share.projects for one in whole.within(uid)}
-    measures = {one.uid: one.body.called for one in whole.every(Indicator) if share.has(whole, one.uid)}
-    project_of |= {uid: uid for uid in measures}
+    project_of = {item.uid: uid for uid in share.projects for item in content.within(uid)}
+    indicator_names = {item.uid: item.body.called for item in content.every(Indicator) if share.has(content, item.uid)}
+    project_of |= {uid: uid for uid in indicator_names}
     was_named = (log.field == "parties") & log.old.contains(f'"{unit}"')
-    lines, theirs = Log(session, document.id), (log.id > began) & ~is_own & (log.field != "answers")
+    change_log, by_others = Log(session, document.id), (log.id > first_edit_id) & ~by_office & (log.field != "answers")
     concerns = log.uid.in_(project_of) | does(Act.REMOVED) | was_named
-    rows = lines.latest(theirs, ~does(Act.MOVED), concerns, most=_MOST_READ)
+    rows = change_log.latest(by_others, ~does(Act.MOVED), concerns, most=_MOST_READ)
     removed = {row.uid: row.old for row in rows if row.act is Act.REMOVED}
     touched = {*share.projects, *(row.uid for row in rows)}
-    names = {one.uid: one.body.name for one in whole.every(Project) if one.uid in touched} | measures
+    names = {item.uid: item.body.name for item in content.every(Project) if item.uid in touched} | indicator_names
     for uid, entry in removed.items():
         if entry["kind"] == Kind.PROJECT:
             project = Item(uid=uid, parent=entry["parent"], body=read(Project, entry["body"]))
@@ -74,47 +74,53 @@ def done_by_others(session: Session, document: Document, whole: Content, share: 
             names[uid] = entry["body"].get("name", "")
         else:
             project_of[uid] = entry["parent"]
-    since = is_own & log.uid.in_({row.uid for row in rows}) & ~does(Act.MOVED)
-    own = lines.latest(since, most=_MOST_READ) if rows else ()
-    found: dict[str, Done] = {}
-    for row, cells in _standing(rows, own):
+    office_edits = by_office & log.uid.in_({row.uid for row in rows}) & ~does(Act.MOVED)
+    office_entries = change_log.latest(office_edits, most=_MOST_READ) if rows else ()
+    summaries: dict[str, Done] = {}
+    for row, cells in _standing(rows, office_entries):
         if (uid := project_of.get(row.uid, row.uid)) in names:
-            done = found.setdefault(uid, Done(uid, names[uid], row.at, is_removed=uid not in whole.items))
-            done.is_indicator = uid in measures
-            done.is_anothers = not done.is_removed and not share.has(whole, uid)
-            done.fields.add(row.field if row.uid == uid else "activities")
-            done.by += [row.by] if row.by and row.by not in done.by else []
-            _note(done, row, cells)
-    return list(found.values())
+            summary = summaries.setdefault(uid, Done(uid, names[uid], row.at, is_removed=uid not in content.items))
+            summary.is_indicator = uid in indicator_names
+            summary.is_anothers = not summary.is_removed and not share.has(content, uid)
+            summary.fields.add(row.field if row.uid == uid else "activities")
+            summary.by += [row.by] if row.by and row.by not in summary.by else []
+            _note(summary, row, cells)
+    return list(summaries.values())
 
 
-def _standing(others: Sequence[Entry], own: Sequence[Entry]) -> Iterator[tuple[Entry, set[int | str]]]:
-    """Yield what others did, the latest first, with the cells of it that the office has not written since."""
-    owns = {row.id for row in own}
-    written: set[tuple[str, int | str]] = set()  # of an object: a cell, a field, or nothing for all of it
-    for row in sorted((*others, *own), key=lambda one: -one.id):
+def _standing(
+    other_entries: Sequence[Entry], office_entries: Sequence[Entry]
+) -> Iterator[tuple[Entry, set[int | str]]]:
+    """Yield others' log entries, the latest first, each with the cells that the office has not changed since."""
+    office_entry_ids = {row.id for row in office_entries}
+    # an object's ID with a cell, a field, or "" for the whole object
+    overwritten: set[tuple[str, int | str]] = set()
+    for row in sorted((*other_entries, *office_entries), key=lambda entry: -entry.id):
         before, after = map(_cells, row.said)
         cells = {cell for cell in before.keys() | after.keys() if before.get(cell) != after.get(cell)}
         touched = cells if cells and row.field else {row.field}
-        if row.id in owns:
-            written |= {(row.uid, one) for one in touched}
-        elif (row.uid, "") not in written and any((row.uid, one) not in written for one in touched):
-            yield row, {cell for cell in cells if (row.uid, cell) not in written}
+        if row.id in office_entry_ids:
+            overwritten |= {(row.uid, key) for key in touched}
+        elif (row.uid, "") not in overwritten and any((row.uid, key) not in overwritten for key in touched):
+            yield row, {cell for cell in cells if (row.uid, cell) not in overwritten}
 
 
-def _note(done: Done, row: Entry, cells: Collection[int | str]) -> None:
-    """Add some cells of an entry that is older than those noted so far."""
+def _note(summary: Done, row: Entry, cells: Collection[int | str]) -> None:
+    """Add some cells of a log entry to a summary. Entries must be added from the latest to the oldest."""
     old, new = row.said
-    asked, asks = asked_by_year(old.get(MONEY)), asked_by_year(new.get(MONEY))
-    for year in (one for one in cells if isinstance(one, int)):
-        done.amounts[year, row.uid] = (asked[year], done.amounts.get((year, row.uid), (0, asks[year]))[1])
-    if row.uid != done.uid:
+    old_amounts, new_amounts = asked_by_year(old.get(MONEY)), asked_by_year(new.get(MONEY))
+    for year in (key for key in cells if isinstance(key, int)):
+        summary.amounts[year, row.uid] = (
+            old_amounts[year],
+            summary.amounts.get((year, row.uid), (0, new_amounts[year]))[1],
+        )
+    if row.uid != summary.uid:
         return
     if row.field == "name":
-        done.former_name = old["name"] or ""
+        summary.former_name = old["name"] or ""
     before, after = _figures(old), _figures(new)
-    for cell in (one for one in cells if isinstance(one, str)):
-        done.figures[cell] = (before.get(cell), done.figures.get(cell, (None, after.get(cell)))[1])
+    for cell in (key for key in cells if isinstance(key, str)):
+        summary.figures[cell] = (before.get(cell), summary.figures.get(cell, (None, after.get(cell)))[1])
 
 
 def _cells(body: Mapping[str, Any]) -> dict[int | str, object]:
@@ -123,8 +129,8 @@ def _cells(body: Mapping[str, Any]) -> dict[int | str, object]:
 
 def _figures(body: Mapping[str, Any]) -> dict[str, Decimal]:
     return {
-        f"{row}.{one['year']}": Decimal(str(one[name]))
-        for one in body.get(VALUES) or ()
+        f"{row}.{yearly['year']}": Decimal(str(yearly[name]))
+        for yearly in body.get(VALUES) or ()
         for row, name in ((VALUES, "actual"), (TARGETS, "target"))
-        if one.get(name) is not None
+        if yearly.get(name) is not None
     }

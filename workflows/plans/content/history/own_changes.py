@@ -1,4 +1,4 @@
-"""What somebody has done in a working copy, step by step: one act, or the saves of a while at the same pieces."""
+"""Groups a user's changes into steps. A step is one action, or successive saves of the same pieces."""
 
 from __future__ import annotations
 
@@ -24,41 +24,43 @@ _A_WHILE: Final = dt.timedelta(minutes=10)
 
 @dataclass(slots=True)
 class Touched:
-    """What a step did to one object."""
+    """The effect of a step on one object."""
 
     uid: str
     act: Act
-    whole: Any = None  # as the log has an object that was added or removed
-    old: Pieces = field(default_factory=dict)  # only what differs
+    whole: Any = None  # the logged form of an object that was added or removed
+    old: Pieces = field(default_factory=dict)  # only the pieces that differ
     new: Pieces = field(default_factory=dict)
-    cells: set[str] = field(default_factory=set)  # of tables
+    cells: set[str] = field(default_factory=set)  # the changed table cells
 
 
 @dataclass(slots=True)
 class Step:
-    """Somebody's lines of the log from `first` to `last`."""
+    """One user's change log entries, with IDs from `first` to `last`."""
 
     first: int
     last: int
     at: dt.datetime
     objects: int
-    touched: list[Touched]  # of many, the first few
-    label: dict[str, Any] | None = None  # of a bulk change
+    touched: list[Touched]  # only the first few if there are many
+    label: dict[str, Any] | None = None  # set for a bulk change
 
     @property
     def pieces(self) -> set[tuple[str, str]]:
-        """What it has changed; nothing where it has done more than that."""
-        is_plain = len(self.touched) == self.objects and all(one.act is Act.CHANGED for one in self.touched)
+        """The changed pieces. The set is empty unless the step only changed fields and lists all its objects."""
+        is_plain = len(self.touched) == self.objects and all(change.act is Act.CHANGED for change in self.touched)
         return (
-            {(one.uid, key) for one in self.touched for key in (*one.old, *one.new, *one.cells)} if is_plain else set()
+            {(change.uid, key) for change in self.touched for key in (*change.old, *change.new, *change.cells)}
+            if is_plain
+            else set()
         )
 
 
 def is_own(document: Document, actor: Actor) -> ColumnElement[bool]:
-    """Return the condition on lines of the log that somebody wrote them in their present position."""
+    """Return the condition for the log entries that an actor wrote in their current position."""
     log, position = ContentChange, actor.capacity.partition("#")[0]
-    held = (log.capacity == position) | log.capacity.startswith(f"{position}#", autoescape=True)
-    return (log.document_id == document.id) & (log.actor == actor.id) & held
+    in_position = (log.capacity == position) | log.capacity.startswith(f"{position}#", autoescape=True)
+    return (log.document_id == document.id) & (log.actor == actor.id) & in_position
 
 
 def own_steps(
@@ -69,40 +71,48 @@ def own_steps(
     about: Collection[str] | None = None,
     before: int | None = None,
 ) -> tuple[list[Step], int | None]:
-    """Return somebody's latest steps, or those `about` some objects; and before which line earlier ones are."""
-    log, own = ContentChange, is_own(document, actor)
+    """Return a page of an actor's latest steps, and the `before` value for the next page.
+
+    If `about` is given, only the steps that touch those objects are returned.
+    """
+    log, by_actor = ContentChange, is_own(document, actor)
     first, objects = func.min(log.id), func.count(log.uid.distinct()).filter(log.uid != "")
-    acts = select(first, func.max(log.id), log.at, objects).where(own).group_by(log.at)
-    acts = acts if about is None else acts.having(func.count().filter(log.uid.in_(about)) > 0)
-    acts = acts if before is None else acts.where(log.id < before)
-    found = session.execute(acts.order_by(first.desc()).limit(_ACTS_AT_ONCE + 1)).all()
-    steps = [Step(*row, []) for row in found[:_ACTS_AT_ONCE]]
-    told = [line for one in steps for line in range(one.first, min(one.last + 1, one.first + _LINES_TOLD))]
-    entries = Log(session, document.id).latest(own, log.id.in_(told))[::-1]
-    labels = Log(session, document.id).labels([one.last for one in steps])
+    query = select(first, func.max(log.id), log.at, objects).where(by_actor).group_by(log.at)
+    query = query if about is None else query.having(func.count().filter(log.uid.in_(about)) > 0)
+    query = query if before is None else query.where(log.id < before)
+    rows = session.execute(query.order_by(first.desc()).limit(_ACTS_AT_ONCE + 1)).all()
+    steps = [Step(*row, []) for row in rows[:_ACTS_AT_ONCE]]
+    entry_ids = [
+        entry_id for step in steps for entry_id in range(step.first, min(step.last + 1, step.first + _LINES_TOLD))
+    ]
+    entries = Log(session, document.id).latest(by_actor, log.id.in_(entry_ids))[::-1]
+    labels = Log(session, document.id).labels([step.last for step in steps])
     for step in steps:
         step.label = labels.get(step.last)
-        step.touched = _touched([one for one in entries if step.first <= one.id <= step.last])
-    return list(_joined(steps, only_next=about is not None)), steps[-1].first if found[_ACTS_AT_ONCE:] else None
+        step.touched = _touched([entry for entry in entries if step.first <= entry.id <= step.last])
+    return list(_joined(steps, only_next=about is not None)), steps[-1].first if rows[_ACTS_AT_ONCE:] else None
 
 
 def _touched(entries: Sequence[Entry]) -> list[Touched]:
-    found: dict[tuple[str, Act], Touched] = {}
+    changes: dict[tuple[str, Act], Touched] = {}
     for entry in entries:
-        one = found.setdefault((entry.uid, entry.act), Touched(entry.uid, entry.act))
+        change = changes.setdefault((entry.uid, entry.act), Touched(entry.uid, entry.act))
         if entry.act is Act.CHANGED:
             old, new = map(pieces_of, entry.said)
             differing = [key for key in old | new if old.get(key) != new.get(key)]
-            one.old = {key: old.get(key) for key in differing} | one.old
-            one.new |= {key: new.get(key) for key in differing}
-            one.cells.update(*(changed_cells(old.get(key), new.get(key)) for key in differing))
+            change.old = {key: old.get(key) for key in differing} | change.old
+            change.new |= {key: new.get(key) for key in differing}
+            change.cells.update(*(changed_cells(old.get(key), new.get(key)) for key in differing))
         elif entry.act is not Act.MOVED:
-            one.whole = entry.old or entry.new
-    return list(found.values())
+            change.whole = entry.old or entry.new
+    return list(changes.values())
 
 
 def _joined(steps: Sequence[Step], *, only_next: bool) -> Iterator[Step]:
-    """Typing saves every few seconds. Where other steps are left out, only lines that follow each other are joined."""
+    """Merge successive steps that change the same pieces, because typing saves every few seconds.
+
+    A filtered list sets `only_adjacent`, which merges only steps whose log entries are consecutive.
+    """
     later = None
     for step in steps:
         is_near = (
@@ -115,10 +125,10 @@ def _joined(steps: Sequence[Step], *, only_next: bool) -> Iterator[Step]:
             and step.pieces
             and step.pieces == later.pieces
         ):
-            olds = {one.uid: one.old for one in step.touched}
+            old_pieces = {change.uid: change.old for change in step.touched}
             later.first = step.first
-            for one in later.touched:
-                one.old = olds.get(one.uid, one.old)
+            for change in later.touched:
+                change.old = old_pieces.get(change.uid, change.old)
             continue
         yield from [later] if later else ()
         later = step

@@ -1,4 +1,4 @@
-"""A working copy as it stood at a moment: its log, read backwards."""
+"""Reconstructs a working copy at an earlier time by reading its change log backwards."""
 
 from __future__ import annotations
 
@@ -19,44 +19,50 @@ from workflows.plans.models import Document
 
 
 def as_it_stood(session: Session, document: Document, moment: dt.datetime) -> bytes:
-    """Return it as a canonical file, to be compared; answers to findings stay as they are now."""
+    """Return the working copy at a given time as a canonical file. Answers to findings are not rewound."""
     frame, connection = frame_of(session, document), session.connection()
     copy = _Rewound(in_order(map(Stored._make, connection.execute(STORED, {"plan": document.id}))))
-    for one in Log(session, document.id).latest(ContentChange.at > moment, ContentChange.field != "answers"):
-        copy.take_back(one.uid, one.act, one.field, one.old)
+    for entry in Log(session, document.id).latest(ContentChange.at > moment, ContentChange.field != "answers"):
+        copy.take_back(entry.uid, entry.act, entry.field, entry.old)
     return draft_file(session, frame, cast("list[ContentObject]", copy.rows()), moment)
 
 
 class _Rewound:
+    """The rows of a working copy in memory, on which log entries are undone one by one."""
+
     def __init__(self, rows: list[Stored]) -> None:
         self._rows = {row.uid: row for row in rows}
         self._orders: defaultdict[str | None, list[str]] = defaultdict(list)
         for row in rows:
             self._orders[row.parent].append(row.uid)
 
-    def take_back(self, uid: str, act: Act, field: str, old: Any) -> None:
+    def take_back(self, uid: str, action: Act, field: str, old: Any) -> None:
         row = self._rows.get(uid)
-        if act is Act.REMOVED:
+        if action is Act.REMOVED:
             origin = dumps(old["derived_from"]) if old["derived_from"] else None
             self._rows[uid] = Stored(uid, old["kind"], old["parent"], 0, dumps(old["body"]), origin, 0, unseen=False)
             self._place(uid, old)
-        elif row is not None and act is Act.ADDED:
+        elif row is not None and action is Act.ADDED:
             self._orders[self._rows.pop(uid).parent].remove(uid)
-        elif row is not None and act is Act.CHANGED:
-            said = orjson.loads(row.body) | {field: old}
-            self._rows[uid] = row._replace(body=dumps({name: one for name, one in said.items() if one is not None}))
-        elif row is not None and act is Act.MOVED:
+        elif row is not None and action is Act.CHANGED:
+            fields = orjson.loads(row.body) | {field: old}
+            self._rows[uid] = row._replace(
+                body=dumps({name: value for name, value in fields.items() if value is not None})
+            )
+        elif row is not None and action is Act.MOVED:
             self._orders[row.parent].remove(uid)
             self._place(uid, old)
             self._rows[uid] = row._replace(parent=old["parent"])
 
     def _place(self, uid: str, old: Any) -> None:
-        beside = self._orders[old["parent"]]
-        if "before" not in old:  # it went with its parent; such lines are read from the last to the first
-            beside.insert(0, uid)
+        siblings = self._orders[old["parent"]]
+        if "before" not in old:  # removed with its parent; such entries are read from last to first
+            siblings.insert(0, uid)
         else:
-            beside.insert(beside.index(old["before"]) if old["before"] in beside else len(beside), uid)
+            siblings.insert(siblings.index(old["before"]) if old["before"] in siblings else len(siblings), uid)
 
     def rows(self) -> list[Stored]:
-        places = {(parent, uid): at for parent, uids in self._orders.items() for at, uid in enumerate(uids)}
-        return in_order(row._replace(position=places[row.parent, row.uid]) for row in self._rows.values())
+        positions = {
+            (parent, uid): position for parent, uids in self._orders.items() for position, uid in enumerate(uids)
+        }
+        return in_order(row._replace(position=positions[row.parent, row.uid]) for row in self._rows.values())

@@ -1,4 +1,4 @@
-"""Taking back one's own step in a working copy; where anybody has gone on from it, that is asked about first."""
+"""Undoes a user's own step in a working copy, asking first if later changes conflict with it."""
 
 from __future__ import annotations
 
@@ -33,48 +33,59 @@ _MOST_LINES: Final = 200_000
 
 
 class Since(StrEnum):
-    """What has happened to an object since a step; those from GONE on cannot be overruled."""
+    """The way in which an object has changed since a step. GONE and ANSWERED cannot be overruled."""
 
-    CHANGED = "changed"  # the same pieces
+    CHANGED = "changed"  # the same pieces were changed again
     MOVED = "moved"
-    USED = "used"  # the step added it: it was changed, has parts, is linked to, or is given to an office
-    GONE = "gone"  # it, or its place, was removed, or is not this office's any more
+    USED = "used"  # the step added it, and it has since been changed, given parts, linked to or assigned
+    GONE = "gone"  # it or its parent was removed, or is no longer in this office's share
     ANSWERED = "answered"  # the step removed it, and the offer from which it came has another answer
 
 
 @dataclass(frozen=True, slots=True)
 class Obstacle:
-    """What of a step cannot be taken back unasked."""
+    """A part of a step that cannot be undone without asking the user."""
 
     since: Since
     uid: str
-    item: Item[Body] | None = None  # None: nothing of it may be shown
+    item: Item[Body] | None = None  # None if the user may not see the object
     present: Pieces = field(default_factory=dict)
     undone: Pieces = field(default_factory=dict)
-    parts: Sequence[Item[Body]] = ()  # that would go with it
-    by: Sequence[str] = ()  # who has written in these since
+    parts: Sequence[Item[Body]] = ()  # descendants that would be removed with the object
+    by: Sequence[str] = ()  # the people who have edited these objects since
     is_linked: bool = False
     budgets: Sequence[Sequence[Body]] = ()  # of a project and its activities: as saved, and if undone
 
 
 @dataclass(frozen=True, slots=True)
 class Question:
-    """Nothing was done; each answer holds only against what is told here."""
+    """The conflicts that the user must decide on before anything is undone.
+
+    An answer is valid only for exactly these conflicts.
+    """
 
     obstacles: Sequence[Obstacle]
     has_rest: bool
 
     @property
     def may_overrule(self) -> bool:
-        """Whether any of them gives way."""
-        return any(one.since not in (Since.GONE, Since.ANSWERED) for one in self.obstacles)
+        """Whether any of the conflicts can be overruled."""
+        return any(conflict.since not in (Since.GONE, Since.ANSWERED) for conflict in self.obstacles)
 
     def answer(self, way: str) -> str:
-        """Return the word that undoes only the rest, `SPARING`, or all that can be, `OVER`."""
-        told = [
-            (one.since, one.uid, one.present or one.item, one.undone, one.parts, one.budgets) for one in self.obstacles
+        """Return the token that undoes only the rest of the step (`SPARING`), or as much as possible (`OVER`)."""
+        state = [
+            (
+                conflict.since,
+                conflict.uid,
+                conflict.present or conflict.item,
+                conflict.undone,
+                conflict.parts,
+                conflict.budgets,
+            )
+            for conflict in self.obstacles
         ]
-        return f"{way}.{hashlib.sha256(ascii(told).encode()).hexdigest()[:16]}"
+        return f"{way}.{hashlib.sha256(ascii(state).encode()).hexdigest()[:16]}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -85,27 +96,28 @@ class PartlyUndone:
 
 
 def undo(uow: UnitOfWork, plan_key: str, first: int, last: int, *, answer: str = "") -> Question | PartlyUndone | bool:
-    """Take back the actor's lines of the log between two numbers, as a change of its own; tell whether any was left.
+    """Undo the actor's log entries from `first` to `last`, as a new change.
 
-    Raises what `writing_parts` raises.
+    Return a `Question` if conflicts need an answer, `PartlyUndone` if some objects were skipped, or else whether
+    anything was left to undo. Raises the same errors as `writing_parts`.
     """
     with writing_parts(uow, plan_key) as copy:
-        own = is_own(copy.document, uow.actor) & ContentChange.id.between(first, last)
-        entries = Log(uow.session, copy.document.id).latest(own, most=_MOST_LINES)[::-1]
-        plan = Reversal(uow, copy, entries)
-        question = Question(plan.obstacles, plan.does_anything)
-        kept = question.obstacles
-        if plan.obstacles and answer == question.answer(OVER):
-            kept = [one for one in kept if one.since in (Since.GONE, Since.ANSWERED)]
-            plan = Reversal(uow, copy, entries, overrules=True)
-        elif plan.obstacles and answer != question.answer(SPARING):
+        in_step = is_own(copy.document, uow.actor) & ContentChange.id.between(first, last)
+        entries = Log(uow.session, copy.document.id).latest(in_step, most=_MOST_LINES)[::-1]
+        reversal = Reversal(uow, copy, entries)
+        question = Question(reversal.obstacles, reversal.does_anything)
+        skipped = question.obstacles
+        if reversal.obstacles and answer == question.answer(OVER):
+            skipped = [conflict for conflict in skipped if conflict.since in (Since.GONE, Since.ANSWERED)]
+            reversal = Reversal(uow, copy, entries, overrules=True)
+        elif reversal.obstacles and answer != question.answer(SPARING):
             return question
-        plan.carry_out()
-    return PartlyUndone(kept) if kept and plan.does_anything else plan.does_anything
+        reversal.carry_out()
+    return PartlyUndone(skipped) if skipped and reversal.does_anything else reversal.does_anything
 
 
 class Reversal:
-    """What undoing comes to; nothing is written before it is carried out."""
+    """The changes that would undo some log entries. Nothing is written until `carry_out` is called."""
 
     def __init__(
         self, uow: UnitOfWork, copy: WorkingCopy, entries: Sequence[Entry], *, overrules: bool = False
@@ -113,8 +125,8 @@ class Reversal:
         self._copy, self._overrules, self._whole = copy, overrules, copy.content()
         self.obstacles: list[Obstacle] = []
         self._later = _later(uow, copy, entries)
-        self._given = assigned_parts(uow, copy.document) if any(one.act is Act.ADDED for one in entries) else {}
-        has_copies = any(one.act is Act.REMOVED and one.old.get("derived_from") for one in entries)
+        self._given = assigned_parts(uow, copy.document) if any(entry.act is Act.ADDED for entry in entries) else {}
+        has_copies = any(entry.act is Act.REMOVED and entry.old.get("derived_from") for entry in entries)
         self._offers = offers_to(uow.session, copy.document) if has_copies else []
         self._barred: set[str] = set()
         self._back: dict[str, tuple[Item[Body], str | None]] = {}
@@ -123,24 +135,28 @@ class Reversal:
         for entry in entries:
             if entry.act is Act.REMOVED and entry.uid not in self._whole.items:
                 self._bring_back(entry)
-        added = {one.uid: item_in(one.new) for one in entries if one.act is Act.ADDED and one.uid in self._whole.items}
+        added = {
+            entry.uid: item_in(entry.new)
+            for entry in entries
+            if entry.act is Act.ADDED and entry.uid in self._whole.items
+        }
         changes: dict[str, list[Entry]] = {}
         for entry in reversed(entries):
             if entry.act in (Act.CHANGED, Act.MOVED) and entry.uid not in added and entry.uid not in self._back:
                 changes.setdefault(entry.uid, []).append(entry)
         conflicts = {
-            uid: one
-            for uid, one in conflicting_projects(self._whole, entries).items()
+            uid: affected_uid
+            for uid, affected_uid in conflicting_projects(self._whole, entries).items()
             if copy.reaches(uid) and uid not in added
         }
-        self._in_conflict = {one.uid: one.body for uid in conflicts for one in self._with_activities(uid)}
-        for uid, own in changes.items():
-            self._change_back(uid, own)
+        self._in_conflict = {item.uid: item.body for uid in conflicts for item in self._with_activities(uid)}
+        for uid, object_entries in changes.items():
+            self._change_back(uid, object_entries)
         if conflicts:
             earlier = budgets_before(Log(uow.session, copy.document.id), entries[0].id, self._in_conflict)
             for project, uid in conflicts.items():
                 self._restore_budget(project, uid, earlier)
-            added = {uid: one for uid, one in added.items() if overrules or uid not in self._in_conflict}
+            added = {uid: item for uid, item in added.items() if overrules or uid not in self._in_conflict}
         self._going = list(self._unused(added))
 
     @property
@@ -166,8 +182,8 @@ class Reversal:
             self.obstacles += [] if item.parent in self._barred else [Obstacle(Since.ANSWERED, item.uid, item)]
             self._barred.add(item.uid)
             return
-        is_homeless = item.parent is not None and item.parent not in self._back and not self._copy.reaches(item.parent)
-        item = replace(item, parent=None) if is_homeless else item
+        is_orphan = item.parent is not None and item.parent not in self._back and not self._copy.reaches(item.parent)
+        item = replace(item, parent=None) if is_orphan else item
         if item.parent is None and not self._stands_alone(item):
             self.obstacles.append(Obstacle(Since.GONE, item.uid, item))
         else:
@@ -178,22 +194,26 @@ class Reversal:
             self.obstacles.append(Obstacle(Since.GONE, uid))
             return
         item = self._whole.items[uid]
-        began = pieces = pieces_of(plain(item.body))
-        wanted, clashing = began, set[str]()
-        for entry in (one for one in entries if one.act is Act.CHANGED):
+        current = keeping_later = pieces_of(plain(item.body))
+        overwriting_later, clashing = current, set[str]()
+        for entry in (logged for logged in entries if logged.act is Act.CHANGED):
             old, new = map(pieces_of, entry.said)
             if uid in self._in_conflict:  # `_restore_budget` handles the budget
                 budget = {key for side in entry.said for key in budget_of(side)}
                 old, new = ({key: side[key] for key in side if key not in budget} for side in (old, new))
-            pieces, _over, clashes = taken_back(old, new, pieces)
-            wanted = taken_back(old, new, wanted)[1]
-            clashing |= {one.key for one in clashes}
-        if differing := [key for key in began | wanted if key in clashing and began.get(key) != wanted.get(key)]:
-            present, undone = ({key: side.get(key) for key in differing} for side in (began, wanted))
+            keeping_later, _over, clashes = taken_back(old, new, keeping_later)
+            overwriting_later = taken_back(old, new, overwriting_later)[1]
+            clashing |= {clash.key for clash in clashes}
+        if differing := [
+            key
+            for key in current | overwriting_later
+            if key in clashing and current.get(key) != overwriting_later.get(key)
+        ]:
+            present, undone = ({key: side.get(key) for key in differing} for side in (current, overwriting_later))
             self.obstacles.append(Obstacle(Since.CHANGED, uid, item, present, undone, by=self._writers([uid])))
-        if (body := body_of(item.body.kind, wanted if self._overrules else pieces)) != item.body:
+        if (body := body_of(item.body.kind, overwriting_later if self._overrules else keeping_later)) != item.body:
             self._bodies[uid] = body
-        if moves := [one for one in entries if one.act is Act.MOVED]:
+        if moves := [logged for logged in entries if logged.act is Act.MOVED]:
             self._move_back(item, moves[-1].old["parent"], moves[-1].old["before"])
 
     def _with_activities(self, project: str) -> list[Item[Body]]:
@@ -202,17 +222,21 @@ class Reversal:
     def _restore_budget(self, project: str, uid: str, earlier: dict[str, Pieces]) -> None:
         """Restore all years and activities of a project if later changes are overruled, and otherwise none."""
         items = self._with_activities(project)
-        removed = [one for one, _ in self._back.values() if one.parent == project and one.body.kind is Kind.ACTIVITY]
-        present = [one.body for one in items]
-        undone = [*(with_budget(one.body, earlier[one.uid]) for one in items), *(one.body for one in removed)]
-        by = self._writers([one.uid for one in items])
-        self.obstacles.append(Obstacle(Since.CHANGED, uid, items[0], by=by, budgets=(present, undone)))
+        removed = [
+            item for item, _ in self._back.values() if item.parent == project and item.body.kind is Kind.ACTIVITY
+        ]
+        present = [item.body for item in items]
+        undone = [*(with_budget(item.body, earlier[item.uid]) for item in items), *(item.body for item in removed)]
+        writers = self._writers([item.uid for item in items])
+        self.obstacles.append(Obstacle(Since.CHANGED, uid, items[0], by=writers, budgets=(present, undone)))
         if self._overrules:
-            for one in items:
-                self._bodies[one.uid] = with_budget(self._bodies.get(one.uid, one.body), earlier[one.uid])
+            for item in items:
+                self._bodies[item.uid] = with_budget(self._bodies.get(item.uid, item.body), earlier[item.uid])
         else:
-            staying_out = {one.uid for one in removed}
-            self._back = {key: one for key, one in self._back.items() if not staying_out & {key, one[0].parent}}
+            staying_out = {activity.uid for activity in removed}
+            self._back = {
+                key: restore for key, restore in self._back.items() if not staying_out & {key, restore[0].parent}
+            }
 
     def _move_back(self, item: Item[Body], parent: str | None, before: str | None) -> None:
         beside = [one.uid for one in self._whole.parts(item.parent, type(item.body))]
@@ -221,47 +245,52 @@ class Reversal:
             self._neighbour(item, parent, before),
         ):
             return
-        is_inside = parent in {one.uid for one in self._whole.within(item.uid)}
+        is_inside = parent in {part.uid for part in self._whole.within(item.uid)}
         has_place = self._copy.reaches(parent) if parent is not None else self._copy.share is None
         if is_inside or not has_place or self._is_given_to_actor(item.uid):
             self.obstacles.append(Obstacle(Since.GONE, item.uid, item))
             return
-        if movers := [person for person, act in self._later.get(item.uid, ()) if act is Act.MOVED]:
-            self.obstacles.append(Obstacle(Since.MOVED, item.uid, item, by=sorted(set(movers))))
-        if self._overrules or not movers:
+        if moved_by := [person for person, action in self._later.get(item.uid, ()) if action is Act.MOVED]:
+            self.obstacles.append(Obstacle(Since.MOVED, item.uid, item, by=sorted(set(moved_by))))
+        if self._overrules or not moved_by:
             self._moves[item.uid] = parent, before
 
     def _unused(self, added: dict[str, Item[Body]]) -> Iterator[str]:
-        """Yield those of the added objects that go; one stays with whatever stays below it, or leads to it."""
-        whole, stays = self._whole, set[str]()
-        others = (self._bodies.get(uid, one.body) for uid, one in whole.items.items() if uid not in added)
+        """Yield the added objects that can be removed.
+
+        An object that stays also keeps its parent and the objects that it links to. A project keeps its parts too.
+        """
+        content, retained = self._whole, set[str]()
+        others = (self._bodies.get(uid, other.body) for uid, other in content.items.items() if uid not in added)
         linked = {link.uid for body in others for link in body.links}
-        for uid, was in added.items():
-            item = whole.items[uid]
+        for uid, original in added.items():
+            item = content.items[uid]
             if not self._copy.reaches(uid) or self._is_given_to_actor(uid):
                 self.obstacles.append(Obstacle(Since.GONE, uid))
-                stays.add(uid)
+                retained.add(uid)
                 continue
-            own = (one for one in whole.parts(uid, Body) if one.uid not in added and one.uid not in self._moves)
-            parts = [one for top in own for one in whole.within(top.uid)]
-            is_other = (item.body, item.parent) != (was.body, was.parent) and uid in self._later
-            if parts or is_other or uid in linked or uid in self._given:
-                by = self._writers([uid, *(one.uid for one in parts)])
-                self.obstacles.append(Obstacle(Since.USED, uid, item, parts=parts, by=by, is_linked=uid in linked))
-                stays |= set() if self._overrules else {uid}
-        waiting = list(stays)
-        while waiting:
-            one = whole.items[waiting.pop()]
+            later_children = (
+                child for child in content.parts(uid, Body) if child.uid not in added and child.uid not in self._moves
+            )
+            parts = [part for child in later_children for part in content.within(child.uid)]
+            is_modified = (item.body, item.parent) != (original.body, original.parent) and uid in self._later
+            if parts or is_modified or uid in linked or uid in self._given:
+                writers = self._writers([uid, *(part.uid for part in parts)])
+                self.obstacles.append(Obstacle(Since.USED, uid, item, parts=parts, by=writers, is_linked=uid in linked))
+                retained |= set() if self._overrules else {uid}
+        pending = list(retained)
+        while pending:
+            one = content.items[pending.pop()]
             needed = [
                 one.parent,
                 *(link.uid for link in one.body.links),
-                *(its.uid for its in whole.parts(one.uid, Body)),
+                *(its.uid for its in content.parts(one.uid, Body)),
             ]
             needed = needed if isinstance(one.body, Project) else needed[: 1 + len(one.body.links)]
-            fresh = [uid for uid in needed if uid is not None and uid in added and uid not in stays]
-            stays.update(fresh)
-            waiting += fresh
-        yield from (uid for uid in added if uid not in stays)
+            fresh = [uid for uid in needed if uid is not None and uid in added and uid not in retained]
+            retained.update(fresh)
+            pending += fresh
+        yield from (uid for uid in added if uid not in retained)
 
     def _stands_alone(self, item: Item[Body]) -> bool:
         return None in item.body.below and (self._copy.share is None or item.body.kind is Kind.PROJECT)
@@ -270,7 +299,7 @@ class Reversal:
         return self._copy.share is not None and uid in self._copy.share.parts
 
     def _neighbour(self, item: Item[Body], parent: str | None, uid: str | None) -> str | None:
-        """Return the object before which one stood, where that is still there."""
+        """Return `uid`, the object's former next sibling, if it is still below the same parent."""
         other = self._copy.find(uid) if uid is not None and self._copy.reaches(uid) else None
         return uid if other and (other.parent, other.body.kind) == (parent, item.body.kind) else None
 
@@ -279,16 +308,14 @@ class Reversal:
 
 
 def _later(uow: UnitOfWork, copy: WorkingCopy, entries: Sequence[Entry]) -> dict[str, list[tuple[str, Act]]]:
-    """Return by object who has done what to it since a step began, but for the step itself."""
+    """Return each object's editors and actions since a step began, excluding the step itself."""
     if not entries:
         return {}
     log = ContentChange
     first = uow.session.get_one(log, entries[0].id)
-    of_the_step = is_own(copy.document, Actor(first.actor, first.capacity)) & (log.id <= entries[-1].id)
-    wanted = select(log.uid, log.actor, log.act).where(log.document_id == copy.document.id, log.id > entries[0].id)
-    found: dict[str, list[tuple[str, Act]]] = {}
-    for uid, person, act in uow.session.execute(
-        wanted.where(~of_the_step, log.uid != "").distinct().limit(_MOST_LINES)
-    ):
-        found.setdefault(uid, []).append((person, act_of(act)))
-    return found
+    in_step = is_own(copy.document, Actor(first.actor, first.capacity)) & (log.id <= entries[-1].id)
+    query = select(log.uid, log.actor, log.act).where(log.document_id == copy.document.id, log.id > entries[0].id)
+    actions: dict[str, list[tuple[str, Act]]] = {}
+    for uid, person, action in uow.session.execute(query.where(~in_step, log.uid != "").distinct().limit(_MOST_LINES)):
+        actions.setdefault(uid, []).append((person, act_of(action)))
+    return actions

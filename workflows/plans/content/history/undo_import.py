@@ -43,7 +43,7 @@ _LABELS: Final = {Act.ADDED: ("added", "removed"), Act.REMOVED: ("deleted", "res
 
 @contextmanager
 def recording_content(uow: UnitOfWork, stored: StoredImport, plan_key: str) -> Iterator[None]:
-    """Lock a plan, and record in an import what the block writes to it."""
+    """Lock a plan, and store in an import the range of log entries that the `with` block writes."""
     document = writable_share(uow, plan_key, holds=True)[0]
     newest = select(func.max(ContentChange.id)).where(ContentChange.document_id == document.id)
     after = uow.session.scalar(newest) or 0
@@ -82,41 +82,47 @@ class UndoContentImport(UndoImport):
         copy = WorkingCopy(uow, document, share=share)
         reversal, names = Reversal(uow, copy, entries), _names(uow, document, entries)
         assigned, present = assigned_parts(uow, document), copy.content().items
-        for one in reversal.obstacles:
+        for conflict in reversal.obstacles:
             is_assigned = (
-                one.uid in assigned if one.since is Since.USED else one.since is Since.GONE and one.uid in present
+                conflict.uid in assigned
+                if conflict.since is Since.USED
+                else conflict.since is Since.GONE and conflict.uid in present
             )
-            yield Dependency(Use.ASSIGNED if is_assigned else _use_of(one), names[one.uid])
+            yield Dependency(Use.ASSIGNED if is_assigned else _use_of(conflict), names[conflict.uid])
         if not reversal.obstacles and not reversal.does_anything:
             raise NothingToUndo
-        added = {one.uid for one in entries if one.act is Act.ADDED}
+        added = {entry.uid for entry in entries if entry.act is Act.ADDED}
         parents = {present[uid].parent for uid in names if uid in present}
-        for use, uid, at in _references(uow.session, document):
+        for use, uid, referenced_at in _references(uow.session, document):
             is_affected = uid in names or (use is Use.OFFERED and uid in parents)  # an offer includes the activities
-            if is_affected and uid in present and (uid in added or (at is not None and at >= entries[0].at)):
+            if (
+                is_affected
+                and uid in present
+                and (uid in added or (referenced_at is not None and referenced_at >= entries[0].at))
+            ):
                 yield Dependency(use, present[uid].body.called)
 
     @override
     def written_items(self, uow: UnitOfWork, stored: StoredImport, /) -> dict[str, str]:
         items = content_of(uow.session, uow.session.get_one(Document, int(stored.scope))).items
-        written = (items[one.uid] for one in _entries(uow, stored) if one.uid in items)
-        listed = (items[one.parent] if one.parent and one.body.kind is Kind.ACTIVITY else one for one in written)
-        return {one.uid: one.body.called for one in listed}
+        written = (items[entry.uid] for entry in _entries(uow, stored) if entry.uid in items)
+        listed = (items[item.parent] if item.parent and item.body.kind is Kind.ACTIVITY else item for item in written)
+        return {item.uid: item.body.called for item in listed}
 
     @override
     def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
         stored = self.stored(uow)
         entries = _entries(uow, stored)
-        acts = {one.uid: one.act for one in reversed(entries)}
-        whole = (one for one in entries if one.act in _LABELS)
+        actions = {entry.uid: entry.act for entry in reversed(entries)}
+        added_or_removed = (entry for entry in entries if entry.act in _LABELS)
         parts = {
-            one.uid
-            for one in whole
-            if acts.get((one.new or one.old).get("parent")) is one.act
-            and item_in(one.new or one.old).body.kind is Kind.ACTIVITY
+            entry.uid
+            for entry in added_or_removed
+            if actions.get((entry.new or entry.old).get("parent")) is entry.act
+            and item_in(entry.new or entry.old).body.kind is Kind.ACTIVITY
         }
         return [
-            Difference((text(name),), *map(label, _LABELS.get(acts[uid], ("changed", "restored"))))
+            Difference((text(name),), *map(label, _LABELS.get(actions[uid], ("changed", "restored"))))
             for uid, name in _names(uow, uow.session.get_one(Document, int(stored.scope)), entries).items()
             if uid not in parts
         ]
@@ -128,7 +134,7 @@ class UndoContentImport(UndoImport):
         earlier = (ContentChange.document_id == int(stored.scope), ContentChange.id < entries[0].id, does(Act.CHANGED))
         last = select(func.max(ContentChange.id)).where(*earlier).group_by(ContentChange.uid, ContentChange.field)
         by_hand = select(ContentChange.uid, ContentChange.field).where(ContentChange.act == Act.CHANGED)
-        added = {one.uid for one in entries if one.act is Act.ADDED}
+        added = {entry.uid for entry in entries if entry.act is Act.ADDED}
         typed = {
             (uid, field)
             for uid, field in uow.session.execute(by_hand.where(ContentChange.id.in_(last)))
@@ -137,8 +143,8 @@ class UndoContentImport(UndoImport):
         with writing_parts(uow, self.target_key(uow.session, stored)) as copy:
             for is_typed in (False, True):
                 copy.by_list = not is_typed
-                own = [one for one in entries if ((one.uid, one.field) in typed) is is_typed]
-                Reversal(uow, copy, own, overrules=True).carry_out()
+                batch = [entry for entry in entries if ((entry.uid, entry.field) in typed) is is_typed]
+                Reversal(uow, copy, batch, overrules=True).carry_out()
 
 
 def _entries(uow: UnitOfWork, stored: StoredImport) -> list[Entry]:
@@ -151,9 +157,9 @@ def _entries(uow: UnitOfWork, stored: StoredImport) -> list[Entry]:
 def _names(uow: UnitOfWork, document: Document, entries: Sequence[Entry]) -> dict[str, str]:
     """Return the names of the imported items, including removed ones. An unnamed item has its parent's name."""
     removed = Log(uow.session, document.id).latest(does(Act.REMOVED), ContentChange.id >= entries[0].id)
-    items = {**{one.uid: item_in(one.old) for one in removed}, **content_of(uow.session, document).items}
-    touched = (items[one.uid] for one in entries)
-    return {one.uid: one.body.called or items.get(one.parent or "", one).body.called for one in touched}
+    items = {**{entry.uid: item_in(entry.old) for entry in removed}, **content_of(uow.session, document).items}
+    touched = (items[entry.uid] for entry in entries)
+    return {item.uid: item.body.called or items.get(item.parent or "", item).body.called for item in touched}
 
 
 def _use_of(obstacle: Obstacle) -> Use:

@@ -1,4 +1,4 @@
-"""Undoes the import of a reference tree. Editions that were sealed in the meantime keep the tree that they saw."""
+"""Undoes the import of a reference tree. Editions sealed in the meantime keep the tree that applied then."""
 
 from __future__ import annotations
 

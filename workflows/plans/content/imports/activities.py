@@ -1,4 +1,4 @@
-"""Activities as rows of an exported workbook: their cells, and what an edited row does to the plan."""
+"""Converts activities to rows of an exported workbook, and edited rows to changes in the plan."""
 
 from __future__ import annotations
 
@@ -24,7 +24,9 @@ PROJECT: Final = "project"
 def activity_cells(content: Content, activity: Item[Activity]) -> dict[str, Value]:
     """Return an activity as the cells of its row."""
     body = activity.body
-    expenses = [one.expense for one in requested([activity])] or [it.text for it in body.typed if it.field == EXPENSE]
+    expenses = [amount.expense for amount in requested([activity])] or [
+        entry.text for entry in body.typed if entry.field == EXPENSE
+    ]
     money = money_cells(Project(typed=body.typed), [activity])
     del money[TOTAL]
     return {
@@ -44,30 +46,36 @@ class ActivityLines:
         """Take all `lines` of the file, and as `owners` those whose ID is their own rather than a copy."""
         self._content, self._projects = content, projects
         self._copied_from = {
-            one.at: content.items[one.uid].parent for one in lines if one.uid and one.uid in content.items
+            line.at: content.items[line.uid].parent for line in lines if line.uid and line.uid in content.items
         }
         self._named: defaultdict[str, set[str]] = defaultdict(set)
         for project in content.every(Project):
             self._named[key_of(project.body.name)].add(project.uid)
-        uids = {one.uid for one in content.every(Project)}
-        own = {one.at: one for one in owners if one.kind is ListKind.PROJECTS and one.uid in uids}
-        for line in own.values():  # the file may rename a project
+        uids = {item.uid for item in content.every(Project)}
+        existing_project_lines = {
+            line.at: line for line in owners if line.kind is ListKind.PROJECTS and line.uid in uids
+        }
+        for line in existing_project_lines.values():  # the file may rename a project
             self._named[key_of(line.text("name"))].add(line.uid or "")
-        self._new = {key_of(one.text("name")) for one in lines if one.kind is ListKind.PROJECTS and one.at not in own}
-        self._repeated = self._new & {key_of(one.text("name")) for one in own.values()}
+        self._new = {
+            key_of(line.text("name"))
+            for line in lines
+            if line.kind is ListKind.PROJECTS and line.at not in existing_project_lines
+        }
+        self._repeated = self._new & {key_of(line.text("name")) for line in existing_project_lines.values()}
 
     def is_of_new_project(self, line: Line) -> bool:
-        """Tell whether a row names a project that the same file adds."""
+        """Return whether a row names a project that the same file adds."""
         key = key_of(line.text(PROJECT))
         return key in self._new and not self._named[key]
 
     def meant(self, line: Line) -> list[Item[Activity]]:
         """Return the activities that have the row's project and name."""
         siblings = self._content.parts(self._project_of(line) or "", Activity)
-        return [one for one in siblings if compared(one.body.name) == compared(line.text("name"))]
+        return [activity for activity in siblings if compared(activity.body.name) == compared(line.text("name"))]
 
     def outcome(self, line: Line, known: Item[Activity] | None) -> Outcome:
-        """Return what a row does to an activity, or the activity that it adds."""
+        """Return a row's changes to an existing activity, or the new activity that it adds."""
         item = known or Item(uid=new_uid(), body=Activity())
         outcome = Outcome(item.uid, activity_cells(self._content, known) if known else {})
         if (parent := self._project_of(line)) is None:
@@ -84,36 +92,36 @@ class ActivityLines:
         return outcome
 
     def _project_of(self, line: Line) -> str | None:
-        key, own = key_of(line.text(PROJECT)), self._copied_from.get(line.at)
+        key, original_parent = key_of(line.text(PROJECT)), self._copied_from.get(line.at)
         named = self._named[key]
-        if own in named or (line.uid and not key):
-            return own
+        if original_parent in named or (line.uid and not key):
+            return original_parent
         return next(iter(named)) if key and len(named) == 1 and key not in self._repeated else None
 
 
 def other_lines(lines: Sequence[Line]) -> Iterator[Line]:
-    """Yield all rows but those of activities. A new project may leave its money to the rows of its activities."""
-    detailed = {key_of(one.text(PROJECT)) for one in lines if one.kind is ListKind.ACTIVITIES}
+    """Yield all rows except activity rows. A new project's amounts may come from its activity rows."""
+    detailed = {key_of(line.text(PROJECT)) for line in lines if line.kind is ListKind.ACTIVITIES}
     for line in lines:
         if line.kind is ListKind.PROJECTS and not line.uid and key_of(line.text("name")) in detailed:
-            cells = {name: one for name, one in line.cells.items() if one is not None or not name.startswith(MONEY)}
+            cells = {name: cell for name, cell in line.cells.items() if cell is not None or not name.startswith(MONEY)}
             yield replace(line, cells=cells)
         elif line.kind is not ListKind.ACTIVITIES:
             yield line
 
 
 def remainders(budgets: Collection[Item[Activity]], content: Content) -> Iterator[Item[Activity]]:
-    """Yield what is left of new projects' budgets after their listed activities, so that nothing counts twice."""
+    """Yield new projects' budgets minus their listed activities, so that no amount counts twice."""
     for budget in budgets:
         listed = content.parts(budget.parent, Activity)
-        left = (replace(one, satang=one.satang - total_of(listed, one.year)) for one in budget.body.money)
-        if money := tuple(one for one in left if one.satang > 0 or not listed):
+        left = (replace(amount, satang=amount.satang - total_of(listed, amount.year)) for amount in budget.body.money)
+        if money := tuple(amount for amount in left if amount.satang > 0 or not listed):
             yield replace(budget, body=replace(budget.body, money=money))
 
 
 def _with_expense(line: Line, body: Activity, outcome: Outcome) -> Activity:
     before = str(outcome.before.get(EXPENSE) or "")
-    text, kinds = line.text(EXPENSE) or before, {one.expense for one in body.money if one.stage is Stage.ASKED}
+    text, kinds = line.text(EXPENSE) or before, {amount.expense for amount in body.money if amount.stage is Stage.ASKED}
     differs = compared(text) != compared(before)
     if len(kinds) > 1:
         if differs:
@@ -121,5 +129,5 @@ def _with_expense(line: Line, body: Activity, outcome: Outcome) -> Activity:
         return body
     if differs:
         outcome.changed.add(EXPENSE)
-    money = tuple(replace(one, expense=text) if one.stage is Stage.ASKED else one for one in body.money)
+    money = tuple(replace(amount, expense=text) if amount.stage is Stage.ASKED else amount for amount in body.money)
     return replace(body, money=money, typed=outcome.keep_typed(body.typed, EXPENSE, None if kinds else text))

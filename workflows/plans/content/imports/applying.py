@@ -1,4 +1,7 @@
-"""Previews a list or a document for a plan, and takes it in: in one unit of work, for those who write it or a part."""
+"""Previews and imports a list or a document into a plan.
+
+An import is one unit of work. The plan's writers and offices with an assigned part may import.
+"""
 
 from __future__ import annotations
 
@@ -25,18 +28,21 @@ if TYPE_CHECKING:
 
 
 def frame_for_list(read: UnitOfWork, plan_key: str) -> Frame:
-    """Return what `read_list` must know of a plan; raises what `writable` raises."""
+    """Return the plan's frame, which `read_list` needs. Raises the same errors as `writable`."""
     return frame_of(read.session, writable(read, plan_key))
 
 
 def preview(
     read: UnitOfWork, plan_key: str, listed: Listed, *, actor: Actor | None = None, overriding: Collection[Place] = ()
 ) -> Proposal:
-    """Return what a list of the actor, or of another, would do; raises what `writable` raises."""
+    """Return the changes that a list would make if `actor`, by default the current user, imported it.
+
+    Raises the same errors as `writable`.
+    """
     document, share = writable_share(read, plan_key, actor=actor)
     content = content_of(read.session, document)
-    around, edits = Surroundings.of(read.session, document.unit), Edits(read.session, document.id, content)
-    return propose(content, listed, around, share=share, edits=edits, overriding=overriding)
+    surroundings, edits = Surroundings.of(read.session, document.unit), Edits(read.session, document.id, content)
+    return propose(content, listed, surroundings, share=share, edits=edits, overriding=overriding)
 
 
 def take(
@@ -47,7 +53,9 @@ def take(
     without: Collection[Place] = (),
     overriding: Collection[Place] = (),
 ) -> Proposal:
-    """Take a list in but for some rows, and return what it did; raises what `writable` raises.
+    """Import a list, except for the rows in `without`, and return the changes.
+
+    The errors of `writable` are raised too.
 
     Raises:
         ContentTooLarge: The plan would have too many objects.
@@ -56,12 +64,13 @@ def take(
     require_answered(listed.interpretation)
     with writing_parts(uow, plan_key) as copy:
         before = copy.content()
-        around = Surroundings.of(uow.session, copy.frame.unit)
+        surroundings = Surroundings.of(uow.session, copy.frame.unit)
         edits = Edits(uow.session, copy.document.id, before)
         proposal = propose(
-            before, listed, around, without=without, share=copy.share, edits=edits, overriding=overriding
+            before, listed, surroundings, without=without, share=copy.share, edits=edits, overriding=overriding
         )
-        copy.by_list = not any(line.uid for line in listed.lines)  # a workbook of ours is changed by hand
+        # changes in an exported workbook count as manual edits
+        copy.by_list = not any(line.uid for line in listed.lines)
         for item in proposal.items:
             if item.uid not in before.items:
                 copy.add(item)
@@ -77,21 +86,24 @@ def take(
 def preview_text(
     read: UnitOfWork, plan_key: str, text: Text, choices: Choices, *, actor: Actor | None = None
 ) -> TextProposal:
-    """Return what a document of the actor, or of another, would do; raises what `writable` raises."""
+    """Return the changes that a document would make if `actor`, by default the current user, imported it.
+
+    Raises the same errors as `writable`.
+    """
     document, share = writable_share(read, plan_key, actor=actor)
     as_printed = partial(text_as_printed, read.session, document.id)
     return propose_text(content_of(read.session, document), text, choices, share=share, as_printed=as_printed)
 
 
 def take_text(uow: UnitOfWork, plan_key: str, text: Text, choices: Choices) -> TextProposal:
-    """Take a document in, and return what it did; raises what `take` raises."""
+    """Import a document and return the changes. Raises the same errors as `take`."""
     with writing_parts(uow, plan_key) as copy:
         as_printed = partial(text_as_printed, uow.session, copy.document.id)
         proposal = propose_text(copy.content(), text, choices, share=copy.share, as_printed=as_printed)
-        for one in proposal.changes:
-            assert one.item is not None
-            if one.item.revision:
-                copy.change(one.item.uid, one.item.body)
+        for chapter in proposal.changes:
+            assert chapter.item is not None
+            if chapter.item.revision:
+                copy.change(chapter.item.uid, chapter.item.body)
             else:
-                copy.add(one.item, before=one.before)
+                copy.add(chapter.item, before=chapter.before)
     return proposal

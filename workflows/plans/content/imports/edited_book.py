@@ -1,7 +1,7 @@
 """Merges a chapter that was edited in the Word plan book with what has changed in the plan since it was printed.
 
-Printing changes the text too, so the merge tells the edits from those changes and applies only the edits to the plan's
-blocks.
+Printing also alters the text, so the merge separates the user's edits from those alterations and applies only the edits
+to the plan's blocks.
 """
 
 from __future__ import annotations
@@ -39,133 +39,164 @@ _LOOK_AHEAD: Final = 20
 
 
 def printed(item: Item[Section], heading: str) -> Printed:
-    """Return what a book notes of a chapter that it prints under a heading."""
+    """Return the digests that a book stores in the bookmark of a chapter's heading."""
     return Printed(digest(item.uid), digest(title_of(heading)), _digest(item.body.blocks))
 
 
-def text_as_printed(session: Session, document_id: int, item: Item[Section], noted: Printed) -> Sequence[Block] | None:
-    """Return the text that a chapter had when its book was printed; None where this plan never had it."""
+def text_as_printed(
+    session: Session, document_id: int, item: Item[Section], bookmark: Printed
+) -> Sequence[Block] | None:
+    """Return the text that a chapter had when its book was printed, or None if this plan never had it."""
     for blocks in (item.body.blocks, ()):
-        if _digest(blocks) == noted.text:
+        if _digest(blocks) == bookmark.text:
             return blocks
-    texts = (old for _line, old, _new in text_changes(session, document_id, item.uid))
-    found = next((text for text in texts if text and _digest_of_json(text) == noted.text), None)
-    return None if found is None else read(Section, {"blocks": found}).blocks
+    texts = (old for _entry_id, old, _new in text_changes(session, document_id, item.uid))
+    match = next((text for text in texts if text and _digest_of_json(text) == bookmark.text), None)
+    return None if match is None else read(Section, {"blocks": match}).blocks
 
 
 def revised(
     before: Sequence[Block], present: Sequence[Block], passages: Sequence[Passage], *, overrides: bool
 ) -> Rewritten:
-    """Return a text with the changes of a book that was printed from `before`.
+    """Merge into a chapter's text the edits made in a book that was printed from `before`.
 
-    Tables merge by cell. Where both have changed the same text, both versions stand, unless the book `overrides`.
+    Tables merge by cell. If the plan and the book changed the same text, both versions are kept, unless `overrides`
+    gives the book priority.
     """
     base, theirs = said_in(before), said_in(present)
-    since = {key: one for key, one in theirs.items() if base.get(key) != one}
-    yours = _with_unprinted(base, by_id(_as_edited(base, since, blocks_of_book(passages, before))), passages)
-    typed = [one for key, one in since.items() if yours.get(key) != one]
+    changed_in_plan = {key: block for key, block in theirs.items() if base.get(key) != block}
+    yours = _with_unprinted(base, by_id(_as_edited(base, changed_in_plan, blocks_of_book(passages, before))), passages)
+    typed = [block for key, block in changed_in_plan.items() if yours.get(key) != block]
     if overrides:
         return with_blocks(present, tuple(yours.values()), typed)
     merged = merge(base, yours, theirs)
-    kept, second = merged.kept, dict[str, list[str]]()
+    blocks, book_version_keys = merged.kept, dict[str, list[str]]()
     for clash in merged.clashes:
-        was = base.get(clash.key)
-        both = candidates(was, clash.yours, clash.theirs) if was and clash.yours and clash.theirs else None
-        if both and both.yours == both.theirs:
-            kept[clash.key] = both.yours
+        original = base.get(clash.key)
+        versions = (
+            candidates(original, clash.yours, clash.theirs) if original and clash.yours and clash.theirs else None
+        )
+        if versions and versions.yours == versions.theirs:
+            blocks[clash.key] = versions.yours
         elif clash.yours is not None:
             key = clash.key if clash.theirs is None else digest(repr(clash.yours))
-            kept[key], second[clash.key] = replace(clash.yours, id=key), [key]
-    own = dict.fromkeys(each for key in yours for each in (key, *second.get(key, ())))
-    order = merged_order(list(base), list(own), list(theirs))
-    return with_blocks(present, tuple(kept[key] for key in order if key in kept), typed)
+            blocks[key], book_version_keys[clash.key] = replace(clash.yours, id=key), [key]
+    book_order = dict.fromkeys(block_key for key in yours for block_key in (key, *book_version_keys.get(key, ())))
+    order = merged_order(list(base), list(book_order), list(theirs))
+    return with_blocks(present, tuple(blocks[key] for key in order if key in blocks), typed)
 
 
 def blocks_of_book(passages: Sequence[Passage], before: Sequence[Block]) -> list[Block]:
-    """Return passages as a chapter holds them, with the chapter's own live blocks."""
-    paragraphs = {tidy(one.caption or run_text(one)) for one in all_blocks(before)}
+    """Convert a book's passages to chapter blocks, restoring the chapter's own live blocks."""
+    paragraphs = {tidy(block.caption or run_text(block)) for block in all_blocks(before)}
     paragraphs |= {text_in_digits(text, thai=thai) for text in paragraphs for thai in (True, False)}
-    live = {of_live(one.id): one for one in before if one.live}
+    live = {of_live(block.id): block for block in before if block.live}
     blocks = chapter_blocks(_with_text_rows(passages, before), top_level=DEEPEST_CHAPTER + 1, paragraphs=paragraphs)
-    if any(one.kind is BlockKind.SECTION_BREAK for one in before):
-        blocks = [one for one in blocks if one.kind is not BlockKind.SECTION_BREAK]
-    return with_ids(filter(None, (live.pop(one.id, None) if one.kind is BlockKind.LIVE else one for one in blocks)))
+    if any(block.kind is BlockKind.SECTION_BREAK for block in before):
+        blocks = [block for block in blocks if block.kind is not BlockKind.SECTION_BREAK]
+    return with_ids(
+        filter(None, (live.pop(block.id, None) if block.kind is BlockKind.LIVE else block for block in blocks))
+    )
 
 
 def _with_text_rows(passages: Sequence[Passage], before: Sequence[Block]) -> list[Passage]:
-    """A table that was printed from lines of text becomes lines again. Earlier releases split a wide one."""
-    known, whole = set(map(printed_form, before)), list[Passage]()
-    tables = {printed_form(Block(kind=one.kind, table=one.table)) for one in before if one.table}
-    starts = {f"{one}|" for one in known if isinstance(one, str)}
-    for one in passages:
-        above = whole[-1].cells if whole and not whole[-1].form.table else ()
-        if not (starts and one.cells) or printed_form(one.form) in tables:
-            whole.append(one)
-        elif [row[0] for row in one.cells] == [row[0] for row in above] and row_form(one.lines[0]) not in known:
-            cells = [[*left, *right[1:]] for left, right in zip(above, one.cells, strict=True)]
-            whole[-1] = replace(one, cells=cells, lines=list(map(line_of, cells)), form=Block())
+    """Convert tables that were printed from lines of text back into lines.
+
+    Earlier releases split a wide table, so its parts are joined again.
+    """
+    known_forms, converted = set(map(printed_form, before)), list[Passage]()
+    tables = {printed_form(Block(kind=block.kind, table=block.table)) for block in before if block.table}
+    starts = {f"{form}|" for form in known_forms if isinstance(form, str)}
+    for passage in passages:
+        previous_cells = converted[-1].cells if converted and not converted[-1].form.table else ()
+        if not (starts and passage.cells) or printed_form(passage.form) in tables:
+            converted.append(passage)
+        elif [row[0] for row in passage.cells] == [row[0] for row in previous_cells] and row_form(
+            passage.lines[0]
+        ) not in known_forms:
+            cells = [[*left, *right[1:]] for left, right in zip(previous_cells, passage.cells, strict=True)]
+            converted[-1] = replace(passage, cells=cells, lines=list(map(line_of, cells)), form=Block())
         else:
-            ends = (f"{row_form(one.lines[0])}|", f"{row_form(one.lines[-1])}|")
-            whole.append(replace(one, form=Block()) if any(line.startswith(ends) for line in starts) else one)
-    return whole
+            ends = (f"{row_form(passage.lines[0])}|", f"{row_form(passage.lines[-1])}|")
+            converted.append(
+                replace(passage, form=Block()) if any(line.startswith(ends) for line in starts) else passage
+            )
+    return converted
 
 
 def _is_unprinted(block: Block) -> bool:
-    """Word cannot edit these, so a book that lacks them does not remove them."""
+    """Return whether Word cannot edit a block. Such a block is kept even if the book lacks it."""
     return block.live is not None or block.kind is BlockKind.SECTION_BREAK
 
 
 def _with_unprinted(
     base: Mapping[str, Block], yours: Mapping[str, Block], passages: Sequence[Passage]
 ) -> dict[str, Block]:
-    has_unread = any(MISSING_FIGURE in one.attached for one in passages)  # an unreadable image is not a deleted one
-    kept = {key: one for key, one in base.items() if _is_unprinted(one) or (has_unread and one.image)} | dict(yours)
-    return {key: kept[key] for key in merged_order((), [key for key in base if key in kept], list(yours))}
+    has_unread = any(
+        MISSING_FIGURE in passage.attached for passage in passages
+    )  # an unreadable image is not a deleted one
+    blocks = {key: block for key, block in base.items() if _is_unprinted(block) or (has_unread and block.image)} | dict(
+        yours
+    )
+    return {key: blocks[key] for key in merged_order((), [key for key in base if key in blocks], list(yours))}
 
 
-def _as_edited(base: Mapping[str, Block], since: Mapping[str, Block], new: Sequence[Block]) -> Iterator[Block]:
-    """What says the same is the plan's own paragraph; a changed one has the id of that in whose place it stands."""
-    same = _same(list(base.values()), list(since.values()), new)
-    used = {one.id for one in same.values()}
-    gone, last, salt = _gone_after(base, used), None, _digest(tuple(base.values()))
-    for one in new:
-        if one.id in same:
-            last = same[one.id].id if same[one.id].id in base else last
-            yield same[one.id]
-        elif replaced := gone[last, _family(one)]:
-            yield edited(replaced.popleft(), one)
+def _as_edited(
+    base: Mapping[str, Block], changed_in_plan: Mapping[str, Block], new: Sequence[Block]
+) -> Iterator[Block]:
+    """Yield a book's blocks with the plan's IDs.
+
+    An unchanged block is taken from the plan. A changed block gets the ID of the block that it replaces.
+    """
+    unchanged = _same(list(base.values()), list(changed_in_plan.values()), new)
+    used = {block.id for block in unchanged.values()}
+    missing, previous_id, salt = _gone_after(base, used), None, _digest(tuple(base.values()))
+    for block in new:
+        if block.id in unchanged:
+            previous_id = unchanged[block.id].id if unchanged[block.id].id in base else previous_id
+            yield unchanged[block.id]
+        elif replaced := missing[previous_id, _family(block)]:
+            yield edited(replaced.popleft(), block)
         else:
-            key = digest(salt + one.id)
+            key = digest(salt + block.id)
             while key in used:
                 key = digest(key)
-            yield replace(one, id=key)
+            yield replace(block, id=key)
 
 
-def _same(base: Sequence[Block], since: Sequence[Block], new: Sequence[Block]) -> dict[str, Block]:
-    """Return the plan's paragraphs by the ids of new ones: first in order, since lines repeat, then moved ones."""
-    had, keys = list(map(printed_form, (*base, *since))), list(map(printed_form, new))
-    stretches = SequenceMatcher(None, had[: len(base)], keys).get_matching_blocks()
-    same = {new[at + step].id: base[start + step] for start, at, size in stretches for step in range(size)}
-    used = {one.id for one in same.values()}
-    alike: defaultdict[Hashable, deque[Block]] = defaultdict(deque)
-    for key, one in zip(had, (*base, *since), strict=True):
-        alike[key].extend([] if one.id in used else [one])
-    for key, one in zip(keys, new, strict=True):
-        if one.id not in same and alike[key] and alike[key][0].id not in used:
-            same[one.id] = alike[key].popleft()
-            used.add(same[one.id].id)
-    return same
+def _same(base: Sequence[Block], changed_in_plan: Sequence[Block], new: Sequence[Block]) -> dict[str, Block]:
+    """Map the IDs of a book's unchanged blocks to the plan's blocks.
+
+    Blocks are first matched in order, because lines can repeat. Moved blocks are matched afterwards.
+    """
+    plan_keys, keys = list(map(printed_form, (*base, *changed_in_plan))), list(map(printed_form, new))
+    stretches = SequenceMatcher(None, plan_keys[: len(base)], keys).get_matching_blocks()
+    matches = {
+        new[new_start + offset].id: base[start + offset]
+        for start, new_start, size in stretches
+        for offset in range(size)
+    }
+    used = {block.id for block in matches.values()}
+    unused_by_key: defaultdict[Hashable, deque[Block]] = defaultdict(deque)
+    for key, block in zip(plan_keys, (*base, *changed_in_plan), strict=True):
+        unused_by_key[key].extend([] if block.id in used else [block])
+    for key, block in zip(keys, new, strict=True):
+        if block.id not in matches and unused_by_key[key] and unused_by_key[key][0].id not in used:
+            matches[block.id] = unused_by_key[key].popleft()
+            used.add(matches[block.id].id)
+    return matches
 
 
 def _gone_after(base: Mapping[str, Block], used: Collection[str]) -> defaultdict[Hashable, deque[Block]]:
-    gone: defaultdict[Hashable, deque[Block]] = defaultdict(deque)
-    last = None
-    for key, one in base.items():
+    """Group the blocks that the book lacks by the preceding unchanged block and by their family."""
+    missing: defaultdict[Hashable, deque[Block]] = defaultdict(deque)
+    previous_id = None
+    for key, block in base.items():
         if key in used:
-            last = key
-        elif not _is_unprinted(one):
-            gone[last, _family(one)].append(one)
-    return gone
+            previous_id = key
+        elif not _is_unprinted(block):
+            missing[previous_id, _family(block)].append(block)
+    return missing
 
 
 def _family(block: Block) -> BlockKind:
@@ -177,19 +208,25 @@ def _digest(blocks: Sequence[Block]) -> str:
 
 
 def _digest_of_json(blocks: Sequence[Mapping[str, Any]]) -> str:
-    """A live block counts by its ID alone, because the book has its data and the working copy does not."""
-    return digest(dumps([one["id"] if one.get("live") else one for one in blocks]))
+    """Hash blocks. A live block counts only by its ID, because the working copy does not hold its data."""
+    return digest(dumps([block["id"] if block.get("live") else block for block in blocks]))
 
 
 def printed_form(block: Block) -> Hashable:
-    """Return what survives printing and reading. The layout sets widths, list numbers and digits."""
+    """Return a comparison key made of the parts of a block that survive printing and reading.
+
+    Widths, list numbers and digit styles are ignored, because the layout sets them.
+    """
     if block.kind is BlockKind.SECTION_BREAK:
         return block.kind, block.landscape
     if block.live:
         return block.kind, block.id
     titles = canonical(block.caption), canonical(block.source).removeprefix("ที่มา").lstrip(" :")
     if block.table:
-        cells = ((one.row, one.column, _cell_form(one.cell), one.cell.colspan) for one in placed(block.table))
+        cells = (
+            (placement.row, placement.column, _cell_form(placement.cell), placement.cell.colspan)
+            for placement in placed(block.table)
+        )
         return block.kind, titles, tuple(cells)
     if block.image:
         return block.kind, titles, block.image.sha256, tidy(block.image.alt)
@@ -198,15 +235,15 @@ def printed_form(block: Block) -> Hashable:
         return row_form(text)
     pieces, level = [Piece(**asdict(run)) for run in block.runs], block.level
     if block.kind is BlockKind.HEADING:
-        pieces = [one._replace(bold=False, italic=False, underline=False) for one in pieces]
+        pieces = [piece._replace(bold=False, italic=False, underline=False) for piece in pieces]
         level = min(level, _DEEPEST_HEADING)
-    runs = joined([_comparable(one) for one in pieces])
-    looks = ((canonical(one.text), *one[1:]) for one in runs if any(one[1:]))
-    return block.kind, level, _alignment(block), _counting(block), canonical(text), *looks
+    runs = joined([_comparable(piece) for piece in pieces])
+    formatting = ((canonical(piece.text), *piece[1:]) for piece in runs if any(piece[1:]))
+    return block.kind, level, _alignment(block), _counting(block), canonical(text), *formatting
 
 
 def row_form(line: str) -> Hashable:
-    """Return the same for a table row that is stored as a line of text."""
+    """Return the comparison key of a table row that is stored as a line of text."""
     return "|".join(canonical(cell) or "-" for cell in line.split("|"))
 
 
@@ -231,39 +268,45 @@ def _comparable(piece: Piece) -> Piece:
 
 
 def _alignment(block: Block) -> Align:
-    """LibreOffice saves Thai justification as left alignment."""
+    """Return a block's alignment for comparison. LibreOffice saves Thai justification as left alignment."""
     return Align.LEFT if block.align is Align.JUSTIFY else block.align
 
 
 def _counting(block: Block) -> NumberFormat | None:
-    """The book's style chooses between Thai and Arabic digits."""
+    """Return a list's number format, or None for digits, as the book's style chooses Thai or Arabic ones."""
     is_digits = block.number_format in {NumberFormat.DECIMAL, NumberFormat.THAI_DIGITS}
     return None if is_digits or block.kind is not BlockKind.NUMBERED else block.number_format
 
 
 def _cell_form(cell: Cell) -> Hashable:
-    return tuple(printed_form(one) for one in cell.blocks if has_content(one))
+    return tuple(printed_form(block) for block in cell.blocks if has_content(block))
 
 
 def _edited_table(old: Table, new: Table) -> Table:
-    was, now = _forms(old), _forms(new)
-    columns = _matches(list(zip(*was, strict=True)), list(zip(*now, strict=True)))
+    old_forms, new_forms = _forms(old), _forms(new)
+    columns = _matches(list(zip(*old_forms, strict=True)), list(zip(*new_forms, strict=True)))
     rows = _matches(
-        [tuple(row[at] for at in columns.values()) for row in was], [tuple(row[at] for at in columns) for row in now]
+        [tuple(row[index] for index in columns.values()) for row in old_forms],
+        [tuple(row[index] for index in columns) for row in new_forms],
     )
-    before = {(one.row, one.column): one.cell for one in placed(old)}
+    old_cells = {(placement.row, placement.column): placement.cell for placement in placed(old)}
     cells = {}
-    for one in placed(new):
-        row, column = rows.get(one.row, -1), columns.get(one.column, -1)
-        is_same = (row, column) in before and was[row][column] == now[one.row][one.column]
-        cells[one.row, one.column] = replace(one.cell, blocks=before[row, column].blocks) if is_same else one.cell
+    for placement in placed(new):
+        row, column = rows.get(placement.row, -1), columns.get(placement.column, -1)
+        is_same = (row, column) in old_cells and old_forms[row][column] == new_forms[placement.row][placement.column]
+        cells[placement.row, placement.column] = (
+            replace(placement.cell, blocks=old_cells[row, column].blocks) if is_same else placement.cell
+        )
     salt = digest(repr(old))  # importing the same file again gives new rows the same IDs
-    width = sum(one.width for one in old.columns) // len(old.columns)
+    width = sum(old_column.width for old_column in old.columns) // len(old.columns)
     return fitted(
-        [old.rows[rows[at]].id if at in rows else f"{salt}-{one.id}" for at, one in enumerate(new.rows)],
         [
-            old.columns[columns[at]] if at in columns else Column(id=f"{salt}-{one.id}", width=width)
-            for at, one in enumerate(new.columns)
+            old.rows[rows[index]].id if index in rows else f"{salt}-{new_row.id}"
+            for index, new_row in enumerate(new.rows)
+        ],
+        [
+            old.columns[columns[index]] if index in columns else Column(id=f"{salt}-{new_column.id}", width=width)
+            for index, new_column in enumerate(new.columns)
         ],
         cells,
         new.header_rows or old.header_rows,
@@ -276,14 +319,20 @@ def _forms(table: Table) -> list[tuple[Hashable, ...]]:
 
 
 def _matches(old: Sequence[tuple[Hashable, ...]], new: Sequence[tuple[Hashable, ...]]) -> dict[int, int]:
-    """Return the old index of each row or column. Among added or removed ones, a changed one takes the closest."""
-    found: dict[int, int] = {}
-    for _tag, start, end, first, last in SequenceMatcher(None, old, new).get_opcodes():
-        was, now = start, first
-        while was < end and now < last:
-            spare = max(-_LOOK_AHEAD, min(_LOOK_AHEAD, (end - was) - (last - now)))
-            pairs = [(was + step, now) if spare > 0 else (was, now + step) for step in range(abs(spare) + 1)]
-            was, now = max(pairs, key=lambda pair: len({*old[pair[0]]} & {*new[pair[1]]} - {()}))
-            found[now] = was
-            was, now = was + 1, now + 1
-    return found
+    """Map the new index of each row or column to its old index.
+
+    Where some were also added or removed, a changed one is matched with the most similar candidate.
+    """
+    old_indexes: dict[int, int] = {}
+    for _tag, old_start, old_end, new_start, new_end in SequenceMatcher(None, old, new).get_opcodes():
+        old_index, new_index = old_start, new_start
+        while old_index < old_end and new_index < new_end:
+            spare = max(-_LOOK_AHEAD, min(_LOOK_AHEAD, (old_end - old_index) - (new_end - new_index)))
+            pairs = [
+                (old_index + step, new_index) if spare > 0 else (old_index, new_index + step)
+                for step in range(abs(spare) + 1)
+            ]
+            old_index, new_index = max(pairs, key=lambda pair: len({*old[pair[0]]} & {*new[pair[1]]} - {()}))
+            old_indexes[new_index] = old_index
+            old_index, new_index = old_index + 1, new_index + 1
+    return old_indexes

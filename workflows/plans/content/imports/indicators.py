@@ -1,4 +1,4 @@
-"""Indicators as lines of a list: which one a line means, its cells, and what the line does to it."""
+"""Converts indicators to list rows, matches imported rows to indicators, and calculates the changes."""
 
 from __future__ import annotations
 
@@ -24,16 +24,18 @@ _AREA: Final = re.compile(r"TH-\d\d|\d{4}|\d{6}")
 
 
 def indicator_cells(indicator: Item[Indicator]) -> dict[str, Value]:
-    """Return an indicator as the cells of its line; what could not be read stands as typed."""
+    """Return an indicator as the cells of its row. Unreadable values appear as they were typed."""
     body = indicator.body
     cells: dict[str, Value] = {"measure": body.name, "unit": body.unit, "place": place_name(body.place or Place())}
-    cells |= {f"{VALUES}.{one.year}": one.actual for one in body.values if one.actual is not None}
-    cells |= {f"{TARGETS}.{one.year}": one.target for one in body.values if one.target is not None}
-    return cells | {one.field: one.text for one in body.typed if one.field.partition(".")[0] in (VALUES, TARGETS)}
+    cells |= {f"{VALUES}.{yearly.year}": yearly.actual for yearly in body.values if yearly.actual is not None}
+    cells |= {f"{TARGETS}.{yearly.year}": yearly.target for yearly in body.values if yearly.target is not None}
+    return cells | {
+        entry.field: entry.text for entry in body.typed if entry.field.partition(".")[0] in (VALUES, TARGETS)
+    }
 
 
 class IndicatorLines:
-    """Lays lines beside the indicators of a plan; one that it does not have yet becomes one of its data."""
+    """Compares rows with a plan's indicators. An unknown indicator is added as background data."""
 
     def __init__(self, content: Content, around: Surroundings, confirmed: Collection[str] = ()) -> None:
         self._confirmed = confirmed
@@ -41,21 +43,29 @@ class IndicatorLines:
         self._around = around
         self._content = content
         self._named: defaultdict[tuple[str, str], list[Item[Indicator]]] = defaultdict(list)
-        for one in content.every(Indicator):
-            above = content.above(one)
-            if above is None or not isinstance(above.body, Project | Activity):
-                self._named[key_of(one.body.name), self._where(one.body.place)].append(one)
+        for indicator in content.every(Indicator):
+            parent = content.above(indicator)
+            if parent is None or not isinstance(parent.body, Project | Activity):
+                self._named[key_of(indicator.body.name), self._where(indicator.body.place)].append(indicator)
 
     def meant(self, line: Line) -> list[Item[Indicator]]:
-        """Return the indicators that a line may be: of its name and area, and in no other unit."""
+        """Return the indicators that have a row's name and area, unless their unit of measure differs."""
         unit = key_of(line.text("unit"))
         place, guess = self._place(line)
-        wheres = [guess.meant] if guess and guess.key in self._confirmed else []
-        named = (one for at in (*wheres, self._where(place)) for one in self._named[key_of(line.text("measure")), at])
-        return [one for one in named if not (unit and one.body.unit) or key_of(one.body.unit) == unit]
+        confirmed_areas = [guess.meant] if guess and guess.key in self._confirmed else []
+        named = (
+            indicator
+            for area in (*confirmed_areas, self._where(place))
+            for indicator in self._named[key_of(line.text("measure")), area]
+        )
+        return [
+            indicator
+            for indicator in named
+            if not (unit and indicator.body.unit) or key_of(indicator.body.unit) == unit
+        ]
 
     def outcome(self, line: Line, known: Item[Indicator] | None) -> Outcome:
-        """Return what a line does to an indicator, or makes as a new one."""
+        """Return a row's changes to an existing indicator, or the new indicator that it adds."""
         indicator = known or Item(uid=new_uid(), body=Indicator())
         outcome = Outcome(indicator.uid, indicator_cells(known) if known else {})
         body = indicator.body
@@ -74,7 +84,7 @@ class IndicatorLines:
         return outcome
 
     def _with_issue(self, line: Line, indicator: Item[Indicator], outcome: Outcome) -> Item[Body]:
-        """Give an indicator that has no issue yet the one that its line names."""
+        """Link an indicator that has no issue yet to the issue that its row names."""
         name = line.text("issue")
         body = indicator.body
         if not name or indicator.parent or any(link.kind is Kind.ISSUE for link in body.links):
@@ -97,13 +107,13 @@ class IndicatorLines:
         return replace(body, place=place)
 
     def _place(self, line: Line) -> tuple[Place | None, Guess | None]:
-        """Return the place of a line as far as it is sure, and the area that its name resembles."""
+        """Return a row's place as far as it is certain, and a guess at the area if it is not."""
         text = line.text("place")
         if not text or text == self._frame.unit:
             return None, None
         if _AREA.fullmatch(text) and self._around.areas.is_own(text if text.startswith("TH") else text[:2]):
             return Place(area=text), None
-        is_read = line.provisional is not None  # the reader of lists leaves a text only where it is not sure
+        is_read = line.provisional is not None  # the list reader leaves a place as text only if it is unsure
         place, doubt = (Place(text=text, area=line.area), Code.AREA_GUESSED) if is_read else self._around.place(text)
         if doubt is Code.AREA_GUESSED and place.area:
             return Place(text=text), Guess("place", text, place.area, place.area)
@@ -113,35 +123,37 @@ class IndicatorLines:
         return self._frame.unit if place is None else place.area or key_of(place.text)
 
     def _with_baseline(self, body: Indicator, before: Indicator) -> Indicator:
-        """Let the last value before the plan's years be the baseline, unless somebody has set another."""
+        """Use the last value before the plan's period as the baseline, unless somebody has set another."""
         if before.baseline not in (None, self._last_known(before)):
             return body
         return replace(body, baseline=self._last_known(body))
 
     def _last_known(self, body: Indicator) -> Baseline | None:
-        for one in reversed(body.values):
-            if one.year < self._frame.first_year and one.actual is not None:
-                return Baseline(value=one.actual, year=one.year, provisional=one.provisional)
+        for yearly in reversed(body.values):
+            if yearly.year < self._frame.first_year and yearly.actual is not None:
+                return Baseline(value=yearly.actual, year=yearly.year, provisional=yearly.provisional)
         return None
 
 
 def _with_values(line: Line, body: Indicator, outcome: Outcome) -> Indicator:
-    years = {one.year: one for one in body.values}
+    years = {yearly.year: yearly for yearly in body.values}
     typed = body.typed
     for row in (VALUES, TARGETS):
         for year, value in line.of_years(row).items():
-            name, had = f"{row}.{year}", years.get(year, YearValue(year=year))
+            name, old = f"{row}.{year}", years.get(year, YearValue(year=year))
             figure = value.normalize() if isinstance(value, Decimal) and is_figure(value) else None
             is_unreadable = figure is None and value is not None
             typed = outcome.keep_typed(typed, name, str(value) if is_unreadable else None)
             if is_unreadable:
                 outcome.doubts[name] = (Doubt.UNREADABLE, "")
                 continue
-            now = replace(had, actual=figure) if row == VALUES else replace(had, target=figure)
+            new = replace(old, actual=figure) if row == VALUES else replace(old, target=figure)
             if row == VALUES and line.provisional is not None:
-                now = replace(now, provisional=figure is not None and year in line.provisional)
-            if now != had:
-                years[year] = now
+                new = replace(new, provisional=figure is not None and year in line.provisional)
+            if new != old:
+                years[year] = new
                 outcome.changed.add(name)
-    values = (one for year, one in sorted(years.items()) if one != YearValue(year=year) or one in body.values)
+    values = (
+        yearly for year, yearly in sorted(years.items()) if yearly != YearValue(year=year) or yearly in body.values
+    )
     return replace(body, values=tuple(values), typed=typed)

@@ -1,4 +1,4 @@
-"""The lines of a list as cells by field, whoever made the file, and what would become of each."""
+"""The types that describe the rows of an imported list, from any source, and each row's outcome."""
 
 from __future__ import annotations
 
@@ -20,17 +20,17 @@ from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Typed
 
 Value = str | int | Decimal | None
-"""Money is satang, a figure a decimal; either is the text that was typed where it cannot be read."""
+"""A cell's value. Money is in satang, a figure is a decimal, and an unreadable value is the typed text."""
 
 MONEY, VALUES, TARGETS, TOTAL = "money", "values", "targets", "total"
-"""The first three have a cell a year: `money.2028`."""
+"""The first three fields have one cell for each year, such as `money.2028`."""
 REMOVE: Final = "remove"
-"""The cell of a workbook of ours in which one of `REMOVING` takes its object out of the plan."""
+"""The cell of an exported workbook in which a word from `REMOVING` removes the row's object."""
 REMOVING: Final = ("ลบ", "delete", "remove")
 
 
 class ListKind(StrEnum):
-    """What a line is."""
+    """The kind of object that a row describes."""
 
     PROJECTS = "projects"
     INDICATORS = "indicators"
@@ -38,136 +38,146 @@ class ListKind(StrEnum):
 
 
 FILE_KINDS: Final = (ListKind.PROJECTS, ListKind.INDICATORS)
-"""What a file can be read as."""
+"""The kinds of list that a file can be read as."""
 
 
 class State(StrEnum):
-    """What becomes of a line or a cell."""
+    """The effect of an import on a row or a cell."""
 
     NEW = "new"
     CHANGED = "changed"
     UNCHANGED = "unchanged"
-    DOUBTFUL = "doubtful"  # of a cell: it is taken as well as can be, and somebody should look at it
-    LEFT = "left"  # it is not taken
-    CONFLICT = "conflict"  # of a line of a workbook: it is not taken, since the plan has changed the same cells
-    REMOVED = "removed"  # of a line of a workbook: its object is taken out
+    DOUBTFUL = "doubtful"  # a cell that is imported as far as possible and needs review
+    LEFT = "left"  # not imported
+    CONFLICT = "conflict"  # a workbook row that is skipped because the same cells changed in the plan
+    REMOVED = "removed"  # a workbook row whose object is removed
 
 
 class Doubt(StrEnum):
-    """Why a cell should be looked at; those from NO_POINT on are not taken."""
+    """The reason why a cell needs review. Cells with NO_POINT or a later member are not imported."""
 
     KEPT_AS_TYPED = "kept_as_typed"  # nothing of that name is in the plan, the register or the province
-    GUESSED = "guessed"  # it is kept as typed until somebody confirms that it is one spelt a little otherwise
-    UNREADABLE = "unreadable"  # it is no amount or figure, and is kept as typed
-    SMALL_AMOUNT = "small_amount"  # millions may be meant; it is taken as baht, or as typed where that would cut it
+    GUESSED = "guessed"  # kept as typed until somebody confirms the match with a similar name
+    UNREADABLE = "unreadable"  # not an amount or figure, so it is kept as typed
+    # possibly in millions; imported as baht, or as typed if that would lose digits
+    SMALL_AMOUNT = "small_amount"
     NAMESAKE = "namesake"  # the plan has a project of this name elsewhere, which the list does not have
-    RENAMED = "renamed"  # the list lacks a project of this place and office, with a like name or like money
-    OTHER_YEAR = "other_year"  # the list lacks this year, to which money that it restores may have been shifted
-    NO_POINT = "no_point"  # it is no latitude with a longitude
+    RENAMED = "renamed"  # an unlisted project has this place and office, and a similar name or budget
+    OTHER_YEAR = "other_year"  # the list lacks this year, to which an amount that it restores may have moved
+    NO_POINT = "no_point"  # not a latitude and longitude
     DIVIDED = "divided"  # the plan has this money in several parts, and the list does not say which changes
-    CONFLICT = "conflict"  # the plan has changed it, too, since the workbook was written
-    GONE = "gone"  # the plan has no such object any more, or never had
-    EDITED = "edited"  # somebody has changed it in the plan since a list wrote it
-    REMOVED = "removed"  # somebody has taken the project out of the plan
+    CONFLICT = "conflict"  # the cell has also changed in the plan since the workbook was exported
+    GONE = "gone"  # the object does not exist in the plan
+    EDITED = "edited"  # somebody edited the value in the plan after it was imported
+    REMOVED = "removed"  # somebody removed the project from the plan
     NAMELESS = "nameless"
     NO_PROJECT = "no_project"  # an activity names no project, or a name that several have
     OTHER_SHEET = "other_sheet"  # the file changes the project's activities to another value
-    NO_REMOVAL = "no_removal"  # it is no word that removes, or its line is of no object
-    NOT_YOURS = "not_yours"  # it lies outside of what the office that sends the list may change
-    OTHER_SET = "other_set"  # so does its set; the project is taken without it
+    NO_REMOVAL = "no_removal"  # the word does not mean removal, or the row has no object
+    NOT_YOURS = "not_yours"  # outside the share that the importing office may change
+    OTHER_SET = "other_set"  # the project's set is outside that share, so the project is imported without it
 
 
 OF_PEOPLE: Final = frozenset({Doubt.EDITED, Doubt.REMOVED})
-"""These are taken where the sender chooses so."""
+"""Cells with these doubts are imported only if the user chooses to override the manual edit."""
 NOT_TO_MEND: Final = OF_PEOPLE | {Doubt.OTHER_SET}
-"""These are no fault of the list: their lines do not come back."""
+"""These doubts are not errors in the list, so their rows are not returned for correction."""
 NOT_TAKEN: Final = NOT_TO_MEND | {
-    Doubt.NO_POINT, Doubt.DIVIDED, Doubt.CONFLICT, Doubt.GONE, Doubt.NAMELESS, Doubt.NO_REMOVAL, Doubt.NOT_YOURS,
-    Doubt.NO_PROJECT, Doubt.OTHER_SHEET,
-}  # fmt: skip
+    Doubt.NO_POINT,
+    Doubt.DIVIDED,
+    Doubt.CONFLICT,
+    Doubt.GONE,
+    Doubt.NAMELESS,
+    Doubt.NO_REMOVAL,
+    Doubt.NOT_YOURS,
+    Doubt.NO_PROJECT,
+    Doubt.OTHER_SHEET,
+}
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Line:
-    """One project or indicator. An empty text says nothing; an empty cell of a year says that there is none."""
+    """One row of a list. An empty text cell changes nothing, but an empty yearly cell clears that year."""
 
     kind: ListKind
     at: Place
     cells: Mapping[str, Value]
-    area: str | None = None  # as the reader of lists has found it, or guessed it
-    provisional: Collection[int] | None = None  # None: the list does not say
-    uid: str | None = None  # of a workbook of ours, with the stamp of the cells as they were written
+    area: str | None = None  # as the list reader found or guessed it
+    # the years with provisional values; None if the list does not say
+    provisional: Collection[int] | None = None
+    uid: str | None = None  # set in an exported workbook, together with the `stamp` of the exported cells
     stamp: str = ""
-    written: Mapping[str, str] = field(default_factory=dict)  # its amounts and figures before they were read
-    same_as: str | None = None  # the namesake that its sender has said it is; empty: none of them
+    written: Mapping[str, str] = field(default_factory=dict)  # the amounts and figures before parsing
+    same_as: str | None = None  # the existing project that the user matched it to; empty if they rejected all
 
     def text(self, name: str) -> str:
-        """Return a cell of text, empty where the line has none."""
+        """Return a cell as text, or an empty string if the row lacks it."""
         return clean(str(self.cells.get(name) or "")).strip()
 
     @property
     def is_struck(self) -> bool:
-        """Whether it asks that its object be removed."""
+        """Whether the row asks for its object to be removed."""
         return self.text(REMOVE).casefold() in REMOVING
 
     def of_years(self, name: str) -> dict[int, Value]:
-        """Return the cells that there is one of a year."""
+        """Return the cells of a yearly field, by year."""
         return {int(key.partition(".")[2]): value for key, value in self.cells.items() if key.startswith(f"{name}.")}
 
 
 @dataclass(frozen=True, slots=True)
 class Listed:
-    """What a file says, and what its reader has found odd."""
+    """The rows of a file, and the problems that its reader found."""
 
     lines: Sequence[Line]
     findings: Sequence[Finding] = ()
-    confirmed: Collection[str] = frozenset()  # the keys of the guesses to which somebody has said yes
+    confirmed: Collection[str] = frozenset()  # the keys of the guesses that the user confirmed
     interpretation: Interpretation = field(default_factory=Interpretation, compare=False)
 
 
 @dataclass(frozen=True, slots=True)
 class Guess:
-    """What a typed name resembles."""
+    """An object or area that a typed name resembles."""
 
     field: str
     typed: str
     meant: str  # the uid of an object, or the code of an area
-    name: str  # of that object, or that code
+    name: str  # the object's name, or the area's code
 
     @property
     def key(self) -> str:
-        """What a form or a command calls it, however the name is spaced and numbered."""
+        """The guess's identifier in forms and commands. It ignores the name's spacing and numbering."""
         return hashlib.sha256(f"{self.field} {key_of(self.typed)} {self.meant}".encode()).hexdigest()[:10]
 
 
 @dataclass(slots=True)
 class Outcome:
-    """What a line would do to the plan: the objects as they would be, parents first, and by field why."""
+    """A row's effect on the plan: the resulting objects, parents first, and the changed and doubtful fields."""
 
     uid: str
     before: Mapping[str, Value] = field(default_factory=dict)
     items: list[Item[Body]] = field(default_factory=list)
     changed: set[str] = field(default_factory=set)
-    doubts: dict[str, tuple[Doubt, str]] = field(default_factory=dict)  # with what was guessed, or who did it
+    # each with the guessed name or the editor's name
+    doubts: dict[str, tuple[Doubt, str]] = field(default_factory=dict)
     removes: bool = False
     guesses: list[Guess] = field(default_factory=list)
 
     def accepts(self, guess: Guess, confirmed: Collection[str]) -> bool:
-        """Note a guess, and tell whether it may enter the plan; until then its cell is doubtful."""
+        """Record a guess and return whether it is confirmed. An unconfirmed guess makes its cell doubtful."""
         self.guesses.append(guess)
         if guess.key not in confirmed:
             self.doubts.setdefault(guess.field, (Doubt.GUESSED, guess.name))
         return guess.key in confirmed
 
     def keep_typed(self, typed: tuple[Typed, ...], name: str, text: str | None) -> tuple[Typed, ...]:
-        """Return what an object keeps as typed, with this text for a field, or without any for it."""
-        wanted = [Typed(field=name, text=clean(text))] if text else []
-        if [one for one in typed if one.field == name] == wanted:
+        """Return an object's unparsed texts with one field's text replaced, or removed if `text` is empty."""
+        replacement = [Typed(field=name, text=clean(text))] if text else []
+        if [entry for entry in typed if entry.field == name] == replacement:
             return typed
         self.changed.add(name)
-        return (*(one for one in typed if one.field != name), *wanted)
+        return (*(entry for entry in typed if entry.field != name), *replacement)
 
 
 def compared(value: Value) -> str:
-    """Return a cell in the form in which it is the same before and after a spreadsheet has had it."""
+    """Normalise a cell's value so that a round trip through a spreadsheet does not change it."""
     return "" if value is None else canonical(narrow(clean(str(plain(value)))))

@@ -16,7 +16,7 @@ _SIMILAR: Final = 0.85
 _GENERAL: Final = re.compile(
     r"$|\(|(?:ของ|ใน)?(?:กลุ่ม|จังหวัด|พื้นที่|ประชาชน|ช่วง)|และ|ที่(?:ผ่านมา|สำคัญ)|(?:กับ|ตาม|ของ)(?:แผน|ยุทธ|นโยบาย)"
 )
-"""What may follow a known wording. Anything else, such as ด้านการเกษตร, makes it a narrower subject."""
+"""Text that may follow a known wording. Anything else, such as ด้านการเกษตร, indicates a narrower subject."""
 _COUNTED: Final = re.compile(r"ที่\d|\D\d\d?$")
 
 
@@ -26,7 +26,10 @@ def heading_key(heading: str) -> str:
 
 
 class NearHeadings:
-    """The wordings in `chapters.csv` of the standard chapters that a document does not name. All are keys."""
+    """The wordings in `chapters.csv` of the standard chapters that a document does not name exactly.
+
+    All headings and titles here are in the form that `heading_key` returns.
+    """
 
     def __init__(self, frame: Frame, headings: Collection[str]) -> None:
         self._wordings: dict[str, list[str]] = {}
@@ -36,7 +39,7 @@ class NearHeadings:
                 self._wordings[title] = [title, *map(heading_key, filter(None, row["also"].split("|")))]
 
     def titles(self, heading: str) -> list[str]:
-        """Return the standard titles that a heading may mean. One of a numbered series means none."""
+        """Return the standard titles that a heading may mean. A heading in a numbered series matches none."""
         if _COUNTED.search(heading):
             return []
         heading = heading.removeprefix("สรุป")

@@ -1,4 +1,4 @@
-"""The paragraphs of a document in a chapter: they replace those of an earlier one, and spare what people typed."""
+"""Imports paragraphs into a chapter, replacing those of an earlier import and keeping manual edits."""
 
 from __future__ import annotations
 
@@ -23,70 +23,72 @@ from workflows.plans.content.objects.merging import by_id, merged_order
 
 @dataclass(frozen=True, slots=True)
 class Rewritten:
-    """A chapter's text after a document."""
+    """A chapter's text after a document has been imported."""
 
     blocks: tuple[Block, ...]
     added: Sequence[Block] = ()
     replaced: Sequence[Block] = ()
-    typed: Sequence[Block] = ()  # by people, and not in the document; among `replaced` only where that was asked for
+    typed: Sequence[Block] = ()  # manual edits that the document lacks; replaced only on request
 
 
 def blocks_of(passages: Sequence[Passage], captions: Mapping[Label, Caption] | None = None) -> list[Block]:
-    """Return passages as a chapter holds them. Mentions of the labels in `captions` get the plan's numbers."""
-    blocks = (one for one in chapter_blocks(passages) if one.kind is not BlockKind.LIVE)
-    return with_ids(map_blocks(one, partial(renumbered, captions=captions)) if captions else one for one in blocks)
+    """Convert passages to chapter blocks. Mentions of the labels in `captions` get the plan's numbers."""
+    blocks = (block for block in chapter_blocks(passages) if block.kind is not BlockKind.LIVE)
+    return with_ids(
+        map_blocks(block, partial(renumbered, captions=captions)) if captions else block for block in blocks
+    )
 
 
 def with_ids(blocks: Iterable[Block]) -> list[Block]:
-    """Give imported blocks IDs that are made from their content, so that a later change shows."""
-    found: list[Block] = []
-    times: Counter[str] = Counter()
-    for block in (read(Block, plain(one)) for one in blocks):
-        mark = _mark(block)
-        times[mark] += 1
-        found.append(block if block.live else replace(block, id=f"{mark}-{times[mark]}"))
-    return found
+    """Give imported blocks IDs derived from their content, so that later edits can be detected."""
+    identified: list[Block] = []
+    occurrences: Counter[str] = Counter()
+    for block in (read(Block, plain(original)) for original in blocks):
+        content_hash = _mark(block)
+        occurrences[content_hash] += 1
+        identified.append(block if block.live else replace(block, id=f"{content_hash}-{occurrences[content_hash]}"))
+    return identified
 
 
 def rewritten(present: Sequence[Block], new: Sequence[Block], *, overrides: bool) -> Rewritten:
-    """Return a text with the paragraphs of a document; what people typed keeps its place, unless it `overrides`."""
-    had, coming = said_in(present), by_id(new)
-    typed = {key: one for key, one in had.items() if not key.startswith(_mark(one))}
-    alike: defaultdict[Hashable, deque[Block]] = defaultdict(deque)
-    for one in typed.values():
-        if one.id not in coming or _wording(one) == _wording(coming[one.id]):
-            alike[_wording(one)].append(one)
-    meant: dict[str, Block] = {}
-    for one in new:
-        twins = alike[_wording(one)]
-        if twins and (one.id not in had or one.id == twins[0].id):
+    """Merge a document's paragraphs into a text. Manual edits keep their place unless `overrides` is set."""
+    existing, incoming = said_in(present), by_id(new)
+    typed = {key: block for key, block in existing.items() if not key.startswith(_mark(block))}
+    typed_by_wording: defaultdict[Hashable, deque[Block]] = defaultdict(deque)
+    for block in typed.values():
+        if block.id not in incoming or _wording(block) == _wording(incoming[block.id]):
+            typed_by_wording[_wording(block)].append(block)
+    imported: dict[str, Block] = {}
+    for block in new:
+        twins = typed_by_wording[_wording(block)]
+        if twins and (block.id not in existing or block.id == twins[0].id):
             twin = typed.pop(twins.popleft().id)
-            meant[twin.id] = twin
+            imported[twin.id] = twin
         else:
-            meant.setdefault(one.id, one)
-    kept = meant if overrides else meant | typed
-    order = merged_order((), [key for key in had if key in kept], list(meant))
-    return with_blocks(present, tuple(kept[key] for key in order), list(typed.values()))
+            imported.setdefault(block.id, block)
+    merged = imported if overrides else imported | typed
+    order = merged_order((), [key for key in existing if key in merged], list(imported))
+    return with_blocks(present, tuple(merged[key] for key in order), list(typed.values()))
 
 
 def with_blocks(present: Sequence[Block], blocks: tuple[Block, ...], typed: Sequence[Block]) -> Rewritten:
-    """Return a text that has other paragraphs; where they are the same, its empty ones stay too."""
-    had, kept = said_in(present), by_id(blocks)
+    """Describe the change from `present` to `blocks`. If nothing else differs, empty paragraphs are kept."""
+    old_blocks, new_blocks = said_in(present), by_id(blocks)
     return Rewritten(
-        tuple(present) if blocks == tuple(had.values()) else blocks,
-        added=[one for one in blocks if had.get(one.id) != one],
-        replaced=[one for key, one in had.items() if kept.get(key) != one],
+        tuple(present) if blocks == tuple(old_blocks.values()) else blocks,
+        added=[block for block in blocks if old_blocks.get(block.id) != block],
+        replaced=[block for key, block in old_blocks.items() if new_blocks.get(key) != block],
         typed=typed,
     )
 
 
 def said_in(blocks: Sequence[Block]) -> dict[str, Block]:
     """Return all blocks except empty paragraphs, by their ids."""
-    return by_id(one for one in blocks if one.kind not in TEXT_KINDS or has_content(one))
+    return by_id(block for block in blocks if block.kind not in TEXT_KINDS or has_content(block))
 
 
 def text_of(block: Block) -> str:
-    """Return what a block says, with a line for each table row."""
+    """Return a block's text, with a line for each table row."""
     rows = (" | ".join(map(cell_text, row.cells)) for row in block.table.rows) if block.table else ()
     alt = block.image.alt if block.image else ""
     return "\n".join(filter(None, (run_text(block), block.caption or alt, *rows, block.source)))
@@ -94,14 +96,14 @@ def text_of(block: Block) -> str:
 
 def _wording(block: Block) -> Hashable:
     kind = None if block.kind in TEXT_KINDS else block.kind
-    return kind, block.landscape, block.live, canonical(full_text(block)), *(one.sha256 for one in images([block]))
+    return kind, block.landscape, block.live, canonical(full_text(block)), *(image.sha256 for image in images([block]))
 
 
 def _mark(block: Block) -> str:
-    """A block of content schema 1 keeps the mark that earlier imports gave it."""
+    """Hash a block's content. A block of content schema 1 keeps the hash that earlier imports gave it."""
     runs = tuple(Run(text=run.text, bold=run.bold, italic=run.italic) for run in block.runs)
     if block == Block(id=block.id, kind=block.kind, runs=runs):
-        said = orjson.dumps((str(block.kind), [(run.text, run.bold, run.italic) for run in runs]))
+        serialized = orjson.dumps((str(block.kind), [(run.text, run.bold, run.italic) for run in runs]))
     else:
-        said = encoded(plain(replace(block, id="")))
-    return hashlib.sha256(said).hexdigest()[:12]
+        serialized = encoded(plain(replace(block, id="")))
+    return hashlib.sha256(serialized).hexdigest()[:12]

@@ -42,9 +42,13 @@ def rows_to_fix(session: Session, document: Document, content: Content, cause: s
     """Return the table for a cause. Links to regional and national targets have their own page and no table."""
     checks = frozenset(Gap) if cause in _PAIRS else frozenset(Gap) - _PAIRS  # the search for pairs is slow
     strays = strays_in(session, content) if cause == Gap.LEFT_OF_OFFER else ()
-    found = [one for one in all_findings(content, Trees(), of_projects=checks, strays=strays) if one.cause == cause]
-    blocked = set(blocking(found, rules_on_the_way(session, document)))
-    return Tables(session, content).rows(one for one in found if one.is_reported or one in blocked)
+    findings = [
+        finding
+        for finding in all_findings(content, Trees(), of_projects=checks, strays=strays)
+        if finding.cause == cause
+    ]
+    blocked = set(blocking(findings, rules_on_the_way(session, document)))
+    return Tables(session, content).rows(finding for finding in findings if finding.is_reported or finding in blocked)
 
 
 def fix(

@@ -97,7 +97,7 @@ class Editor:
     def change(self, *corrected: str, **fields: Any) -> None:
         """Set fields and drop the unreadable text of `corrected` ones. This does not count as reviewing the item."""
         item = self.item
-        typed = tuple(one for one in item.body.typed if one.field not in corrected)
+        typed = tuple(entry for entry in item.body.typed if entry.field not in corrected)
         self.copy.change(self.uid, replace(item.body, typed=typed, **fields), seen=not item.unseen)
 
 
@@ -113,8 +113,8 @@ def add_part(kind: Kind, editor: Editor, name: str) -> None:
 
 def set_link(replaced: frozenset[str | None], editor: Editor, choice: str) -> None:
     """Link to the chosen item, and remove the links to the `replaced` ones."""
-    links = [one for one in editor.item.body.links if one.uid not in replaced]
-    if choice != Action.REMOVE and all(one.uid != choice for one in links):
+    links = [link for link in editor.item.body.links if link.uid not in replaced]
+    if choice != Action.REMOVE and all(link.uid != choice for link in links):
         links.append(Link(kind=editor.at(choice).item.body.kind, uid=choice))
     editor.change(links=tuple(links))
 
@@ -136,9 +136,9 @@ def reconcile_issue(misplaced: frozenset[str], editor: Editor, choice: str) -> N
         set_link(misplaced, editor, choice)
         return
     links = editor.item.body.links
-    guidelines = (editor.copy.find(one.uid) for one in links if one.uid and one.kind is Kind.GUIDELINE)
-    issues = {one.parent for one in guidelines if one and one.parent}
-    others = frozenset(one.uid for one in links if one.uid and one.kind is Kind.ISSUE) - issues
+    guidelines = (editor.copy.find(link.uid) for link in links if link.uid and link.kind is Kind.GUIDELINE)
+    issues = {guideline.parent for guideline in guidelines if guideline and guideline.parent}
+    others = frozenset(link.uid for link in links if link.uid and link.kind is Kind.ISSUE) - issues
     for issue in sorted(issues):
         set_link(others, editor, issue)
 
@@ -146,7 +146,7 @@ def reconcile_issue(misplaced: frozenset[str], editor: Editor, choice: str) -> N
 def add_place(editor: Editor, area: str) -> None:
     """Add a location to a project."""
     places = editor.body(Project).places
-    if all(one.area != area for one in places):
+    if all(place.area != area for place in places):
         editor.change(places=(*places, Place(text=full_name(area), area=area)))
 
 
@@ -159,7 +159,10 @@ def swap_coordinates(editor: Editor, _choice: str) -> None:
     """Exchange latitude and longitude where they are swapped."""
     body = editor.item.body
     assert isinstance(body, Project | Activity)
-    places = (replace(at, latitude=at.longitude, longitude=at.latitude) if is_swapped(at) else at for at in body.places)
+    places = (
+        replace(place, latitude=place.longitude, longitude=place.latitude) if is_swapped(place) else place
+        for place in body.places
+    )
     editor.change(places=tuple(places))
 
 
@@ -224,10 +227,10 @@ def reconcile_total(difference: int, editor: Editor, choice: str) -> None:
 def move_amounts(year: int, editor: Editor, choice: str) -> None:
     """Move what a project requests in one year to the chosen year, or remove it."""
     for activity in editor.copy.part(editor.uid).every(Activity):
-        moving = [one for one in activity.body.money if (one.year, one.stage) == (year, Stage.ASKED)]
-        kept = [one for one in activity.body.money if one not in moving]
-        moved = [] if choice == Action.REMOVE else [replace(one, year=int(choice)) for one in moving]
-        editor.at(activity.uid).change(money=(*kept, *moved))
+        moving = [amount for amount in activity.body.money if (amount.year, amount.stage) == (year, Stage.ASKED)]
+        other_amounts = [amount for amount in activity.body.money if amount not in moving]
+        moved = [] if choice == Action.REMOVE else [replace(amount, year=int(choice)) for amount in moving]
+        editor.at(activity.uid).change(money=(*other_amounts, *moved))
 
 
 def classify_pair(finding: Finding, editor: Editor, choice: str) -> None:
@@ -244,25 +247,31 @@ def dismiss(finding: Finding, editor: Editor, reason: str) -> None:
 
 def _write_figure(field: str, editor: Editor, figure: Decimal | None) -> None:
     row, _, year = field.partition(".")
-    values = {one.year: one for one in editor.body(Indicator).values}
+    values = {yearly.year: yearly for yearly in editor.body(Indicator).values}
     old = values.get(int(year), YearValue(year=int(year)))
     values[old.year] = replace(old, target=figure) if row == "targets" else replace(old, actual=figure)
-    editor.change(field, values=tuple(one for one in values.values() if (one.target, one.actual) != (None, None)))
+    editor.change(
+        field, values=tuple(yearly for yearly in values.values() if (yearly.target, yearly.actual) != (None, None))
+    )
 
 
 def _write_amounts(editor: Editor, amounts: Mapping[int, int]) -> None:
+    """Set yearly amounts on a project's only activity, which is created if necessary."""
     if not editor.copy.part(editor.uid).every(Activity):
         add_part(Kind.ACTIVITY, editor, editor.item.body.name)
     (activity,) = editor.copy.part(editor.uid).every(Activity)
-    requested = [one for one in activity.body.money if one.stage is Stage.ASKED]
+    requested = [amount for amount in activity.body.money if amount.stage is Stage.ASKED]
     # The source and the kind of expense are stored as plain text until the project has an amount.
-    typed = {one.field: one.text for one in (*editor.item.body.typed, *activity.body.typed)}
+    typed = {entry.field: entry.text for entry in (*editor.item.body.typed, *activity.body.typed)}
     blank = Money(year=min(amounts), satang=0, source=typed.get("source", ""), expense=typed.get("expense", ""))
-    replaced, usual = {one.year: one for one in requested if one.year in amounts}, next(iter(requested), blank)
-    money = [one for one in activity.body.money if one not in replaced.values()]
-    money += [replace(replaced.get(year, usual), year=year, satang=satang) for year, satang in amounts.items()]
+    replaced, template = (
+        {amount.year: amount for amount in requested if amount.year in amounts},
+        next(iter(requested), blank),
+    )
+    money = [amount for amount in activity.body.money if amount not in replaced.values()]
+    money += [replace(replaced.get(year, template), year=year, satang=satang) for year, satang in amounts.items()]
     corrected = ("source", "expense", *(f"money.{year}" for year in amounts))
-    editor.at(activity.uid).change(*corrected, money=tuple(sorted(money, key=lambda one: one.year)))
+    editor.at(activity.uid).change(*corrected, money=tuple(sorted(money, key=lambda amount: amount.year)))
     editor.change(*corrected)
 
 

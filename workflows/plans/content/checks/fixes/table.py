@@ -103,28 +103,35 @@ class Tables:
         if kind := _MISSING_LINKS.get(finding.code):
             yield Cell(kind, partial(edits.set_link, frozenset()), self._items(kind))
         elif finding.code is Gap.SET_WITHOUT_PROJECT:
-            sets = {one.uid for one in content.every(BODIES[Kind.PROJECT_SET])}
-            free = {
+            sets = {project_set.uid for project_set in content.every(BODIES[Kind.PROJECT_SET])}
+            ungrouped_projects = {
                 uid: name for uid, name in self._items(Kind.PROJECT).items() if content.items[uid].parent not in sets
             }
-            yield Cell(Kind.PROJECT, edits.assign_project, free)
+            yield Cell(Kind.PROJECT, edits.assign_project, ungrouped_projects)
         elif finding.code in _UNSERVED:
             yield Cell(Kind.PROJECT, edits.assign_project, self._items(Kind.PROJECT))
         elif finding.code is Gap.LINK_BROKEN:
             kind = Kind(finding.field)
-            linked = (one.uid for one in item.body.links if one.kind is kind and one.uid)
+            linked = (link.uid for link in item.body.links if link.kind is kind and link.uid)
             broken = frozenset(uid for uid in linked if uid not in content.items)
             yield Cell(kind, partial(edits.set_link, broken), _options(Action.REMOVE) | self._items(kind))
         elif finding.code is Gap.GUIDELINE_OF_OTHER_ISSUE:
-            issues = {one.uid for part in content.around(item) for one in part.body.links if one.kind is Kind.ISSUE}
-            fit = {
+            issues = {link.uid for part in content.around(item) for link in part.body.links if link.kind is Kind.ISSUE}
+            guidelines = {
                 uid: name for uid, name in self._items(Kind.GUIDELINE).items() if content.items[uid].parent in issues
             }
             edit = partial(edits.reconcile_issue, frozenset(misplaced_guidelines(content, item)))
             present = ", ".join(name for uid, name in self._items(Kind.ISSUE).items() if uid in issues)
-            above = (one for part in content.around(item) if part.uid != item.uid for one in part.body.links)
-            is_inherited = any(one.kind is Kind.ISSUE for one in above)  # the project's own links cannot change that
-            yield Cell(CORRECTION, edit, fit if is_inherited else _options(Action.FOLLOW_GUIDELINE) | fit, present)
+            related_links = (link for part in content.around(item) if part.uid != item.uid for link in part.body.links)
+            is_inherited = any(
+                link.kind is Kind.ISSUE for link in related_links
+            )  # the project's own links cannot change that
+            yield Cell(
+                CORRECTION,
+                edit,
+                guidelines if is_inherited else _options(Action.FOLLOW_GUIDELINE) | guidelines,
+                present,
+            )
 
     def _locations(self, finding: Finding) -> Iterator[Cell]:
         if finding.code in {Gap.NO_PLACE, Gap.ONE_PROVINCE}:
@@ -177,7 +184,7 @@ class Tables:
             baht = to_baht(self._content.money(finding.uid)[int(year)])
             yield Cell(finding.field, partial(edits.move_amounts, int(year)), choices, format_number(baht))
         elif finding.code is Gap.YEAR_OUTSIDE and isinstance(body, Indicator):
-            present = "".join(f"{one.target or 0:,f}" for one in body.values if one.year == int(year))
+            present = "".join(f"{yearly.target or 0:,f}" for yearly in body.values if yearly.year == int(year))
             yield Cell(finding.field, partial(edits.remove_target, finding.field), _options(Action.REMOVE), present)
         elif finding.code is Gap.YEAR_OUTSIDE and isinstance(body, Project) and body.last_year:
             yield Cell(name, partial(edits.set_year, name), present=str(to_buddhist_year(body.last_year)))
@@ -192,14 +199,16 @@ class Tables:
             yield Cell(DISMISSAL, partial(edits.dismiss, finding))
 
     def _is_single(self, uid: str, year: int) -> bool:
-        """Tell whether a year's amount has one place to go, rather than several activities or funding sources."""
-        activities = [one.body for one in self._content.within(uid) if isinstance(one.body, Activity)]
-        amounts = sum((one.year, one.stage) == (year, Stage.ASKED) for body in activities for one in body.money)
+        """Return whether a year's amount has one place to go, rather than several activities or funding sources."""
+        activities = [part.body for part in self._content.within(uid) if isinstance(part.body, Activity)]
+        amounts = sum(
+            (amount.year, amount.stage) == (year, Stage.ASKED) for body in activities for amount in body.money
+        )
         return len(activities) <= 1 and amounts <= 1
 
     def _names_of(self, kind: Kind) -> dict[str, str]:
-        items = (one for one in self._content.every(BODIES[kind]) if is_of_the_plan(self._content, one))
-        return {one.uid: label_of(self._content, one) for one in items if one.body.name.strip()}
+        items = (item for item in self._content.every(BODIES[kind]) if is_of_the_plan(self._content, item))
+        return {item.uid: label_of(self._content, item) for item in items if item.body.name.strip()}
 
 
 def _options(*values: str | int) -> dict[str, str]:
