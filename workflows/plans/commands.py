@@ -82,11 +82,13 @@ def open_cycle(uow: UnitOfWork, new: NewCycle, *, calendar: object = None, circu
     ensure_served(uow.session, new.units, uow.now)
     cycle = cycles.create_cycle(uow.session, new, actor=uow.actor, now=uow.now)
     holidays = cycles.days_off_of(uow.session, cycle)
-    unit, today = served(uow.session), as_day(uow.now)
+    unit = served(uow.session)
+    today = as_day(uow.now)
     calendar = calendar or proposed_calendar(
         unit, cycle.kind, new.first_step, today=today, days_off=holidays, notice_days=cycle.notice_days
     )
-    if is_action := new.kind is CycleKind.ACTION_PLAN:
+    is_action = new.kind is CycleKind.ACTION_PLAN
+    if is_action:
         cycles.set_calendar(uow.session, cycle, calendar)
     instance = uow.instances.start(
         ACTION_CYCLE if is_action else CYCLE_PROCESS,

@@ -28,5 +28,8 @@ def masked_history(process_id: str, details: Mapping[str, Any]) -> Mapping[str, 
 
 def _mask_opinions(value: Any) -> Any:
     if isinstance(value, Mapping):
-        return {key: (STAFF.mask_all if key in _OPINION_FIELDS else _mask_opinions)(one) for key, one in value.items()}
+        return {
+            key: STAFF.mask_all(field_value) if key in _OPINION_FIELDS else _mask_opinions(field_value)
+            for key, field_value in value.items()
+        }
     return [*map(_mask_opinions, value)] if isinstance(value, list | tuple) else value

@@ -79,7 +79,8 @@ class Veil:
                 else type(value)(masked_elements)
             )
         if isinstance(value, dict):
-            return value | changed if (changed := self._changed(value.items())) else value
+            changed = self._changed(value.items())
+            return value | changed if changed else value
         if is_dataclass(value) and not isinstance(value, type):
             changed = self._changed((field.name, getattr(value, field.name)) for field in fields(value) if field.init)
             return replace(value, **changed) if changed else value

@@ -50,7 +50,11 @@ class Sight:
     @property
     def places(self) -> dict[str, str]:
         """The bind parameters for the cached visibility queries."""
-        return {} if self.is_national else {"home": self.home} | ({} if self.upward else {"seat": self.seat})
+        if self.is_national:
+            return {}
+        if self.upward:
+            return {"home": self.home}
+        return {"home": self.home, "seat": self.seat}
 
 
 def sees_document(session: Session, sight: Sight, document: Document) -> bool:

@@ -40,7 +40,8 @@ def set_withheld(uow: UnitOfWork, document: Document, file_id: int, *, withholds
     """
     if not reason.strip():
         raise ReasonRequired("Expected a reason why partners read a file or not, but there is none.")
-    session, actor_columns = uow.session, {"actor": uow.actor.id, "capacity": uow.actor.capacity, "at": uow.now}
+    session = uow.session
+    actor_columns = {"actor": uow.actor.id, "capacity": uow.actor.capacity, "at": uow.now}
     session.refresh(document, with_for_update=True)
     file = withholdable(session, document, file_id)
     if file.withheld != withholds:

@@ -158,7 +158,8 @@ def keep_minutes(session: Session, consultation: Consultation, minutes: object) 
 
 def drop_minutes(session: Session, consultation: Consultation) -> None:
     """Clear the minutes and attendance when the minutes are undone. The step's history keeps them."""
-    consultation.held_on, consultation.summary = None, ""
+    consultation.held_on = None
+    consultation.summary = ""
     session.execute(delete(Attendance).where(Attendance.consultation_id == consultation.id))
     session.flush()
 

@@ -128,7 +128,8 @@ def mark_seen(uow: UnitOfWork, plan_key: str, uid: str) -> None:
 
 
 def _saved(uow: UnitOfWork, copy: WorkingCopy, uid: str) -> Saved[Body]:
-    item, edition = copy.find(uid), last_edition(uow.session, copy.document)
+    item = copy.find(uid)
+    edition = last_edition(uow.session, copy.document)
     assert item is not None
     assert edition is not None
     return Saved(item, edition.number)

@@ -49,7 +49,8 @@ def assign(uow: UnitOfWork, plan_key: str, uid: str, *, position: str, due: dt.d
         ContentTooLarge: The maximum number of parts is already assigned.
     """
     with writing(uow, plan_key) as copy:
-        document, item = copy.document, copy.find(uid)
+        document = copy.document
+        item = copy.find(uid)
         if item is None:
             raise PlanNotFound(f"Expected an object {uid!r} in {plan_key}, but there is none.", uid=uid)
         with uow.as_system():

@@ -112,7 +112,8 @@ def latest_values(session: Session, series_ids: Collection[int]) -> dict[int, Ca
 def cited_values(session: Session, citations: Iterable[Citation]) -> dict[tuple[int, str], CatalogueValue]:
     """Return today's numbers for cited periods, by series and period."""
     keys = {(citation.series, citation.period) for citation in citations}
-    series, periods = {key[0] for key in keys}, {key[1] for key in keys}
+    series = {key[0] for key in keys}
+    periods = {key[1] for key in keys}
     values = current_values(session, Series.id.in_(series), Value.period.in_(periods))
     return {(value.series.id, value.citation.period): value for value in values}
 

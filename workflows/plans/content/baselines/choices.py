@@ -138,7 +138,8 @@ def series_by_name(session: Session, catalogue: str, area: str) -> dict[str, set
 
 def equal_value(session: Session, series_ids_by_name: Mapping[str, set[int]], body: Indicator) -> CatalogueValue | None:
     """Return the value with the name, unit, year and number of a typed baseline, among `series_by_name`."""
-    base, series = body.baseline, series_ids_by_name.get(name_key(body.name, body.unit))
+    base = body.baseline
+    series = series_ids_by_name.get(name_key(body.name, body.unit))
     if base is None or not series:
         return None
     candidates = current_values(session, Series.id.in_(series), Value.period == str(base.year))

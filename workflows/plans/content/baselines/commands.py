@@ -153,7 +153,8 @@ def _linked(uow: UnitOfWork, copy: WorkingCopy, body: Indicator, key: str) -> In
 
 def _citing(session: Session, unit: str, body: Indicator, value: CatalogueValue) -> Indicator:
     """Return the indicator linked to a catalogue value, with that value as its baseline."""
-    measure, series = value.measure, value.series
+    measure = value.measure
+    series = value.series
     is_elsewhere = series.area != unit
     area = series.area if is_elsewhere and series.level in _PLACES else ""
     details = series.dimensions.values() if parts_named(series.dimensions) else ()
@@ -170,7 +171,11 @@ def _citing(session: Session, unit: str, body: Indicator, value: CatalogueValue)
         calculation=value.citation.calculation,
     )
     keeps_name = body.name.strip() and (body.measure is None or body.name != body.measure.name)
-    body = body if body.citation == value.citation else without_reasons(body)
+    if body.citation != value.citation:
+        body = without_reasons(body)
+    place = body.place
+    if body.area != area:
+        place = Place(area=area) if area else None
     return replace(
         body.keeping("baseline", "").keeping("baseline_year", ""),
         name=body.name if keeps_name else name,
@@ -178,7 +183,7 @@ def _citing(session: Session, unit: str, body: Indicator, value: CatalogueValue)
         baseline=baseline_from(value.citation),
         unit=value.unit or body.unit,
         source=value.citation.source,
-        place=body.place if body.area == area else Place(area=area) if area else None,
+        place=place,
         direction=body.direction
         or next((direction for direction in Direction if direction == measure.direction), None),
         formula=body.formula or measure.method,
@@ -188,9 +193,11 @@ def _citing(session: Session, unit: str, body: Indicator, value: CatalogueValue)
 
 def _area_name(series: Series) -> str:
     cluster_or_region = clusters().get(series.area) or regions().get(series.area)
-    return series.place or (
-        cluster_or_region.name_th if cluster_or_region else "ทั้งประเทศ" if series.area == NATION else series.area
-    )
+    if series.place:
+        return series.place
+    if cluster_or_region:
+        return cluster_or_region.name_th
+    return "ทั้งประเทศ" if series.area == NATION else series.area
 
 
 def _owner(session: Session, value: CatalogueValue) -> Party | None:

@@ -165,7 +165,8 @@ def examined(session: Session, file: PlanFile, file_bytes: bytes | None = None) 
     baselines = baseline_findings(session, content, sealed=sealed_at is not None)
     trees = trees_of(session, content, sealed_at=sealed_at)
     live = live_findings(session, content, sealed=sealed_at is not None)
-    live += [] if sealed_at else lesson_findings(session, content)
+    if not sealed_at:
+        live += lesson_findings(session, content)
     return content, all_findings(content, trees, strays=strays, baselines=baselines, live=live)
 
 

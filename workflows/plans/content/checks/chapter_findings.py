@@ -83,10 +83,8 @@ def _wrong_totals(
 
     A merged amount counts once, but a merged heading applies to each of its columns.
     """
-    column_indexes, cells = (
-        {column: index for index, column in enumerate(columns)},
-        [[""] * len(columns) for _row in rows],
-    )
+    column_indexes = {column: index for index, column in enumerate(columns)}
+    cells = [[""] * len(columns) for _row in rows]
     for row_index, row in enumerate(rows):
         for column, text, span in row:
             for offset in range(span if row_index < header_rows else 1):
@@ -111,7 +109,9 @@ def _stale_mentions(chapters: Mapping[str, Sequence[Block]]) -> Iterator[Finding
         for key, caption in numbers.captions.items()
     }
     known_labels = set(labels.values())
-    for uid, blocks in chapters.items() if known_labels else ():
+    if not known_labels:
+        return
+    for uid, blocks in chapters.items():
         for index, block in enumerate(blocks):
             if mentions := _mentions_in(text := run_text(block)):
                 below = [next_block for next_block in blocks[index + 1 : index + 3] if not is_unit_line(next_block)][:1]
@@ -133,12 +133,16 @@ def _mentions_in(text: str) -> list[Mention]:
 
 def personal_places(block: Block) -> Iterator[str]:
     """Yield where a block has personal data: the name of a table column, or an excerpt of other text."""
-    yield from filter(None, map(_excerpt, (block.caption, block.source) if block.table else _written(block)))
-    if (table := block.table) and (affected := {column for row in table.rows for column in _columns(row)}):
-        for at, column in enumerate(table.columns):
-            if column.id in affected:
-                names = filter(None, map(safe_name, (block.caption, _heading(table, column.id))))
-                yield f"{', '.join(names)} (คอลัมน์ที่ {at + 1})".strip()
+    loose_texts = (block.caption, block.source) if block.table else _written(block)
+    yield from filter(None, map(_excerpt, loose_texts))
+    table = block.table
+    if not table:
+        return
+    affected_columns = {column_id for row in table.rows for column_id in _columns(row)}
+    for index, column in enumerate(table.columns):
+        if column.id in affected_columns:
+            names = filter(None, map(safe_name, (block.caption, _heading(table, column.id))))
+            yield f"{', '.join(names)} (คอลัมน์ที่ {index + 1})".strip()
 
 
 def safe_name(text: str) -> str:

@@ -103,7 +103,8 @@ def _finding(code: Gap, uid: str, about: Citation) -> Finding:
 
 def has_expired(value: CatalogueValue, today: dt.date) -> bool:
     """Return whether a value's successor was due before today. Earlier periods expired correspondingly earlier."""
-    measure, kind = value.measure, value.series.period_kind
+    measure = value.measure
+    kind = value.series.period_kind
     if measure.expires_on is None:
         return False
     if (year_kind := value.citation.period_kind) != kind:  # The next year is due with its last month or quarter.

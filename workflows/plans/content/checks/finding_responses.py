@@ -49,7 +49,8 @@ def answer(uow: UnitOfWork, plan_key: str, key: str, *, reason: str, likeness: L
     """
     with writing(uow, plan_key) as copy:
         finding = _finding(uow, copy, key)
-        likeness, reason = likeness if finding.other else None, reason.strip()
+        likeness = likeness if finding.other else None
+        reason = reason.strip()
         if likeness is None and not reason:
             raise ReasonRequired("Expected a reason why the finding is set aside, but got none.")
         if (existing_answer := finding.answer) is not None:
@@ -141,7 +142,8 @@ def align(
 
 def _finding(uow: UnitOfWork, copy: WorkingCopy, key: str) -> Finding:
     content = copy.content()
-    strays, baselines = strays_in(uow.session, content), baseline_findings(uow.session, content)
+    strays = strays_in(uow.session, content)
+    baselines = baseline_findings(uow.session, content)
     live = live_findings(uow.session, content) + lesson_findings(uow.session, content)
     findings = all_findings(content, trees_of(uow.session, content), strays=strays, baselines=baselines, live=live)
     finding = next((candidate for candidate in findings if candidate.key == key), None)

@@ -84,7 +84,8 @@ def all_findings(
     are complete only for those projects. `strays` come from `strays_in`, and `baselines` come from `baseline_findings`.
     """
     served = set[str]().union(*content.of_projects(served_by).values())
-    project_sets, non_project_uids = content.every(ProjectSet), {item.uid for item in content.beside_projects}
+    project_sets = content.every(ProjectSet)
+    non_project_uids = {item.uid for item in content.beside_projects}
     findings = [
         *_beside_projects(content, served),
         *(finding for item in project_sets for finding in _of_any(content, item)),
@@ -175,9 +176,8 @@ def _of_any(content: Content, item: Item[Body]) -> Iterator[Finding]:
         yield Finding(Gap.NO_NAME, item.uid, "name")
     yield from (Finding(gap_of(typed), item.uid, typed.field, typed.text) for typed in body.typed if not _waits(typed))
     for link in body.links:
-        is_project_indicator = (
-            link.uid is None and link.kind is Kind.INDICATOR and isinstance(body, Project)
-        )  # "… 250 ราย"
+        # A project may state an indicator of its own as free text, such as "… 250 ราย".
+        is_project_indicator = link.uid is None and link.kind is Kind.INDICATOR and isinstance(body, Project)
         if link.uid not in content.items and not is_project_indicator:
             yield Finding(Gap.LINK_BROKEN if link.uid else Gap.UNMATCHED, item.uid, link.kind, link.typed)
     if isinstance(body, Project | Activity):
@@ -222,7 +222,8 @@ def _of_issue(content: Content, issue: Item[Issue], *, is_wanted: bool) -> Itera
 
 def _of_indicator(content: Content, indicator: Item[Indicator], *, is_served: bool) -> Iterator[Finding]:
     """Yield an indicator's findings. A top-level indicator is checked only if a project serves it."""
-    body, parent = indicator.body, content.above(indicator)
+    body = indicator.body
+    parent = content.above(indicator)
     target_years = {yearly.year for yearly in body.values if yearly.target is not None}
     if parent is None and not is_served:
         return
@@ -257,12 +258,15 @@ def _going_back(indicator: Item[Indicator]) -> Iterator[Finding]:
         else []
     )
     for (_before, old), (year, new) in pairwise(targets):
-        if new < old if body.direction is Direction.UP else new > old:
+        is_worse = new < old if body.direction is Direction.UP else new > old
+        if is_worse:
             yield Finding(Gap.TARGET_GOES_BACK, indicator.uid, f"targets.{year}", f"{old:,f} → {new:,f}")
 
 
 def _of_project(content: Content, project: Item[Project]) -> Iterator[Finding]:
-    body, uid, parts = project.body, project.uid, [part.body for part in content.within(project.uid)]
+    body = project.body
+    uid = project.uid
+    parts = [part.body for part in content.within(project.uid)]
     yield from _of_serving(content, uid)
     if not content.parts(uid, Activity):
         yield Finding(Gap.PROJECT_WITHOUT_ACTIVITY, uid)
@@ -293,7 +297,8 @@ def _of_serving(content: Content, uid: str) -> Iterator[Finding]:
 
 
 def _of_money(content: Content, project: Item[Project]) -> Iterator[Finding]:
-    money, stated = content.money(project.uid), project.body.stated_total
+    money = content.money(project.uid)
+    stated = project.body.stated_total
     total = sum(money.values())
     if not total:
         yield Finding(Gap.NO_MONEY, project.uid, "total")

@@ -52,7 +52,7 @@ class TableIndex:
         cell_texts = {position: " ".join(cell_text(cell).split()) for position, cell in self.cells.items()}
         self._texts = [tuple(cell_texts[placement.row, placement.column] for placement in row) for row in grid(table)]
         names = (next((text for text in row if any(map(str.isalpha, text))), row[0]) for row in self._texts)
-        self.rows = [Axis(*one) for one in enumerate(names, 1)]
+        self.rows = [Axis(number, name) for number, name in enumerate(names, 1)]
         self.columns = [
             Axis(index + 1, " ".join(dict.fromkeys(row[index] for row in self._texts[: table.header_rows])).strip())
             for index in range(len(table.columns))
@@ -76,33 +76,43 @@ class TableIndex:
 
 def block_changes(old: Sequence[Block], new: Sequence[Block]) -> Iterator[BlockChange]:
     """Yield the blocks that differ, in reading order."""
-    for at, to in _paired(old, new):
-        was, now = Block() if at is None else old[at], Block() if to is None else new[to]
-        if was != now and (found := [*_differences([was], [now]), *_in_tables(table_in(was), table_in(now))]):
-            block, index = (was, at or 0) if to is None else (now, to)
-            yield BlockChange(block, index + 1, to is None, found)
+    for old_index, new_index in _paired(old, new):
+        old_block = Block() if old_index is None else old[old_index]
+        new_block = Block() if new_index is None else new[new_index]
+        if old_block == new_block:
+            continue
+        differences = [*_differences([old_block], [new_block]), *_in_tables(table_in(old_block), table_in(new_block))]
+        if not differences:
+            continue
+        if new_index is None:
+            yield BlockChange(old_block, (old_index or 0) + 1, is_removed=True, differences=differences)
+        else:
+            yield BlockChange(new_block, new_index + 1, is_removed=False, differences=differences)
 
 
 def _paired(old: Sequence[Block], new: Sequence[Block]) -> Iterator[_Pair]:
     """Pair blocks by id, else by text, else by order. A table or figure is recognised wherever it has moved."""
-    figures = _matched(*([_figure_keys(block) for block in side] for side in (old, new)))
+    figures = _matched([_figure_keys(block) for block in old], [_figure_keys(block) for block in new])
     moved = {
         new_index: old_index for old_index, new_index in figures if old_index is not None and new_index is not None
     }
-    moved_old_indexes, shared_ids = set(moved.values()), {block.id for block in old} & {block.id for block in new}
-    keys = (
+    moved_old_indexes = set(moved.values())
+    shared_ids = {block.id for block in old} & {block.id for block in new}
+    old_keys, new_keys = (
         [(block.id, "") if block.id in shared_ids else ("", run_text(block)) for block in side] for side in (old, new)
     )
-    for _tag, old_start, old_end, new_start, new_end in SequenceMatcher(
-        None, next(keys), next(keys), autojunk=False
-    ).get_opcodes():
+    matcher = SequenceMatcher(None, old_keys, new_keys, autojunk=False)
+    for _tag, old_start, old_end, new_start, new_end in matcher.get_opcodes():
         unpaired = deque(old_index for old_index in range(old_start, old_end) if old_index not in moved_old_indexes)
         for new_index in range(new_start, new_end):
             if new_index in moved:
                 yield moved[new_index], new_index
             else:
                 kinds = {old[unpaired[0]].kind, new[new_index].kind} if unpaired else set()
-                yield unpaired.popleft() if kinds and (len(kinds) == 1 or kinds <= TEXT_KINDS) else None, new_index
+                if kinds and (len(kinds) == 1 or kinds <= TEXT_KINDS):
+                    yield unpaired.popleft(), new_index
+                else:
+                    yield None, new_index
         yield from ((old_index, None) for old_index in unpaired)
 
 
@@ -133,16 +143,15 @@ def _matched(old: Sequence[Sequence[Hashable]], new: Sequence[Sequence[Hashable]
 def _in_tables(old: Table | None, new: Table | None) -> Iterator[Difference]:
     if old == new:
         return
-    old_table, new_table = TableIndex(old), TableIndex(new)
+    old_table = TableIndex(old)
+    new_table = TableIndex(new)
     columns = _matched(old_table.column_keys(), new_table.column_keys())
     for old_row, new_row in _matched(old_table.row_keys(), new_table.row_keys()):
         row = old_table.rows[old_row or 0] if new_row is None else new_table.rows[new_row]
         if old_row is None or new_row is None:
-            sides = (
-                () if index is None else side.table.rows[index].cells
-                for side, index in ((old_table, old_row), (new_table, new_row))
-            )
-            yield from (difference._replace(row=row) for difference in _in_rows(*sides))
+            old_cells = () if old_row is None else old_table.table.rows[old_row].cells
+            new_cells = () if new_row is None else new_table.table.rows[new_row].cells
+            yield from (difference._replace(row=row) for difference in _in_rows(old_cells, new_cells))
             continue
         for old_column, new_column in columns:
             column = old_table.columns[old_column or 0] if new_column is None else new_table.columns[new_column]
@@ -153,8 +162,13 @@ def _in_tables(old: Table | None, new: Table | None) -> Iterator[Difference]:
 
 
 def _in_rows(old: Sequence[Cell], new: Sequence[Cell]) -> Iterator[Difference]:
-    for one in _differences(*([block for cell in side for block in cell.blocks] for side in (old, new))):
-        yield one._replace(old=row_text(old), new=row_text(new)) if one.aspect == "text" else one
+    old_blocks = [block for cell in old for block in cell.blocks]
+    new_blocks = [block for cell in new for block in cell.blocks]
+    for difference in _differences(old_blocks, new_blocks):
+        if difference.aspect == "text":
+            yield difference._replace(old=row_text(old), new=row_text(new))
+        else:
+            yield difference
 
 
 def _in_cells(old: Cell | None, new: Cell | None) -> Iterator[Difference]:
@@ -164,7 +178,8 @@ def _in_cells(old: Cell | None, new: Cell | None) -> Iterator[Difference]:
 
 
 def _differences(old: Sequence[Block], new: Sequence[Block]) -> Iterator[Difference]:
-    old_aspects, new_aspects = _aspects(old), _aspects(new)
+    old_aspects = _aspects(old)
+    new_aspects = _aspects(new)
     old_images, new_images = ([block.image for block in side if block.image] for side in (old, new))
     before_view, after_view = ("".join(block.live.view for block in side if block.live) for side in (old, new))
     if before_view and after_view and before_view != after_view:
@@ -178,7 +193,8 @@ def _differences(old: Sequence[Block], new: Sequence[Block]) -> Iterator[Differe
 
 def _aspects(blocks: Sequence[Block]) -> dict[str, str]:
     """Return the text to compare for each aspect of some blocks, such as captions and footnotes."""
-    runs, pictures = [run for block in blocks for run in block.runs], [block.image for block in blocks if block.image]
+    runs = [run for block in blocks for run in block.runs]
+    pictures = [block.image for block in blocks if block.image]
     texts_by_aspect = {
         "text": [run_text(block) for block in blocks],
         "footnote": [run.footnote for run in runs],

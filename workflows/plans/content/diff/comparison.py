@@ -30,19 +30,18 @@ def changes_between(old: Content, new: Content) -> list[Change]:
 
     Answers to findings, and years that shifted with the plan's period, do not count as changes.
     """
-    before, after, year_shift = _wholes(old), _wholes(new), years_later(old, new)
+    before = _wholes(old)
+    after = _wholes(new)
+    year_shift = years_later(old, new)
     moved_uids = moved_between(old.items.values(), new.items.values())
-    found = [
-        Change(
-            act,
-            (new if uid in after else old).items[uid],
-            _of_project(new, uid) - _of_project(old, uid),
-            is_moved=uid in moved_uids,
-        )
-        for uid in {**after, **before}
-        if (act := _act(before.get(uid), after.get(uid), year_shift, is_moved=uid in moved_uids))
-    ]
-    return sorted(found, key=lambda one: -abs(one.satang))
+    changes: list[Change] = []
+    for uid in {**after, **before}:
+        is_moved = uid in moved_uids
+        if action := _act(before.get(uid), after.get(uid), year_shift, is_moved=is_moved):
+            content = new if uid in after else old
+            increase = _of_project(new, uid) - _of_project(old, uid)
+            changes.append(Change(action, content.items[uid], increase, is_moved=is_moved))
+    return sorted(changes, key=lambda change: -abs(change.satang))
 
 
 def done_to(old: Content, new: Content, uid: str) -> Act | None:
@@ -57,9 +56,9 @@ def done_to(old: Content, new: Content, uid: str) -> Act | None:
 def moved_between(old: Iterable[Node], new: Iterable[Node]) -> set[str]:
     """Return the IDs of objects that changed parent or order. Shifting to make room is not a move."""
     old_parents, new_parents = ({node.uid: node.parent for node in side} for side in (old, new))
-    if [one for one in old_parents.items() if one[0] in new_parents] == [
-        one for one in new_parents.items() if one[0] in old_parents
-    ]:
+    old_order = [(uid, parent) for uid, parent in old_parents.items() if uid in new_parents]
+    new_order = [(uid, parent) for uid, parent in new_parents.items() if uid in old_parents]
+    if old_order == new_order:
         return set()
     moved_uids = {uid for uid, parent in new_parents.items() if old_parents.get(uid, parent) != parent}
     children: defaultdict[str | None, tuple[list[str], list[str]]] = defaultdict(lambda: ([], []))
@@ -98,7 +97,9 @@ def _act(before: _Whole | None, after: _Whole | None, year_shift: int, *, is_mov
         year_shift and before and [(parent, moved(body, year_shift)) for parent, body in before] == after
     ):
         return Act.MOVED if is_moved else None
-    return Act.ADDED if before is None else Act.REMOVED if after is None else Act.CHANGED
+    if before is None:
+        return Act.ADDED
+    return Act.REMOVED if after is None else Act.CHANGED
 
 
 def _wholes(content: Content) -> dict[str, _Whole]:

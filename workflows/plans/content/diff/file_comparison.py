@@ -39,15 +39,15 @@ class Compared(NamedTuple):
 
 def side_by_side(old: bytes, new: bytes, *, known: Content | None = None) -> Compared:
     """Compare two canonical files. `known` is the new file's content, if the caller has parsed it."""
-    (old_frame, old_segments), (new_frame, new_segments) = cut_up(old), cut_up(new)
+    old_frame, old_segments = cut_up(old)
+    new_frame, new_segments = cut_up(new)
     identical = {uid for uid, segment in new_segments.items() if old_segments.get(uid) == segment}
     with_unreadable_amounts = {
         uid for uid in identical if new_segments[uid].kind != Kind.SECTION and may_have_unread(new_segments[uid].rest)
     }
     moved_uids = moved_between(old_segments.values(), new_segments.values())
-    to_parse = _concerned(
-        old_segments, new_segments, identical - with_unreadable_amounts - moved_uids
-    )  # both sides tell how many amounts their sums leave out
+    # Objects with unreadable amounts are parsed too, so that both sides can count the amounts missing from their sums.
+    to_parse = _concerned(old_segments, new_segments, identical - with_unreadable_amounts - moved_uids)
     new_items = {
         uid: known.items[uid] if known else item_in(new_segments[uid].entry()) for uid in to_parse & new_segments.keys()
     }
@@ -55,10 +55,8 @@ def side_by_side(old: bytes, new: bytes, *, known: Content | None = None) -> Com
     linked = {link.uid for item in (*new_items.values(), *old_items.values()) for link in item.body.links}
     linked |= {segments[uid].parent for uid in moved_uids for segments in (old_segments, new_segments)}
     new_items |= {uid: item_in(new_segments[uid].entry()) for uid in identical - to_parse if uid in linked}
-    parent_uids, unparsed = (
-        {segment.parent for segment in new_segments.values()},
-        [new_segments[uid] for uid in identical - new_items.keys()],
-    )
+    parent_uids = {segment.parent for segment in new_segments.values()}
+    unparsed = [new_segments[uid] for uid in identical - new_items.keys()]
     new_items |= {
         segment.uid: _placed(segment)
         for segment in unparsed
@@ -97,7 +95,8 @@ def _around(file: bytes, uid: str) -> Content:
 
 def _concerned(old: Mapping[str, Cut], new: Mapping[str, Cut], same: Collection[str]) -> set[str]:
     """Return the IDs of changed objects, of the projects that contain them, and of all their descendants."""
-    before, after = by_parent(old.values()), by_parent(new.values())
+    before = by_parent(old.values())
+    after = by_parent(new.values())
     roots = {uid for uid in (*old, *new) if uid not in same}
     reordered = {uid for uid in same if before.get(uid) != after.get(uid)}
     roots |= {

@@ -83,16 +83,19 @@ class Baseline:
 def substance_of(compared: Compared, thresholds: Thresholds) -> Substance:
     """Assess changes against the thresholds, ignoring results, sources, links, spacing and order."""
     changes = compared.changes
-    gained, lost = (sum(max(sign * change.satang, 0) for change in changes) for sign in (1, -1))
+    gained = sum(max(change.satang, 0) for change in changes)
+    lost = sum(max(-change.satang, 0) for change in changes)
     added_or_removed = [
         change for change in changes if isinstance(change.item.body, Project) and change.act in {Act.ADDED, Act.REMOVED}
     ]
     return Substance(
-        [change for change in changes if change.item.body.kind in thresholds.kinds and _counts(compared, change)],
-        Share(max(gained, lost), compared.before, thresholds.money),
-        Share(len(added_or_removed), len(compared.old.every(Project)), thresholds.projects),
-        gained,
-        lost,
+        changes=[
+            change for change in changes if change.item.body.kind in thresholds.kinds and _counts(compared, change)
+        ],
+        money=Share(max(gained, lost), compared.before, thresholds.money),
+        projects=Share(len(added_or_removed), len(compared.old.every(Project)), thresholds.projects),
+        gained=gained,
+        lost=lost,
     )
 
 
@@ -149,7 +152,8 @@ def baselines_of(session: Session, document: Document, edition: Edition) -> list
     The committee's edition counts too, unless a later one was consulted on. A draft that undoes what the committee
     approved can be identical to the consulted edition.
     """
-    reference, number = heard_last(session, document, edition.number), approved_by_committee(session, document)
+    reference = heard_last(session, document, edition.number)
+    number = approved_by_committee(session, document)
     baselines = [Baseline(reference)] if reference else []
     if number and number != edition.number and number > max(consulted_on(session, document), default=0):
         approved = get_edition(session, document, number)
@@ -167,7 +171,9 @@ def is_of_the_plan(content: Content, item: Item[Body]) -> bool:
 
 
 def _counts(compared: Compared, change: Change) -> bool:
-    old, new, uid = compared.old, compared.new, change.item.uid
+    old = compared.old
+    new = compared.new
+    uid = change.item.uid
     before, after = (
         content.items[uid].body if uid in content.items and is_of_the_plan(content, content.items[uid]) else None
         for content in (old, new)

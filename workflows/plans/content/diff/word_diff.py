@@ -54,18 +54,25 @@ def in_one(old: str, new: str) -> list[tuple[str, Edit]]:
     if not (old and new):
         return full_replacement
     words = words_of(old), words_of(new)
-    was, now = (deque(zip(*side, strict=True)) for side in zip(words, _differing(words), strict=True))
+    old_differs, new_differs = _differing(words)
+    old_queue = deque(zip(words[0], old_differs, strict=True))
+    new_queue = deque(zip(words[1], new_differs, strict=True))
     edits: list[tuple[str, Edit]] = []
-    gone = come = ""
-    while was or now:
-        gone, come, stood, stands = gone + _taken(was), come + _taken(now), "", ""
-        while was and now and not (was[0][1] or now[0][1]):
-            stood, stands = stood + was.popleft()[0], stands + now.popleft()[0]
-        if gone and come and (was or now) and len(stands) <= _SHORTEST_KEPT:
-            gone, come = gone + stood, come + stands
+    removed = added = ""
+    while old_queue or new_queue:
+        removed += _taken(old_queue)
+        added += _taken(new_queue)
+        old_shared = new_shared = ""
+        while old_queue and new_queue and not (old_queue[0][1] or new_queue[0][1]):
+            old_shared += old_queue.popleft()[0]
+            new_shared += new_queue.popleft()[0]
+        if removed and added and (old_queue or new_queue) and len(new_shared) <= _SHORTEST_KEPT:
+            removed += old_shared
+            added += new_shared
         else:
-            edits += [one for one in ((gone, Edit.REMOVED), (come, Edit.ADDED), (stands, Edit.KEPT)) if one[0]]
-            gone = come = ""
+            pieces = ((removed, Edit.REMOVED), (added, Edit.ADDED), (new_shared, Edit.KEPT))
+            edits += [(text, edit) for text, edit in pieces if text]
+            removed = added = ""
     unchanged_length = sum(len(text) for text, edit in edits if edit is Edit.KEPT)
     return edits if unchanged_length >= _LEAST_KEPT * min(len(old), len(new)) else full_replacement
 
@@ -83,10 +90,8 @@ def _differing(words: tuple[list[str], list[str]]) -> tuple[list[bool], list[boo
     first, second = ([_key(word) for word in side] for side in words)
     prefix_length = _alike(first, second)
     suffix_length = _alike(first[prefix_length:][::-1], second[prefix_length:][::-1])
-    first, second = (
-        first[prefix_length : len(first) - suffix_length],
-        second[prefix_length : len(second) - suffix_length],
-    )
+    first = first[prefix_length : len(first) - suffix_length]
+    second = second[prefix_length : len(second) - suffix_length]
     differs = [True] * len(first), [True] * len(second)
     if len(first) * len(second) <= _MOST_PAIRS:
         for *starts, size in SequenceMatcher(lambda key: not key, first, second).get_matching_blocks():
@@ -98,7 +103,13 @@ def _differing(words: tuple[list[str], list[str]]) -> tuple[list[bool], list[boo
 
 def words_of(text: str) -> list[str]:
     """Split a text into words, numbers, symbols and whitespace, without dropping any character."""
-    return [word for found in _STRETCH.finditer(text) for word in (_cut(found[1]) if found[1] else [found[0]])]
+    words: list[str] = []
+    for match in _STRETCH.finditer(text):
+        if thai_text := match[1]:
+            words.extend(_cut(thai_text))
+        else:
+            words.append(match[0])
+    return words
 
 
 def _cut(text: str) -> Iterator[str]:
@@ -106,7 +117,8 @@ def _cut(text: str) -> Iterator[str]:
 
     Adjacent unknown clusters, such as those of a name, are yielded as one word.
     """
-    dictionary, max_lengths = _words(), _longest()
+    dictionary = _words()
+    max_lengths = _longest()
     edges = [0, *(match.end() for match in _LETTER.finditer(text))]
     last = len(edges) - 1
     best = [(0, 0, last)] * len(edges)  # from each edge on: unknown clusters, word count, next edge
@@ -118,7 +130,8 @@ def _cut(text: str) -> Iterator[str]:
                 break
             if text[edges[start] : edges[stop]] in dictionary:
                 best[start] = min(best[start], (best[stop][0], best[stop][1] + 1, stop))
-    start, pieces = 0, []
+    start = 0
+    pieces = []
     while start < last:
         pieces.append(text[edges[start] : edges[best[start][2]]])
         start = best[start][2]

@@ -44,7 +44,9 @@ class _Captions:
     """Walks through blocks, moving neighbouring captions and source lines into their table or figure."""
 
     def __init__(self, blocks: Iterable[Block], paragraphs: Collection[str]) -> None:
-        self._coming, self._done, self._paragraphs = deque(blocks), list[Block](), paragraphs
+        self._coming = deque(blocks)
+        self._done = list[Block]()
+        self._paragraphs = paragraphs
         self._free_from = 0  # earlier paragraphs belong to another figure
 
     def attach(self) -> list[Block]:
@@ -56,17 +58,21 @@ class _Captions:
             if block.table and images([block]):
                 block = replace(block, table=map_cells(block.table, self._in_cell))
             unit = [self._done.pop()] if len(self._done) > self._free_from and is_unit_line(self._done[-1]) else []
-            caption, source = self._above(block), self._source()
+            caption = self._above(block)
+            source = self._source()
             caption = caption or self._below(block)
             source = source or self._source()
             title = " ".join(map(self._text, caption))
-            title = title[match.end() :] if (match := CAPTION.match(title)) else title
+            match = CAPTION.match(title)
+            if match:
+                title = title[match.end() :]
             if block == MISSING_FIGURE:
                 self._done += [*caption, *unit, *source]
             elif not title or (title.endswith("(ต่อ)") and title not in self._paragraphs):  # it gets no number
                 self._done += [*caption, *unit, replace(block, source=_source_text(source))]
             else:
-                title += f" ({block.caption})" if block.caption not in title else ""
+                if block.caption not in title:
+                    title += f" ({block.caption})"
                 label = match[0] if match else ""
                 self._done += [*unit, replace(block, id=label, caption=title, source=_source_text(source, caption))]
             self._free_from = len(self._done)
@@ -84,7 +90,8 @@ class _Captions:
 
     def _is_caption(self, line: Block, figure: Block, *, is_above: bool) -> bool:
         text = self._text(line)
-        match, is_styled = CAPTION.match(text), line.id == CAPTION_STYLE
+        match = CAPTION.match(text)
+        is_styled = line.id == CAPTION_STYLE
         if not match:
             return is_styled and bool(text) and not _SOURCE.match(text)
         is_figure = not figure.table or figure.id == FROM_CHART or bool(images([figure]))

@@ -49,8 +49,10 @@ class _Open:
 def title_of(heading: str) -> str:
     """Return a heading without its number, unless it consists only of the number."""
     text = tidy(heading)
-    found = _NUMBER.match(text) or _LETTER.match(text)
-    return text if found is None or _MEASURE.match(text, found.end()) else text[found.end() :] or text
+    match = _NUMBER.match(text) or _LETTER.match(text)
+    if match is None or _MEASURE.match(text, match.end()):
+        return text
+    return text[match.end() :] or text
 
 
 def with_headings(passages: Sequence[Seen]) -> list[Seen]:
@@ -92,7 +94,8 @@ def with_styled_headings(passages: Sequence[Seen]) -> list[Seen]:
 def _numbered(passages: Sequence[Seen], may_be_heading: Callable[[Seen], bool]) -> Iterator[Seen]:
     ancestors: list[_Open] = []
     for paragraph in passages:
-        line, level = _line(paragraph), paragraph.passage.level
+        line = _line(paragraph)
+        level = paragraph.passage.level
         numbering = _number_of(line)
         if level and (len(line) > _LONGEST_BY_STYLE or CAPTION.match(line)):
             yield replace(paragraph, passage=_reshaped(paragraph.passage, 0))
@@ -157,8 +160,10 @@ def _with_titles(passages: Sequence[Seen], stands_out: Callable[[Seen], bool]) -
     while index < len(passages):
         paragraph = last = passages[index]
         index += 1
-        for following in passages[index : index + _MOST_TITLE_LINES - 1] if paragraph.passage.level else ():
-            line, level = _line(following), following.passage.level
+        next_lines = passages[index : index + _MOST_TITLE_LINES - 1] if paragraph.passage.level else ()
+        for following in next_lines:
+            line = _line(following)
+            level = following.passage.level
             is_other = _number_of(line).number or CAPTION.match(line) or level not in {0, paragraph.passage.level}
             if is_other or len(line) > _LONGEST or not any(map(str.isalnum, line)):
                 break
@@ -174,7 +179,8 @@ def _with_titles(passages: Sequence[Seen], stands_out: Callable[[Seen], bool]) -
             paragraph = replace(
                 paragraph, passage=_reshaped(merged, merged.level), odd=[*paragraph.odd, *following.odd]
             )
-            last, index = following, index + 1
+            last = following
+            index = index + 1
         yield paragraph
 
 
@@ -219,7 +225,8 @@ def _reshaped(passage: Passage, level: int) -> Passage:
         piece._replace(text=piece.text.replace("\n", " "), bold=False, italic=False, underline=False)
         for piece in pieces
     ]
-    shape, form = Shape.HEADING if level else Shape.PARAGRAPH, Block(align=passage.form.align)
+    shape = Shape.HEADING if level else Shape.PARAGRAPH
+    form = Block(align=passage.form.align)
     return replace(passage, shape=shape, pieces=joined(plain), level=level, label="", form=form)
 
 
@@ -232,7 +239,7 @@ def _number_of(line: str) -> _Open:
     if match is None or (not match["count"] and (_MEASURE.match(line, match.end()) or match.end() == len(line))):
         return _Open(0)
     if match["bracketed"]:
-        return _Open(0, (int(match["bracketed"]),), brackets=1 + bool(match["opening"]))
+        return _Open(0, (int(match["bracketed"]),), brackets=2 if match["opening"] else 1)
     digits = match["count"] or match["dotted"] or match["single"]
     return _Open(0, tuple(map(int, digits.split("."))), (match["word"] or match["english"] or "").lower())
 

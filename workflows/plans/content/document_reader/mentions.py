@@ -60,8 +60,10 @@ def renumbered(block: Block, captions: Mapping[Label, Caption]) -> Block:
     characters = list(text)  # a mention may span several runs
     for label, start, end, has_word in mentions:
         digits = NumberFormat.DECIMAL if text[end - 1].isascii() else NumberFormat.THAI_DIGITS
-        new = f"{CAPTION_LABELS[captions[label].kind]} " * has_word + format_number(captions[label].number, digits)
-        characters[start:end] = [new, *[""] * (end - start - 1)]
+        replacement = format_number(captions[label].number, digits)
+        if has_word:
+            replacement = f"{CAPTION_LABELS[captions[label].kind]} {replacement}"
+        characters[start:end] = [replacement, *[""] * (end - start - 1)]
     remaining = iter(characters)
     runs = (replace(run, text="".join(next(remaining) for _character in run.text)) for run in block.runs)
     return replace(block, runs=tuple(run for run in runs if run.text or run.footnote))

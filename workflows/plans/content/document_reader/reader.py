@@ -76,7 +76,7 @@ def read_text(content: bytes) -> Text:
     leading, paragraphs, trailing_notes = _with_text(without_printed(with_typed_contents(all_paragraphs)))
     if not paragraphs:
         is_scan = bool(drawings.images) or any(code in LOST_PICTURES for code, _text in trailing_notes)
-        raise FileUnreadable("Expected a text, but there is none.", reason=Reason.EMPTY, kind="scan" * is_scan)
+        raise FileUnreadable("Expected a text, but there is none.", reason=Reason.EMPTY, kind="scan" if is_scan else "")
     is_book = any(paragraph.passage.mark for paragraph in paragraphs)
     paragraphs = with_styled_headings(list(with_lists(paragraphs))) if is_book else with_headings(paragraphs)
     if sum(paragraph.passage.shape is Shape.HEADING for paragraph in paragraphs) > MOST_HEADINGS:
@@ -145,7 +145,8 @@ def _with_text(paragraphs: Iterable[Seen]) -> tuple[list[Block], list[Seen], lis
     """
     with_text: list[Seen] = []
     leading: list[Block] = []
-    attached, follows_gap = leading, False
+    attached = leading
+    follows_gap = False
     pending_notes: list[tuple[Odd, str]] = []
     for paragraph in paragraphs:
         pending_notes += [note for note in paragraph.odd if not paragraph.is_contents or note[0] is not Odd.HIDDEN_TEXT]
@@ -168,7 +169,8 @@ def _with_text(paragraphs: Iterable[Seen]) -> tuple[list[Block], list[Seen], lis
                     follows_gap=follows_gap,
                 )
             )
-            pending_notes, follows_gap = [], False
+            pending_notes = []
+            follows_gap = False
     return leading, with_text, pending_notes
 
 
@@ -178,7 +180,10 @@ def _left_out(notes_by_block: Sequence[Sequence[tuple[Odd, str]]]) -> Iterator[N
         merged: list[tuple[Odd, str]] = []
         for code, group in groupby(raw_notes, lambda note: note[0]):
             texts = [text for _code, text in group]
-            texts = ["".join(texts)] if code in _IN_PIECES else texts[-1:] if code is Odd.CONTENTS else texts
+            if code in _IN_PIECES:
+                texts = ["".join(texts)]
+            elif code is Odd.CONTENTS:
+                texts = texts[-1:]
             merged += [(code, text) for text in texts]
         for code, text in dict.fromkeys(merged):
             if code not in _TOLD_ONCE or code not in reported_codes:
@@ -202,7 +207,9 @@ def _checked(passages: Sequence[Seen], *, is_book: bool) -> Iterator[Note]:
 
     A plan book may skip levels, because it gives all headings within a chapter the lowest level.
     """
-    level, tables, previous_text = 0, 0, ""
+    level = 0
+    tables = 0
+    previous_text = ""
     for block, passage in enumerate((paragraph.passage for paragraph in passages), 1):
         yield from personal_data(passage, block)
         if 0 < level < passage.level - 1 and not is_book:
@@ -214,7 +221,8 @@ def _checked(passages: Sequence[Seen], *, is_book: bool) -> Iterator[Note]:
             ):
                 text = format_trimmed(difference)
                 yield Note(code=Odd.TOTAL_MISMATCH, block=block, text=text, table=tables, row=row, difference=satang)
-        level, previous_text = passage.level or level, passage.text
+        level = passage.level or level
+        previous_text = passage.text
 
 
 def without_printed(passages: Iterable[Seen]) -> Iterator[Seen]:
@@ -229,7 +237,8 @@ def without_printed(passages: Iterable[Seen]) -> Iterator[Seen]:
             skipped_level = 0
             yield paragraph
             continue
-        skipped_level = 0 if 0 < passage.level <= skipped_level and passage.text else skipped_level
+        if 0 < passage.level <= skipped_level and passage.text:
+            skipped_level = 0
         if passage.mark == PART and passage.level and not skipped_level:
             skipped_level = passage.level
             yield Seen(passage=NOTHING, odd=[*paragraph.odd, (Odd.PRINTED, passage.text)])
@@ -253,14 +262,16 @@ def with_lists(passages: Iterable[Seen]) -> Iterator[Seen]:
         if marker:
             form = Block(kind=BlockKind.NUMBERED, start=count) if count else Block(kind=BlockKind.BULLET)
             pieces = _after(passage.pieces, marker.end())
-            passage = replace(passage, shape=Shape.ITEM, pieces=pieces, label=f"{count}." * bool(count), form=form)
+            label = f"{count}." if count else ""
+            passage = replace(passage, shape=Shape.ITEM, pieces=pieces, label=label, form=form)
         yield replace(paragraph, passage=passage)
 
 
 def _after(pieces: Sequence[Piece], count: int) -> list[Piece]:
     remaining = []
     for piece in pieces:
-        remaining += [piece._replace(text=piece.text[count:])] if count < len(piece.text) or piece.footnote else []
+        if count < len(piece.text) or piece.footnote:
+            remaining.append(piece._replace(text=piece.text[count:]))
         count = max(count - len(piece.text), 0)
     return remaining
 
@@ -276,7 +287,8 @@ def without_page_marks(passages: Iterable[Seen]) -> list[Seen]:
         list(zip([0, *non_empty], non_empty, [*non_empty[1:], len(paragraphs)], strict=False))
     ):
         paragraph = paragraphs[index] = _without_marked_lines(paragraphs[index], following)
-        passage, text = paragraph.passage, _start_of(paragraph)
+        passage = paragraph.passage
+        text = _start_of(paragraph)
         if len(text) <= _LONGEST and not (passage.cells or passage.label):
             at_break = any(neighbour.has_page_break for neighbour in paragraphs[before : after + 1])
             at_top = _is_catchword(_start_of(paragraphs[before]), following, is_placed=_is_right(paragraphs[before]))
@@ -328,7 +340,8 @@ def _compact(text: str) -> str:
 def _is_catchword(text: str, following: str, *, is_placed: bool) -> bool:
     """Return whether a text is a catchword: the next page's first words, with a slash, dots or both."""
     words = text.strip("/.…")
-    has_slash, has_dots = text.strip(".…") != words, text.rstrip("/").endswith(("..", "…"))
+    has_slash = text.strip(".…") != words
+    has_dots = text.rstrip("/").endswith(("..", "…"))
     if not any(map(str.isalnum, words)):
         return False
     if following.startswith(words):

@@ -32,7 +32,8 @@ class _Sum:
     def add(self, text: str) -> None:
         if self.is_known:
             value, rows, self.is_known = _cell_sum(text)
-            self.value, self.rows = self.value + value, self.rows + rows
+            self.value += value
+            self.rows += rows
 
     def is_near(self, stated: Decimal) -> bool:
         """Return whether a total matches the sum, given that each decimal figure may have been rounded."""
@@ -102,7 +103,8 @@ def _difference(text: str, *sums: _Sum) -> Decimal:
 
     A total may cover the rows since the last total, all rows, or the totals above it.
     """
-    stated, candidates = _figure(text), [column_sum for column_sum in sums if column_sum.rows]
+    stated = _figure(text)
+    candidates = [column_sum for column_sum in sums if column_sum.rows]
     if stated is None or "%" in text or not all(column_sum.is_known for column_sum in sums):
         return Decimal(0)
     if all(column_sum.rows < _FEWEST_ROWS for column_sum in candidates) or any(

@@ -86,7 +86,8 @@ class _Contents:
         number may come between them.
         """
         pages: list[tuple[int, ...]] = []
-        for index in self._filled[position : position + _MOST_WAITING] if position < _FRONT_MATTER else ():
+        candidates = self._filled[position : position + _MOST_WAITING] if position < _FRONT_MATTER else ()
+        for index in candidates:
             if not self._is_numbered(index):
                 break
             is_chapter = bool(_CHAPTER_NUMBER.match(self._openings[index])) and self._opening_recurs(index)
@@ -101,15 +102,14 @@ class _Contents:
 
     def _end(self, start: int) -> int:
         """Return the position after the last line of the contents that begin at a position."""
-        end, listed = start + 1, {self._stem(self._filled[start])}
+        end = start + 1
+        listed = {self._stem(self._filled[start])}
         openings = {self._openings[self._filled[start]]}
         has_pages = has_bare_lines = False
         for position in range(start + 1, len(self._filled)):
             index = self._filled[position]
-            is_title, is_entry = (
-                self._is_title(index),
-                self._is_entry(index, is_first=not has_pages and end == position),
-            )
+            is_title = self._is_title(index)
+            is_entry = self._is_entry(index, is_first=not has_pages and end == position)
             is_listed = self._openings[index] in openings
             begins_text = not (is_entry or is_title) and (
                 self._begins_text(position, listed) or (is_listed and self._is_chapter_heading(index))
@@ -124,12 +124,12 @@ class _Contents:
             if begins_text or (is_title and pending):
                 break
             if is_title:
-                end, has_pages = position + 1, False
+                end = position + 1
+                has_pages = False
             elif is_entry or points_ahead or (not has_pages and self._recurs(index)):
                 has_bare_lines |= bool(pending)
-                has_pages |= (is_entry or (points_ahead and self._may_have_page(index))) and not _COLUMNS.fullmatch(
-                    self._texts[index]
-                )
+                ends_in_page = is_entry or (points_ahead and self._may_have_page(index))
+                has_pages |= ends_in_page and not _COLUMNS.fullmatch(self._texts[index])
                 listed.update(map(self._stem, (*pending, index)))
                 openings.update(self._openings[line] for line in (*pending, index))
                 end = position + 1
@@ -218,7 +218,8 @@ class _Contents:
 
     def _opening(self, index: int) -> str:
         """Return how a short line begins: its chapter number, or else its number and first letters."""
-        label, text = canonical(self._passages[index].passage.label), self._texts[index]
+        label = canonical(self._passages[index].passage.label)
+        text = self._texts[index]
         if not self._key(index, text):
             return ""
         if chapter := _CHAPTER_NUMBER.match(f"{label} {text}".strip()):

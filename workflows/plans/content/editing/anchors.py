@@ -37,7 +37,8 @@ def find_anchor(body: Body, anchor: str) -> Anchored | None:
     block = figures_in(body).get(block_id)
     if block is None or not cell:
         return Anchored(block) if block else None
-    index, (row_id, _slash, column_id) = TableIndex(block.table), cell.partition("/")
+    index = TableIndex(block.table)
+    row_id, _slash, column_id = cell.partition("/")
     row = next(
         (index.rows[position] for position, candidate in enumerate(index.table.rows) if candidate.id == row_id), None
     )

@@ -61,12 +61,14 @@ def as_text(version: Version) -> str:
     """Return all text of some blocks, including their tables."""
     if version is None or isinstance(version, str):
         return version or ""
-    return "\n".join(line for one in (version if isinstance(version, tuple) else [version]) for line in describe(one))
+    blocks = version if isinstance(version, tuple) else (version,)
+    return "\n".join(line for block in blocks for line in describe(block))
 
 
 def differences(version: Version, other: Version) -> list[tuple[str, bool]]:
     """Return a version in pieces, each with whether its words differ from the other."""
-    text, other_text = as_text(version), as_text(other)
+    text = as_text(version)
+    other_text = as_text(other)
     return _compared(text, other_text)[0] if text <= other_text else _compared(other_text, text)[1]
 
 

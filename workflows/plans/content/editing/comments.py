@@ -125,7 +125,8 @@ def comment(
         OwnerRefused: `owners_for` does not list the owner in this position.
         TooManyComments: The plan already has the maximum number of open comments.
     """
-    session, document = uow.session, get_document(uow.session, plan_key)
+    session = uow.session
+    document = get_document(uow.session, plan_key)
     session.refresh(document, with_for_update=True)
     content = content_of(session, document)
     share = share_read(uow, document, content, uow.actor)
@@ -139,7 +140,8 @@ def comment(
     owners = owners_for(uow, document, content, uid, of=uow.actor if share else None)
     if not any((holder.person, holder.position) == (owner, position) for holder in owners):
         raise OwnerRefused(field="owner")
-    unresolved, quote = open_comments(session, document.id), shortened(quote, LONGEST_QUOTE)
+    unresolved = open_comments(session, document.id)
+    quote = shortened(quote, LONGEST_QUOTE)
     identity = (uid, anchor, text, owner, uow.actor.id)
     if any((other.uid, other.anchor, other.text, other.owner, other.asked_by) == identity for other in unresolved):
         return
@@ -173,8 +175,10 @@ def settle(uow: UnitOfWork, plan_key: str, number: int, answer: str = "") -> Non
         CommentRefused: The answer is too long.
         CommentSettled: The comment has already been resolved.
     """
-    session, document = uow.session, get_document(uow.session, plan_key)
-    content, positions = content_of(session, document), POLICY.positions(session, uow.actor, uow.now)
+    session = uow.session
+    document = get_document(uow.session, plan_key)
+    content = content_of(session, document)
+    positions = POLICY.positions(session, uow.actor, uow.now)
     is_visible = seen_by(positions if share_read(uow, document, content, uow.actor) else None)
     row = session.scalar(select(ContentComment).filter_by(document_id=document.id, id=number).where(is_visible))
     if row is None:
@@ -217,11 +221,10 @@ def _tell(
         return
     name = shortened(whole.items[row.uid].body.name, _NAMED) if row.uid in whole.items else ""
     facts = {"business_key": whole.frame.plan, "group": position, "as": "concerned", "name": name, "about": row.uid}
-    facts |= (
-        {"note": row.text}
-        if answer is None
-        else {"note": answer or row.text, "result": "answered" if answer else "settled"}
-    )
+    if answer is None:
+        facts |= {"note": row.text}
+    else:
+        facts |= {"note": answer or row.text, "result": "answered" if answer else "settled"}
     key = _key(row) + facts.get("result", "asked")
     notify(uow.session, [Notice(person_id=person, kind=MessageKind.PLAN_COMMENT, key=key, facts=facts)], now=uow.now)
 

@@ -90,9 +90,10 @@ def shown(body: Body, key: str) -> str:
     if key.startswith(_LINK):
         return TICKED if any(link_key(link) == key for link in body.links) else ""
     if isinstance(body, Indicator) and key in BASELINE:
-        base = body.baseline
-        said = (figure_text(base.value), _year_text(base.year), TICKED * base.provisional) if base else ("", "", "")
-        return said[BASELINE.index(key)]
+        texts = ("", "", "")
+        if baseline := body.baseline:
+            texts = (figure_text(baseline.value), _year_text(baseline.year), TICKED if baseline.provisional else "")
+        return texts[BASELINE.index(key)]
     if isinstance(body, Indicator) and _OF_YEAR.fullmatch(key):
         row, value = _of_year(body, key)
         return figure_text(value.target if row == TARGETS else value.actual)
@@ -144,7 +145,8 @@ def _with_baseline(body: Indicator, texts: Mapping[str, str]) -> Indicator:
 
 
 def _with_figure(body: Indicator, key: str, text: str) -> Indicator:
-    (row, value), figure = _of_year(body, key), _figure(text)
+    row, value = _of_year(body, key)
+    figure = _figure(text)
     value = replace(value, target=figure) if row == TARGETS else replace(value, actual=figure)
     updated = () if value.target is None and value.actual is None else (value,)
     values = (*(yearly for yearly in body.values if yearly.year != value.year), *updated)

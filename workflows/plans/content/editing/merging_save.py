@@ -134,7 +134,6 @@ def _with_text(body: Section, form: Sent, outcome: Outcome) -> Section:
 
 def but(values: Mapping[str, T], overrides: Mapping[str, T], clashes: Sequence[Clash[T]]) -> dict[str, T]:
     """Return `values` with the conflicting fields taken from `overrides`."""
-    keys = {one.key for one in clashes}
-    return {key: one for key, one in values.items() if key not in keys} | {
-        k: overrides[k] for k in keys if k in overrides
-    }
+    conflicting = {clash.key for clash in clashes}
+    unaffected = {key: value for key, value in values.items() if key not in conflicting}
+    return unaffected | {key: overrides[key] for key in conflicting if key in overrides}

@@ -114,7 +114,8 @@ def match(uow: UnitOfWork, plan_key: str, chosen: Mapping[str, str]) -> tuple[in
 
 def _give(copy: WorkingCopy, typed: TypedName, choice: str, label: str) -> None:
     if choice.startswith(NEW):
-        parent, choice = choice.removeprefix(NEW) or None, new_uid()
+        parent = choice.removeprefix(NEW) or None
+        choice = new_uid()
         name = stored_name(typed.text) if typed.field == Kind.ISSUE else typed.text
         copy.add(Item(uid=choice, parent=parent, body=BODIES[Kind(typed.field)](name=name)))
     target = copy.find(choice)

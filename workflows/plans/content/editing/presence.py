@@ -24,7 +24,9 @@ STAYS: Final = dt.timedelta(seconds=60)
 """How long a user counts as present after their page's last heartbeat, which it sends every 20 seconds."""
 LATELY: Final = dt.timedelta(minutes=5)
 """How long a user counts as present after a save, if their page has no script to send heartbeats."""
-_LAST_LINES, _SHOWN, _LONGEST_SPOT = 30, 160, 120
+_LAST_LINES = 30
+_SHOWN = 160
+_LONGEST_SPOT = 120
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,18 +62,19 @@ class Together:
     @property
     def stamp(self) -> str:
         """A digest by which a page detects that it is outdated. Moving to another field does not change it."""
-        said = sorted((one.name, one.uid) for one in self.writers), [one.id for one in self.comments]
-        return hashlib.sha256(ascii(said).encode()).hexdigest()[:16]
+        writers = sorted((writer.name, writer.uid) for writer in self.writers)
+        comment_ids = [comment.id for comment in self.comments]
+        return hashlib.sha256(ascii((writers, comment_ids)).encode()).hexdigest()[:16]
 
 
 def _question() -> Prepared:
     """Build the union of open comments, heartbeats and recent saves. The column `sort` gives a row's type."""
-    plan, since = (
-        bindparam("plan", type_=ContentChange.document_id.type),
-        bindparam("since", type_=ContentChange.at.type),
-    )
+    plan = bindparam("plan", type_=ContentChange.document_id.type)
+    since = bindparam("since", type_=ContentChange.at.type)
     empty_text = literal_column("''", Text())
-    comment, presence, owner = ContentComment, ContentPresence, aliased(Person)
+    comment = ContentComment
+    presence = ContentPresence
+    owner = aliased(Person)
     comments = (
         select(
             literal_column("'comment'").label("sort"),
@@ -138,14 +141,26 @@ def together(
     with_heartbeat = {row["person"] for row in rows_by_type["present"]}
     present = {(row["person"], row["uid"]): row for row in rows_by_type["present"] if row["at"] > now - STAYS}
     saved = {row["person"]: row for row in rows_by_type["saved"] if row["person"] not in with_heartbeat}
-    return Together(
-        [Writer(r["name"], r["uid"], r["spot"]) for r in (*present.values(), *saved.values()) if r["person"] != person],
-        [
-            Waiting(r["id"], r["uid"], r["text"], r["spot"], r["name"], r["owner"], r["person"] == person, r["at"])
-            for r in rows_by_type["comment"]
-            if office is None or r["owner_position"] in office or r["asked_as"] in office
-        ],
-    )
+    writers = [
+        Writer(row["name"], row["uid"], row["spot"])
+        for row in (*present.values(), *saved.values())
+        if row["person"] != person
+    ]
+    comments = [
+        Waiting(
+            id=row["id"],
+            uid=row["uid"],
+            text=row["text"],
+            quote=row["spot"],
+            by=row["name"],
+            owner=row["owner"],
+            is_yours=row["person"] == person,
+            at=row["at"],
+        )
+        for row in rows_by_type["comment"]
+        if office is None or row["owner_position"] in office or row["asked_as"] in office
+    ]
+    return Together(writers, comments)
 
 
 def note_presence(uow: UnitOfWork, document_id: int, uid: str, spot: str | None) -> None:

@@ -46,7 +46,8 @@ def conflicting_projects(content: Content, entries: Sequence[Entry]) -> dict[str
             changes[entry.uid, entry.field].append([budget_of(side) for side in entry.said])
     conflicts = {}
     for (uid, field), field_changes in changes.items():
-        item, (old_budgets, new_budgets) = content.items[uid], zip(*field_changes, strict=True)
+        item = content.items[uid]
+        old_budgets, new_budgets = zip(*field_changes, strict=True)
         if old_budgets != new_budgets and isinstance(item.body, Project | Activity):
             present = budget_of({field: plain(item.body).get(field)})
             if present != old_budgets[0] and (*old_budgets[1:], present) != new_budgets:

@@ -41,7 +41,8 @@ def pieces_of(fields: Mapping[str, Any]) -> Pieces:
     nested = {_REQUEST + name: value for name, value in request if (name, value) != ("part", Request().part)}
     for field, value in {**fields, "request": None, **nested}.items():
         if field not in _TOLD_APART_BY:
-            pieces |= {} if value is None else {field: value}
+            if value is not None:
+                pieces[field] = value
             continue
         occurrences: Counter[str] = Counter()
         for element in value or ():
@@ -90,10 +91,8 @@ def taken_back(old: Pieces, new: Pieces, present: Pieces) -> tuple[Pieces, Piece
         versions = new.get(clash.key), clash.yours, clash.theirs
         if clash.key.startswith("blocks/") and all(versions):
             merged_blocks = candidates(*(read(Block, version) for version in versions))
-            overwriting.kept[clash.key], keeping.kept[clash.key] = (
-                plain(merged_blocks.yours),
-                plain(merged_blocks.theirs),
-            )
+            overwriting.kept[clash.key] = plain(merged_blocks.yours)
+            keeping.kept[clash.key] = plain(merged_blocks.theirs)
             if merged_blocks.yours == merged_blocks.theirs:
                 continue
         clashes.append(clash)

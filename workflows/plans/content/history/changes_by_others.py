@@ -50,7 +50,8 @@ class Done:
 
 def done_by_others(session: Session, document: Document, content: Content, share: Share) -> list[Done]:
     """Return the office's objects that others have changed or removed, the latest first."""
-    log, unit = ContentChange, share.office.unit
+    log = ContentChange
+    unit = share.office.unit
     in_plan = log.document_id == document.id
     by_office = log.capacity.endswith(f"@{unit}") | log.capacity.contains(f"@{unit}#")
     first_edit_id = session.scalar(select(func.min(log.id)).where(in_plan, by_office))
@@ -60,7 +61,8 @@ def done_by_others(session: Session, document: Document, content: Content, share
     indicator_names = {item.uid: item.body.called for item in content.every(Indicator) if share.has(content, item.uid)}
     project_of |= {uid: uid for uid in indicator_names}
     was_named = (log.field == "parties") & log.old.contains(f'"{unit}"')
-    change_log, by_others = Log(session, document.id), (log.id > first_edit_id) & ~by_office & (log.field != "answers")
+    change_log = Log(session, document.id)
+    by_others = (log.id > first_edit_id) & ~by_office & (log.field != "answers")
     concerns = log.uid.in_(project_of) | does(Act.REMOVED) | was_named
     rows = change_log.latest(by_others, ~does(Act.MOVED), concerns, most=_MOST_READ)
     removed = {row.uid: row.old for row in rows if row.act is Act.REMOVED}
@@ -69,7 +71,8 @@ def done_by_others(session: Session, document: Document, content: Content, share
     for uid, entry in removed.items():
         if entry["kind"] == Kind.PROJECT:
             project = Item(uid=uid, parent=entry["parent"], body=read(Project, entry["body"]))
-            names |= {uid: project.body.name} if share.owns(project) else {}
+            if share.owns(project):
+                names[uid] = project.body.name
         elif entry["kind"] == Kind.INDICATOR and entry["parent"] in share.within:
             names[uid] = entry["body"].get("name", "")
         else:
@@ -83,7 +86,8 @@ def done_by_others(session: Session, document: Document, content: Content, share
             summary.is_indicator = uid in indicator_names
             summary.is_anothers = not summary.is_removed and not share.has(content, uid)
             summary.fields.add(row.field if row.uid == uid else "activities")
-            summary.by += [row.by] if row.by and row.by not in summary.by else []
+            if row.by and row.by not in summary.by:
+                summary.by.append(row.by)
             _note(summary, row, cells)
     return list(summaries.values())
 
@@ -108,7 +112,8 @@ def _standing(
 def _note(summary: Done, row: Entry, cells: Collection[int | str]) -> None:
     """Add some cells of a log entry to a summary. Entries must be added from the latest to the oldest."""
     old, new = row.said
-    old_amounts, new_amounts = asked_by_year(old.get(MONEY)), asked_by_year(new.get(MONEY))
+    old_amounts = asked_by_year(old.get(MONEY))
+    new_amounts = asked_by_year(new.get(MONEY))
     for year in (key for key in cells if isinstance(key, int)):
         summary.amounts[year, row.uid] = (
             old_amounts[year],
@@ -118,7 +123,8 @@ def _note(summary: Done, row: Entry, cells: Collection[int | str]) -> None:
         return
     if row.field == "name":
         summary.former_name = old["name"] or ""
-    before, after = _figures(old), _figures(new)
+    before = _figures(old)
+    after = _figures(new)
     for cell in (key for key in cells if isinstance(key, str)):
         summary.figures[cell] = (before.get(cell), summary.figures.get(cell, (None, after.get(cell)))[1])
 

@@ -58,7 +58,8 @@ class Step:
 
 def is_own(document: Document, actor: Actor) -> ColumnElement[bool]:
     """Return the condition for the log entries that an actor wrote in their current position."""
-    log, position = ContentChange, actor.capacity.partition("#")[0]
+    log = ContentChange
+    position = actor.capacity.partition("#")[0]
     in_position = (log.capacity == position) | log.capacity.startswith(f"{position}#", autoescape=True)
     return (log.document_id == document.id) & (log.actor == actor.id) & in_position
 
@@ -75,11 +76,15 @@ def own_steps(
 
     If `about` is given, only the steps that touch those objects are returned.
     """
-    log, by_actor = ContentChange, is_own(document, actor)
-    first, objects = func.min(log.id), func.count(log.uid.distinct()).filter(log.uid != "")
+    log = ContentChange
+    by_actor = is_own(document, actor)
+    first = func.min(log.id)
+    objects = func.count(log.uid.distinct()).filter(log.uid != "")
     query = select(first, func.max(log.id), log.at, objects).where(by_actor).group_by(log.at)
-    query = query if about is None else query.having(func.count().filter(log.uid.in_(about)) > 0)
-    query = query if before is None else query.where(log.id < before)
+    if about is not None:
+        query = query.having(func.count().filter(log.uid.in_(about)) > 0)
+    if before is not None:
+        query = query.where(log.id < before)
     rows = session.execute(query.order_by(first.desc()).limit(_ACTS_AT_ONCE + 1)).all()
     steps = [Step(*row, []) for row in rows[:_ACTS_AT_ONCE]]
     entry_ids = [
@@ -130,6 +135,8 @@ def _joined(steps: Sequence[Step], *, only_next: bool) -> Iterator[Step]:
             for change in later.touched:
                 change.old = old_pieces.get(change.uid, change.old)
             continue
-        yield from [later] if later else ()
+        if later:
+            yield later
         later = step
-    yield from [later] if later else ()
+    if later:
+        yield later

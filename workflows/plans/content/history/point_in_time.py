@@ -20,7 +20,8 @@ from workflows.plans.models import Document
 
 def as_it_stood(session: Session, document: Document, moment: dt.datetime) -> bytes:
     """Return the working copy at a given time as a canonical file. Answers to findings are not rewound."""
-    frame, connection = frame_of(session, document), session.connection()
+    frame = frame_of(session, document)
+    connection = session.connection()
     copy = _Rewound(in_order(map(Stored._make, connection.execute(STORED, {"plan": document.id}))))
     for entry in Log(session, document.id).latest(ContentChange.at > moment, ContentChange.field != "answers"):
         copy.take_back(entry.uid, entry.act, entry.field, entry.old)

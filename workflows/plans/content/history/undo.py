@@ -28,7 +28,8 @@ from workflows.plans.content.storage.working_copy import Act, WorkingCopy, writi
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-SPARING, OVER = "sparing", "over"
+SPARING = "sparing"
+OVER = "over"
 _MOST_LINES: Final = 200_000
 
 
@@ -122,7 +123,9 @@ class Reversal:
     def __init__(
         self, uow: UnitOfWork, copy: WorkingCopy, entries: Sequence[Entry], *, overrules: bool = False
     ) -> None:
-        self._copy, self._overrules, self._whole = copy, overrules, copy.content()
+        self._copy = copy
+        self._overrules = overrules
+        self._whole = copy.content()
         self.obstacles: list[Obstacle] = []
         self._later = _later(uow, copy, entries)
         self._given = assigned_parts(uow, copy.document) if any(entry.act is Act.ADDED for entry in entries) else {}
@@ -179,7 +182,8 @@ class Reversal:
     def _bring_back(self, entry: Entry) -> None:
         item = item_in(entry.old)
         if item.parent in self._barred or answered_otherwise(self._offers, self._whole, item, since=entry.at):
-            self.obstacles += [] if item.parent in self._barred else [Obstacle(Since.ANSWERED, item.uid, item)]
+            if item.parent not in self._barred:
+                self.obstacles.append(Obstacle(Since.ANSWERED, item.uid, item))
             self._barred.add(item.uid)
             return
         is_orphan = item.parent is not None and item.parent not in self._back and not self._copy.reaches(item.parent)
@@ -195,7 +199,8 @@ class Reversal:
             return
         item = self._whole.items[uid]
         current = keeping_later = pieces_of(plain(item.body))
-        overwriting_later, clashing = current, set[str]()
+        overwriting_later = current
+        clashing = set[str]()
         for entry in (logged for logged in entries if logged.act is Act.CHANGED):
             old, new = map(pieces_of, entry.said)
             if uid in self._in_conflict:  # `_restore_budget` handles the budget
@@ -239,11 +244,9 @@ class Reversal:
             }
 
     def _move_back(self, item: Item[Body], parent: str | None, before: str | None) -> None:
-        beside = [one.uid for one in self._whole.parts(item.parent, type(item.body))]
-        if (item.parent, [*beside, None][beside.index(item.uid) + 1]) == (
-            parent,
-            self._neighbour(item, parent, before),
-        ):
+        siblings = [sibling.uid for sibling in self._whole.parts(item.parent, type(item.body))]
+        next_sibling = [*siblings, None][siblings.index(item.uid) + 1]
+        if (item.parent, next_sibling) == (parent, self._neighbour(item, parent, before)):
             return
         is_inside = parent in {part.uid for part in self._whole.within(item.uid)}
         has_place = self._copy.reaches(parent) if parent is not None else self._copy.share is None
@@ -260,7 +263,8 @@ class Reversal:
 
         An object that stays also keeps its parent and the objects that it links to. A project keeps its parts too.
         """
-        content, retained = self._whole, set[str]()
+        content = self._whole
+        retained = set[str]()
         others = (self._bodies.get(uid, other.body) for uid, other in content.items.items() if uid not in added)
         linked = {link.uid for body in others for link in body.links}
         for uid, original in added.items():
@@ -277,16 +281,14 @@ class Reversal:
             if parts or is_modified or uid in linked or uid in self._given:
                 writers = self._writers([uid, *(part.uid for part in parts)])
                 self.obstacles.append(Obstacle(Since.USED, uid, item, parts=parts, by=writers, is_linked=uid in linked))
-                retained |= set() if self._overrules else {uid}
+                if not self._overrules:
+                    retained.add(uid)
         pending = list(retained)
         while pending:
-            one = content.items[pending.pop()]
-            needed = [
-                one.parent,
-                *(link.uid for link in one.body.links),
-                *(its.uid for its in content.parts(one.uid, Body)),
-            ]
-            needed = needed if isinstance(one.body, Project) else needed[: 1 + len(one.body.links)]
+            retained_item = content.items[pending.pop()]
+            needed = [retained_item.parent, *(link.uid for link in retained_item.body.links)]
+            if isinstance(retained_item.body, Project):
+                needed += [part.uid for part in content.parts(retained_item.uid, Body)]
             fresh = [uid for uid in needed if uid is not None and uid in added and uid not in retained]
             retained.update(fresh)
             pending += fresh

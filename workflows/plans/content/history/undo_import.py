@@ -80,8 +80,10 @@ class UndoContentImport(UndoImport):
             yield Dependency(Use.SEALED, str(number))
             return
         copy = WorkingCopy(uow, document, share=share)
-        reversal, names = Reversal(uow, copy, entries), _names(uow, document, entries)
-        assigned, present = assigned_parts(uow, document), copy.content().items
+        reversal = Reversal(uow, copy, entries)
+        names = _names(uow, document, entries)
+        assigned = assigned_parts(uow, document)
+        present = copy.content().items
         for conflict in reversal.obstacles:
             is_assigned = (
                 conflict.uid in assigned

@@ -40,7 +40,8 @@ class UndoTreeImport(UndoImport):
 
     @override
     def dependencies(self, uow: UnitOfWork, stored: StoredImport, /) -> Iterator[Dependency]:
-        session, version = uow.session, _version(uow, stored)
+        session = uow.session
+        version = _version(uow, stored)
         previous = current_version(session, load_tree(stored.content).heading, without=version.id)
         added = nodes_of(session, version).keys() - nodes_of(session, previous).keys()
 

@@ -44,7 +44,8 @@ class ActivityLines:
 
     def __init__(self, content: Content, projects: ProjectLines, lines: Sequence[Line], owners: Sequence[Line]) -> None:
         """Take all `lines` of the file, and as `owners` those whose ID is their own rather than a copy."""
-        self._content, self._projects = content, projects
+        self._content = content
+        self._projects = projects
         self._copied_from = {
             line.at: content.items[line.uid].parent for line in lines if line.uid and line.uid in content.items
         }
@@ -92,7 +93,8 @@ class ActivityLines:
         return outcome
 
     def _project_of(self, line: Line) -> str | None:
-        key, original_parent = key_of(line.text(PROJECT)), self._copied_from.get(line.at)
+        key = key_of(line.text(PROJECT))
+        original_parent = self._copied_from.get(line.at)
         named = self._named[key]
         if original_parent in named or (line.uid and not key):
             return original_parent
@@ -121,7 +123,8 @@ def remainders(budgets: Collection[Item[Activity]], content: Content) -> Iterato
 
 def _with_expense(line: Line, body: Activity, outcome: Outcome) -> Activity:
     before = str(outcome.before.get(EXPENSE) or "")
-    text, kinds = line.text(EXPENSE) or before, {amount.expense for amount in body.money if amount.stage is Stage.ASKED}
+    text = line.text(EXPENSE) or before
+    kinds = {amount.expense for amount in body.money if amount.stage is Stage.ASKED}
     differs = compared(text) != compared(before)
     if len(kinds) > 1:
         if differs:

@@ -41,7 +41,8 @@ def preview(
     """
     document, share = writable_share(read, plan_key, actor=actor)
     content = content_of(read.session, document)
-    surroundings, edits = Surroundings.of(read.session, document.unit), Edits(read.session, document.id, content)
+    surroundings = Surroundings.of(read.session, document.unit)
+    edits = Edits(read.session, document.id, content)
     return propose(content, listed, surroundings, share=share, edits=edits, overriding=overriding)
 
 

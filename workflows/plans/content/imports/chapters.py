@@ -160,7 +160,10 @@ class _Places:
     """Matches each heading to a different chapter. Importing the same document again gives the same matches."""
 
     def __init__(self, content: Content, text: Text, own: dict[str, Item[Section]], *, is_office: bool) -> None:
-        self._had, self._own, self._is_office, self._is_book = content.items, own, is_office, text.is_book
+        self._had = content.items
+        self._own = own
+        self._is_office = is_office
+        self._is_book = text.is_book
         self._depths = {section.uid: number.count(".") + 1 for number, section in numbered(content)}
         bookmarked = {bookmark.uid for passage in text.passages if (bookmark := printed_as(passage.mark))}
         self._printed = {digest(uid): section for uid, section in own.items() if digest(uid) in bookmarked}
@@ -284,7 +287,8 @@ def _write(chapter: Chapter, item: Item[Section], choices: Choices, as_printed: 
     """Set an imported chapter's resulting name, text and state, unless the user excluded it."""
     if chapter.at in choices.without:
         return
-    bookmark, name = printed_as(chapter.mark), item.body.name
+    bookmark = printed_as(chapter.mark)
+    name = item.body.name
     if bookmark and bookmark.uid == digest(item.uid) and bookmark.title != printed(item, chapter.heading).title:
         name = clean(title_of(chapter.heading))
     before = as_printed(item, bookmark) if bookmark and item.revision else None
@@ -294,9 +298,15 @@ def _write(chapter: Chapter, item: Item[Section], choices: Choices, as_printed: 
     except ContentRefused:
         chapter.is_too_long = True
         return
-    chapter.item, chapter.text = replace(item, body=body), text
+    chapter.item = replace(item, body=body)
+    chapter.text = text
     chapter.old_name = None if name == item.body.name else item.body.name
-    chapter.state = State.NEW if not item.revision else State.UNCHANGED if body == item.body else State.CHANGED
+    if not item.revision:
+        chapter.state = State.NEW
+    elif body == item.body:
+        chapter.state = State.UNCHANGED
+    else:
+        chapter.state = State.CHANGED
 
 
 def _text(
@@ -316,7 +326,8 @@ def _arrange(content: Content, chapters: Sequence[Chapter]) -> list[Item[Section
     goes before any trailing empty subchapters, so that it keeps its number from the document. A new parent is added
     whenever one of its subchapters is.
     """
-    parts, target_uids = by_parent(content.every(Section)), {chapter.item.uid for chapter in chapters if chapter.item}
+    parts = by_parent(content.every(Section))
+    target_uids = {chapter.item.uid for chapter in chapters if chapter.item}
     following: dict[str | None, str] = {}
     for parent in filter(None, parts):
         for part in reversed(parts[parent]):
@@ -328,7 +339,8 @@ def _arrange(content: Content, chapters: Sequence[Chapter]) -> list[Item[Section
         if chapter.item is not None and chapter.item.revision:
             following[chapter.item.parent] = chapter.item.uid
         elif chapter.item is not None and (chapter.state is State.NEW or chapter.item.uid in needed):
-            chapter.state, chapter.before = State.NEW, following.get(chapter.item.parent)
+            chapter.state = State.NEW
+            chapter.before = following.get(chapter.item.parent)
             needed.add(chapter.item.parent)
     for chapter in chapters:
         if chapter.item is not None and chapter.state is State.NEW:

@@ -63,14 +63,16 @@ def revised(
     Tables merge by cell. If the plan and the book changed the same text, both versions are kept, unless `overrides`
     gives the book priority.
     """
-    base, theirs = said_in(before), said_in(present)
+    base = said_in(before)
+    theirs = said_in(present)
     changed_in_plan = {key: block for key, block in theirs.items() if base.get(key) != block}
     yours = _with_unprinted(base, by_id(_as_edited(base, changed_in_plan, blocks_of_book(passages, before))), passages)
     typed = [block for key, block in changed_in_plan.items() if yours.get(key) != block]
     if overrides:
         return with_blocks(present, tuple(yours.values()), typed)
     merged = merge(base, yours, theirs)
-    blocks, book_version_keys = merged.kept, dict[str, list[str]]()
+    blocks = merged.kept
+    book_version_keys = dict[str, list[str]]()
     for clash in merged.clashes:
         original = base.get(clash.key)
         versions = (
@@ -80,7 +82,8 @@ def revised(
             blocks[clash.key] = versions.yours
         elif clash.yours is not None:
             key = clash.key if clash.theirs is None else digest(repr(clash.yours))
-            blocks[key], book_version_keys[clash.key] = replace(clash.yours, id=key), [key]
+            blocks[key] = replace(clash.yours, id=key)
+            book_version_keys[clash.key] = [key]
     book_order = dict.fromkeys(block_key for key in yours for block_key in (key, *book_version_keys.get(key, ())))
     order = merged_order(list(base), list(book_order), list(theirs))
     return with_blocks(present, tuple(blocks[key] for key in order if key in blocks), typed)
@@ -104,7 +107,8 @@ def _with_text_rows(passages: Sequence[Passage], before: Sequence[Block]) -> lis
 
     Earlier releases split a wide table, so its parts are joined again.
     """
-    known_forms, converted = set(map(printed_form, before)), list[Passage]()
+    known_forms = set(map(printed_form, before))
+    converted = list[Passage]()
     tables = {printed_form(Block(kind=block.kind, table=block.table)) for block in before if block.table}
     starts = {f"{form}|" for form in known_forms if isinstance(form, str)}
     for passage in passages:
@@ -150,7 +154,9 @@ def _as_edited(
     """
     unchanged = _same(list(base.values()), list(changed_in_plan.values()), new)
     used = {block.id for block in unchanged.values()}
-    missing, previous_id, salt = _gone_after(base, used), None, _digest(tuple(base.values()))
+    missing = _gone_after(base, used)
+    previous_id = None
+    salt = _digest(tuple(base.values()))
     for block in new:
         if block.id in unchanged:
             previous_id = unchanged[block.id].id if unchanged[block.id].id in base else previous_id
@@ -169,7 +175,8 @@ def _same(base: Sequence[Block], changed_in_plan: Sequence[Block], new: Sequence
 
     Blocks are first matched in order, because lines can repeat. Moved blocks are matched afterwards.
     """
-    plan_keys, keys = list(map(printed_form, (*base, *changed_in_plan))), list(map(printed_form, new))
+    plan_keys = list(map(printed_form, (*base, *changed_in_plan)))
+    keys = list(map(printed_form, new))
     stretches = SequenceMatcher(None, plan_keys[: len(base)], keys).get_matching_blocks()
     matches = {
         new[new_start + offset].id: base[start + offset]
@@ -179,7 +186,8 @@ def _same(base: Sequence[Block], changed_in_plan: Sequence[Block], new: Sequence
     used = {block.id for block in matches.values()}
     unused_by_key: defaultdict[Hashable, deque[Block]] = defaultdict(deque)
     for key, block in zip(plan_keys, (*base, *changed_in_plan), strict=True):
-        unused_by_key[key].extend([] if block.id in used else [block])
+        if block.id not in used:
+            unused_by_key[key].append(block)
     for key, block in zip(keys, new, strict=True):
         if block.id not in matches and unused_by_key[key] and unused_by_key[key][0].id not in used:
             matches[block.id] = unused_by_key[key].popleft()
@@ -233,7 +241,8 @@ def printed_form(block: Block) -> Hashable:
     text = run_text(block)
     if block.kind is BlockKind.PARAGRAPH and " | " in text:
         return row_form(text)
-    pieces, level = [Piece(**asdict(run)) for run in block.runs], block.level
+    pieces = [Piece(**asdict(run)) for run in block.runs]
+    level = block.level
     if block.kind is BlockKind.HEADING:
         pieces = [piece._replace(bold=False, italic=False, underline=False) for piece in pieces]
         level = min(level, _DEEPEST_HEADING)
@@ -283,7 +292,8 @@ def _cell_form(cell: Cell) -> Hashable:
 
 
 def _edited_table(old: Table, new: Table) -> Table:
-    old_forms, new_forms = _forms(old), _forms(new)
+    old_forms = _forms(old)
+    new_forms = _forms(new)
     columns = _matches(list(zip(*old_forms, strict=True)), list(zip(*new_forms, strict=True)))
     rows = _matches(
         [tuple(row[index] for index in columns.values()) for row in old_forms],
@@ -292,7 +302,8 @@ def _edited_table(old: Table, new: Table) -> Table:
     old_cells = {(placement.row, placement.column): placement.cell for placement in placed(old)}
     cells = {}
     for placement in placed(new):
-        row, column = rows.get(placement.row, -1), columns.get(placement.column, -1)
+        row = rows.get(placement.row, -1)
+        column = columns.get(placement.column, -1)
         is_same = (row, column) in old_cells and old_forms[row][column] == new_forms[placement.row][placement.column]
         cells[placement.row, placement.column] = (
             replace(placement.cell, blocks=old_cells[row, column].blocks) if is_same else placement.cell
@@ -325,7 +336,8 @@ def _matches(old: Sequence[tuple[Hashable, ...]], new: Sequence[tuple[Hashable, 
     """
     old_indexes: dict[int, int] = {}
     for _tag, old_start, old_end, new_start, new_end in SequenceMatcher(None, old, new).get_opcodes():
-        old_index, new_index = old_start, new_start
+        old_index = old_start
+        new_index = new_start
         while old_index < old_end and new_index < new_end:
             spare = max(-_LOOK_AHEAD, min(_LOOK_AHEAD, (old_end - old_index) - (new_end - new_index)))
             pairs = [
@@ -334,5 +346,6 @@ def _matches(old: Sequence[tuple[Hashable, ...]], new: Sequence[tuple[Hashable, 
             ]
             old_index, new_index = max(pairs, key=lambda pair: len({*old[pair[0]]} & {*new[pair[1]]} - {()}))
             old_indexes[new_index] = old_index
-            old_index, new_index = old_index + 1, new_index + 1
+            old_index = old_index + 1
+            new_index = new_index + 1
     return old_indexes

@@ -29,7 +29,8 @@ class Edits:
     """Looks up manual edits in a plan's change log, only for the objects that a list would change."""
 
     def __init__(self, session: Session, document_id: int, content: Content) -> None:
-        self._log, self._content = Log(session, document_id), content
+        self._log = Log(session, document_id)
+        self._content = content
 
     def of(self, uid: str) -> dict[str, str]:
         """Return the cells of a project or indicator that were last edited by hand, with each editor's name."""
@@ -105,7 +106,8 @@ def sparing(line: Line, outcome: Outcome, edited: Mapping[str, str], recalculate
     protected = outcome.changed & edited.keys()
     if not protected:
         return outcome
-    dropped, years = set(protected), line.of_years(MONEY).values()
+    dropped = set(protected)
+    years = line.of_years(MONEY).values()
     is_sum = line.cells.get(TOTAL) == sum(amount for amount in years if isinstance(amount, int))
     if (is_sum or TOTAL in edited) and any(name.startswith(f"{MONEY}.") for name in protected):
         dropped.add(TOTAL)

@@ -140,7 +140,8 @@ def _with_values(line: Line, body: Indicator, outcome: Outcome) -> Indicator:
     typed = body.typed
     for row in (VALUES, TARGETS):
         for year, value in line.of_years(row).items():
-            name, old = f"{row}.{year}", years.get(year, YearValue(year=year))
+            name = f"{row}.{year}"
+            old = years.get(year, YearValue(year=year))
             figure = value.normalize() if isinstance(value, Decimal) and is_figure(value) else None
             is_unreadable = figure is None and value is not None
             typed = outcome.keep_typed(typed, name, str(value) if is_unreadable else None)

@@ -22,7 +22,10 @@ from workflows.plans.content.objects.values import Typed
 Value = str | int | Decimal | None
 """A cell's value. Money is in satang, a figure is a decimal, and an unreadable value is the typed text."""
 
-MONEY, VALUES, TARGETS, TOTAL = "money", "values", "targets", "total"
+MONEY = "money"
+VALUES = "values"
+TARGETS = "targets"
+TOTAL = "total"
 """The first three fields have one cell for each year, such as `money.2028`."""
 REMOVE: Final = "remove"
 """The cell of an exported workbook in which a word from `REMOVING` removes the row's object."""

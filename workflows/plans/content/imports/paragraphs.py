@@ -52,7 +52,8 @@ def with_ids(blocks: Iterable[Block]) -> list[Block]:
 
 def rewritten(present: Sequence[Block], new: Sequence[Block], *, overrides: bool) -> Rewritten:
     """Merge a document's paragraphs into a text. Manual edits keep their place unless `overrides` is set."""
-    existing, incoming = said_in(present), by_id(new)
+    existing = said_in(present)
+    incoming = by_id(new)
     typed = {key: block for key, block in existing.items() if not key.startswith(_mark(block))}
     typed_by_wording: defaultdict[Hashable, deque[Block]] = defaultdict(deque)
     for block in typed.values():
@@ -73,7 +74,8 @@ def rewritten(present: Sequence[Block], new: Sequence[Block], *, overrides: bool
 
 def with_blocks(present: Sequence[Block], blocks: tuple[Block, ...], typed: Sequence[Block]) -> Rewritten:
     """Describe the change from `present` to `blocks`. If nothing else differs, empty paragraphs are kept."""
-    old_blocks, new_blocks = said_in(present), by_id(blocks)
+    old_blocks = said_in(present)
+    new_blocks = by_id(blocks)
     return Rewritten(
         tuple(present) if blocks == tuple(old_blocks.values()) else blocks,
         added=[block for block in blocks if old_blocks.get(block.id) != block],

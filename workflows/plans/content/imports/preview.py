@@ -167,11 +167,15 @@ def _activities(
     overriding: Collection[Place],
 ) -> Proposal:
     """Propose the activity rows of existing projects or, once some are `done`, all the others."""
-    owners, claimed = _owners(content, listed.lines), set[str]()
+    owners = _owners(content, listed.lines)
+    claimed = set[str]()
     matcher = ActivityLines(content, ProjectLines(content, around, listed.confirmed), listed.lines, [*owners.values()])
-    lines, items, removed = [], list[Item[Body]](), []
+    lines = []
+    items = list[Item[Body]]()
+    removed = []
     for source_line in (row for row in listed.lines if row.kind is ListKind.ACTIVITIES and row.at not in without):
-        if matcher.is_of_new_project(source_line) if done is None else source_line.at in done:
+        is_for_other_pass = matcher.is_of_new_project(source_line) if done is None else source_line.at in done
+        if is_for_other_pass:
             continue
         if source_line.uid and owners[source_line.uid] is source_line:
             line, outcome = _by_uid(source_line, matcher, content, overrides=source_line.at in overriding)
@@ -180,7 +184,8 @@ def _activities(
             outcome = _by_name(line, matcher, claimed, owners)
         claimed.add(outcome.uid)
         items += [item for item in outcome.items if item != content.items.get(item.uid)]
-        removed += [outcome.uid] if outcome.removes else []
+        if outcome.removes:
+            removed.append(outcome.uid)
         lines.append(_proposed(line, outcome, (), is_new=outcome.uid not in content.items))
     after = _after(content, items, removed)
     return Proposal(lines=lines, findings=(), items=items, after=after, meant=(), lacking=(), removed=removed)
@@ -248,7 +253,8 @@ def _projects_and_indicators(
 
     for source_line in listed.lines:
         line = source_line if owners.get(source_line.uid) is source_line else replace(source_line, uid=None)
-        line, matcher = projects.sorted(line), matchers[line.kind]
+        line = projects.sorted(line)
+        matcher = matchers[line.kind]
         if line.uid:
             line, outcome = _by_uid(line, matcher, content, overrides=line.at in overriding)
         else:
@@ -386,7 +392,11 @@ def _by_uid(line: Line, matcher: _Lines, content: Content, *, overrides: bool) -
         return line, Outcome(known.uid, present)
     if line.text(REMOVE):
         is_seen = overrides or is_as_stamped(present, line.stamp)
-        doubt = Doubt.NO_REMOVAL if not line.is_struck else None if is_seen else Doubt.CONFLICT
+        doubt: Doubt | None = None
+        if not line.is_struck:
+            doubt = Doubt.NO_REMOVAL
+        elif not is_seen:
+            doubt = Doubt.CONFLICT
         return line, Outcome(known.uid, present, doubts={REMOVE: (doubt, "")} if doubt else {}, removes=not doubt)
     years = conflicting_years(line, present)
     line = replace(line, cells={**caught_up(line, present).cells, **years})
@@ -406,7 +416,8 @@ def _proposed(line: Line, outcome: Outcome, findings: Sequence[Finding], *, is_n
     is_skipped = not outcome.items and bool(outcome.doubts)
     cells = []
     for field in dict.fromkeys((*line.cells, *outcome.doubts)):
-        old, new = outcome.before.get(field), line.cells.get(field)
+        old = outcome.before.get(field)
+        new = line.cells.get(field)
         doubt, taken_for = outcome.doubts.get(field, (None, ""))
         if doubt in NOT_TAKEN or (is_skipped and is_new):
             state = State.LEFT
@@ -418,20 +429,28 @@ def _proposed(line: Line, outcome: Outcome, findings: Sequence[Finding], *, is_n
             state = State.UNCHANGED
         if compared(old) or compared(new) or doubt or field in flagged_fields:
             cells.append(Cell(field=field, state=state, old=old, new=new, doubt=doubt, taken_for=taken_for))
-    adds = is_new and bool(outcome.items)
-    whole = State.LEFT if is_skipped else State.NEW if adds else State.CHANGED if outcome.changed else State.UNCHANGED
-    if outcome.removes or any(cell.doubt is Doubt.CONFLICT for cell in cells):
-        whole = State.REMOVED if outcome.removes else State.CONFLICT
     return ProposedLine(
         kind=line.kind,
         at=line.at,
         name=line.text(name),
         uid=outcome.uid or None,
-        state=whole,
+        state=_row_state(outcome, cells, is_new=is_new, is_skipped=is_skipped),
         cells=cells,
         guesses=outcome.guesses,
         is_struck=line.is_struck,
     )
+
+
+def _row_state(outcome: Outcome, cells: Sequence[Cell], *, is_new: bool, is_skipped: bool) -> State:
+    if outcome.removes:
+        return State.REMOVED
+    if any(cell.doubt is Doubt.CONFLICT for cell in cells):
+        return State.CONFLICT
+    if is_skipped:
+        return State.LEFT
+    if is_new and outcome.items:
+        return State.NEW
+    return State.CHANGED if outcome.changed else State.UNCHANGED
 
 
 def fenced(outcome: Outcome, share: Share, content: Content, *, name: str) -> Outcome:

@@ -69,7 +69,8 @@ def fix(
         rows = {row.key: row for row in rows_to_fix(uow.session, copy.document, copy.content(), cause)}
         if not values.keys() <= rows.keys() or not {rows[key].version for key in values}.issubset(seen):
             raise FindingGone
-        saved, problems = set(), {}
+        saved = set()
+        problems = {}
         for key, entered in values.items():
             editor = Editor(uow, copy, rows[key].findings[0].uid)
             for column, cell in rows[key].cells.items():

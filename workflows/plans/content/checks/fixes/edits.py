@@ -174,7 +174,8 @@ def swap_period(editor: Editor, _choice: str) -> None:
 
 def set_year(field: str, editor: Editor, text: str) -> None:
     """Set a project's first or last year, or the year of an existing baseline."""
-    year, body = read_typed_year(text), editor.item.body
+    year = read_typed_year(text)
+    body = editor.item.body
     if year is None or year not in YEARS:
         raise InvalidValue(Problem.YEAR)
     if isinstance(body, Indicator) and body.baseline:
@@ -185,7 +186,8 @@ def set_year(field: str, editor: Editor, text: str) -> None:
 
 def set_baseline(editor: Editor, text: str) -> None:
     """Set a baseline, with the year that was entered for it earlier."""
-    body, value = editor.body(Indicator), _number(text)
+    body = editor.body(Indicator)
+    value = _number(text)
     editor.change("baseline", baseline=replace(body.baseline, value=value) if body.baseline else Baseline(value=value))
     for typed in body.typed:
         if typed.field == "baseline_year" and read_typed_year(typed.text) in YEARS:
@@ -264,10 +266,8 @@ def _write_amounts(editor: Editor, amounts: Mapping[int, int]) -> None:
     # The source and the kind of expense are stored as plain text until the project has an amount.
     typed = {entry.field: entry.text for entry in (*editor.item.body.typed, *activity.body.typed)}
     blank = Money(year=min(amounts), satang=0, source=typed.get("source", ""), expense=typed.get("expense", ""))
-    replaced, template = (
-        {amount.year: amount for amount in requested if amount.year in amounts},
-        next(iter(requested), blank),
-    )
+    replaced = {amount.year: amount for amount in requested if amount.year in amounts}
+    template = next(iter(requested), blank)
     money = [amount for amount in activity.body.money if amount not in replaced.values()]
     money += [replace(replaced.get(year, template), year=year, satang=satang) for year, satang in amounts.items()]
     corrected = ("source", "expense", *(f"money.{year}" for year in amounts))

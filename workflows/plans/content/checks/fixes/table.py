@@ -25,7 +25,9 @@ from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.unmatched_names import OFFICE, PLACE
 from workflows.plans.content.objects.values import Kind, Likeness, Stage
 
-CORRECTION, DISMISSAL, LIKENESS = "correction", "dismissal", "likeness"
+CORRECTION = "correction"
+DISMISSAL = "dismissal"
+LIKENESS = "likeness"
 """The columns that are not a field of the item."""
 _MISSING_LINKS: Final = {
     Gap.NEED_WITHOUT_ISSUE: Kind.ISSUE,
@@ -64,7 +66,9 @@ class Row:
     @property
     def version(self) -> str:
         """A digest that changes with the findings and the values to overwrite, but not with unrelated edits."""
-        state = [(one.key, one.computed) for one in self.findings], [(k, v.present) for k, v in self.cells.items()]
+        findings = [(finding.key, finding.computed) for finding in self.findings]
+        present_values = [(column, cell.present) for column, cell in self.cells.items()]
+        state = (findings, present_values)
         return hashlib.sha256(ascii(state).encode()).hexdigest()[:12]
 
 
@@ -99,7 +103,8 @@ class Tables:
             yield Cell(kind, partial(edits.add_part, kind))
 
     def _links(self, finding: Finding) -> Iterator[Cell]:
-        content, item = self._content, self._content.items[finding.uid]
+        content = self._content
+        item = self._content.items[finding.uid]
         if kind := _MISSING_LINKS.get(finding.code):
             yield Cell(kind, partial(edits.set_link, frozenset()), self._items(kind))
         elif finding.code is Gap.SET_WITHOUT_PROJECT:
@@ -144,7 +149,8 @@ class Tables:
             yield Cell(CORRECTION, edits.swap_coordinates, _options(Action.SWAP))
 
     def _figures(self, finding: Finding) -> Iterator[Cell]:
-        content, uid = self._content, finding.uid
+        content = self._content
+        uid = finding.uid
         if finding.code in _NUMBERS:
             yield from self._number(uid, finding.field)
         elif finding.code is Gap.NO_MONEY:
@@ -153,7 +159,8 @@ class Tables:
             for year, target in surpassed_targets(body).items():
                 yield Cell(f"targets.{year}", partial(edits.set_figure, f"targets.{year}"), present=f"{target:,f}")
         elif finding.difference is not None:
-            money, years = content.money(uid), [year for year in content.frame.years if self._is_single(uid, year)]
+            money = content.money(uid)
+            years = [year for year in content.frame.years if self._is_single(uid, year)]
             choices = _options(*(year for year in years if money.get(year, 0) + finding.difference >= 0))
             if finding.computed:
                 choices = _options(Action.USE_SUM) | choices
@@ -162,7 +169,8 @@ class Tables:
             yield Cell(CORRECTION, partial(edits.reconcile_total, finding.difference), choices)
 
     def _number(self, uid: str, field: str) -> Iterator[Cell]:
-        body, (name, _, year) = self._content.items[uid].body, field.partition(".")
+        body = self._content.items[uid].body
+        name, _, year = field.partition(".")
         if isinstance(body, Indicator):
             if name in {"targets", "values"}:
                 yield Cell(field, partial(edits.set_figure, field))
@@ -176,7 +184,8 @@ class Tables:
             yield Cell(field, edits.set_total if name == "total" else partial(edits.set_year, field))
 
     def _years(self, finding: Finding) -> Iterator[Cell]:
-        body, (name, _, year) = self._content.items[finding.uid].body, finding.field.partition(".")
+        body = self._content.items[finding.uid].body
+        name, _, year = finding.field.partition(".")
         if finding.code is Gap.PERIOD_REVERSED:
             yield Cell(CORRECTION, edits.swap_period, _options(Action.SWAP))
         elif finding.code is Gap.YEAR_OUTSIDE and name == "money":
