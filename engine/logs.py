@@ -1,4 +1,4 @@
-"""The engine's log: an event with its facts, also where the host has set up no formatter that knows them."""
+"""Structured logging whose fields are readable even if the host has configured no formatter for them."""
 
 from __future__ import annotations
 
@@ -10,13 +10,16 @@ from typing_extensions import override
 
 
 class EventLog(logging.LoggerAdapter[logging.Logger]):
-    """Writes `job_failed job_id=7 code=no_flow`; the record has each fact, and the bare name as `event`."""
+    """Logs messages such as `job_failed job_id=7 code=no_flow`.
+
+    The log record also has each field as an attribute, and the event's name as `event`.
+    """
 
     def __init__(self, name: str) -> None:
         super().__init__(logging.getLogger(name))
 
     @override
     def process(self, msg: Any, kwargs: MutableMapping[str, Any]) -> tuple[Any, MutableMapping[str, Any]]:
-        facts = kwargs.get("extra") or {}
-        line = " ".join([msg, *(f"{name}={value}" for name, value in facts.items() if value is not None)])
-        return line, {**kwargs, "extra": {**facts, "event": msg}}
+        fields = kwargs.get("extra") or {}
+        message = " ".join([msg, *(f"{name}={value}" for name, value in fields.items() if value is not None)])
+        return message, {**kwargs, "extra": {**fields, "event": msg}}

@@ -1,4 +1,7 @@
-"""Equality, order and membership of FEEL values; None where they cannot be compared (DMN 1.5, tables 53 and 54)."""
+"""Equality, ordering and range membership of FEEL values (DMN 1.5, tables 53 and 54).
+
+A comparison returns None if the values cannot be compared.
+"""
 
 from __future__ import annotations
 
@@ -13,9 +16,8 @@ from engine.feel.moments import offset_of
 from engine.feel.numeric import to_decimal
 from engine.feel.values import Kind, Range, Value, kind_of
 
-ORDERED: Final = frozenset(
-    {Kind.NUMBER, Kind.STRING, Kind.DATE, Kind.TIME, Kind.DATE_TIME, Kind.DAYS, Kind.MONTHS}
-)  # the kinds that < and ranges know
+# the kinds that `<` and ranges support
+ORDERED: Final = frozenset({Kind.NUMBER, Kind.STRING, Kind.DATE, Kind.TIME, Kind.DATE_TIME, Kind.DAYS, Kind.MONTHS})
 _PLAIN: Final = frozenset({Kind.STRING, Kind.BOOLEAN, Kind.DATE, Kind.DAYS, Kind.MONTHS})
 ORDERS: Final[dict[str, Callable[[Any, Any], bool]]] = {
     "<": operator.lt,
@@ -26,8 +28,8 @@ ORDERS: Final[dict[str, Callable[[Any, Any], bool]]] = {
 _NO_DATE: Final = dt.date(2000, 1, 1)
 
 
-def equal(a: Value, b: Value, run: Run) -> bool | None:
-    """Tell whether two values are equal: null only to null; None if they are of different kinds."""
+def equal(a: Value, b: Value, evaluation: Run) -> bool | None:
+    """Return whether two values are equal, or None if their kinds differ. Null equals only null."""
     if a is None or b is None:
         return a is b
     kind = kind_of(a)
@@ -35,13 +37,13 @@ def equal(a: Value, b: Value, run: Run) -> bool | None:
         return None
     if kind in _PLAIN:
         return bool(a == b)
-    return _EQUALITIES[kind](a, b, run)
+    return _EQUALITIES[kind](a, b, evaluation)
 
 
-def compare(sign: str, a: Value, b: Value) -> bool | None:
-    """Tell whether `a < b`, or another order, holds; None if the values have no order."""
+def compare(symbol: str, a: Value, b: Value) -> bool | None:
+    """Compare two values with `<`, `<=`, `>` or `>=`. Return None if they cannot be ordered."""
     if type(a) is int and type(b) is int:
-        return ORDERS[sign](a, b)
+        return ORDERS[symbol](a, b)
     kind = kind_of(a)
     if kind is not kind_of(b) or kind not in ORDERED:
         return None
@@ -51,45 +53,49 @@ def compare(sign: str, a: Value, b: Value) -> bool | None:
             return None
     elif kind is Kind.NUMBER:
         a, b = _exact(a), _exact(b)
-        if a != a or b != b:  # noqa: PLR0124 - no number
+        if a != a or b != b:  # noqa: PLR0124 - only NaN differs from itself
             return None
-    return ORDERS[sign](a, b)
+    return ORDERS[symbol](a, b)
 
 
-def contains(range_: Range, value: Value, run: Run) -> bool | None:
-    """Tell whether a range holds a value."""
+def contains(range_: Range, value: Value, evaluation: Run) -> bool | None:
+    """Return whether a range contains a value, or None if they cannot be compared."""
     if range_.sign == "=":
-        return equal(value, range_.end, run)
+        return equal(value, range_.end, evaluation)
     if range_.sign == "!=":
-        same = equal(value, range_.end, run)
-        return None if same is None else not same
+        is_equal = equal(value, range_.end, evaluation)
+        return None if is_equal is None else not is_equal
     if range_.sign is not None:
         return compare(range_.sign, value, range_.start if range_.end is None else range_.end)
     if type(value) is int and type(range_.start) is int and type(range_.end) is int:
-        above = value >= range_.start if range_.start_included else value > range_.start
-        return above and (value <= range_.end if range_.end_included else value < range_.end)
-    low = compare(">=" if range_.start_included else ">", value, range_.start)
-    high = compare("<=" if range_.end_included else "<", value, range_.end)
-    return both(low, high)
+        after_start = value >= range_.start if range_.start_included else value > range_.start
+        return after_start and (value <= range_.end if range_.end_included else value < range_.end)
+    meets_start = compare(">=" if range_.start_included else ">", value, range_.start)
+    meets_end = compare("<=" if range_.end_included else "<", value, range_.end)
+    return both(meets_start, meets_end)
 
 
-def both(first: bool | None, second: bool | None) -> bool | None:  # noqa: FBT001 - values of the language
-    """Return `first and second` of FEEL: false if one is, else null if one is."""
+# the Booleans are operands, not flags
+def both(first: bool | None, second: bool | None) -> bool | None:  # noqa: FBT001
+    """Return FEEL's `first and second`: false if either is false, otherwise null if either is null."""
     if first is False or second is False:
         return False
     return None if first is None or second is None else True
 
 
 def comparable(value: Any, kind: Kind) -> Any:
-    """Return a time or date-time as one that Python compares as FEEL does: by instant, to the millisecond."""
+    """Normalise a time or date-time so that Python compares it as FEEL does.
+
+    FEEL compares instants, to the millisecond.
+    """
     if isinstance(value, FarMoment):
         return value
-    milli = value.microsecond // 1000 * 1000
+    microsecond = value.microsecond // 1000 * 1000
     if kind is Kind.TIME:
         offset = offset_of(value)
-        clock = dt.datetime.combine(_NO_DATE, value.replace(tzinfo=None, microsecond=milli))
-        return clock if offset is None else (clock - offset).replace(tzinfo=dt.UTC)
-    moment: dt.datetime = value.replace(microsecond=milli)
+        local_moment = dt.datetime.combine(_NO_DATE, value.replace(tzinfo=None, microsecond=microsecond))
+        return local_moment if offset is None else (local_moment - offset).replace(tzinfo=dt.UTC)
+    moment: dt.datetime = value.replace(microsecond=microsecond)
     offset = moment.utcoffset()
     if offset is None:
         return moment
@@ -113,20 +119,20 @@ def _times_equal(a: Any, b: Any, _: Run) -> bool | None:
     return None if (left.tzinfo is None) is not (right.tzinfo is None) else left == right
 
 
-def _lists_equal(a: Any, b: Any, run: Run) -> bool:
-    run.spend(min(len(a), len(b)))
-    return len(a) == len(b) and all(equal(x, y, run) for x, y in zip(a, b, strict=True))
+def _lists_equal(a: Any, b: Any, evaluation: Run) -> bool:
+    evaluation.spend(min(len(a), len(b)))
+    return len(a) == len(b) and all(equal(left, right, evaluation) for left, right in zip(a, b, strict=True))
 
 
-def _contexts_equal(a: Any, b: Any, run: Run) -> bool:
-    run.spend(min(len(a), len(b)))
-    return len(a) == len(b) and all(name in b and equal(value, b[name], run) for name, value in a.items())
+def _contexts_equal(a: Any, b: Any, evaluation: Run) -> bool:
+    evaluation.spend(min(len(a), len(b)))
+    return len(a) == len(b) and all(name in b and equal(value, b[name], evaluation) for name, value in a.items())
 
 
-def _ranges_equal(a: Range, b: Range, run: Run) -> bool:
+def _ranges_equal(a: Range, b: Range, evaluation: Run) -> bool:
     if (a.sign, a.start_included, a.end_included) != (b.sign, b.start_included, b.end_included):
         return False
-    return bool(equal(a.start, b.start, run) and equal(a.end, b.end, run))
+    return bool(equal(a.start, b.start, evaluation) and equal(a.end, b.end, evaluation))
 
 
 _EQUALITIES: Final[dict[Kind, Callable[[Any, Any, Run], bool | None]]] = {

@@ -1,4 +1,7 @@
-"""A syntax tree as one Python closure: what does not depend on variables is done once."""
+"""Compiles a syntax tree into a Python closure.
+
+Work that does not depend on variables is done once, at compile time.
+"""
 
 from __future__ import annotations
 
@@ -45,7 +48,7 @@ def compile_tree(node: Node) -> Closure:
 
 
 def _constant(value: Value) -> Closure:
-    def run(_: Scope) -> Value:
+    def evaluate(_: Scope) -> Value:
         return value
 
-    return run
+    return evaluate

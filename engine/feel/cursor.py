@@ -1,4 +1,4 @@
-"""A place in the tokens of an expression, how to move on from it, and which names are known there."""
+"""The parser's position in the tokens of an expression, and the names that are known there."""
 
 from __future__ import annotations
 
@@ -36,59 +36,59 @@ class Cursor:
         return self._tokens[self._at]
 
     def ahead(self, distance: int = 1) -> Token:
-        """Return a token after the next one."""
+        """Return the token `distance` positions after the next one, without consuming anything."""
         return self._tokens[min(self._at + distance, len(self._tokens) - 1)]
 
     def advance(self) -> Token:
-        """Take the next token."""
+        """Consume and return the next token."""
         token = self._tokens[self._at]
         if token.kind is not Kind.END:
             self._at += 1
         return token
 
-    def at_sign(self, *signs: str) -> bool:
-        """Tell whether one of these signs comes next."""
+    def at_sign(self, *symbols: str) -> bool:
+        """Return whether the next token is one of these operators or punctuation marks."""
         token = self._tokens[self._at]
-        return token.kind is Kind.SIGN and token.text in signs
+        return token.kind is Kind.SIGN and token.text in symbols
 
     def at_word(self, word: str) -> bool:
-        """Tell whether this word comes next."""
+        """Return whether the next token is this word."""
         token = self._tokens[self._at]
         return token.kind is Kind.WORD and token.text == word
 
-    def accept(self, sign: str) -> bool:
-        """Take a sign if it comes next."""
-        found = self.at_sign(sign)
-        if found:
+    def accept(self, symbol: str) -> bool:
+        """Consume the next token if it is this symbol, and return whether it was."""
+        matches = self.at_sign(symbol)
+        if matches:
             self._at += 1
-        return found
+        return matches
 
     def accept_word(self, word: str) -> bool:
-        """Take a word if it comes next."""
-        found = self.at_word(word)
-        if found:
+        """Consume the next token if it is this word, and return whether it was."""
+        matches = self.at_word(word)
+        if matches:
             self._at += 1
-        return found
+        return matches
 
-    def expect(self, sign: str) -> None:
-        """Take a sign that must come next."""
-        if not self.accept(sign):
-            raise self.wrong(f"{sign!r}")
+    def expect(self, symbol: str) -> None:
+        """Consume this symbol, or raise a syntax error if another token comes next."""
+        if not self.accept(symbol):
+            raise self.wrong(f"{symbol!r}")
 
     def expect_word(self, word: str) -> None:
-        """Take a word that must come next."""
+        """Consume this word, or raise a syntax error if another token comes next."""
         if not self.accept_word(word):
             raise self.wrong(f"{word!r}")
 
     def wrong(self, expected: str) -> FeelSyntaxError:
-        """Return what is wrong at this place."""
+        """Build the error for an unexpected token at the current position."""
         token = self.token
-        found = "the expression ends" if token.kind is Kind.END else f"got {token.text[:40]!r}"
-        return FeelSyntaxError(f"Expected {expected}, but {found}", token.start + 1)
+        actual = "the expression ends" if token.kind is Kind.END else f"got {token.text[:40]!r}"
+        return FeelSyntaxError(f"Expected {expected}, but {actual}", token.start + 1)
 
     @contextmanager
     def deeper(self) -> Iterator[None]:
-        """Count one level of nesting."""
+        """Enter one level of nesting, and raise a syntax error beyond `MAX_DEPTH`."""
         self._depth += 1
         if self._depth > MAX_DEPTH:
             raise FeelSyntaxError(f"Expected at most {MAX_DEPTH} levels of nesting", self.token.start + 1)
@@ -99,38 +99,51 @@ class Cursor:
 
     @contextmanager
     def knowing(self, names: Mapping[Spelling, str]) -> Iterator[None]:
-        """Know more names for a while: those that the expression itself makes."""
-        before = self._known
-        self._known = {**before, **{spelling: name for spelling, name in names.items() if is_special(spelling)}}
+        """Recognise names that the expression itself defines, for the duration of the `with` block."""
+        outer_names = self._known
+        self._known = {**outer_names, **{spelling: name for spelling, name in names.items() if is_special(spelling)}}
         yield
-        self._known = before
+        self._known = outer_names
 
-    def spelled_until(self, *ends: str) -> tuple[Spelling, str] | None:
-        """Take a name of any words and signs that ends before one of these signs or words; None if there is none."""
+    def spelled_until(self, *terminators: str) -> tuple[Spelling, str] | None:
+        """Consume a name made of any words and operators, up to one of the terminators.
+
+        Return its spelling and its text, or None if no such name comes next.
+        """
         first = self._at
-        if self.token.kind is Kind.QUOTED and self.ahead().text in ends:
+        if self.token.kind is Kind.QUOTED and self.ahead().text in terminators:
             return (), str(self.advance().value)
-        at = first
-        while self._tokens[at].kind in (Kind.WORD, Kind.NUMBER) or self._tokens[at].text in ("+", "-", "*", "/", "."):
-            if self._tokens[at].text in ends:
+        position = first
+        while self._tokens[position].kind in (Kind.WORD, Kind.NUMBER) or self._tokens[position].text in (
+            "+",
+            "-",
+            "*",
+            "/",
+            ".",
+        ):
+            if self._tokens[position].text in terminators:
                 break
-            at += 1
-        if at == first or self._tokens[at].text not in ends or self._tokens[first].kind is not Kind.WORD:
+            position += 1
+        if (
+            position == first
+            or self._tokens[position].text not in terminators
+            or self._tokens[first].kind is not Kind.WORD
+        ):
             return None
-        self._at = at
-        name = squeeze(self._text[self._tokens[first].start : self._tokens[at - 1].end])
-        return tuple(token.text for token in self._tokens[first:at]), name
+        self._at = position
+        name = squeeze(self._text[self._tokens[first].start : self._tokens[position - 1].end])
+        return tuple(token.text for token in self._tokens[first:position]), name
 
     def name(self) -> str:
-        """Take a name: the longest known one, else as many words as stand together."""
+        """Consume the longest known name or, failing that, a name made of all consecutive words."""
         token = self.token
         if token.kind is Kind.QUOTED:
             return str(self.advance().value)
         if token.kind is not Kind.WORD:
             raise self.wrong("a name")
-        known = self._longest()
-        if known is not None:
-            return known
+        known_name = self._longest()
+        if known_name is not None:
+            return known_name
         words = [self.advance().text]
         while self._joins():
             words.append(self.advance().text)
@@ -149,17 +162,22 @@ class Cursor:
         return best[1]
 
     def _spells(self, spelling: Spelling, *, needs_call: bool = False) -> bool:
-        if any(self.ahead(at).text != part for at, part in enumerate(spelling)):
+        """Return whether the next tokens spell this name and the name ends there."""
+        if any(self.ahead(offset).text != part for offset, part in enumerate(spelling)):
             return False
-        after = self.ahead(len(spelling))
+        following_token = self.ahead(len(spelling))
         if needs_call:
-            return after.text == "("
-        return after.kind is not Kind.WORD or after.text in KEYWORDS or self._is_instance_of(len(spelling))
+            return following_token.text == "("
+        return (
+            following_token.kind is not Kind.WORD
+            or following_token.text in KEYWORDS
+            or self._is_instance_of(len(spelling))
+        )
 
     def _joins(self) -> bool:
         token = self.token
         if token.kind is Kind.NUMBER:
-            return token.text[0] != "."  # `decision 2.1` is a name; a number cannot follow one otherwise
+            return token.text[0] != "."  # `decision 2.1` is one name, as a separate number cannot follow a name
         return token.kind is Kind.WORD and token.text not in KEYWORDS and not self._is_instance_of(0)
 
     def _is_instance_of(self, distance: int) -> bool:

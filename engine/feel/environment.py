@@ -1,4 +1,4 @@
-"""Where names are looked up while an expression runs, and what it has used up of its limits."""
+"""The scopes in which an expression looks up names, and the step budget of an evaluation."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ HostFunctions = Mapping[str, Callable[..., Any]]
 
 
 class Scope:
-    """Names with values, and the scope around them."""
+    """Names with their values. `outer` is the enclosing scope, and `run` is the current evaluation."""
 
     __slots__ = ("names", "outer", "run")
 
@@ -32,7 +32,7 @@ class Scope:
 
 
 class Run(Scope):
-    """The outermost scope of one evaluation: its variables, its time, and how many steps are left."""
+    """The outermost scope of one evaluation, with its variables, current time and remaining steps."""
 
     __slots__ = ("functions", "now", "steps", "zone")
 
@@ -48,10 +48,10 @@ class Run(Scope):
         self.steps = MAX_STEPS
 
     def spend(self, steps: int) -> None:
-        """Use up steps.
+        """Deduct steps from the evaluation's budget.
 
         Raises:
-            LimitReached: None are left.
+            LimitReached: The budget is exceeded.
         """
         self.steps -= steps
         if self.steps < 0:

@@ -1,4 +1,4 @@
-"""What FEEL raises: nothing but these."""
+"""The only exceptions that the FEEL package raises."""
 
 from __future__ import annotations
 

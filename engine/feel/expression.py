@@ -1,4 +1,4 @@
-"""Compiled expressions, kept by their text."""
+"""Compiles FEEL expressions and caches them by their text."""
 
 from __future__ import annotations
 
@@ -22,9 +22,9 @@ from engine.feel.values import FeelType, Range, Value
 Known = frozenset[tuple[Spelling, str]]
 Parse = Callable[[str, Sequence[Token], Vocabulary], Node]
 
-_MAKERS: Final = (Call, Context, For, ListOf)  # what can make a value larger than the variables are
-_HOLDING: Final = frozenset({list, dict, Range})  # values that may hold others, over and over
-_READINGS: Final = 64  # of one text, by the names that are in scope
+_MAKERS: Final = (Call, Context, For, ListOf)  # these can build values larger than the variables
+_HOLDING: Final = frozenset({list, dict, Range})  # values that can be nested to any depth
+_READINGS: Final = 64  # per text, which can parse differently depending on the names in scope
 
 
 class CompiledExpression:
@@ -52,23 +52,25 @@ class CompiledExpression:
         self._tokens = tokenize(text)
         self._vocabulary = vocabulary
         self.tree, self._closure = self._read(vocabulary)
-        self._makes = any(isinstance(part, _MAKERS) for part in parts_of(self.tree))
+        self._makes = any(isinstance(node, _MAKERS) for node in parts_of(self.tree))
         self._candidates: list[Candidate] = candidates(text, self._tokens)
         self._readings: dict[Known, Closure] = {}
         try:
-            free, read = free_names(self.tree), read_names(self.tree)
+            external_names, value_names = free_names(self.tree), read_names(self.tree)
         except RecursionError as error:
             raise FeelSyntaxError("Expected less nesting", 1) from error
         #: What it reads from its variables: names that neither the expression itself nor the language brings.
-        self.names: frozenset[str] = free - BUILTINS.keys() - FORMS
+        self.names: frozenset[str] = external_names - BUILTINS.keys() - FORMS
         #: Names that it reads, though functions of the language are called so, too: `count > 5`.
-        self.like_functions: frozenset[str] = read & BUILTINS.keys()
-        longer = (written for one in self._candidates if not one.is_member for written in one.written)
+        self.like_functions: frozenset[str] = value_names & BUILTINS.keys()
+        compound_names = (
+            variant for candidate in self._candidates if not candidate.is_member for variant in candidate.written
+        )
         #: Every variable that it may read, whatever is in scope: where there is an `a-b`, `a-b` is not a less b.
-        self.may_read: frozenset[str] = free.union(longer)
-        called = (part.function for part in parts_of(self.tree) if isinstance(part, Call))
+        self.may_read: frozenset[str] = external_names.union(compound_names)
+        callees = (node.function for node in parts_of(self.tree) if isinstance(node, Call))
         #: Functions that it calls and nothing defines, unless a variable or the host does: spelling mistakes, mostly.
-        self.unknown_functions: frozenset[str] = self.names & {part.name for part in called if isinstance(part, Name)}
+        self.unknown_functions: frozenset[str] = self.names & {node.name for node in callees if isinstance(node, Name)}
 
     def evaluate(
         self,
@@ -79,13 +81,13 @@ class CompiledExpression:
         functions: HostFunctions | None = None,
         names_are_variables: bool = False,
     ) -> Any:
-        """Return the value over variables; `now` is aware, `zone` is that of `now()` and `today()`.
+        """Evaluate the expression. `now` must be aware, and `zone` applies to `now()` and `today()`.
 
-        Where names are variables, one that is read and not called is null if there is none: `count = null` is true,
-        though a function of the language is called so.
+        With `names_are_variables`, a name that is read but not called is null if no such variable exists. For example,
+        `count = null` is then true, although `count` is also a built-in function.
 
         Raises:
-            FeelError: A limit is passed, or an `assert` does not hold.
+            FeelError: A limit is exceeded, or an `assert` fails.
         """
         closure = self._closure if not self._candidates else self._reading(variables)
         scope: Scope = Run(variables, now, zone, functions)
@@ -100,32 +102,34 @@ class CompiledExpression:
         return value
 
     def without_value(self, variables: Mapping[str, object]) -> list[tuple[str, int]]:
-        """Return the names it reads that variables lack, or hold null, each with its first position from 1.
+        """Return the variables that are read but missing or null, each with its first position (from 1).
 
-        That is why most conditions are null: whoever refuses a null says so with this.
+        Such variables are the usual reason for a null condition, so callers name them when they reject one.
         """
-        found = []
+        missing = []
         for name in self.names | self.like_functions:
             if variables.get(name) is None:
                 spelling = spelling_of(name)
                 texts = [token.text for token in self._tokens]
-                starts = (at for at in range(len(texts)) if tuple(texts[at : at + len(spelling)]) == spelling)
-                at = next(starts, None)
-                if at is not None:
-                    found.append((name, self._tokens[at].start + 1))
-        return sorted(found, key=lambda place: place[1])
+                starts = (
+                    index for index in range(len(texts)) if tuple(texts[index : index + len(spelling)]) == spelling
+                )
+                first_index = next(starts, None)
+                if first_index is not None:
+                    missing.append((name, self._tokens[first_index].start + 1))
+        return sorted(missing, key=lambda occurrence: occurrence[1])
 
     def _reading(self, variables: Mapping[str, object]) -> Closure:
-        """Return the closure of the text as it is read with the names that are in scope."""
-        known = known_among(self._candidates, variables)
-        if not known:
+        """Return the closure for the text as it parses with the names of these variables in scope."""
+        known_names = known_among(self._candidates, variables)
+        if not known_names:
             return self._closure
-        found = self._readings.get(known)
-        if found is None:
-            found = self._read(self._vocabulary.with_names(known))[1]
+        closure = self._readings.get(known_names)
+        if closure is None:
+            closure = self._read(self._vocabulary.with_names(known_names))[1]
             if len(self._readings) < _READINGS:
-                self._readings[known] = found
-        return found
+                self._readings[known_names] = closure
+        return closure
 
     def _read(self, vocabulary: Vocabulary) -> tuple[Node, Closure]:
         tree = self._parse(self.text, self._tokens, vocabulary)
@@ -181,29 +185,29 @@ _long_tests = lru_cache(maxsize=LONG_CACHED)(_tests.__wrapped__)
 
 
 def vocabulary_of(names: Iterable[str], types: Mapping[str, FeelType] | None) -> Vocabulary:
-    """Return what texts may refer to: names as they are spelled, of which plain ones need not be known, and types."""
-    spelled = ((spelling_of(name), name) for name in names)
-    return Vocabulary(frozenset(pair for pair in spelled if is_special(pair[0])), types or {})
+    """Build the parser's vocabulary from the types and the names that contain operators or keywords."""
+    spellings = ((spelling_of(name), name) for name in names)
+    return Vocabulary(frozenset(pair for pair in spellings if is_special(pair[0])), types or {})
 
 
 def check_size(value: Value) -> None:
-    """Refuse what could not be stored: lists, contexts and ranges that hold each other over and over.
+    """Reject a value whose lists, contexts and ranges are too large or too deep to be stored.
 
     Raises:
-        LimitReached: There is too much in the value, or it is nested too deeply.
+        LimitReached: The value is too large or too deeply nested.
     """
-    left, level = MAX_RESULT, [value]
+    remaining, level = MAX_RESULT, [value]
     for _ in range(MAX_NESTING):
-        inner: list[Value] = []
-        for part in level:
-            items = _within(part)
-            left -= len(items) + sum(len(item) // TEXT_A_STEP for item in items if type(item) is str)
-            if left < 0:
+        next_level: list[Value] = []
+        for container in level:
+            children = _within(container)
+            remaining -= len(children) + sum(len(child) // TEXT_A_STEP for child in children if type(child) is str)
+            if remaining < 0:
                 raise LimitReached(f"Expected at most {MAX_RESULT} values, but the expression makes more")
-            inner.extend(item for item in items if type(item) in _HOLDING)
-        if not inner:
+            next_level.extend(child for child in children if type(child) in _HOLDING)
+        if not next_level:
             return
-        level = inner
+        level = next_level
     raise LimitReached(f"Expected at most {MAX_NESTING} lists and contexts within each other, but there are more")
 
 

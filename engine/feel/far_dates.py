@@ -1,6 +1,7 @@
-"""Dates before year 1 and after year 9999, which Python's have no room for; the calendar is the same (Gregorian).
+"""Gregorian dates before year 1 and after year 9999, which Python's `datetime` cannot represent.
 
-It repeats every 400 years, of 146,097 days and whole weeks: a far date is looked up in the years 2000 to 2399.
+The calendar repeats every 400 years (146,097 days, a whole number of weeks). Calculations therefore use the equivalent
+date in the years 2000 to 2399.
 """
 
 from __future__ import annotations
@@ -20,15 +21,18 @@ _DAY_MICROS: Final = 86_400_000_000
 
 
 class FarDate:
-    """A day; it has of `datetime.date` what FEEL asks for."""
+    """A date outside Python's range, with the part of the `datetime.date` interface that FEEL needs.
+
+    `near` is the equivalent date in the years 2000 to 2399.
+    """
 
     __slots__ = ("day", "month", "near", "year")
 
     def __init__(self, year: int, month: int, day: int) -> None:
-        """Make a day.
+        """Create a date.
 
         Raises:
-            ValueError: The calendar has no such day, or the year is too far.
+            ValueError: The date does not exist, or the year is beyond `LAST_YEAR`.
         """
         if abs(year) > LAST_YEAR:
             raise ValueError(f"Expected a year up to {LAST_YEAR}, but got {year}")
@@ -36,28 +40,28 @@ class FarDate:
         self.near = dt.date(_BASE + year % _YEARS, month, day)
 
     def toordinal(self) -> int:
-        """Count the days since the day before 1 January of year 1."""
+        """Return the day's number, where 1 January of year 1 is day 1."""
         return self.near.toordinal() + (self.year - self.near.year) // _YEARS * _DAYS
 
     def weekday(self) -> int:
-        """Return 0 for a Monday."""
+        """Return the day of the week, where Monday is 0."""
         return self.near.weekday()
 
     def isoweekday(self) -> int:
-        """Return 1 for a Monday."""
+        """Return the day of the week, where Monday is 1."""
         return self.near.isoweekday()
 
     def isocalendar(self) -> Any:
-        """Return week and weekday; the year in it is that of the same place 400 years apart."""
+        """Return the ISO year, week and weekday of `near`. Only the week and weekday apply to this date."""
         return self.near.isocalendar()
 
     def timetuple(self) -> time.struct_time:
-        """Return the parts."""
+        """Return the date as a `struct_time`."""
         near = self.near.timetuple()
         return time.struct_time((self.year, *near[1:]))
 
     def isoformat(self) -> str:
-        """Write the day with at least four digits of the year."""
+        """Format the date in ISO 8601, with a year of at least four digits."""
         return f"{'-' if self.year < 0 else ''}{abs(self.year):04}-{self.month:02}-{self.day:02}"
 
     @override
@@ -82,7 +86,7 @@ class FarDate:
 
 
 class FarMoment:
-    """A moment of a far day; it has of `datetime.datetime` what FEEL asks for."""
+    """A time on a `FarDate`, with the part of the `datetime.datetime` interface that FEEL needs."""
 
     __slots__ = ("_clock", "_day")
 
@@ -102,16 +106,16 @@ class FarMoment:
         return self._day
 
     def timetz(self) -> dt.time:
-        """Return what a clock shows, with its offset or zone."""
+        """Return the time of day with its offset or zone."""
         return self._clock
 
     def timetuple(self) -> time.struct_time:
-        """Return the parts."""
+        """Return the date and time as a `struct_time`."""
         day = self._day.timetuple()
         return time.struct_time((*day[:3], self._clock.hour, self._clock.minute, self._clock.second, *day[6:]))
 
     def utcoffset(self) -> dt.timedelta | None:
-        """Return how far the clock is ahead of UTC; in a zone as on the same day of the years 2000 to 2399."""
+        """Return the UTC offset. A named zone uses the equivalent date in the years 2000 to 2399."""
         return dt.datetime.combine(self._day.near, self._clock).utcoffset()
 
     @override
@@ -136,26 +140,29 @@ class FarMoment:
 
 
 def micros_of(moment: Any) -> int:
-    """Count microseconds since the calendar began, in UTC where the clock has an offset; to the millisecond."""
-    clock = moment.timetz()
-    seconds = (clock.hour * 60 + clock.minute) * 60 + clock.second
+    """Return the microseconds since the start of the calendar, truncated to whole milliseconds.
+
+    A moment that has an offset is counted in UTC.
+    """
+    time_of_day = moment.timetz()
+    seconds = (time_of_day.hour * 60 + time_of_day.minute) * 60 + time_of_day.second
     offset = moment.utcoffset() or dt.timedelta()
-    milli = clock.microsecond // 1000 * 1000
-    found: int = moment.toordinal() * _DAY_MICROS + seconds * 1_000_000 + milli - offset // _MICRO
-    return found
+    microsecond = time_of_day.microsecond // 1000 * 1000
+    total: int = moment.toordinal() * _DAY_MICROS + seconds * 1_000_000 + microsecond - offset // _MICRO
+    return total
 
 
 def day_of(year: int, month: int, day: int) -> Any:
-    """Return a day of any year.
+    """Return a `datetime.date`, or a `FarDate` if the year is outside Python's range.
 
     Raises:
-        ValueError: The calendar has no such day, or the year is too far.
+        ValueError: The date does not exist, or the year is beyond `LAST_YEAR`.
     """
     return dt.date(year, month, day) if dt.MINYEAR <= year <= dt.MAXYEAR else FarDate(year, month, day)
 
 
 def day_at(ordinal: int) -> Any:
-    """Return the day of an ordinal, of any year."""
+    """Return the date with this ordinal, in any year."""
     if 1 <= ordinal <= dt.date.max.toordinal():
         return dt.date.fromordinal(ordinal)
     base = dt.date(_BASE, 1, 1).toordinal()
@@ -165,14 +172,16 @@ def day_at(ordinal: int) -> Any:
 
 
 def moment_of(day: Any, clock: dt.time) -> Any:
-    """Return a time on a day of any year."""
+    """Combine a date of any year with a time of day."""
     return FarMoment(day, clock) if isinstance(day, FarDate) else dt.datetime.combine(day, clock)
 
 
 def later(moment: Any, length: dt.timedelta) -> Any:
-    """Return the moment so much later by the same clock, whichever year that is in."""
-    clock: dt.time = moment.timetz()
-    at = ((clock.hour * 60 + clock.minute) * 60 + clock.second) * 1_000_000 + clock.microsecond
-    days, rest = divmod(moment.toordinal() * _DAY_MICROS + at + length // _MICRO, _DAY_MICROS)
-    shown = (dt.datetime.combine(dt.date(_BASE, 1, 1), dt.time()) + dt.timedelta(microseconds=rest)).time()
-    return moment_of(day_at(days), shown.replace(tzinfo=clock.tzinfo))
+    """Add a duration to a moment of any year, in wall-clock time."""
+    time_of_day: dt.time = moment.timetz()
+    micros_since_midnight = (
+        (time_of_day.hour * 60 + time_of_day.minute) * 60 + time_of_day.second
+    ) * 1_000_000 + time_of_day.microsecond
+    days, rest = divmod(moment.toordinal() * _DAY_MICROS + micros_since_midnight + length // _MICRO, _DAY_MICROS)
+    new_time = (dt.datetime.combine(dt.date(_BASE, 1, 1), dt.time()) + dt.timedelta(microseconds=rest)).time()
+    return moment_of(day_at(days), new_time.replace(tzinfo=time_of_day.tzinfo))

@@ -1,4 +1,4 @@
-"""Which names of an expression come from outside: what it reads."""
+"""Finds the free names of an expression: the names that it uses but does not define."""
 
 from __future__ import annotations
 
@@ -9,21 +9,22 @@ from engine.feel import tree
 from engine.feel.tree import Node
 
 Bound = frozenset[str]
+# The children of a node, each with the names that the node defines for it.
 Parts = Iterator[tuple[object, Bound]]
 Rules = Mapping[type, Callable[[Any], Parts]]
 _NOTHING: Final[Bound] = frozenset()
 
 FORMS: Final = frozenset({"is defined"})
-"""Written like functions, but they look at the name, not at its value."""
+"""Constructs that are written like functions but inspect their argument's name instead of its value."""
 
 
 def free_names(node: Node) -> frozenset[str]:
-    """Return the names that the expression does not bring itself; within a filter, those of its items among them."""
+    """Return the names that the expression does not define, including fields of items in a filter."""
     return frozenset(_free(node, frozenset(), _RULES))
 
 
 def read_names(node: Node) -> frozenset[str]:
-    """Return those whose value it reads: not what it only calls."""
+    """Return the free names whose values are read, without those that are only called."""
     return frozenset(_free(node, frozenset(), _READING))
 
 
@@ -32,11 +33,11 @@ def _free(node: object, bound: Bound, rules: Rules) -> Iterator[str]:
         if node.name not in bound:
             yield node.name
     elif isinstance(node, tuple):
-        for part in node:
-            yield from _free(part, bound, rules)
+        for child in node:
+            yield from _free(child, bound, rules)
     elif isinstance(node, Node):
-        for part, names in rules.get(type(node), _plain)(node):
-            yield from _free(part, bound | names, rules)
+        for child, names in rules.get(type(node), _plain)(node):
+            yield from _free(child, bound | names, rules)
 
 
 def _plain(node: Any) -> Parts:
@@ -80,7 +81,7 @@ def _call(node: tree.Call) -> Parts:
     if not isinstance(node.function, tree.Name):
         yield node.function, _NOTHING
     elif node.function.name in FORMS:
-        return  # it looks at the name, not at its value
+        return  # a special form does not read its argument's value
     yield node.arguments, _NOTHING
 
 

@@ -1,4 +1,4 @@
-"""How a function value is called, by the expression itself and by built-in functions that take functions."""
+"""Calls function values, for expressions and for built-in functions that take a function."""
 
 from __future__ import annotations
 
@@ -7,7 +7,10 @@ from engine.feel.values import Function, Value
 
 
 def invoke(function: Value, values: list[Value], run: Run) -> Value:
-    """Call a function with values by position; null if it is none, or takes another number of them."""
+    """Call a function with positional arguments.
+
+    Return null if the value is not a function or the number of arguments is wrong.
+    """
     if type(function) is not Function:
         return None
     if not function.variadic and len(values) != len(function.parameters):
@@ -15,12 +18,15 @@ def invoke(function: Value, values: list[Value], run: Run) -> Value:
     return function.call(run, values)
 
 
-def invoke_by_name(function: Value, values: dict[str, Value], run: Run) -> Value:
-    """Call a function with named values; null if it is none, or its parameters are called otherwise."""
+def invoke_by_name(function: Value, arguments: dict[str, Value], evaluation: Run) -> Value:
+    """Call a function with named arguments.
+
+    Return null if the value is not a function or the names do not match its parameters.
+    """
     if type(function) is not Function:
         return None
     if function.by_name is not None:
-        return function.by_name(run, values)
-    if len(values) != len(function.parameters) or any(name not in values for name in function.parameters):
+        return function.by_name(evaluation, arguments)
+    if len(arguments) != len(function.parameters) or any(name not in arguments for name in function.parameters):
         return None
-    return function.call(run, [values[name] for name in function.parameters])
+    return function.call(evaluation, [arguments[name] for name in function.parameters])

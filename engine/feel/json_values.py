@@ -1,4 +1,7 @@
-"""Values of FEEL as JSON has them: numbers stay exact, what JSON has no word for is its ISO or FEEL text."""
+"""Converts FEEL values to JSON values.
+
+Numbers stay exact. Types that JSON lacks become ISO 8601 or FEEL text.
+"""
 
 from __future__ import annotations
 
@@ -26,7 +29,7 @@ def as_json(value: Value) -> Any:
 
 
 def spelled(value: Value) -> str:
-    """Return a simple value as FEEL writes it."""
+    """Format a simple value as a FEEL literal."""
     kind = kind_of(value)
     if kind is Kind.STRING:
         return f'"{_text(value)}"'
@@ -38,14 +41,14 @@ def spelled(value: Value) -> str:
 def _plain(value: Value) -> Any:
     kind = kind_of(value)
     if kind is Kind.CONTEXT:
-        return {_text(name): _plain(item) for name, item in value.items()}
+        return {_text(name): _plain(member) for name, member in value.items()}
     if kind is Kind.LIST:
-        return [_plain(item) for item in value]
+        return [_plain(element) for element in value]
     return _RULES[kind](value) if kind in _RULES else kind.value
 
 
 def _text(value: object) -> str:
-    """Replace halves of surrogate pairs, which no encoding can write."""
+    """Replace unpaired surrogates, which cannot be encoded."""
     return str(value).encode("utf-8", "replace").decode()
 
 

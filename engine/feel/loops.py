@@ -1,4 +1,4 @@
-"""Paths, filters, loops, contexts, lists and conditions as closures."""
+"""Compiles paths, filters, loops, contexts, lists and conditions into closures."""
 
 from __future__ import annotations
 
@@ -22,18 +22,21 @@ _ITEM: Final = "item"
 
 
 def path(node: tree.Path, build: Build) -> Closure:
-    """A member of a context, of each context of a list, or a property; null where there is none."""
+    """Compile `a.b`, which is a member of a context or of each context in a list, or a property.
+
+    A missing member is null.
+    """
     if isinstance(node.base, tree.Path):
         return _long_path(node, build)
     base, name = build(node.base), node.name
 
-    def run(scope: Scope) -> Value:
+    def evaluate(scope: Scope) -> Value:
         value = base(scope)
         if type(value) is dict:
             return value.get(name)
         return member(value, name, scope.run)
 
-    return run
+    return evaluate
 
 
 def _long_path(node: tree.Path, build: Build) -> Closure:
@@ -45,79 +48,83 @@ def _long_path(node: tree.Path, build: Build) -> Closure:
     return lambda scope: _along(base(scope), names, scope.run)
 
 
-def _along(value: Value, names: tuple[str, ...], run: Run) -> Value:
-    """Follow a path; where a context lacks a name, the stops that follow may belong to one that it has: `row.a.b`."""
-    done = 0
-    while done < len(names) and value is not None:
+def _along(value: Value, names: tuple[str, ...], evaluation: Run) -> Value:
+    """Follow a path of member names.
+
+    A key can contain dots: if `row` has no member `a`, then `row.a.b` looks for the key `a.b`.
+    """
+    position = 0
+    while position < len(names) and value is not None:
         if type(value) is list:
-            run.spend(len(value) * (len(names) - done))
-            return [_along(item, names[done:], run) for item in value]
-        name, last = names[done], done + 1
+            evaluation.spend(len(value) * (len(names) - position))
+            return [_along(element, names[position:], evaluation) for element in value]
+        name, end = names[position], position + 1
         if type(value) is dict:
-            while name not in value and last < len(names):
-                name, last = f"{name}.{names[last]}", last + 1
+            while name not in value and end < len(names):
+                name, end = f"{name}.{names[end]}", end + 1
             value = value.get(name)
         else:
-            value = member(value, name, run)
-        done = last
+            value = member(value, name, evaluation)
+        position = end
     return value
 
 
 def member(value: Value, name: str, run: Run) -> Value:
-    """Return what a name means within a value that is no plain context."""
+    """Return a member or property of a value, or null if there is none. A list maps over its elements."""
     kind = kind_of(value)
     if kind is Kind.CONTEXT:
         return value.get(name)
     if kind is Kind.LIST:
         run.spend(len(value))
-        return [member(item, name, run) for item in value]
+        return [member(element, name, run) for element in value]
     properties = PROPERTIES.get(kind)
-    found = None if properties is None else properties.get(name)
-    return None if found is None else found(value)
+    getter = None if properties is None else properties.get(name)
+    return None if getter is None else getter(value)
 
 
 def filtered(node: tree.Filter, build: Build) -> Closure:
-    """Items by position (from 1, or from the end with -1), or those for which a condition is true.
+    """Compile `items[…]`, which selects by condition or by position (from 1, or from -1 at the end).
 
-    A condition that can be none makes null: a text, a date, a list, a number of the item.
+    The result is null if the condition gives something other than a Boolean or null for an item, such as a string, a
+    date, a list or a number.
     """
     base, condition, cost = build(node.base), build(node.condition), weight(node.condition)
-    names_item, may_be_position = mentions(node.condition, _ITEM), node.by_position and not is_truth(node.condition)
+    mentions_item, may_be_position = mentions(node.condition, _ITEM), node.by_position and not is_truth(node.condition)
 
     if node.by_position and isinstance(node.condition, tree.Literal) and is_number(node.condition.value):
-        place = whole(node.condition.value)
-        return lambda scope: at(as_list(base(scope)), place)
+        position = whole(node.condition.value)
+        return lambda scope: at(as_list(base(scope)), position)
 
-    def run(scope: Scope) -> Value:
+    def evaluate(scope: Scope) -> Value:
         items = as_list(base(scope))
-        if may_be_position and is_number(place := condition(scope)):  # where the filter stands, not within an item
-            return at(items, whole(place))
-        kept = []
-        now = scope.run
+        if may_be_position and is_number(position := condition(scope)):  # where the filter stands, not within an item
+            return at(items, whole(position))
+        selected = []
+        evaluation = scope.run
         for item in items:
-            now.spend(cost)
-            if type(item) is dict and not names_item:  # most lists hold contexts, and each item counts
-                found = condition(Scope(item, scope, now))
+            evaluation.spend(cost)
+            if type(item) is dict and not mentions_item:  # fast path, as most lists hold contexts
+                matches = condition(Scope(item, scope, evaluation))
             else:
-                found = condition(_item_scope(item, scope, names_item=names_item))
-            if found is True:
-                kept.append(item)
-            elif found is not False and found is not None:
+                matches = condition(_item_scope(item, scope, names_item=mentions_item))
+            if matches is True:
+                selected.append(item)
+            elif matches is not False and matches is not None:
                 return None
-        return kept
+        return selected
 
-    return run
+    return evaluate
 
 
 def at(items: Any, place: int | None) -> Value:
-    """Return the item at a position, counted from 1 or, negative, from the end."""
+    """Return the item at a position counted from 1, or null. Negative positions count from the end."""
     if place is None or place == 0 or abs(place) > len(items):
         return None
     return items[place - 1 if place > 0 else place]
 
 
 def as_list(value: Value) -> Any:
-    """Return a list as it is, null as an empty one, anything else as a list of one."""
+    """Convert a value to a list. Null becomes an empty list, and any other non-list is wrapped in one."""
     if type(value) is list:
         return value
     if value is None:
@@ -126,58 +133,62 @@ def as_list(value: Value) -> Any:
 
 
 def _item_scope(item: Value, scope: Scope, *, names_item: bool) -> Scope:
+    """Return the scope of a filter's condition, with `item` and the item's own members."""
     inner = scope.inner({_ITEM: item}) if names_item else scope
     return inner.inner(item) if kind_of(item) is Kind.CONTEXT else inner
 
 
 def condition(node: tree.If, build: Build) -> Closure:
-    """The value of the first condition that is true; false and null are else, anything else makes null."""
+    """Compile `if`, which gives the value of the first branch whose condition is true.
+
+    False and null continue with `else`. Any other condition value makes the result null.
+    """
     branches = [(build(test), build(value)) for test, value in node.branches]
     otherwise = build(node.otherwise)
 
-    def run(scope: Scope) -> Value:
+    def evaluate(scope: Scope) -> Value:
         for test, value in branches:
-            found = test(scope)
-            if found is True:
+            outcome = test(scope)
+            if outcome is True:
                 return value(scope)
-            if found is not False and found is not None:
+            if outcome is not False and outcome is not None:
                 return None
         return otherwise(scope)
 
-    return run
+    return evaluate
 
 
 def context(node: tree.Context, build: Build) -> Closure:
-    """Names with values, each evaluated where those before it are known."""
+    """Compile a context, in which each entry can use earlier ones. Duplicate names make it null."""
     entries = [(name, build(value)) for name, value in node.entries]
     names = [name for name, _ in entries]
     if len(set(names)) < len(names):
         return lambda _: None
 
-    def run(scope: Scope) -> dict[str, Value]:
-        made: dict[str, Value] = {}
-        inner = scope.inner(made)
+    def evaluate(scope: Scope) -> dict[str, Value]:
+        members: dict[str, Value] = {}
+        inner = scope.inner(members)
         for name, value in entries:
-            made[name] = value(inner)
-        return made
+            members[name] = value(inner)
+        return members
 
-    return run
+    return evaluate
 
 
 def list_of(node: tree.ListOf, build: Build) -> Closure:
-    """Values in order."""
+    """Compile a list literal."""
     items = [build(item) for item in node.items]
     return lambda scope: [item(scope) for item in items]
 
 
 def range_of(node: tree.RangeOf, build: Build) -> Closure:
-    """Everything from a start to an end; null where they are of two types."""
+    """Compile a range literal, which is null if its endpoints have different types."""
     start, end = build(node.start), build(node.end)
-    low, high = node.start_included, node.end_included
+    start_included, end_included = node.start_included, node.end_included
     if isinstance(node.start, tree.Literal) and isinstance(node.end, tree.Literal):
-        constant = _range(node.start.value, node.end.value, start_included=low, end_included=high)
+        constant = _range(node.start.value, node.end.value, start_included=start_included, end_included=end_included)
         return lambda _: constant
-    return lambda scope: _range(start(scope), end(scope), start_included=low, end_included=high)
+    return lambda scope: _range(start(scope), end(scope), start_included=start_included, end_included=end_included)
 
 
 def _range(start: Value, end: Value, *, start_included: bool, end_included: bool) -> Range | None:
@@ -187,24 +198,27 @@ def _range(start: Value, end: Value, *, start_included: bool, end_included: bool
 
 
 def for_each(node: tree.For, build: Build) -> Closure:
-    """The body for every combination of the iterators; `partial` is what has been made so far."""
+    """Compile `for`, which evaluates its body for every combination of the iterators.
+
+    In the body, `partial` is the list of results so far.
+    """
     body, cost = build(node.body), weight(node.body)
     iterators = [_iterator(iterator, build) for iterator in node.iterators]
-    looks_back = mentions(node.body, PARTIAL)
-    least_steps = cost * _known_count(node)
+    uses_partial = mentions(node.body, PARTIAL)
+    min_steps = cost * _known_count(node)
 
-    def run(scope: Scope) -> Value:
-        if least_steps > scope.run.steps:
-            scope.run.spend(least_steps)  # refuses at once what would be refused after all steps are used
-        made: list[Value] = []
-        around = scope.inner(_Partial(made, scope.run)) if looks_back else scope
-        for inner in _combinations(iterators, 0, around, cost):
+    def evaluate(scope: Scope) -> Value:
+        if min_steps > scope.run.steps:
+            scope.run.spend(min_steps)  # raises now, because the loop is certain to exceed the limit
+        results: list[Value] = []
+        loop_scope = scope.inner(_Partial(results, scope.run)) if uses_partial else scope
+        for inner in _combinations(iterators, 0, loop_scope, cost):
             if inner is None:
                 return None
-            made.append(body(inner))
-        return made
+            results.append(body(inner))
+        return results
 
-    return run
+    return evaluate
 
 
 def _known_count(node: tree.For) -> int:
@@ -220,38 +234,41 @@ def _known_count(node: tree.For) -> int:
 
 
 def quantified(node: tree.Quantified, build: Build) -> Closure:
-    """`some`: true if one is true; `every`: true if all are true; else false, or null where one is neither.
+    """Compile `some` or `every`.
 
-    A test that is no boolean makes null, wherever it stands in the list: only where there can be none, the first item
-    that decides ends the search.
+    One true test makes `some` true, and one false test makes `every` false. Without such a test the result is the
+    opposite, or null if a test was null.
+
+    A test result of any other type makes the result null, wherever it occurs in the list. The loop therefore stops
+    early only if the test is known to give a Boolean or null.
     """
     test, cost = build(node.condition), weight(node.condition)
     iterators = [_iterator(iterator, build) for iterator in node.iterators]
-    deciding, otherwise, may_stop = not node.every, node.every, is_truth(node.condition)
+    deciding_value, default_result, may_stop = not node.every, node.every, is_truth(node.condition)
 
-    def run(scope: Scope) -> Value:
-        decided, known = False, True
+    def evaluate(scope: Scope) -> Value:
+        decided, all_known = False, True
         for inner in _combinations(iterators, 0, scope, cost):
             if inner is None:
                 return None
-            value = test(inner)
-            if value is deciding:
+            outcome = test(inner)
+            if outcome is deciding_value:
                 if may_stop:
-                    return deciding
+                    return deciding_value
                 decided = True
-            elif value is None:
-                known = False
-            elif value is otherwise:
+            elif outcome is None:
+                all_known = False
+            elif outcome is default_result:
                 continue
             else:
                 return None
-        return deciding if decided else otherwise if known else None
+        return deciding_value if decided else default_result if all_known else None
 
-    return run
+    return evaluate
 
 
 class _Partial(Mapping[str, Value]):
-    """What a loop has made so far, by its name: a copy each time, so that no list ever holds itself."""
+    """Provides a loop's `partial` variable. Each read is a copy, so that no list can contain itself."""
 
     def __init__(self, made: list[Value], run: Run) -> None:
         self._made = made
@@ -279,29 +296,33 @@ Items = Callable[[Scope], "tuple[str, Any] | None"]
 
 
 def _iterator(node: tree.Iterator, build: Build) -> Items:
+    """Compile `name in source` into a closure that returns the name and its values, or None."""
     name, source = node.name, build(node.source)
     last = None if node.last is None else build(node.last)
 
-    def items(scope: Scope) -> tuple[str, Any] | None:
+    def evaluate(scope: Scope) -> tuple[str, Any] | None:
         first = source(scope)
         if last is not None:
-            found = counted(first, last(scope))
+            values = counted(first, last(scope))
         elif isinstance(first, Range):
-            found = _within(first)
+            values = _within(first)
         else:
-            found = None if first is None else as_list(first)
-        return None if found is None else (name, found)
+            values = None if first is None else as_list(first)
+        return None if values is None else (name, values)
 
-    return items
+    return evaluate
 
 
 def _combinations(iterators: list[Items], level: int, scope: Scope, cost: int) -> Iterator[Scope | None]:
-    """Yield a scope for each combination, the last iterator fastest; None where there is nothing to go through."""
-    found = iterators[level](scope)
-    if found is None:
+    """Yield a scope for each combination, varying the last iterator fastest.
+
+    Yield None if the source of an iterator cannot be iterated.
+    """
+    binding = iterators[level](scope)
+    if binding is None:
         yield None
         return
-    name, items = found
+    name, items = binding
     for item in items:
         scope.run.spend(cost)
         inner = scope.inner({name: item})
@@ -312,17 +333,17 @@ def _combinations(iterators: list[Items], level: int, scope: Scope, cost: int) -
 
 
 def counted(first: Value, last: Value) -> Any:
-    """Return what `first..last` goes through, upwards or downwards: whole numbers or dates."""
+    """Return the integers or dates of `first..last`, ascending or descending, or None for other types."""
     ends = _places(first, last)
     if ends is None:
         return None
     low, high = ends
-    places = range(low, high + 1) if low <= high else range(low, high - 1, -1)
-    return _dated(places, first)
+    ordinals = range(low, high + 1) if low <= high else range(low, high - 1, -1)
+    return _dated(ordinals, first)
 
 
 def _within(range_: Range) -> Any:
-    """Return what a range value holds, if that can be counted."""
+    """Return the integers or dates in a range, or None if it cannot be enumerated."""
     ends = _places(range_.start, range_.end)
     if range_.sign is not None or ends is None or ends[0] > ends[1]:
         return None
@@ -331,6 +352,7 @@ def _within(range_: Range) -> Any:
 
 
 def _places(first: Value, last: Value) -> tuple[int, int] | None:
+    """Convert two whole numbers or two dates to integers. Return None for other values."""
     if is_number(first) and is_number(last):
         low, high = whole(first), whole(last)
         return None if low is None or high is None else (low, high)
@@ -339,5 +361,6 @@ def _places(first: Value, last: Value) -> tuple[int, int] | None:
     return None
 
 
-def _dated(places: range, first: Value) -> Any:
-    return places if is_number(first) else (day_at(place) for place in places)
+def _dated(ordinals: range, first: Value) -> Any:
+    """Convert the ordinals back to dates, unless `first` is a number."""
+    return ordinals if is_number(first) else (day_at(ordinal) for ordinal in ordinals)

@@ -1,4 +1,4 @@
-"""Dates, times, date-times and durations as text and back (ISO 8601 as DMN 1.5 narrows it, 10.3.4.1)."""
+"""Parses and formats dates, times and durations (ISO 8601 as restricted by DMN 1.5, 10.3.4.1)."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _TIME: Final = re.compile(
     r"(?:(?P<utc>[Zz])|(?P<sign>[+-])(?P<hours>[0-9]{2}):(?P<minutes>[0-9]{2})(?::(?P<seconds>[0-9]{2}))?"
     r"|@(?P<zone>[A-Za-z0-9_+\-]+(?:/[A-Za-z0-9_+\-]+)*))?"
 )
-_BOTH: Final = re.compile(r"([^@\[]*)\[([A-Za-z0-9_+\-/]+)\]")  # as Java writes a moment in a zone
+_BOTH: Final = re.compile(r"([^@\[]*)\[([A-Za-z0-9_+\-/]+)\]")  # Java's format for zoned date-times
 _MONTHS: Final = re.compile(r"(-?)P(?=[0-9])(?:([0-9]{1,12})Y)?(?:([0-9]{1,12})M)?")
 _DAYS: Final = re.compile(
     r"(-?)P(?=[0-9T])(?:([0-9]{1,12})D)?"
@@ -27,31 +27,31 @@ _DAYS: Final = re.compile(
 )
 _MAX_OFFSET: Final = dt.timedelta(hours=18)
 _MIDNIGHT: Final = re.compile(r"24:00:00(?:\.0+)?(?![0-9.])")  # how XML Schema may write the end of a day
-_ANY_DAY: Final = dt.date(2000, 1, 1)  # which offset a zone has at a time without a date
+_ANY_DAY: Final = dt.date(2000, 1, 1)  # determines a zone's offset for a time without a date
 
 
 def read_at_literal(text: str) -> Temporal | None:
-    """Read what stands after `@`, whatever it is."""
-    for read in (read_date, read_date_time, read_time, read_duration):
-        found: Temporal | None = read(text)
-        if found is not None:
-            return found
+    """Parse the text of an `@"…"` literal as a date, date-time, time or duration."""
+    for parse in (read_date, read_date_time, read_time, read_duration):
+        temporal: Temporal | None = parse(text)
+        if temporal is not None:
+            return temporal
     return None
 
 
 def read_date(text: str) -> dt.date | None:
-    """Read `2025-01-31`, of any year up to 999,999,999 before and after the beginning of the calendar."""
+    """Parse a date such as `2025-01-31`, with a year from -999,999,999 to 999,999,999."""
     match = _DATE.fullmatch(text)
     return None if match is None else make_date(int(match[1]), int(match[2]), int(match[3]))
 
 
 def make_date(year: int, month: int, day: int) -> dt.date | None:
-    """Return a date, or None where the calendar has none."""
+    """Return the date, or None if it does not exist."""
     try:
-        found: dt.date = far_dates.day_of(year, month, day)
+        date: dt.date = far_dates.day_of(year, month, day)
     except (ValueError, OverflowError):
         return None
-    return found
+    return date
 
 
 def read_time(text: str) -> dt.time | None:
@@ -66,11 +66,12 @@ def read_time(text: str) -> dt.time | None:
         zone = _offset(match)
     elif match["zone"]:
         zone = zone_of(match["zone"])
+    # Reject a time whose offset or zone is present but invalid.
     if zone is None and match.end(3) + (len(match[4]) + 1 if match[4] else 0) != match.end():
         return None
-    micro = int((match[4] or "0")[:6].ljust(6, "0"))
+    microsecond = int((match[4] or "0")[:6].ljust(6, "0"))
     try:
-        return dt.time(int(match[1]), int(match[2]), int(match[3]), micro, zone)
+        return dt.time(int(match[1]), int(match[2]), int(match[3]), microsecond, zone)
     except ValueError:
         return None
 
@@ -78,32 +79,34 @@ def read_time(text: str) -> dt.time | None:
 def read_date_time(text: str) -> dt.datetime | None:
     """Read a date, `T` and a time; `24:00:00` is the beginning of the next day.
 
-    Where an offset and a zone are given, `2027-01-12T09:00:00+07:00[Asia/Bangkok]`, the offset says which moment it is.
+    If both an offset and a zone are given, as in `2027-01-12T09:00:00+07:00[Asia/Bangkok]`, the offset determines the
+    instant.
     """
-    if text.endswith("]") and (both := _BOTH.fullmatch(text)) is not None:
-        moment, zone = read_date_time(both[1]), zone_of(both[2])
+    if text.endswith("]") and (match := _BOTH.fullmatch(text)) is not None:
+        moment, zone = read_date_time(match[1]), zone_of(match[2])
         return None if moment is None or zone is None else _in_zone(moment, zone)
-    day, separator, clock = text.partition("T")
-    date, time = read_date(day), read_time(clock) if separator else None
+    date_text, separator, time_text = text.partition("T")
+    date, time = read_date(date_text), read_time(time_text) if separator else None
     if date is None or time is None:
         return None
-    found: dt.datetime = far_dates.moment_of(date, time)
-    if clock.startswith("24"):
-        found = far_dates.later(found, dt.timedelta(days=1))
-    return found
+    date_time: dt.datetime = far_dates.moment_of(date, time)
+    if time_text.startswith("24"):
+        date_time = far_dates.later(date_time, dt.timedelta(days=1))
+    return date_time
 
 
 def _in_zone(moment: Any, zone: dt.tzinfo) -> Any:
+    """Convert a moment to a zone, or attach the zone if the moment has no offset."""
     if moment.tzinfo is None:
         return far_dates.moment_of(moment.date(), moment.timetz().replace(tzinfo=zone))
     try:
         return moment if isinstance(moment, far_dates.FarMoment) else moment.astimezone(zone)
-    except OverflowError:  # the first or last day of the calendar, and in that zone the one beyond
+    except OverflowError:  # the conversion would cross the first or last day of Python's calendar
         return moment
 
 
 def read_duration(text: str) -> dt.timedelta | YearsMonthsDuration | None:
-    """Read `P1Y6M` or `P3DT12H`; a duration is of one kind or the other."""
+    """Parse a duration in years and months (`P1Y6M`) or days and time (`P3DT12H`), but not a mix."""
     months = _MONTHS.fullmatch(text)
     if months is not None and (months[2] or months[3]):
         total = int(months[2] or 0) * 12 + int(months[3] or 0)
@@ -137,20 +140,21 @@ def zone_of(key: str) -> dt.tzinfo | None:
 
 def _offset(match: re.Match[str]) -> dt.timezone | None:
     offset = dt.timedelta(hours=int(match["hours"]), minutes=int(match["minutes"]), seconds=int(match["seconds"] or 0))
-    if offset > _MAX_OFFSET or int(match["minutes"]) > 59 or int(match["seconds"] or 0) > 59:  # noqa: PLR2004 - a clock
+    # last minute or second
+    if offset > _MAX_OFFSET or int(match["minutes"]) > 59 or int(match["seconds"] or 0) > 59:  # noqa: PLR2004
         return None
     return dt.timezone(-offset if match["sign"] == "-" else offset)
 
 
 def offset_of(value: dt.time | dt.datetime) -> dt.timedelta | None:
-    """Return how far a clock is ahead of UTC; a time of a zone without a date as on 1 January 2000."""
+    """Return the UTC offset. A time in a named zone has no date, so 1 January 2000 is assumed."""
     if isinstance(value, dt.time) and isinstance(value.tzinfo, ZoneInfo):
         return dt.datetime.combine(_ANY_DAY, value).utcoffset()
     return value.utcoffset()
 
 
 def show(value: Temporal) -> str:
-    """Write a date, time or duration as FEEL reads it."""
+    """Format a date, time or duration as text that FEEL can parse."""
     if isinstance(value, dt.datetime) and value.fold and value.utcoffset() != value.replace(fold=0).utcoffset():
         return show_with_offset(value)  # the hour that comes twice when summer time ends: a zone alone means the first
     if isinstance(value, dt.datetime | far_dates.FarMoment):
@@ -164,9 +168,9 @@ def show(value: Temporal) -> str:
 
 
 def show_with_offset(value: Any) -> str:
-    """Write a moment of a named zone with both its offset and that name, as programs outside of FEEL read it."""
-    clock = value.timetz().replace(tzinfo=dt.timezone(value.utcoffset()))
-    return f"{value.date().isoformat()}T{show(clock)}[{value.tzinfo.key}]"
+    """Format a moment with both its offset and its zone name, as programs outside FEEL expect."""
+    time_of_day = value.timetz().replace(tzinfo=dt.timezone(value.utcoffset()))
+    return f"{value.date().isoformat()}T{show(time_of_day)}[{value.tzinfo.key}]"
 
 
 def _zone_shown(value: dt.time) -> str:
@@ -178,17 +182,17 @@ def _zone_shown(value: dt.time) -> str:
     if not offset:
         return "Z"
     seconds = int(abs(offset).total_seconds())
-    shown = f"{'-' if offset < dt.timedelta() else '+'}{seconds // 3600:02}:{seconds // 60 % 60:02}"
-    return f"{shown}:{seconds % 60:02}" if seconds % 60 else shown
+    text = f"{'-' if offset < dt.timedelta() else '+'}{seconds // 3600:02}:{seconds // 60 % 60:02}"
+    return f"{text}:{seconds % 60:02}" if seconds % 60 else text
 
 
 def _days_shown(value: dt.timedelta) -> str:
     length = abs(value)
     hours, minutes, seconds = length.seconds // 3600, length.seconds // 60 % 60, length.seconds % 60
     fraction = f".{length.microseconds:06}".rstrip("0") if length.microseconds else ""
-    clock = (f"{hours}H" if hours else "") + (f"{minutes}M" if minutes else "")
+    time_part = (f"{hours}H" if hours else "") + (f"{minutes}M" if minutes else "")
     if seconds or fraction:
-        clock += f"{seconds}{fraction}S"
+        time_part += f"{seconds}{fraction}S"
     days = f"{length.days}D" if length.days else ""
-    body = f"{days}T{clock}" if clock else days
+    body = f"{days}T{time_part}" if time_part else days
     return f"{'-' if value < dt.timedelta() else ''}P{body or 'T0S'}"

@@ -1,8 +1,8 @@
-"""Names that hold signs or keywords (`pre-bureau risk`, `profit and loss`): where a text may mean one of them.
+"""Finds names that contain operators or keywords, such as `pre-bureau risk` or `profit and loss`.
 
-`a-b` is a subtraction unless something is called `a-b`. What is in scope is known when the expression is evaluated, so
-the places where such a name may stand are found once, and looked up each time; only those that exist change how the
-text is read.
+`a-b` is a subtraction unless a variable is called `a-b`, and the variables are known only at evaluation. The candidates
+for such names are therefore found once and looked up at each evaluation. Only those that exist change how the text is
+parsed.
 """
 
 from __future__ import annotations
@@ -20,110 +20,118 @@ Spelling = tuple[str, ...]
 
 @dataclass(frozen=True, slots=True)
 class Candidate:
-    """Words and signs that would be one name; `bases` are paths of variables whose members are in scope there."""
+    """A sequence of words and operators that could be a single name.
+
+    `bases` are the paths of the variables whose members are in scope at that position.
+    """
 
     spelling: Spelling
-    written: tuple[str, ...]  # how a variable may be written: as in the text, and without blanks around signs
+    # variants to look up: as in the text, and without and with spaces around operators
+    written: tuple[str, ...]
     bases: tuple[tuple[str, ...], ...]
     is_member: bool
 
 
 def spelling_of(name: str) -> Spelling:
-    """Return a name as the texts of its tokens, by which names are compared whatever their blanks."""
+    """Return the texts of a name's tokens, so that names can be compared regardless of whitespace."""
     return tuple(token.text for token in tokenize(name)[:-1])
 
 
 def is_special(spelling: Sequence[str]) -> bool:
-    """Tell whether a name must be known to be read as one."""
+    """Return whether a name contains an operator or keyword, so that the parser must be given it."""
     return any(part in SIGNS or part in KEYWORDS for part in spelling)
 
 
 def candidates(text: str, tokens: Sequence[Token]) -> list[Candidate]:
-    """Find all places of a text where a longer name may be meant, each spelling and place once."""
-    found: dict[tuple[Spelling, tuple[tuple[str, ...], ...]], Candidate] = {}
+    """Find the token sequences that could be single names, once for each spelling and set of bases."""
+    unique_candidates: dict[tuple[Spelling, tuple[tuple[str, ...], ...]], Candidate] = {}
     for first, token in enumerate(tokens):
         if token.kind is not Kind.WORD or token.text in KEYWORDS or _continues(tokens, first):
             continue
         for last in _ends(tokens, first):
             spelling = tuple(part.text for part in tokens[first : last + 1])
             bases, is_member = _bases(tokens, first)
-            shown = squeeze(text[token.start : tokens[last].end])
-            written = tuple(dict.fromkeys((shown, _tight(spelling), _loose(spelling))))
-            found.setdefault((spelling, bases), Candidate(spelling, written, bases, is_member))
-    return list(found.values())
+            source_text = squeeze(text[token.start : tokens[last].end])
+            variants = tuple(dict.fromkeys((source_text, _tight(spelling), _loose(spelling))))
+            unique_candidates.setdefault((spelling, bases), Candidate(spelling, variants, bases, is_member))
+    return list(unique_candidates.values())
 
 
 def known_among(candidates_: Sequence[Candidate], variables: Mapping[str, Any]) -> frozenset[tuple[Spelling, str]]:
-    """Return the spellings that something in scope has, each with how it is written there."""
-    known = set()
+    """Return the spellings of the candidates that exist in scope, each with its actual name."""
+    known_names = set()
     for candidate in candidates_:
-        for written in candidate.written:
-            if not candidate.is_member and written in variables:
-                known.add((candidate.spelling, written))
+        for variant in candidate.written:
+            if not candidate.is_member and variant in variables:
+                known_names.add((candidate.spelling, variant))
                 break
-            if candidate.bases and any(written in members for members in _members(candidate.bases, variables)):
-                known.add((candidate.spelling, written))
+            if candidate.bases and any(variant in members for members in _members(candidate.bases, variables)):
+                known_names.add((candidate.spelling, variant))
                 break
-    return frozenset(known)
+    return frozenset(known_names)
 
 
-def _continues(tokens: Sequence[Token], at: int) -> bool:
-    return at > 0 and tokens[at - 1].kind is Kind.WORD and tokens[at - 1].text not in KEYWORDS
+def _continues(tokens: Sequence[Token], index: int) -> bool:
+    return index > 0 and tokens[index - 1].kind is Kind.WORD and tokens[index - 1].text not in KEYWORDS
 
 
 def _ends(tokens: Sequence[Token], first: int) -> Iterator[int]:
-    """Yield where a name that begins at `first` and holds a sign or keyword may end."""
+    """Yield each index at which a name with an operator or keyword can end, if it starts at `first`."""
     special = False
-    for at in range(first + 1, min(first + MAX_NAME_TOKENS, len(tokens))):
-        token = tokens[at]
+    for index in range(first + 1, min(first + MAX_NAME_TOKENS, len(tokens))):
+        token = tokens[index]
         if token.kind is Kind.SIGN:
             if token.text not in SIGNS:
                 return
             special = True
         elif token.kind in (Kind.WORD, Kind.NUMBER):
             special = special or token.text in KEYWORDS
-            follows = tokens[at + 1]
-            whole = follows.kind is not Kind.WORD or follows.text in KEYWORDS
-            if special and whole and token.text not in KEYWORDS:
-                yield at
+            next_token = tokens[index + 1]
+            at_boundary = next_token.kind is not Kind.WORD or next_token.text in KEYWORDS
+            if special and at_boundary and token.text not in KEYWORDS:
+                yield index
         else:
             return
 
 
-def _bases(tokens: Sequence[Token], at: int) -> tuple[tuple[tuple[str, ...], ...], bool]:
-    """Return the paths before this place: the one it is a member of, else those of the filters around it."""
-    if at > 0 and tokens[at - 1].text == ".":
-        path = _path_before(tokens, at - 1)
+def _bases(tokens: Sequence[Token], index: int) -> tuple[tuple[tuple[str, ...], ...], bool]:
+    """Return the paths whose members are in scope at a token, and whether the token follows a dot.
+
+    After a dot, this is the path before the dot. Otherwise, these are the paths of the enclosing filters.
+    """
+    if index > 0 and tokens[index - 1].text == ".":
+        path = _path_before(tokens, index - 1)
         return ((path,) if path else ()), True
-    around, depth = [], 0
-    for back in range(at - 1, -1, -1):
-        text = tokens[back].text if tokens[back].kind is Kind.SIGN else ""
+    filtered_paths, depth = [], 0
+    for earlier_index in range(index - 1, -1, -1):
+        text = tokens[earlier_index].text if tokens[earlier_index].kind is Kind.SIGN else ""
         if text in ("]", ")", "}"):
             depth += 1
         elif text in ("[", "(", "{"):
-            if depth == 0 and text == "[" and (path := _path_before(tokens, back)):
-                around.append(path)
+            if depth == 0 and text == "[" and (path := _path_before(tokens, earlier_index)):
+                filtered_paths.append(path)
             depth = max(0, depth - 1)
-    return tuple(around), False
+    return tuple(filtered_paths), False
 
 
 def _path_before(tokens: Sequence[Token], end: int) -> tuple[str, ...]:
-    """Return the path of plain names that ends before a place: `a.b c` as ("a", "b c")."""
+    """Return the path of plain names that ends before the token `end`, such as ("a", "b c") for `a.b c`."""
     path: list[str] = []
-    at = end - 1
-    while at >= 0 and tokens[at].kind is Kind.WORD and tokens[at].text not in KEYWORDS:
-        words = [tokens[at].text]
-        while at > 0 and tokens[at - 1].kind is Kind.WORD and tokens[at - 1].text not in KEYWORDS:
-            at -= 1
-            words.insert(0, tokens[at].text)
+    index = end - 1
+    while index >= 0 and tokens[index].kind is Kind.WORD and tokens[index].text not in KEYWORDS:
+        words = [tokens[index].text]
+        while index > 0 and tokens[index - 1].kind is Kind.WORD and tokens[index - 1].text not in KEYWORDS:
+            index -= 1
+            words.insert(0, tokens[index].text)
         path.insert(0, " ".join(words))
-        if at < 2 or tokens[at - 1].text != ".":  # noqa: PLR2004 - a name and a full stop
+        if index < 2 or tokens[index - 1].text != ".":  # noqa: PLR2004 - a name and a full stop
             return tuple(path)
-        at -= 2
+        index -= 2
     return ()
 
 
 def _members(bases: Sequence[tuple[str, ...]], variables: Mapping[str, Any]) -> Iterator[Mapping[str, Any]]:
+    """Yield the context at each path. A list is represented by the first context in it."""
     for path in bases:
         value: Any = variables
         for name in path:
@@ -135,11 +143,11 @@ def _members(bases: Sequence[tuple[str, ...]], variables: Mapping[str, Any]) -> 
 
 
 def _tight(spelling: Spelling) -> str:
-    shown = ""
+    name = ""
     for part in spelling:
-        blank = shown and part not in SIGNS and shown[-1] not in SIGNS
-        shown += f" {part}" if blank else part
-    return shown
+        needs_space = name and part not in SIGNS and name[-1] not in SIGNS
+        name += f" {part}" if needs_space else part
+    return name
 
 
 def _loose(spelling: Spelling) -> str:

@@ -1,4 +1,4 @@
-"""Arithmetic of FEEL numbers: 34 digits, half to even; int with int stays int where the result is whole."""
+"""FEEL arithmetic with 34 digits, rounded half to even. Integers stay `int` if the result is whole."""
 
 from __future__ import annotations
 
@@ -27,12 +27,12 @@ CONTEXT: Final = Context(
     traps=[InvalidOperation, DivisionByZero, Overflow],
 )
 EXACT: Final = 10**PRECISION  # ints below this are exact
-_SMALL_POWER: Final = 112  # bits below EXACT
+_SMALL_POWER: Final = 112  # an int of this many bits has at most 34 digits
 _NUMBERS: Final = (int, Decimal, float)
 
 
 def is_number(value: Value) -> bool:
-    """Tell whether a value is a number; true and false are none."""
+    """Return whether a value is a number. Booleans are not numbers."""
     kind = type(value)
     if kind is int or kind is Decimal:
         return True
@@ -40,7 +40,7 @@ def is_number(value: Value) -> bool:
 
 
 def to_decimal(value: Number) -> Decimal:
-    """Return a number as Decimal; a float is what it is written as, so that 0.1 stays 0.1."""
+    """Convert a number to Decimal. A float is converted through its text, so that 0.1 stays 0.1."""
     if type(value) is Decimal:
         return value
     if isinstance(value, float):
@@ -49,7 +49,7 @@ def to_decimal(value: Number) -> Decimal:
 
 
 def whole(value: Number) -> int | None:
-    """Return a whole number as int; None if it is not whole, or beyond every use of a whole number."""
+    """Convert a whole number to int. Return None if it has a fraction or is too large to be useful."""
     if isinstance(value, int):
         return int(value)
     number = to_decimal(value)
@@ -59,19 +59,19 @@ def whole(value: Number) -> int | None:
 
 
 def truncated(value: Number) -> int | None:
-    """Return a position or a length without its fraction; None beyond every use of one."""
+    """Drop the fraction of a position or length. Return None if it is too large to be useful."""
     return whole(value if isinstance(value, int) else to_decimal(value).to_integral_value(ROUND_DOWN))
 
 
 def rounded(value: int) -> int | Decimal:
-    """Return an int, or what is left of it where it has more than 34 digits."""
+    """Round an int to 34 significant digits if it has more."""
     if -EXACT < value < EXACT:
         return value
     return CONTEXT.plus(Decimal(value))
 
 
 def finite(value: Decimal) -> Decimal | None:
-    """Return a number, or None for what is none."""
+    """Return the number, or None if it is infinite or NaN."""
     return value if value.is_finite() else None
 
 
@@ -108,7 +108,10 @@ def divide(a: Number, b: Number) -> int | Decimal | None:
 
 
 def power(a: Number, b: Number) -> int | Decimal | None:
-    """Return a to the power of b; None where that is no real number, or beyond what 34 digits and an exponent say."""
+    """Return a to the power of b, or None if the result is not finite.
+
+    A result that is not real or that overflows raises one of `ERRORS`.
+    """
     if type(a) is int and type(b) is int and b >= 0 and a.bit_length() * b <= _SMALL_POWER:
         return int(a**b)
     if a == 0 and b == 0:

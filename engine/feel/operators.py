@@ -1,4 +1,4 @@
-"""Operators as closures: arithmetic, comparison, three-valued logic, `between`, `in`, `instance of`."""
+"""Compiles operators into closures: arithmetic, comparison, logic, `between`, `in` and `instance of`."""
 
 from __future__ import annotations
 
@@ -35,120 +35,123 @@ QUESTION: Final = "?"
 
 
 def chain(node: Chain, build: Build) -> Closure:
-    """A + b - c, from left to right; a null anywhere, or an operator that does not fit, makes null."""
+    """Compile `a + b - c`, evaluated from left to right.
+
+    The result is null if an operand is null or has a type that its operator does not support.
+    """
     first = build(node.first)
-    steps = [(_OPERATIONS[sign], build(part)) for sign, part in node.rest]
+    steps = [(_OPERATIONS[symbol], build(operand)) for symbol, operand in node.rest]
     if len(steps) == 1:
         operation, right = steps[0]
         return lambda scope: operation(first(scope), right(scope), scope)
 
-    def run(scope: Scope) -> Value:
+    def evaluate(scope: Scope) -> Value:
         value = first(scope)
-        for operation, part in steps:
-            value = operation(value, part(scope), scope)
+        for operation, operand in steps:
+            value = operation(value, operand(scope), scope)
         return value
 
-    return run
+    return evaluate
 
 
 def negation(node: Negation, build: Build) -> Closure:
-    """Minus a number or a duration."""
+    """Compile the negation of a number or duration."""
     operand = build(node.operand)
 
-    def run(scope: Scope) -> Value:
+    def evaluate(scope: Scope) -> Value:
         value = operand(scope)
         try:
             return numeric.negate(value) if is_number(value) else temporal.negate(value)
         except numeric.ERRORS:
             return None
 
-    return run
+    return evaluate
 
 
 def comparison(node: Comparison, build: Build) -> Closure:
-    """= and != of everything, < and the like of what has an order."""
+    """Compile a comparison. `=` and `!=` apply to all values, the other operators to ordered ones."""
     if node.sign in ("=", "!="):
         return _equality(node, build)
-    sign, left, right = node.sign, build(node.left), build(node.right)
-    order = ORDERS[sign]
+    symbol, left, right = node.sign, build(node.left), build(node.right)
+    order = ORDERS[symbol]
 
-    def run(scope: Scope) -> bool | None:
+    def evaluate(scope: Scope) -> bool | None:
         a, b = left(scope), right(scope)
         if type(a) is int and type(b) is int:
             return order(a, b)
-        return compare(sign, a, b)
+        return compare(symbol, a, b)
 
-    return run
+    return evaluate
 
 
 def conjunction(node: Conjunction, build: Build) -> Closure:
-    """False if one part is false, true if all are true, else null."""
+    """Compile `and`: false if any operand is false, true if all are true, and otherwise null."""
     return _logic([build(part) for part in node.parts], deciding=False)
 
 
 def disjunction(node: Disjunction, build: Build) -> Closure:
-    """True if one part is true, false if all are false, else null."""
+    """Compile `or`: true if any operand is true, false if all are false, and otherwise null."""
     return _logic([build(part) for part in node.parts], deciding=True)
 
 
 def between(node: Between, build: Build) -> Closure:
-    """Low <= value and value <= high."""
+    """Compile `value between low and high`, which includes both bounds."""
     value, low, high = build(node.value), build(node.low), build(node.high)
 
-    def run(scope: Scope) -> Value:
-        found = value(scope)
-        return both(compare(">=", found, low(scope)), compare("<=", found, high(scope)))
+    def evaluate(scope: Scope) -> Value:
+        operand = value(scope)
+        return both(compare(">=", operand, low(scope)), compare("<=", operand, high(scope)))
 
-    return run
+    return evaluate
 
 
 def instance_of(node: InstanceOf, build: Build) -> Closure:
-    """Whether a value is of a type."""
-    value, kind = build(node.value), node.type
-    return lambda scope: types.is_instance(value(scope), kind)
+    """Compile `value instance of type`."""
+    value, expected_type = build(node.value), node.type
+    return lambda scope: types.is_instance(value(scope), expected_type)
 
 
 def unary_range(node: UnaryRange, build: Build) -> Closure:
-    """`(< 5)` as a value."""
-    end, sign = build(node.end), node.sign
+    """Compile a comparison such as `(< 5)` into a range value."""
+    end, symbol = build(node.end), node.sign
     if isinstance(node.end, Literal):
-        constant = _from(sign, node.end.value)
+        constant = _from(symbol, node.end.value)
         return lambda _: constant
-    return lambda scope: _from(sign, end(scope))
+    return lambda scope: _from(symbol, end(scope))
 
 
-def _from(sign: str, value: Value) -> Range:
-    if sign in ("<", "<="):
-        return Range(None, value, start_included=False, end_included=sign == "<=", sign=sign)
-    if sign in (">", ">="):
-        return Range(value, None, start_included=sign == ">=", end_included=False, sign=sign)
-    return Range(value, value, start_included=sign == "=", end_included=sign == "=", sign=sign)
+def _from(symbol: str, endpoint: Value) -> Range:
+    if symbol in ("<", "<="):
+        return Range(None, endpoint, start_included=False, end_included=symbol == "<=", sign=symbol)
+    if symbol in (">", ">="):
+        return Range(endpoint, None, start_included=symbol == ">=", end_included=False, sign=symbol)
+    return Range(endpoint, endpoint, start_included=symbol == "=", end_included=symbol == "=", sign=symbol)
 
 
 def within(node: In, build: Build) -> Closure:
-    """Whether a value passes one of the tests."""
+    """Compile `value in tests`, which is true if the value passes any of the tests."""
     value = build(node.value)
     tests = [_test(test, build) for test in node.tests]
 
-    def run(scope: Scope) -> Value:
-        found = value(scope)
-        return _any(tests, found, scope.inner({QUESTION: found}))
+    def evaluate(scope: Scope) -> Value:
+        operand = value(scope)
+        return _any(tests, operand, scope.inner({QUESTION: operand}))
 
-    return run
+    return evaluate
 
 
 def unary_tests(node: Tests, build: Build) -> Closure:
-    """The tests of a cell against `?`, which the scope brings."""
+    """Compile the unary tests of a decision table cell. The scope provides the input as `?`."""
     tests = [_cell_test(test, build) for test in node.tests]
     if not tests:
         return lambda _: True
-    question = build(Name(QUESTION))
+    get_input = build(Name(QUESTION))
     if len(tests) == 1 and not node.negated:
-        (only,) = tests
-        return lambda scope: only(question(scope), scope)
+        (only_test,) = tests
+        return lambda scope: only_test(get_input(scope), scope)
     if node.negated:
-        return lambda scope: _opposite(_any(tests, question(scope), scope))
-    return lambda scope: _any(tests, question(scope), scope)
+        return lambda scope: _opposite(_any(tests, get_input(scope), scope))
+    return lambda scope: _any(tests, get_input(scope), scope)
 
 
 # -- arithmetic -------------------------------------------------------------------------------------------------------
@@ -165,13 +168,15 @@ def _add(a: Value, b: Value, scope: Scope) -> Value:
     return _arithmetic(numeric.add, temporal.add, a, b)
 
 
-def _arithmetic(with_numbers: Callable[..., Value], with_time: Callable[..., Value], a: Value, b: Value) -> Value:
+def _arithmetic(
+    numeric_operation: Callable[..., Value], temporal_operation: Callable[..., Value], a: Value, b: Value
+) -> Value:
     if a is None or b is None:
         return None
     try:
         if is_number(a) and is_number(b):
-            return with_numbers(a, b)
-        return with_time(a, b)
+            return numeric_operation(a, b)
+        return temporal_operation(a, b)
     except numeric.ERRORS:
         return None
 
@@ -219,36 +224,37 @@ def _equality(node: Comparison, build: Build) -> Closure:
 
 
 def _equal_to(left: Closure, constant: Any) -> Closure:
-    """The commonest condition of all: something is a certain text, number, or true."""
+    """Compile a fast path for the commonest condition: equality with a string, integer or Boolean."""
     kind = type(constant)
 
-    def run(scope: Scope) -> bool | None:
+    def evaluate(scope: Scope) -> bool | None:
         value = left(scope)
         if type(value) is kind:
             return bool(value == constant)
         return False if value is None else equal(value, constant, scope.run)
 
-    return run
+    return evaluate
 
 
-def _opposite(value: bool | None) -> bool | None:  # noqa: FBT001 - a value of the language
+def _opposite(value: bool | None) -> bool | None:  # noqa: FBT001 - an operand, not a flag
     return None if value is None else not value
 
 
-def _logic(parts: list[Closure], *, deciding: bool) -> Closure:
-    other = not deciding
+def _logic(operands: list[Closure], *, deciding: bool) -> Closure:
+    """Combine operands in three-valued logic, stopping at the first that equals `deciding`."""
+    default_result = not deciding
 
-    def run(scope: Scope) -> bool | None:
-        known = True
-        for part in parts:
-            value = part(scope)
+    def evaluate(scope: Scope) -> bool | None:
+        all_known = True
+        for operand in operands:
+            value = operand(scope)
             if value is deciding:
-                return not other
-            if value is not other:
-                known = False
-        return other if known else None
+                return not default_result
+            if value is not default_result:
+                all_known = False
+        return default_result if all_known else None
 
-    return run
+    return evaluate
 
 
 # -- unary tests ------------------------------------------------------------------------------------------------------
@@ -266,48 +272,49 @@ def _test(node: Node, build: Build) -> Test:
 
 
 def _is(constant: Any) -> Test:
-    """The commonest test of all: a certain text, number, or true."""
+    """Compile a fast path for the commonest test: equality with a string, integer or Boolean."""
     kind = type(constant)
 
-    def run(value: Value, scope: Scope) -> bool | None:
+    def evaluate(value: Value, scope: Scope) -> bool | None:
         return value == constant if type(value) is kind else passes(constant, value, scope.run)
 
-    return run
+    return evaluate
 
 
 def _cell_test(node: Node, build: Build) -> Test:
-    """In a cell a condition about something else than the input may stand, too: it passes when it is true."""
+    """Compile a test in a cell, which can also be a condition that ignores the input and passes if true."""
     test, closure = _test(node, build), build(node)
     if isinstance(node, RangeOf | UnaryRange) or (isinstance(node, Literal) and node.value is not True):
         return test
 
-    def run(value: Value, scope: Scope) -> bool | None:
+    def evaluate(value: Value, scope: Scope) -> bool | None:
         if type(value) is not bool and closure(scope) is True:
             return True
         return test(value, scope)
 
-    return run
+    return evaluate
 
 
-def passes(expected: Value, value: Value, run: Run) -> bool | None:
-    """Tell whether a value meets what a unary test evaluates to: a range, a list of such, or the value itself."""
+def passes(expected: Value, value: Value, evaluation: Run) -> bool | None:
+    """Return whether a value matches the result of a unary test: a range, a value or a list of these."""
     if isinstance(expected, Range):
-        return contains(expected, value, run)
+        return contains(expected, value, evaluation)
     if kind_of(expected) is Kind.LIST:
-        run.spend(len(expected))
-        if kind_of(value) is Kind.LIST and equal(expected, value, run):
+        evaluation.spend(len(expected))
+        if kind_of(value) is Kind.LIST and equal(expected, value, evaluation):
             return True
         return any(
-            passes(item, value, run) if kind_of(item) is Kind.RANGE else equal(item, value, run) for item in expected
+            passes(option, value, evaluation) if kind_of(option) is Kind.RANGE else equal(option, value, evaluation)
+            for option in expected
         )
-    return equal(expected, value, run)
+    return equal(expected, value, evaluation)
 
 
 def _any(tests: list[Test], value: Value, scope: Scope) -> bool | None:
-    known = True
+    all_known = True
     for test in tests:
-        found = test(value, scope)
-        if found:
+        passed = test(value, scope)
+        if passed:
             return True
-        known = known and found is not None
-    return False if known else None
+        all_known = all_known and passed is not None
+    return False if all_known else None

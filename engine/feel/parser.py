@@ -1,4 +1,4 @@
-"""Tokens to a syntax tree: the grammar of DMN 1.5, 10.3.1.2, operators by precedence."""
+"""Parses tokens into a syntax tree by operator precedence, following DMN 1.5, 10.3.1.2."""
 
 from __future__ import annotations
 
@@ -40,13 +40,13 @@ COMPARISONS: Final = ("=", "!=", "<", "<=", ">", ">=")
 
 @dataclass(frozen=True, slots=True)
 class Vocabulary:
-    """What a text may refer to: names that hold signs or keywords, as they are spelled, and types by name."""
+    """The named types, and the names containing operators or keywords, that an expression can use."""
 
     names: frozenset[tuple[Spelling, str]] = frozenset()
     types: Mapping[str, FeelType] = field(default_factory=dict)
 
     def with_names(self, names: frozenset[tuple[Spelling, str]]) -> Vocabulary:
-        """Return a vocabulary of more names."""
+        """Return a copy of the vocabulary with these names added."""
         return Vocabulary(self.names | names, self.types)
 
 
@@ -54,34 +54,34 @@ NOTHING: Final = Vocabulary()
 
 
 def parse(text: str, tokens: Sequence[Token], vocabulary: Vocabulary = NOTHING) -> Node:
-    """Read an expression.
+    """Parse an expression.
 
     Raises:
-        FeelSyntaxError: It is none.
+        FeelSyntaxError: The text is not a valid expression.
     """
     return _read(_parser(text, tokens, vocabulary), _Parser.inner_expression)
 
 
 def parse_tests(text: str, tokens: Sequence[Token], vocabulary: Vocabulary = NOTHING) -> Node:
-    """Read unary tests.
+    """Parse a list of unary tests.
 
     Raises:
-        FeelSyntaxError: They are none.
+        FeelSyntaxError: The text is not a valid list of unary tests.
     """
     return _read(_parser(text, tokens, vocabulary), _Parser.unary_tests)
 
 
 def parse_type(text: str, types: Mapping[str, FeelType]) -> FeelType:
-    """Read a type.
+    """Parse a type.
 
     Raises:
-        FeelSyntaxError: It is none.
+        FeelSyntaxError: The text is not a valid type.
     """
     parser = _parser(text, tokenize(text), Vocabulary(types=types))
-    found = parser.type()
+    parsed_type = parser.type()
     if parser.token.kind is not Kind.END:
         raise parser.wrong("the end of the type")
-    return found
+    return parsed_type
 
 
 def _parser(text: str, tokens: Sequence[Token], vocabulary: Vocabulary) -> _Parser:
@@ -101,7 +101,7 @@ def _read(parser: _Parser, rule: Callable[[_Parser], Node]) -> Node:
 
 
 class _Parser(Operands):
-    """Operators over operands."""
+    """The complete parser, which adds operators and unary tests to `Operands`."""
 
     @override
     def expression(self) -> Node:
@@ -129,13 +129,13 @@ class _Parser(Operands):
             self._at = start
         return Tests(self._tests(), negated=False)
 
-    def operation(self, lowest: int, left: Node | None = None) -> Node:
-        """Take operands and the operators between them that bind at least so tightly."""
+    def operation(self, min_precedence: int, left: Node | None = None) -> Node:
+        """Parse operands joined by operators whose precedence is at least `min_precedence`."""
         left = self.unary() if left is None else left
-        links = 0
-        while (level := self._level()) >= lowest:
-            links += 1
-            if links > MAX_CHAIN:
+        operator_count = 0
+        while (level := self._level()) >= min_precedence:
+            operator_count += 1
+            if operator_count > MAX_CHAIN:
                 raise self.wrong(f"at most {MAX_CHAIN} operators of different kinds in a row")
             left = self._operator(left, level)
         return left
@@ -145,6 +145,7 @@ class _Parser(Operands):
         return self.operation(_ADD)
 
     def _level(self) -> int:
+        """Return the precedence of the next token, or 0 if it is not an operator."""
         token = self.token
         if token.kind is Kind.SIGN:
             return _SIGN_LEVELS.get(token.text, 0)
@@ -165,8 +166,8 @@ class _Parser(Operands):
             return InstanceOf(left, self.type())
         rest = []
         while self._level() == level:
-            sign = self.advance().text
-            rest.append((sign, self.operation(level + 1)))
+            symbol = self.advance().text
+            rest.append((symbol, self.operation(level + 1)))
         return Chain(left, tuple(rest))
 
     def _logic(self, left: Node, level: int) -> Node:
@@ -195,13 +196,13 @@ class _Parser(Operands):
             self.advance()
             tests = self._enclosed(self._tests)
         if self.accept(".."):
-            whole: Node = self._range_end(tests[-1], start_included=False)
+            operand: Node = self._range_end(tests[-1], start_included=False)
         else:
             self.expect(")")
             if len(tests) > 1 or isinstance(tests[0], UnaryRange):
                 return tests
-            whole = tests[0]
-        return (self.operation(_ADD, self._postfix(whole)),)  # the operand began with a bracket
+            operand = tests[0]
+        return (self.operation(_ADD, self._postfix(operand)),)  # the operand began with a bracket
 
     def _tests(self) -> tuple[Node, ...]:
         tests = [self.inner_expression()]

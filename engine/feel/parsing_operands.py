@@ -1,4 +1,4 @@
-"""Operands of an expression: literals, names, paths, filters, calls, lists, contexts, ranges, `if`, `for`."""
+"""Parses operands: literals, names, paths, filters, calls, lists, contexts, ranges, `if` and `for`."""
 
 from __future__ import annotations
 
@@ -38,24 +38,24 @@ _OPENING_WORDS: Final = frozenset({"if", "for", "some", "every", "function", "tr
 
 
 class Operands(Types):
-    """What stands between operators."""
+    """The part of the parser that reads operands."""
 
-    _closing_open = False  # within the end of a range, where `[` may close it
+    _closing_open = False  # true while parsing the end of a range, which `[` can close, as in `[1..2[`
 
     @abstractmethod
     def expression(self) -> Node:
-        """Take a whole expression."""
+        """Parse a whole expression."""
 
     @abstractmethod
     def inner_expression(self) -> Node:
-        """Take an expression within another, where `< 5` is one, too: the range below 5."""
+        """Parse a nested expression, which can also be a comparison such as `< 5` (the range below 5)."""
 
     @abstractmethod
     def addition(self) -> Node:
-        """Take an expression without comparisons."""
+        """Parse an expression without comparisons."""
 
     def unary(self) -> Node:
-        """Take an operand, with minus signs before it."""
+        """Parse an operand with any leading minus signs."""
         if not self.at_sign("-"):
             return self._postfix(self._primary())
         with self.deeper():
@@ -68,10 +68,11 @@ class Operands(Types):
         return Negation(operand)
 
     def _postfix(self, base: Node) -> Node:
-        links = 0
+        """Parse the member accesses, filters and calls that follow an operand."""
+        step_count = 0
         while self.at_sign(".", "[", "("):
-            links += 1
-            if links > MAX_CHAIN:
+            step_count += 1
+            if step_count > MAX_CHAIN:
                 raise self.wrong(f"at most {MAX_CHAIN} steps of a path")
             if self.at_sign("[") and self._closing_open and not self._opens(self.ahead().text, self.ahead().kind):
                 break
@@ -87,7 +88,7 @@ class Operands(Types):
         return base
 
     def _opens(self, text: str, kind: Kind) -> bool:
-        """Tell whether a token can begin an operand."""
+        """Return whether a token can begin an operand."""
         if kind is Kind.SIGN:
             return text in ("(", "-", "@", "{")
         if kind is Kind.WORD:
@@ -151,7 +152,7 @@ class Operands(Types):
     # -- brackets -----------------------------------------------------------------------------------------------------
 
     def _bracketed(self, end: str) -> Node:
-        """Take an expression and the bracket that ends it."""
+        """Parse an expression and its closing bracket."""
         inner = self._inner()
         self.expect(end)
         return inner
@@ -181,7 +182,10 @@ class Operands(Types):
         return ListOf(tuple(items))
 
     def _begins_range(self) -> bool:
-        """Tell whether a `]` is the open start of a range, as in `[ ]1..2[ ]`: no list is followed by a value."""
+        """Return whether a `]` is the open start of a range, as in `[ ]1..2[ ]`.
+
+        If a literal follows the bracket, it cannot be the end of a list.
+        """
         following = self.ahead()
         return following.kind in (Kind.NUMBER, Kind.STRING) or following.text == "@"
 
@@ -189,17 +193,17 @@ class Operands(Types):
         return self._enclosed(self.inner_expression)
 
     def _enclosed(self, rule: Callable[[], T]) -> T:
-        """Take what stands between brackets or words, where `[` is a filter whatever is around."""
-        outer, self._closing_open = self._closing_open, False
-        taken = rule()
-        self._closing_open = outer
-        return taken
+        """Apply a rule to text between brackets or keywords, where `[` never closes an outer range."""
+        was_in_range_end, self._closing_open = self._closing_open, False
+        parsed = rule()
+        self._closing_open = was_in_range_end
+        return parsed
 
     def _range_end(self, start: Node, *, start_included: bool) -> Node:
-        outer, self._closing_open = self._closing_open, True
+        was_in_range_end, self._closing_open = self._closing_open, True
         with self.deeper():
             end = self.addition()
-        self._closing_open = outer
+        self._closing_open = was_in_range_end
         if not self.at_sign("]", ")", "["):
             raise self.wrong("']', ')' or '[' at the end of the range")
         return RangeOf(start, end, start_included, self.advance().text == "]")
@@ -222,10 +226,10 @@ class Operands(Types):
     def _key(self) -> tuple[Spelling, str]:
         if self.token.kind in (Kind.STRING, Kind.QUOTED):
             return (), str(self.advance().value)
-        found = self.spelled_until(":")
-        if found is None:
+        key = self.spelled_until(":")
+        if key is None:
             raise self.wrong("a name and ':'")
-        return found
+        return key
 
     # -- calls and functions ------------------------------------------------------------------------------------------
 
@@ -253,11 +257,11 @@ class Operands(Types):
         while not self.at_sign(")"):
             if parameters:
                 self.expect(",")
-            found = self.spelled_until(":", ",", ")")
-            if found is None:
+            parameter = self.spelled_until(":", ",", ")")
+            if parameter is None:
                 raise self.wrong("the name of a parameter")
-            names[found[0]] = found[1]
-            parameters.append((found[1], self.type() if self.accept(":") else None))
+            names[parameter[0]] = parameter[1]
+            parameters.append((parameter[1], self.type() if self.accept(":") else None))
         self.advance()
         external = self.at_word("external") and self.ahead().text == "{" and self.accept_word("external")
         with self.knowing(names):
@@ -294,20 +298,20 @@ class Operands(Types):
         iterators: list[Iterator] = []
         names: dict[Spelling, str] = {}
         while not iterators or self.accept(","):
-            found = self.spelled_until("in")
-            if found is None:
+            variable = self.spelled_until("in")
+            if variable is None:
                 raise self.wrong("a name and 'in'")
             self.advance()
             with self.knowing(names):
                 source = self._inner()
                 last = self._inner() if self.accept("..") else None
-            iterators.append(Iterator(found[1], source, last))
-            names[found[0]] = found[1]
+            iterators.append(Iterator(variable[1], source, last))
+            names[variable[0]] = variable[1]
         self.expect_word(end)
         return tuple(iterators), names
 
 
 def _names_within(base: Node) -> dict[Spelling, str]:
-    """Return the names that a context written out has, or those of a list of such."""
+    """Return the keys of a context literal, or of the context literals in a list literal."""
     contexts = [one for one in (base.items if isinstance(base, ListOf) else (base,)) if isinstance(one, Context)]
-    return {spelling_of(name): name for one in contexts for name, _ in one.entries if is_name(name)}
+    return {spelling_of(name): name for context in contexts for name, _ in context.entries if is_name(name)}

@@ -1,4 +1,4 @@
-"""Types within an expression: `number`, `list<string>`, `context<a: number>`, `function<number> -> string`."""
+"""Parses types such as `list<string>`, `context<a: number>` and `function<number> -> string`."""
 
 from __future__ import annotations
 
@@ -14,12 +14,12 @@ _GENERIC: Final = ("list", "range", "context", "function")
 
 
 class Types(Cursor):
-    """Reads types; `types` are those that the host has named."""
+    """The part of the parser that reads types. `types` holds the named types of the host application."""
 
     types: Mapping[str, FeelType] = SIMPLE
 
     def type(self) -> FeelType:
-        """Take a type."""
+        """Parse a type."""
         with self.deeper():
             name = self._type_name()
             if name not in _GENERIC or not self.accept("<"):
@@ -29,11 +29,11 @@ class Types(Cursor):
             return FeelType(name, inner=self._inner_types(name))
 
     def _type_name(self) -> str:
-        for spelling, spoken in SPOKEN.items():
+        for spelling, builtin_name in SPOKEN.items():
             if self._spells(spelling):
                 for _ in spelling:
                     self.advance()
-                return spoken
+                return builtin_name
         token = self.token
         if token.kind is Kind.QUOTED:
             return str(self.advance().value)
@@ -43,7 +43,7 @@ class Types(Cursor):
         while self._joins():
             words.append(self.advance().text)
         name = " ".join(words)
-        while self.at_sign(".") and self.ahead().kind is Kind.WORD:  # of an imported model
+        while self.at_sign(".") and self.ahead().kind is Kind.WORD:  # a type from an imported model
             self.advance()
             name = f"{name}.{self.advance().text}"
         return name
@@ -53,11 +53,11 @@ class Types(Cursor):
         while not self.accept(">"):
             if members:
                 self.expect(",")
-            found = self.spelled_until(":")
-            if found is None:
+            member = self.spelled_until(":")
+            if member is None:
                 raise self.wrong("a name and ':'")
             self.advance()
-            members.append((found[1], self.type()))
+            members.append((member[1], self.type()))
         return tuple(members)
 
     def _inner_types(self, name: str) -> tuple[FeelType, ...]:

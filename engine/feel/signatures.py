@@ -1,7 +1,8 @@
-"""Built-in functions by their signatures: names of parameters, types, and the conversions that DMN 1.5 makes.
+"""Signatures of built-in functions, with the implicit argument conversions of DMN 1.5.
 
-A parameter is written `name: type`, `name: type | type` where one of several fits, `name?: type` where it may be left
-out, `name: type | Null` where null fits, `*name: type` for any number of values. Values that do not fit make null.
+A parameter is written `name: type`. Use `name: type | type` for alternatives, `name?: type` if it is optional, `name:
+type | Null` if it accepts null, and `*name: type` for any number of values. A call whose arguments do not match gives
+null.
 """
 
 from __future__ import annotations
@@ -28,7 +29,7 @@ _ANY: Final = frozenset(Kind)
 
 @dataclass(frozen=True, slots=True)
 class Parameter:
-    """A parameter: which kinds fit."""
+    """A parameter and the kinds of value that it accepts. `rest` means any number of values."""
 
     name: str
     kinds: frozenset[Kind]
@@ -36,7 +37,7 @@ class Parameter:
     rest: bool = False
 
     def fit(self, value: Value) -> Value:
-        """Return a value of another kind as this parameter takes it, or a mark that it does not fit."""
+        """Convert a value of another kind for this parameter, or return `_MISFIT` if that is impossible."""
         kind = kind_of(value)
         if kind is Kind.LIST and len(value) == 1 and kind_of(value[0]) in self.kinds:
             return value[0]
@@ -49,41 +50,41 @@ class Parameter:
 
 @dataclass(frozen=True, slots=True)
 class Signature:
-    """One way to call a built-in function."""
+    """One overload of a built-in function."""
 
     parameters: tuple[Parameter, ...]
     function: Callable[..., Value]
     wants_run: bool
 
     def for_count(self, count: int) -> tuple[Parameter, ...] | None:
-        """Return the parameters of so many values, or None if it takes another number of them."""
+        """Return the parameters for `count` arguments, or None if the signature does not accept that many."""
         parameters = self.parameters
         if parameters and parameters[-1].rest:
             parameters = (*parameters[:-1], *[parameters[-1]] * (count - len(parameters) + 1))
-        if count > len(parameters) or any(not left.optional for left in parameters[count:]):
+        if count > len(parameters) or any(not omitted.optional for omitted in parameters[count:]):
             return None
         return parameters[:count]
 
-    def order(self, values: dict[str, Value]) -> list[Value] | None:
-        """Return named values in order, or None if a name is unknown or missing; a gap is filled with null."""
+    def order(self, arguments: dict[str, Value]) -> list[Value] | None:
+        """Put named arguments in order, with null for gaps. Return None if a name is unknown or missing."""
         names = [parameter.name for parameter in self.parameters]
-        if any(parameter.rest for parameter in self.parameters) or any(name not in names for name in values):
+        if any(parameter.rest for parameter in self.parameters) or any(name not in names for name in arguments):
             return None
-        last = max((names.index(name) for name in values), default=-1)
-        if any(p.name not in values and not p.optional for p in self.parameters):
+        last = max((names.index(name) for name in arguments), default=-1)
+        if any(parameter.name not in arguments and not parameter.optional for parameter in self.parameters):
             return None
-        return [values.get(name) for name in names[: last + 1]]
+        return [arguments.get(name) for name in names[: last + 1]]
 
 
-def fit(parameters: Sequence[Parameter], values: Sequence[Value]) -> list[Value] | None:
-    """Return values as the parameters take them, or None if one does not fit."""
-    fitted = []
-    for parameter, value in zip(parameters, values, strict=True):
-        found = value if kind_of(value) in parameter.kinds else parameter.fit(value)
-        if found is _MISFIT:
+def fit(parameters: Sequence[Parameter], arguments: Sequence[Value]) -> list[Value] | None:
+    """Convert the arguments to the types of their parameters. Return None if any cannot be converted."""
+    coerced_arguments = []
+    for parameter, argument in zip(parameters, arguments, strict=True):
+        coerced = argument if kind_of(argument) in parameter.kinds else parameter.fit(argument)
+        if coerced is _MISFIT:
             return None
-        fitted.append(found)
-    return fitted
+        coerced_arguments.append(coerced)
+    return coerced_arguments
 
 
 class Library:
@@ -93,11 +94,14 @@ class Library:
         self._signatures: dict[str, list[Signature]] = {}
 
     def add(self, name: str, *parameters: str) -> Callable[[F], F]:
-        """Add a signature; those of one name are tried in the order in which they were added."""
+        """Return a decorator that registers a signature. Overloads are tried in order of registration.
+
+        A function whose first parameter is named `run` receives the current evaluation in it.
+        """
 
         def register(function: F) -> F:
-            wants_run = next(iter(inspect.signature(function).parameters), "") == "run"
-            signature = Signature(tuple(_parameter(text) for text in parameters), function, wants_run)
+            takes_evaluation = next(iter(inspect.signature(function).parameters), "") == "run"
+            signature = Signature(tuple(_parameter(text) for text in parameters), function, takes_evaluation)
             self._signatures.setdefault(name, []).append(signature)
             return function
 
@@ -111,56 +115,58 @@ class Library:
         }
 
     def functions(self) -> dict[str, Function]:
-        """Return the functions as values."""
+        """Return the functions as FEEL values, by name."""
         return {name: _function(signatures) for name, signatures in self._signatures.items()}
 
 
 def coerce_to_type(value: Value, kind: FeelType) -> tuple[bool, Value]:
-    """Return whether a value fits a declared type, and the value as it fits (DMN 1.5, 10.3.2.9.4)."""
+    """Return whether a value can be converted to a type, and the result (DMN 1.5, 10.3.2.9.4)."""
     if conforms(value, kind):
         return True, value
-    found = kind_of(value)
+    actual_kind = kind_of(value)
     if kind.name == Kind.LIST.value and conforms([value], kind):
         return True, [value]
-    if found is Kind.LIST and len(value) == 1 and conforms(value[0], kind):
+    if actual_kind is Kind.LIST and len(value) == 1 and conforms(value[0], kind):
         return True, value[0]
-    if found is Kind.DATE and kind.name == Kind.DATE_TIME.value:
+    if actual_kind is Kind.DATE and kind.name == Kind.DATE_TIME.value:
         return True, as_date_time(value)
     return False, None
 
 
 def _function(signatures: Sequence[Signature]) -> Function:
+    """Build a FEEL function that calls the first signature that accepts the arguments."""
+
     @lru_cache(maxsize=16)
-    def ways(count: int) -> tuple[tuple[Signature, tuple[Parameter, ...]], ...]:
-        found = ((signature, signature.for_count(count)) for signature in signatures)
-        return tuple((signature, parameters) for signature, parameters in found if parameters is not None)
+    def overloads_for(count: int) -> tuple[tuple[Signature, tuple[Parameter, ...]], ...]:
+        overloads = ((signature, signature.for_count(count)) for signature in signatures)
+        return tuple((signature, parameters) for signature, parameters in overloads if parameters is not None)
 
     def call(run: Run, values: list[Value]) -> Value:
         run.spend(_cost(values))
-        for signature, parameters in ways(len(values)):
-            fitted = fit(parameters, values)
-            if fitted is None:
+        for signature, parameters in overloads_for(len(values)):
+            coerced = fit(parameters, values)
+            if coerced is None:
                 continue
             try:
-                return signature.function(run, *fitted) if signature.wants_run else signature.function(*fitted)
+                return signature.function(run, *coerced) if signature.wants_run else signature.function(*coerced)
             except ERRORS:
                 return None
         return None
 
-    def by_name(run: Run, values: dict[str, Value]) -> Value:
+    def by_name(evaluation: Run, arguments: dict[str, Value]) -> Value:
         for signature in signatures:
-            ordered = signature.order(values)
+            ordered = signature.order(arguments)
             if ordered is not None and fit(signature.parameters[: len(ordered)], ordered) is not None:
-                return call(run, ordered)
+                return call(evaluation, ordered)
         return None
 
     names = [parameter.name for parameter in signatures[0].parameters]
     return Function(names, call, variadic=True, by_name=by_name)
 
 
-def _cost(values: Sequence[Value]) -> int:
+def _cost(arguments: Sequence[Value]) -> int:
     cost = 1
-    for value in values:
+    for value in arguments:
         kind = type(value)
         if kind is list or kind is tuple:
             cost += len(value)
@@ -171,8 +177,8 @@ def _cost(values: Sequence[Value]) -> int:
 
 def _parameter(text: str) -> Parameter:
     name, _, kinds = text.partition(": ")
-    found: frozenset[Kind] = frozenset()
+    accepted_kinds: frozenset[Kind] = frozenset()
     for kind in kinds.split(" | "):
-        found |= _ANY if kind == "Any" else frozenset({_KINDS[kind]})
+        accepted_kinds |= _ANY if kind == "Any" else frozenset({_KINDS[kind]})
     optional = name.endswith("?")
-    return Parameter(name.strip("*?"), found, optional, name.startswith("*"))
+    return Parameter(name.strip("*?"), accepted_kinds, optional, name.startswith("*"))

@@ -1,4 +1,4 @@
-"""What the text of an expression tells of its type before it has a value."""
+"""Infers the type of an expression from its syntax, without evaluating it."""
 
 from __future__ import annotations
 
@@ -15,9 +15,9 @@ _TRUTHS: Final = (
 
 
 def type_of_function(node: tree.FunctionOf) -> FeelType:
-    """Return `function<number> -> string`; a parameter without a type takes anything."""
-    takes = tuple(kind or SIMPLE["Any"] for _, kind in node.parameters)
-    return FeelType(Kind.FUNCTION.value, (*takes, UNKNOWN if node.body is None else _type_of(node.body)))
+    """Return a function's type, such as `function<number> -> string`. Untyped parameters are `Any`."""
+    parameter_types = tuple(declared_type or SIMPLE["Any"] for _, declared_type in node.parameters)
+    return FeelType(Kind.FUNCTION.value, (*parameter_types, UNKNOWN if node.body is None else _type_of(node.body)))
 
 
 def _type_of(node: Node) -> FeelType:
@@ -32,5 +32,5 @@ def _type_of(node: Node) -> FeelType:
 
 
 def is_truth(node: Node) -> bool:
-    """Tell whether an expression is true, false or null whatever its names stand for."""
+    """Return whether an expression always evaluates to true, false or null."""
     return isinstance(node, _TRUTHS)

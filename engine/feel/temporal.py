@@ -16,31 +16,31 @@ from engine.feel.values import Kind, Value, YearsMonthsDuration, kind_of
 
 _DAY: Final = dt.timedelta(days=1)
 _MICRO: Final = dt.timedelta(microseconds=1)
-_SECOND: Final = 1_000_000  # in microseconds
+_SECOND: Final = 1_000_000
 _EPOCH: Final = dt.datetime(1970, 1, 1, tzinfo=dt.UTC)
 _MAX_MONTHS: Final = 10**11
 
 
 def add(a: Value, b: Value) -> Value:
     """Return a + b where at least one is a duration."""
-    left, right = kind_of(a), kind_of(b)
-    if left in _DURATIONS and right not in _DURATIONS:
-        a, b, left, right = b, a, right, left
-    if right is Kind.DAYS:
-        return _plus_days(a, b, left)
-    if right is Kind.MONTHS:
-        return _plus_months(a, b, left)
+    left_kind, right_kind = kind_of(a), kind_of(b)
+    if left_kind in _DURATIONS and right_kind not in _DURATIONS:
+        a, b, left_kind, right_kind = b, a, right_kind, left_kind
+    if right_kind is Kind.DAYS:
+        return _plus_days(a, b, left_kind)
+    if right_kind is Kind.MONTHS:
+        return _plus_months(a, b, left_kind)
     return None
 
 
 def subtract(a: Value, b: Value) -> Value:
-    """Return a - b: a moment less a duration, or how long it is from b to a."""
-    left, right = kind_of(a), kind_of(b)
-    if right in _DURATIONS:
-        return None if left in _DURATIONS and left is not right else add(a, negate(b))
-    if left is Kind.TIME and right is Kind.TIME:
+    """Return a - b, which subtracts a duration or gives the duration from moment b to moment a."""
+    left_kind, right_kind = kind_of(a), kind_of(b)
+    if right_kind in _DURATIONS:
+        return None if left_kind in _DURATIONS and left_kind is not right_kind else add(a, negate(b))
+    if left_kind is Kind.TIME and right_kind is Kind.TIME:
         return _between(dt.datetime.combine(_ANY_DAY, _aware(a)), dt.datetime.combine(_ANY_DAY, _aware(b)))
-    if {left, right} <= {Kind.DATE, Kind.DATE_TIME}:
+    if {left_kind, right_kind} <= {Kind.DATE, Kind.DATE_TIME}:
         return _between(as_date_time(a), as_date_time(b))
     return None
 
@@ -59,7 +59,7 @@ def multiply(a: Value, b: Value) -> Value:
 
 
 def divide(a: Value, b: Value) -> Value:
-    """Return a duration by a number, or how often a duration fits into another of its kind."""
+    """Divide a duration by a number, or by another duration of the same kind."""
     if is_number(b):
         if b == 0:
             return None
@@ -69,21 +69,25 @@ def divide(a: Value, b: Value) -> Value:
     kind = kind_of(a)
     if kind is not kind_of(b) or kind not in _DURATIONS:
         return None
-    over, under = (a.months, b.months) if kind is Kind.MONTHS else (a // _MICRO, b // _MICRO)
-    if under == 0:
+    numerator, denominator = (a.months, b.months) if kind is Kind.MONTHS else (a // _MICRO, b // _MICRO)
+    if denominator == 0:
         return None
-    return over // under if over % under == 0 else CONTEXT.divide(Decimal(over), Decimal(under))
+    return (
+        numerator // denominator
+        if numerator % denominator == 0
+        else CONTEXT.divide(Decimal(numerator), Decimal(denominator))
+    )
 
 
 def negate(a: Value) -> Value:
-    """Return a duration that goes the other way."""
+    """Negate a duration. Return None for any other value."""
     if isinstance(a, YearsMonthsDuration):
         return YearsMonthsDuration(-a.months)
     return -a if isinstance(a, dt.timedelta) else None
 
 
 def months_between(start: dt.date, end: dt.date) -> YearsMonthsDuration:
-    """Return the whole months from one day to another; times of the day do not count."""
+    """Return the whole months from one date to another, ignoring the time of day."""
     sign = 1
     if _day(start) > _day(end):
         start, end, sign = end, start, -1
@@ -94,7 +98,7 @@ def months_between(start: dt.date, end: dt.date) -> YearsMonthsDuration:
 
 
 def as_date_time(value: dt.date) -> Any:
-    """Return a date as its beginning in UTC (DMN 1.5, 10.3.2.9.4), and a date and time as it is."""
+    """Convert a date to midnight in UTC (DMN 1.5, 10.3.2.9.4). A date-time is returned unchanged."""
     return value if kind_of(value) is Kind.DATE_TIME else far_dates.moment_of(value, dt.time(tzinfo=dt.UTC))
 
 
@@ -103,6 +107,7 @@ def _day(value: dt.date) -> tuple[int, int, int]:
 
 
 def _between(a: Any, b: Any) -> Value:
+    """Return the time elapsed from b to a, or None if only one of them has a zone."""
     if (a.tzinfo is None) is not (b.tzinfo is None):
         return None
     if isinstance(a, far_dates.FarMoment) or isinstance(b, far_dates.FarMoment):
@@ -125,7 +130,7 @@ def _plus_days(a: Value, b: dt.timedelta, kind: Kind) -> Value:
 
 
 def _later(moment: Any, length: dt.timedelta) -> Value:
-    """A day is 24 hours, so that in a zone with summer time the clock may show another hour."""
+    """Add a duration whose days have 24 hours, so that summer time can change the local hour."""
     if isinstance(moment, far_dates.FarMoment):
         return far_dates.later(moment, length)
     try:
@@ -142,8 +147,8 @@ def _plus_months(a: Value, b: YearsMonthsDuration, kind: Kind) -> Value:
     if kind not in (Kind.DATE, Kind.DATE_TIME):
         return None
     year, month = divmod(a.year * 12 + a.month - 1 + b.months, 12)
-    last = calendar.monthrange(2_000 + year % 400, month + 1)[1]
-    day = far_dates.day_of(year, month + 1, min(a.day, last))
+    last_day = calendar.monthrange(2_000 + year % 400, month + 1)[1]
+    day = far_dates.day_of(year, month + 1, min(a.day, last_day))
     return day if kind is Kind.DATE else far_dates.moment_of(day, a.timetz())
 
 
@@ -170,20 +175,24 @@ def _zone_name(value: dt.time | dt.datetime) -> str | None:
     return value.tzinfo.key if isinstance(value.tzinfo, ZoneInfo) else None
 
 
-def _signed(value: dt.timedelta, part: int) -> int:
-    return -part if value < _ZERO else part
+def _signed(duration: dt.timedelta, part: int) -> int:
+    return -part if duration < _ZERO else part
 
 
-def _seconds(value: dt.timedelta) -> int | Decimal:
-    length = abs(value)
-    whole_ = length.seconds % 60
+def _seconds(duration: dt.timedelta) -> int | Decimal:
+    length = abs(duration)
+    whole_seconds = length.seconds % 60
     if not length.microseconds:
-        return _signed(value, whole_)
-    return Decimal(_signed(value, 1)) * (whole_ + Decimal(length.microseconds) / 1_000_000)
+        return _signed(duration, whole_seconds)
+    return Decimal(_signed(duration, 1)) * (whole_seconds + Decimal(length.microseconds) / 1_000_000)
 
 
 def _value(value: Any) -> Value:
-    """Return a moment or a length as a number (DMN 1.6): seconds, since 1970 or midnight in UTC; or months."""
+    """Return the `value` property of DMN 1.6.
+
+    This is the seconds since 1970 for a date or date-time, the seconds since midnight UTC for a time, and the length in
+    seconds or months for a duration.
+    """
     kind = kind_of(value)
     if kind is Kind.MONTHS:
         return value.months

@@ -1,4 +1,4 @@
-"""FEEL text as tokens: numbers, strings, at-literals, words and signs; comments and white space fall away."""
+"""Splits FEEL text into numbers, strings, words and symbols, skipping comments and whitespace."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from engine.feel.limits import MAX_TEXT
 
 
 class Kind(IntEnum):
-    """What a token is."""
+    """The kind of a token. `SIGN` is an operator or a punctuation mark."""
 
     NUMBER = 1
     STRING = 2
@@ -23,7 +23,7 @@ class Kind(IntEnum):
 
 
 class Token(NamedTuple):
-    """A piece of the text; `value` is what a literal means, else the text itself."""
+    """A token and its position. `value` is the parsed value of a literal, and otherwise the text."""
 
     kind: Kind
     text: str
@@ -37,7 +37,7 @@ KEYWORDS: Final = frozenset(
     | {"return", "satisfies", "some", "then", "true"}
 )
 
-# DMN 1.5, 10.3.1.2, rules 28 and 29: Thai letters and marks are among them.
+# The characters allowed in names (DMN 1.5, 10.3.1.2, rules 28 and 29), which include Thai letters and marks.
 _START: Final = (
     "?A-Z_a-z\u00c0-\u00d6\u00d8-\u00f6\u00f8-\u02ff\u0370-\u037d\u037f-\u1fff\u200c-\u200d\u2070-\u218f"
     "\u2c00-\u2fef\u3001-\ud7ff\uf900-\ufdcf\ufdf0-\ufefe\uff00-\ufffd\U00010000-\U000effff"
@@ -60,47 +60,47 @@ _NAME: Final = re.compile(rf"[{_START}][{_PART}{_SPACE}./\-'+*]*")
 _ESCAPE: Final = re.compile(r"\\(?:u([0-9a-fA-F]{4})|U([0-9a-fA-F]{6})|(.))", re.DOTALL)
 _PLAIN: Final = {"n": "\n", "r": "\r", "t": "\t", '"': '"', "'": "'", "\\": "\\"}
 _MAX_EXPONENT: Final = 6_000
-_MAX_DIGITS: Final = 400  # of a number literal, exponent apart
+_MAX_DIGITS: Final = 400  # characters in a number literal
 
 
 def tokenize(text: str) -> list[Token]:
-    """Cut a text into tokens; the last one is always END.
+    """Split a text into tokens, of which the last is always END.
 
     Raises:
-        FeelSyntaxError: A sign is none of FEEL's, or a string has no end.
+        FeelSyntaxError: A character is not valid in FEEL, or a string is not terminated.
     """
     if len(text) > MAX_TEXT:
         raise FeelSyntaxError(f"Expected at most {MAX_TEXT} characters, but there are {len(text)}", MAX_TEXT + 1)
     tokens: list[Token] = []
-    at, end = 0, len(text)
-    while at < end:
-        match = _TOKEN.match(text, at)
+    position, end = 0, len(text)
+    while position < end:
+        match = _TOKEN.match(text, position)
         if match is None or match.lastgroup == "open":
-            raise _unknown(text, at)
+            raise _unknown(text, position)
         if match.lastgroup != "space":
             tokens.append(_token(match, tokens))
-            at = tokens[-1].end
+            position = tokens[-1].end
         else:
-            at = match.end()
+            position = match.end()
     tokens.append(Token(Kind.END, "", None, end, end))
     return tokens
 
 
 def squeeze(text: str) -> str:
-    """Write a name with one blank where there is white space, as names are compared."""
+    """Collapse whitespace to single spaces, which is the form in which names are compared."""
     return re.sub(rf"[{_SPACE}]+", " ", text).strip()
 
 
 def is_name(text: str) -> bool:
-    """Tell whether a text can be a name: blanks and the signs . / - ' + * are allowed in it."""
+    """Return whether a text is a valid name. A name can contain spaces and any of `. / - ' + *`."""
     return _NAME.fullmatch(text) is not None
 
 
-def _token(match: re.Match[str], before: list[Token]) -> Token:
+def _token(match: re.Match[str], previous: list[Token]) -> Token:
     text, start, end = match[0], match.start(), match.end()
     if match.lastgroup == "number":
-        if text[0] == "." and before and before[-1].end == start and before[-1].kind is not Kind.SIGN:
-            return Token(Kind.SIGN, ".", ".", start, start + 1)  # a path into what stands before
+        if text[0] == "." and previous and previous[-1].end == start and previous[-1].kind is not Kind.SIGN:
+            return Token(Kind.SIGN, ".", ".", start, start + 1)  # member access, not a decimal point
         return Token(Kind.NUMBER, text, _number(text, start), start, end)
     if match.lastgroup == "string":
         return Token(Kind.STRING, text, unescape(text[1:-1], start + 1), start, end)
@@ -126,31 +126,31 @@ def unescape(text: str, start: int) -> str:
     """Resolve the escapes of a string literal that begins at `start`.
 
     Raises:
-        FeelSyntaxError: An escape means no character.
+        FeelSyntaxError: An escape does not denote a valid character.
     """
     if "\\" not in text:
         return text
 
-    def one(match: re.Match[str]) -> str:
+    def resolve_escape(match: re.Match[str]) -> str:
         if match[3] is not None:
             return _PLAIN.get(match[3], match[0])
         code = int(match[1] or match[2], 16)
-        if code > 0x10FFFF:  # noqa: PLR2004 - Unicode's last
+        if code > 0x10FFFF:  # noqa: PLR2004 - the highest Unicode code point
             raise FeelSyntaxError(f"Expected a character, but {match[0]} is none", start + match.start() + 1)
         return chr(code)
 
-    plain = _ESCAPE.sub(one, text)
+    unescaped = _ESCAPE.sub(resolve_escape, text)
     try:
-        return plain.encode("utf-16", "surrogatepass").decode("utf-16")  # two halves make one character
+        return unescaped.encode("utf-16", "surrogatepass").decode("utf-16")  # combines surrogate pairs
     except UnicodeDecodeError as error:
         raise FeelSyntaxError("Expected a pair of surrogates, but there is only half of one", start + 1) from error
 
 
-def _unknown(text: str, at: int) -> FeelSyntaxError:
-    if text[at] == '"':
-        return FeelSyntaxError("Expected the string to end with a quotation mark, but it has no end", at + 1)
-    if text[at] == "/":
-        return FeelSyntaxError("Expected the comment to end with */, but it has no end", at + 1)
-    if text[at] == "`":
-        return FeelSyntaxError("Expected the name to end with a back-tick, but it has no end", at + 1)
-    return FeelSyntaxError(f"Expected FEEL, but {text[at]!r} is none of its signs", at + 1)
+def _unknown(text: str, position: int) -> FeelSyntaxError:
+    if text[position] == '"':
+        return FeelSyntaxError("Expected the string to end with a quotation mark, but it has no end", position + 1)
+    if text[position] == "/":
+        return FeelSyntaxError("Expected the comment to end with */, but it has no end", position + 1)
+    if text[position] == "`":
+        return FeelSyntaxError("Expected the name to end with a back-tick, but it has no end", position + 1)
+    return FeelSyntaxError(f"Expected FEEL, but {text[position]!r} is none of its signs", position + 1)

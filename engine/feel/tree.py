@@ -1,4 +1,4 @@
-"""The syntax tree of FEEL: what the parser makes and the compiler reads."""
+"""The FEEL syntax tree, which the parser builds and the compiler reads."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ class Node:
 
 @dataclass(frozen=True, slots=True)
 class Literal(Node):
-    """A value written out."""
+    """A literal value."""
 
     value: Any
 
@@ -35,7 +35,7 @@ class Literal(Node):
 
 @dataclass(frozen=True, slots=True)
 class Name(Node):
-    """What a name stands for."""
+    """A reference to a variable or function."""
 
     name: str
 
@@ -50,23 +50,24 @@ class Path(Node):
 
 @dataclass(frozen=True, slots=True)
 class Filter(Node):
-    """Items of a list by position or by condition."""
+    """A selection from a list, by position or by condition."""
 
     base: Node
     condition: Node
-    by_position: bool = True  # a number picks an item; in a boxed filter it is a test that is no boolean
+    # whether a number selects a position; in a boxed filter it is an invalid condition
+    by_position: bool = True
 
 
 @dataclass(frozen=True, slots=True)
 class Negation(Node):
-    """Minus."""
+    """A unary minus."""
 
     operand: Node
 
 
 @dataclass(frozen=True, slots=True)
 class Chain(Node):
-    """Arithmetic of one precedence from left to right."""
+    """Arithmetic operations of equal precedence, applied from left to right."""
 
     first: Node
     rest: tuple[tuple[str, Node], ...]
@@ -74,7 +75,7 @@ class Chain(Node):
 
 @dataclass(frozen=True, slots=True)
 class Comparison(Node):
-    """One of = != < <= > >=."""
+    """A comparison, whose `sign` is `=`, `!=`, `<`, `<=`, `>` or `>=`."""
 
     sign: str
     left: Node
@@ -83,21 +84,21 @@ class Comparison(Node):
 
 @dataclass(frozen=True, slots=True)
 class Conjunction(Node):
-    """`and`."""
+    """Operands joined by `and`."""
 
     parts: tuple[Node, ...]
 
 
 @dataclass(frozen=True, slots=True)
 class Disjunction(Node):
-    """`or`."""
+    """Operands joined by `or`."""
 
     parts: tuple[Node, ...]
 
 
 @dataclass(frozen=True, slots=True)
 class Between(Node):
-    """`between … and …`, ends included."""
+    """`value between low and high`, which includes both bounds."""
 
     value: Node
     low: Node
@@ -106,7 +107,7 @@ class Between(Node):
 
 @dataclass(frozen=True, slots=True)
 class In(Node):
-    """A value against unary tests; one that holds is enough."""
+    """`value in tests`, which is true if the value passes any of the unary tests."""
 
     value: Node
     tests: tuple[Node, ...]
@@ -114,7 +115,7 @@ class In(Node):
 
 @dataclass(frozen=True, slots=True)
 class Tests(Node):
-    """Unary tests of a decision table's cell, against `?`; none at all (`-`) always holds."""
+    """The unary tests of a decision table cell, applied to `?`. A cell without tests (`-`) always matches."""
 
     tests: tuple[Node, ...]
     negated: bool
@@ -122,7 +123,7 @@ class Tests(Node):
 
 @dataclass(frozen=True, slots=True)
 class InstanceOf(Node):
-    """Whether a value is of a type."""
+    """`value instance of type`."""
 
     value: Node
     type: FeelType
@@ -130,7 +131,7 @@ class InstanceOf(Node):
 
 @dataclass(frozen=True, slots=True)
 class If(Node):
-    """Conditions with their values, and the value of `else`; an `else if` is one more condition."""
+    """An `if` expression, with a (condition, value) branch for the `if` and for each `else if`."""
 
     branches: tuple[tuple[Node, Node], ...]
     otherwise: Node
@@ -147,7 +148,7 @@ class Iterator(Node):
 
 @dataclass(frozen=True, slots=True)
 class For(Node):
-    """A list made of every combination of the iterators."""
+    """A `for` loop, which builds a list from every combination of its iterators."""
 
     iterators: tuple[Iterator, ...]
     body: Node
@@ -164,21 +165,21 @@ class Quantified(Node):
 
 @dataclass(frozen=True, slots=True)
 class Context(Node):
-    """Names with values; each sees those before it."""
+    """A context literal, in which each entry can refer to earlier entries."""
 
     entries: tuple[tuple[str, Node], ...]
 
 
 @dataclass(frozen=True, slots=True)
 class ListOf(Node):
-    """Values in order."""
+    """A list literal."""
 
     items: tuple[Node, ...]
 
 
 @dataclass(frozen=True, slots=True)
 class RangeOf(Node):
-    """Everything from a start to an end."""
+    """A range literal, such as `[1..5]`."""
 
     start: Node
     end: Node
@@ -188,7 +189,7 @@ class RangeOf(Node):
 
 @dataclass(frozen=True, slots=True)
 class UnaryRange(Node):
-    """Everything that compares so with an end: `< 5`."""
+    """A range written as a comparison, such as `< 5`."""
 
     sign: str
     end: Node
@@ -196,7 +197,7 @@ class UnaryRange(Node):
 
 @dataclass(frozen=True, slots=True)
 class FunctionOf(Node):
-    """A function written out; `body` is None where it is external, which this engine never calls."""
+    """A function literal. `body` is None for an external function, which this engine never calls."""
 
     parameters: tuple[tuple[str, FeelType | None], ...]
     body: Node | None
@@ -204,7 +205,7 @@ class FunctionOf(Node):
 
 @dataclass(frozen=True, slots=True)
 class Call(Node):
-    """A function with arguments, by position or all by name."""
+    """A function call, whose arguments are either all positional or all named."""
 
     function: Node
     arguments: tuple[Node, ...]
@@ -213,22 +214,25 @@ class Call(Node):
 
 @dataclass(frozen=True, slots=True)
 class Foreign(Node):
-    """What another room puts among expressions (a decision table): it makes its closure of those of its parts."""
+    """A node that another package defines, such as a decision table.
+
+    `make` receives the compiler and builds the node's closure from the closures of `parts`.
+    """
 
     parts: tuple[Node, ...]
     make: abc.Callable[[abc.Callable[[Node], Closure]], Closure]
 
 
 def parts_of(node: Node) -> abc.Iterator[Node]:
-    """Yield a tree's node and all below it."""
-    waiting: list[object] = [node]
-    while waiting:
-        part = waiting.pop()
+    """Yield a node and all its descendants."""
+    stack: list[object] = [node]
+    while stack:
+        part = stack.pop()
         if isinstance(part, tuple):
-            waiting.extend(part)
+            stack.extend(part)
         elif isinstance(part, Node):
             yield part
-            waiting.extend(getattr(part, field) for field in type(part).__dataclass_fields__)
+            stack.extend(getattr(part, field) for field in type(part).__dataclass_fields__)
 
 
 def weight(node: Node) -> int:
@@ -237,5 +241,5 @@ def weight(node: Node) -> int:
 
 
 def mentions(node: Node, name: str) -> bool:
-    """Tell whether a name occurs anywhere in a tree."""
+    """Return whether a name occurs anywhere in a tree."""
     return any(isinstance(part, Name) and part.name == name for part in parts_of(node))

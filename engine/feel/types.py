@@ -1,4 +1,4 @@
-"""Types as expressions name them (`list<number>`, `context<a: string>`), and whether a value is of one."""
+"""FEEL types such as `list<number>` and `context<a: string>`, and type checks on values."""
 
 from __future__ import annotations
 
@@ -8,47 +8,48 @@ from typing import Final
 from engine.feel.values import FeelType, Kind, Value, kind_of
 
 UNKNOWN: Final = FeelType("unknown")
-"""What an expression gives whose type only its values tell."""
+"""The type of an expression whose type cannot be inferred without evaluating it."""
 
+# aliases used by older diagrams
 SIMPLE: Final[Mapping[str, FeelType]] = {
     name: FeelType(name)
     for name in ("Any", "Null", *(kind.value for kind in Kind if kind not in (Kind.NULL, Kind.OTHER)))
-} | {  # as older diagrams name them
+} | {
     "dateTime": FeelType(Kind.DATE_TIME.value),
     "dayTimeDuration": FeelType(Kind.DAYS.value),
     "yearMonthDuration": FeelType(Kind.MONTHS.value),
 }
 
 
-def is_instance(value: Value, kind: FeelType) -> bool | None:
-    """Tell whether a value is of a type; null is an instance of `Null` only; None where the type is unknown."""
-    if kind.name not in SIMPLE:
+def is_instance(value: Value, feel_type: FeelType) -> bool | None:
+    """Return whether a value has a type, or None if the type is unknown. Null matches only `Null`."""
+    if feel_type.name not in SIMPLE:
         return None
     if value is None:
-        return kind.name == "Null"
-    return conforms(value, kind)
+        return feel_type.name == "Null"
+    return conforms(value, feel_type)
 
 
-def conforms(value: Value, kind: FeelType) -> bool:
-    """Tell whether a value may stand where a type is asked for; null may stand anywhere."""
-    name = kind.name
+def conforms(value: Value, feel_type: FeelType) -> bool:
+    """Return whether a value is acceptable where a type is required. Null is always acceptable."""
+    name = feel_type.name
     if value is None or name == "Any":
         return True
-    found = kind_of(value)
-    if name != found.value:
+    value_kind = kind_of(value)
+    if name != value_kind.value:
         return False
-    if found is Kind.LIST and kind.inner:
-        return all(conforms(item, kind.inner[0]) for item in value)
-    if found is Kind.CONTEXT:
-        return all(member in value and conforms(value[member], inner) for member, inner in kind.members)
-    if found is Kind.RANGE and kind.inner:
+    if value_kind is Kind.LIST and feel_type.inner:
+        return all(conforms(item, feel_type.inner[0]) for item in value)
+    if value_kind is Kind.CONTEXT:
+        return all(member in value and conforms(value[member], inner) for member, inner in feel_type.members)
+    if value_kind is Kind.RANGE and feel_type.inner:
         ends = [end for end in (value.start, value.end) if end is not None]
-        return all(conforms(end, kind.inner[0]) for end in ends)
-    return found is not Kind.FUNCTION or value.type is None or is_subtype(value.type, kind)
+        return all(conforms(end, feel_type.inner[0]) for end in ends)
+    return value_kind is not Kind.FUNCTION or value.type is None or is_subtype(value.type, feel_type)
 
 
 def is_subtype(narrow: FeelType, wide: FeelType) -> bool:
-    """Tell whether every value of one type is of another (DMN 1.5, 10.3.2.9.2); what is not known fits."""
+    """Return whether `narrow` is a subtype of `wide` (DMN 1.5, 10.3.2.9.2). `UNKNOWN` always is."""
     if wide.name == "Any" or narrow is UNKNOWN:
         return True
     if narrow.name != wide.name:
@@ -60,6 +61,10 @@ def is_subtype(narrow: FeelType, wide: FeelType) -> bool:
         return all(is_subtype(*pair) for pair in zip(narrow.inner, wide.inner, strict=False))
     if not wide.inner:
         return True
-    *takes, gives = narrow.inner
-    *given, wanted = wide.inner
-    return len(takes) == len(given) and all(map(is_subtype, given, takes)) and is_subtype(gives, wanted)
+    *narrow_parameters, narrow_result = narrow.inner
+    *wide_parameters, wide_result = wide.inner
+    return (
+        len(narrow_parameters) == len(wide_parameters)
+        and all(map(is_subtype, wide_parameters, narrow_parameters))
+        and is_subtype(narrow_result, wide_result)
+    )

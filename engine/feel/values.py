@@ -1,4 +1,7 @@
-"""What FEEL values are in Python, and their kinds: int, Decimal, str, bool, date, list, dict … and three of ours."""
+"""The Python representation of FEEL values.
+
+Most use standard types. This module adds classes for durations in months, ranges and functions.
+"""
 
 from __future__ import annotations
 
@@ -18,7 +21,10 @@ Value = Any
 
 @dataclass(frozen=True, slots=True)
 class FeelType:
-    """A type: its name, what is within it, and for a context the types of members; an unknown name fits nothing."""
+    """A FEEL type with its type arguments (`inner`) and, for a context, the types of its members.
+
+    A type whose name is unknown matches no value.
+    """
 
     name: str
     inner: tuple[FeelType, ...] = ()
@@ -26,7 +32,7 @@ class FeelType:
 
 
 class Kind(StrEnum):
-    """The types of FEEL; a value of any other Python type is `OTHER`: it can be passed on and nothing else."""
+    """The types of FEEL. Any other Python value is `OTHER`, which an expression can only pass on."""
 
     NULL = "Null"
     NUMBER = "number"
@@ -53,13 +59,13 @@ class YearsMonthsDuration:
     @override
     def __str__(self) -> str:
         years, months = divmod(abs(self.months), 12)
-        shown = (f"{years}Y" if years else "") + (f"{months}M" if months else "")
-        return f"{'-' if self.months < 0 else ''}P{shown or '0M'}"
+        components = (f"{years}Y" if years else "") + (f"{months}M" if months else "")
+        return f"{'-' if self.months < 0 else ''}P{components or '0M'}"
 
 
 @dataclass(frozen=True, slots=True)
 class Range:
-    """Everything between two ends; `sign` is set for a range that is written as a comparison, such as `(< 5)`."""
+    """A range between two endpoints. `sign` is the operator of a range written like `(< 5)`."""
 
     start: Value
     end: Value
@@ -69,10 +75,10 @@ class Range:
 
 
 class Function:
-    """A function of FEEL: the names of its parameters, and what is called with the run and a list of values.
+    """A FEEL function. `call` receives the current evaluation and a list of arguments.
 
-    `variadic` functions look at the number of values themselves; `by_name` is what a call with named arguments does
-    where that is more than putting them in order. `type` is known of functions that an expression defines.
+    A `variadic` function checks the number of its arguments itself. `by_name` handles calls with named arguments if
+    putting them in order is not enough. `type` is set for functions that an expression defines.
     """
 
     __slots__ = ("by_name", "call", "parameters", "type", "variadic")
@@ -84,7 +90,7 @@ class Function:
         *,
         variadic: bool = False,
         by_name: Callable[[Any, dict[str, Value]], Value] | None = None,
-        type: FeelType | None = None,  # noqa: A002 - as FEEL calls it
+        type: FeelType | None = None,  # noqa: A002 - the FEEL term
     ) -> None:
         self.parameters = tuple(parameters)
         self.call = call
@@ -116,16 +122,16 @@ _KINDS: Final[dict[type, Kind]] = {
 
 
 def kind_of(value: Value) -> Kind:
-    """Return which type of FEEL a value is."""
-    found = _KINDS.get(type(value))
-    return _rare(value) if found is None else found
+    """Return the FEEL type of a value."""
+    kind = _KINDS.get(type(value))
+    return _rare(value) if kind is None else kind
 
 
 def _rare(value: Value) -> Kind:
-    """Subclasses (StrEnum, IntEnum, defaultdict, named tuples) and other mappings."""
+    """Return the kind of any mapping, or of a subclass such as StrEnum, IntEnum or a named tuple."""
     if isinstance(value, Mapping):
         return Kind.CONTEXT
-    for known, kind in _KINDS.items():
-        if isinstance(value, known):
+    for base_class, kind in _KINDS.items():
+        if isinstance(value, base_class):
             return kind
     return Kind.OTHER

@@ -1,7 +1,10 @@
-"""Moves the tokens: BPMN semantics in memory, without a database; `process` is its door, `contract` its words.
+"""The BPMN interpreter, which moves tokens in memory, without a database.
 
-From the ground up: `spiffworkflow`, `instance`, what knows no element (`flows`, `mappings`, `compensation`,
-`state_codec`), `elements`, `inclusive_joins` and `conditional_events`, `scheduler`, `build`.
+`process` is the public API, and `contract` defines the types shared with the rest of the engine.
+
+The layers, from the lowest, are `spiffworkflow`, `instance`, the modules that know no specific element (`flows`,
+`mappings`, `compensation`, `state_codec`), `elements`, `inclusive_joins` and `conditional_events`, `scheduler`, and
+`build`.
 """
 
-from engine.interpreter import feel_codec as feel_codec  # the codec learns FEEL's values before anything is read
+from engine.interpreter import feel_codec as feel_codec  # registers FEEL's types before any state is read

@@ -1,4 +1,4 @@
-"""Expressions that see another moment as now: a time that runs is counted from when it began."""
+"""Evaluates expressions as of another moment, so that a running timer can be counted from its start."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from engine.interpreter.instance import Instance
 
 @contextmanager
 def as_of(instance: Instance, moment: dt.datetime) -> Iterator[None]:
-    """Let a run be looked at as if it were another moment."""
+    """Make `moment` the current time of an instance, for the duration of the `with` block."""
     context = instance.context
     instance.context = replace(context, now=moment)
     try:

@@ -44,26 +44,30 @@ class Assignment:
         """
         if wait.candidate_groups or wait.candidate_users:
             return
-        empty = settings.candidate_groups or settings.candidate_users or (None if wait.assignee else settings.assignee)
-        if empty is not None:
-            raise self._failure("somebody who may do the task", empty, self._value(empty))
+        restriction = (
+            settings.candidate_groups or settings.candidate_users or (None if wait.assignee else settings.assignee)
+        )
+        if restriction is not None:
+            raise self._failure("somebody who may do the task", restriction, self._value(restriction))
 
     def _entry(self, parts: tuple[str, ...]) -> object:
         """Evaluate one entry of `${offices},head_${unit}`. Only an expression that is the whole entry may be a list."""
         expressions = [Expression(part, is_feel=True) for part in parts]
-        values = [self._value(one) for one in expressions]
+        values = [self._value(expression) for expression in expressions]
         if len(values) == 1 and isinstance(values[0], list):
             return values[0]
-        return "".join(self._text(value, one, "a name") for value, one in zip(values, expressions, strict=True))
+        return "".join(
+            self._text(value, expression, "a name") for value, expression in zip(values, expressions, strict=True)
+        )
 
     def _names(self, value: object, expression: Expression) -> Iterator[str]:
         pending: list[object] = [value.split(",") if isinstance(value, str) else value]
         while pending:
-            item = pending.pop()
-            if isinstance(item, list):
-                pending += reversed(item)
-            elif isinstance(item, str) and storable(item):
-                yield item
+            entry = pending.pop()
+            if isinstance(entry, list):
+                pending += reversed(entry)
+            elif isinstance(entry, str) and storable(entry):
+                yield entry
             else:
                 raise self._failure("a text or a list of texts", expression, value)
 
@@ -78,5 +82,5 @@ class Assignment:
         return evaluate(expression, self._scope, self._context, self._element_id)
 
     def _failure(self, expected: str, expression: Expression, value: object) -> StepFailed:
-        got = describe(value, expression, self._scope)
-        return StepFailed(self._element_id, FAILED, f"Expected {expected} from {expression.text!r}, but got {got}.")
+        actual = describe(value, expression, self._scope)
+        return StepFailed(self._element_id, FAILED, f"Expected {expected} from {expression.text!r}, but got {actual}.")

@@ -1,4 +1,4 @@
-"""A process of the diagram → `ProcessModel`: one pass over the nodes, one over the flows."""
+"""Builds an executable `ProcessModel` from a parsed process: first its nodes, then its flows."""
 
 from __future__ import annotations
 
@@ -77,7 +77,7 @@ _JOINS: Final[Mapping[ElementKind, type[Node]]] = {
     ElementKind.PARALLEL_GATEWAY: ParallelJoin,
     ElementKind.INCLUSIVE_GATEWAY: InclusiveJoin,
 }
-_INNER: Final = "#"  # an activity that runs several times is named by its id and this; no XML id has it
+_INNER: Final = "#"  # appended to the ID to name the body of a repeated activity; not valid in an XML ID
 
 
 class NotExecutable(ValueError):
@@ -88,7 +88,7 @@ def build(process: Process) -> ProcessModel:
     """Make a process ready to run.
 
     Raises:
-        NotExecutable: An element is of a kind that is not executed.
+        NotExecutable: The engine cannot execute an element of this kind.
     """
     scopes = {scope_id: ScopeSpec(scope_id) for scope_id in process.children}
     specs: dict[str, Node] = {}
@@ -100,12 +100,15 @@ def build(process: Process) -> ProcessModel:
     for spec in specs.values():
         _connect(spec, specs, process)
     for scope_id, scope in scopes.items():
-        around, nodes = process.elements.get(scope_id), [specs[element_id] for element_id in process.children[scope_id]]
-        _find_starts(scope, nodes, triggered_by_event=around is not None and around.triggered_by_event)
+        container, nodes = (
+            process.elements.get(scope_id),
+            [specs[element_id] for element_id in process.children[scope_id]],
+        )
+        _find_starts(scope, nodes, triggered_by_event=container is not None and container.triggered_by_event)
         _find_handlers(scope, nodes, process)
-        for found in (spec.inner or spec for spec in nodes):
-            if isinstance(found, AdHocSubProcess):
-                found.collect(scopes[found.element.id])
+        for node in (spec.inner or spec for spec in nodes):
+            if isinstance(node, AdHocSubProcess):
+                node.collect(scopes[node.element.id])
     relate_links(process, specs)
     relate_undoing(process, scopes, specs)
     relate_events(process, specs)
@@ -117,41 +120,42 @@ def build(process: Process) -> ProcessModel:
 def _spec(scope: ScopeSpec, element: Element) -> Node:
     if element.activation is not None and element.incoming:
         return ComplexJoin(scope, element, element.activation)
-    many, loop = element.multi_instance, element.standard_loop
-    if (many is None and loop is None) or element.triggered_by_event:
+    multi_instance, loop = element.multi_instance, element.standard_loop
+    if (multi_instance is None and loop is None) or element.triggered_by_event:
         return _class_of(element)(scope, element)
     inner = _class_of(element)(scope, element, f"{element.id}{_INNER}")
-    if many is not None:
-        return MultiInstanceActivity(scope, element, inner, many)
+    if multi_instance is not None:
+        return MultiInstanceActivity(scope, element, inner, multi_instance)
     assert loop is not None
     return LoopActivity(scope, element, inner, loop)
 
 
 def _class_of(element: Element) -> type[Node]:
-    found = _KINDS.get(element.kind)
+    node_class = _KINDS.get(element.kind)
     if element.kind in _JOINS:
-        found = _JOINS[element.kind] if len(element.incoming) > 1 else Node
+        node_class = _JOINS[element.kind] if len(element.incoming) > 1 else Node
     elif element.kind is ElementKind.COMPLEX_GATEWAY and len(element.incoming) < 2:  # noqa: PLR2004 - it only splits
-        found = Node
+        node_class = Node
     elif element.kind is ElementKind.END_EVENT:
-        found = ThrowingEndEvent if len(element.events) > 1 else _ENDS.get(element.event_kind)
+        node_class = ThrowingEndEvent if len(element.events) > 1 else _ENDS.get(element.event_kind)
     elif element.kind is ElementKind.INTERMEDIATE_CATCH_EVENT and element.event_kind is EventKind.LINK:
-        found = Node
+        node_class = Node
     elif element.kind is ElementKind.INTERMEDIATE_THROW_EVENT:
-        found = ThrowEvent if len(element.events) > 1 else _THROWS.get(element.event_kind)
-    if found in (SendTask, BusinessRuleTask) and element.work is not None:
-        found = ServiceTask
+        node_class = ThrowEvent if len(element.events) > 1 else _THROWS.get(element.event_kind)
+    if node_class in (SendTask, BusinessRuleTask) and element.work is not None:
+        node_class = ServiceTask
     if element.triggered_by_event:
-        found = EventSubProcess
-    if found is None:
+        node_class = EventSubProcess
+    if node_class is None:
         raise NotExecutable(
             f"Expected elements that the deploy gate lets through, but {element.id!r} is a {element.kind} "
             f"({element.event_kind}) that is not executed."
         )
-    return found
+    return node_class
 
 
 def _connect(spec: Node, specs: Mapping[str, Node], process: Process) -> None:
+    """Link a node to the targets of its outgoing flows and to its boundary events."""
     element = spec.element
     flows = []
     for flow_id in element.outgoing:
@@ -161,10 +165,10 @@ def _connect(spec: Node, specs: Mapping[str, Node], process: Process) -> None:
         spec.scope_spec.sources[flow_id] = spec
         flows.append(Flow(flow_id, target, flow.condition, flow_id == element.default_flow))
     spec.flows = tuple(flows)
-    found = [specs[boundary_id] for boundary_id in element.boundary]
-    for boundary in found:
+    attached_nodes = [specs[boundary_id] for boundary_id in element.boundary]
+    for boundary in attached_nodes:
         boundary.host = spec
-    spec.boundary = tuple(boundary for boundary in found if isinstance(boundary, BoundaryEvent))
+    spec.boundary = tuple(boundary for boundary in attached_nodes if isinstance(boundary, BoundaryEvent))
 
 
 def _find_starts(scope: ScopeSpec, nodes: list[Node], *, triggered_by_event: bool) -> None:
@@ -178,11 +182,11 @@ def _find_starts(scope: ScopeSpec, nodes: list[Node], *, triggered_by_event: boo
 
 
 def _find_handlers(scope: ScopeSpec, nodes: list[Node], process: Process) -> None:
-    """Put the start events of each event sub-process beside the scope around it."""
+    """Register the start events of each event sub-process as listeners of the enclosing scope."""
     for spec in nodes:
         if isinstance(spec, EventSubProcess):
-            inside = [process.elements[element_id] for element_id in process.children[spec.element.id]]
-            starts = [element for element in inside if element.kind is ElementKind.START_EVENT]
+            children = [process.elements[element_id] for element_id in process.children[spec.element.id]]
+            starts = [element for element in children if element.kind is ElementKind.START_EVENT]
             spec.triggers = tuple(sorted(starts, key=lambda start: start.event_kind is not EventKind.COMPENSATE))
             for start in starts:
                 if start.event_kind is EventKind.COMPENSATE:

@@ -1,9 +1,11 @@
-"""Compensation: what was completed and can be undone is recorded in its scope, and undone in reverse order.
+"""Compensation: each scope records its completed activities, which are undone in reverse order.
 
-A record is `[element, values or None, records inside or None]`: values are the variables of a body or sub-process as
-they were at its end. `True` behind them says that it was called off before its end: only who cancels the transaction
-around undoes what was completed in it. A driver (a throw event, a cancelled transaction, a sub-process that is opened
-again) holds the records still to be undone and starts the next handler when the last one is over.
+A record is `[element ID, values or None, inner records or None]`. The values are the final variables of a sub-process
+or of a body (one repetition of an activity). A trailing `True` marks an activity that was cancelled before it ended.
+Its completed parts are undone only if the enclosing transaction is cancelled.
+
+A driver is the token of a throw event, a cancelled transaction or a reopened sub-process. It holds the records still to
+be undone, and starts the next handler when the previous one ends.
 """
 
 from __future__ import annotations
@@ -18,15 +20,15 @@ from engine.interpreter.spiffworkflow import LIVE, FlowNode, Token
 
 
 def note_completed(token: Token) -> None:
-    """Record that an activity which can be undone is completed."""
+    """Record the completion of an activity that can be compensated."""
     spec = token.task_spec
-    inside, token.records = token.records, None
+    inner_records, token.records = token.records, None
     if spec.undone_by is not None:
         if token.wrapper is not None and spec.element.kind not in CONTAINERS:
             return  # its handler undoes all bodies at once: see `note_repeated`
         record = [spec.element.id, dict(token.scope.values) if token.wrapper is not None else None, None]
-    elif inside or spec.opens_again:
-        record = [spec.element.id, dict(token.scope.values), inside or []]
+    elif inner_records or spec.opens_again:
+        record = [spec.element.id, dict(token.scope.values), inner_records or []]
     else:
         return
     if token.wrapper is not None:
@@ -36,81 +38,92 @@ def note_completed(token: Token) -> None:
 
 
 def keep_place(token: Token) -> None:
-    """Note that something begins beside an activity, which is to be undone before that activity."""
+    """Reserve an activity's position in the records when a non-interrupting boundary event fires.
+
+    The work that the event starts must be undone before the activity itself.
+    """
     if token.task_spec.undoable and not token.has_place:
         token.has_place = True
         token.workflow.records.keep_place(token.id)
 
 
-def note_repeated(whole: Token) -> None:
-    """Record that an activity which ran several times is completed.
+def note_repeated(wrapper: Token) -> None:
+    """Record the completion of a loop or multi-instance activity.
 
-    What undoes a task or call is triggered once for all its bodies, that of a sub-process for each (10.7.2, 13.5.5).
+    The handler of a task or call activity runs once for all repetitions. The handler of a sub-process runs once for
+    each (BPMN 2.0.2, 10.7.2 and 13.5.5).
     """
-    spec, found = whole.task_spec, list(whole.records or ())
+    spec, records = wrapper.task_spec, list(wrapper.records or ())
     if spec.undone_by is not None and spec.element.kind not in CONTAINERS:
-        found.append([spec.element.id, None, None])
-    whole.workflow.records.add(found, whole.id if whole.has_place else None)
+        records.append([spec.element.id, None, None])
+    wrapper.workflow.records.add(records, wrapper.id if wrapper.has_place else None)
 
 
 def take_records(workflow: Any, activity: str | None, *, called_off: bool = False) -> list[list[Any]]:
-    """Take what is recorded of an activity, or of all, out of a scope, each with its scope's host; the last goes first.
+    """Remove and return a scope's records for one activity, or for all activities.
 
-    An event sub-process speaks for the scope around it, too, as does what follows from a choice. What was called off
-    before its end is taken on demand only.
+    Each record is paired with the ID of its scope's host token. The last in the list is undone first.
+
+    An event sub-process or an ad-hoc choice also takes the records of the enclosing scope. Records of cancelled
+    activities are included only with `called_off`.
     """
-    found: list[list[Any]] = []
+    records: list[list[Any]] = []
     while True:
-        taken = workflow.records.take_of(activity, called_off=called_off)
+        scope_records = workflow.records.take_of(activity, called_off=called_off)
         host = workflow.host
-        found = [*([host.id if host is not None else "", record] for record in taken), *found]
+        records = [*([host.id if host is not None else "", record] for record in scope_records), *records]
         if host is None or not (host.task_spec.handles_events or host.task_spec.holds_choice):
-            return found
+            return records
         workflow = host.workflow
 
 
 def call_off(workflow: Any, besides: Token | None = None) -> list[list[Any]]:
-    """Remove what runs in a scope, but one token if that is named; return what was completed inside of it.
+    """Cancel the tokens of a scope except `besides`, and return the records of work completed in them.
 
-    What is called off is not undone itself, but the parts of it that were completed are (13.5.5).
+    A cancelled activity is not compensated itself, but its completed parts are (BPMN 2.0.2, 13.5.5).
     """
     instance: Instance = workflow.top_workflow
     running = [token for token in workflow.root_tokens() if token is not besides]
-    for driver in (one for token in running for one in instance.subtree(token) if one.pending):
+    # Put back the records that a cancelled driver has not undone yet.
+    for driver in (descendant for token in running for descendant in instance.subtree(token) if descendant.pending):
         for host_id, record in driver.pending or ():
             scope: Any = instance.subprocesses[host_id] if host_id else instance
             scope.records.add([record])
     host = workflow.host
-    found = [["" if host is None else host.id, part] for token in running for part in _parts_done(instance, token)]
+    records = [
+        ["" if host is None else host.id, inner_record]
+        for token in running
+        for inner_record in _parts_done(instance, token)
+    ]
     instance.terminate_scope(workflow, besides)
-    return found
+    return records
 
 
 def _parts_done(instance: Instance, token: Token) -> list[list[Any]]:
-    """Return the records of what was completed inside of something that still runs."""
+    """Return the records of the work completed inside an activity that is still running."""
     if token.many is not None:
         bodies = token.task_spec.load_bodies(token)
-        return [*(token.records or ()), *(part for body in bodies for part in _parts_done(instance, body))]
-    inside = instance.subprocesses.get(token.id)
-    if inside is None:
+        return [*(token.records or ()), *(record for body in bodies for record in _parts_done(instance, body))]
+    subprocess = instance.subprocesses.get(token.id)
+    if subprocess is None:
         return []
-    done = inside.records.take_of(None, called_off=True)
-    done += [part for running in inside.root_tokens() for part in _parts_done(instance, running)]
-    return [[token.task_spec.element.id, dict(token.scope.values), done, True]] if done else []
+    records = subprocess.records.take_of(None, called_off=True)
+    records += [record for running in subprocess.root_tokens() for record in _parts_done(instance, running)]
+    return [[token.task_spec.element.id, dict(token.scope.values), records, True]] if records else []
 
 
 def interrupt(workflow: Any) -> None:
-    """Remove all that runs in a scope; a transaction keeps account of what was completed inside of that."""
+    """Cancel all tokens of a scope. A cancellable transaction keeps the records of their completed work."""
     transaction = transaction_of(workflow)
-    whole = transaction and (transaction.wrapper or transaction)
-    if whole is None or whole.task_spec.cancelled_by is None:
+    activity_token = transaction and (transaction.wrapper or transaction)
+    if activity_token is None or activity_token.task_spec.cancelled_by is None:
         workflow.top_workflow.terminate_scope(workflow)
     else:
         workflow.records.add([record for _, record in call_off(workflow)])
 
 
 def transaction_of(workflow: Any) -> Token | None:
-    """Return the sub-process, maybe a transaction, that a scope belongs to; an event sub-process belongs to another."""
+    """Return the token of the nearest enclosing sub-process or transaction, skipping event sub-processes."""
     host: Token | None = workflow.host
     while host is not None and host.task_spec.handles_events:
         host = host.workflow.host
@@ -118,19 +131,19 @@ def transaction_of(workflow: Any) -> Token | None:
 
 
 def compensate(instance: Instance, driver: Token, records: list[list[Any]]) -> None:
-    """Undo what was recorded, one after another, the last first."""
+    """Undo the recorded activities one at a time, starting with the last."""
     driver.mark(LIVE)
     driver.pending = records
     _go_on(instance, driver)
 
 
 def is_opened_again(token: Token | None) -> bool:
-    """Tell whether a sub-process is open only to be undone: nothing listens in it or beside it."""
+    """Return whether a sub-process was reopened for compensation, in which case it has no listeners."""
     return token is not None and token.driver is not None and not token.task_spec.element.for_compensation
 
 
 def handler_done(token: Token) -> None:
-    """Take a handler, or a sub-process that was opened again, out; its driver goes on."""
+    """Remove the token of a finished handler or reopened sub-process, and resume its driver."""
     instance: Instance = token.workflow.top_workflow
     instance.close_listeners(token)
     if token.entered:
@@ -139,26 +152,27 @@ def handler_done(token: Token) -> None:
     drive_on(instance, token)
 
 
-def drive_on(instance: Instance, gone: Token) -> None:
-    """Let the driver of a handler that is gone go on; a handler whose driver is gone, too, was the last."""
-    driver = instance.find(gone.driver or "")
+def drive_on(instance: Instance, handler: Token) -> None:
+    """Resume the driver of a removed handler. If the driver is gone too, end the scope if it is empty."""
+    driver = instance.find(handler.driver or "")
     if driver is not None:
         _go_on(instance, driver)
     else:
-        instance.end_if_empty(gone.workflow)
+        instance.end_if_empty(handler.workflow)
 
 
 def _go_on(instance: Instance, driver: Token) -> None:
+    """Start undoing the driver's next record, or notify the driver's node that none is left."""
     if not driver.pending:
         driver.pending = None
         driver.task_spec.compensated(driver)
         return
-    host_id, (element_id, values, inside, *called_off) = driver.pending.pop()
-    instance.find(host_id)  # it may stand in another part
+    host_id, (element_id, values, inner_records, *called_off) = driver.pending.pop()
+    instance.find(host_id)  # loads the host if it is in another state part
     workflow: Any = instance.subprocesses[host_id] if host_id else instance
     spec = instance.model.specs[element_id]
     if spec.undone_by is None or called_off:
-        _open_again(instance, driver, workflow, (spec, values, inside), in_parts=bool(called_off))
+        _open_again(instance, driver, workflow, (spec, values, inner_records), in_parts=bool(called_off))
         return
     token = instance.new_token(spec.undone_by, workflow)
     token.driver = driver.id
@@ -175,19 +189,22 @@ def _open_again(
     *,
     in_parts: bool,
 ) -> None:
-    """Open a sub-process with its variables: its own handler undoes it if it was completed, else those inside."""
-    spec, values, inside = record
+    """Reopen a sub-process with its recorded variables in order to compensate it.
+
+    A completed sub-process uses its own handler if it has one. Otherwise its inner records are undone.
+    """
+    spec, values, inner_records = record
     token = instance.new_token(spec.inner or spec, workflow)
     token.driver, token.brought = driver.id, True
     token.mark(LIVE)
     _restore(token, values)
-    opened = instance.create_subprocess(token, spec.element.id)
-    handler = opened.spec.compensation
+    subprocess = instance.create_subprocess(token, spec.element.id)
+    handler = subprocess.spec.compensation
     if handler is None or in_parts:
-        compensate(instance, token, [[token.id, record] for record in inside])
+        compensate(instance, token, [[token.id, record] for record in inner_records])
         return
-    opened.records.add(inside)
-    instance.moving.append(instance.new_token(handler, opened))
+    subprocess.records.add(inner_records)
+    instance.moving.append(instance.new_token(handler, subprocess))
 
 
 def _restore(token: Token, values: dict[str, Any]) -> None:

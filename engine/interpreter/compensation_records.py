@@ -1,6 +1,7 @@
-"""What is completed in a scope and can be undone: the newest stand with the scope, older ones in parts of their own.
+"""Stores the records of a scope's completed activities for compensation.
 
-A step of a long run then neither reads nor writes what was done long before it.
+Recent records are stored with the scope, and older ones are archived in separate state parts. A step of a long-running
+instance therefore neither reads nor writes old records.
 """
 
 from __future__ import annotations
@@ -12,69 +13,71 @@ from engine.interpreter.state_parts import Parts
 
 Record = list[Any]
 IN_A_PART: Final = 100
-"""How many records are put away together; stands in saved state."""
-_PLACE: Final = 1  # fields of a place that is kept, and of a record that goes to one
+"""The number of records archived together. Saved state depends on this value."""
+_PLACE: Final = 1
+# A record that belongs at a placeholder has the token ID as a fourth field.
 _PLACED: Final = 4
 
 
 class Records:
     """The records of one scope, in the order of their completion.
 
-    What a boundary event began beside an activity that went on is undone before that activity (BPMN 2.0.2, 13.5.5): the
-    activity's place is kept when the event happens, and its record goes there. A place is a record of nothing but the
-    activity's token; the token stands at the end of the record, too.
+    Work started by a non-interrupting boundary event is undone before the activity that the event is attached to (BPMN
+    2.0.2, 13.5.5). When the event fires, a placeholder `[token ID]` therefore reserves the activity's position. The
+    activity's record later carries the same ID as its last field, and replaces the placeholder.
     """
 
     def __init__(self, parts: Parts, host: str) -> None:
         self._parts = parts
         self._host = host  # id of the sub-process's token; empty for the process
         self._recent: list[Record] = []
-        self._put_away = 0  # parts
+        self._put_away = 0
         self._has_places = False
 
     def add(self, records: Iterable[Record], place: str | None = None) -> None:
-        """Take up what is completed now, at the place that was kept for it if there is one."""
+        """Add records. `place` is the token ID of the placeholder that they replace, if there is one."""
         self._recent.extend(records if place is None else ([*record, place] for record in records))
         self._has_places |= place is not None
 
     def keep_place(self, token_id: str) -> None:
-        """Keep the present place for an activity that still runs."""
+        """Add a placeholder for an activity that is still running."""
         self._recent.append([token_id])
         self._has_places = True
 
     def take(self) -> list[Record]:
-        """Hand out the records of what was completed; none is left."""
-        found = self.take_of(None)
+        """Return the records of completed activities, and clear all records."""
+        records = self.take_of(None)
         self.drop()
-        return found
+        return records
 
     def take_of(self, activity: str | None, *, called_off: bool = False) -> list[Record]:
-        """Hand out the records of an activity, or all; others stay, as do the places of what still runs.
+        """Remove and return the records of one activity, or of all activities if it is None.
 
-        Those of what was called off before its end stay, too, unless they are asked for.
+        The placeholders of running activities remain. So do the records of cancelled activities, unless `called_off` is
+        set.
         """
 
-        def is_meant(one: Record) -> bool:
-            return len(one) != _PLACE and activity in (None, one[0]) and (called_off or one[-1] is not True)
+        def is_requested(record: Record) -> bool:
+            return len(record) != _PLACE and activity in (None, record[0]) and (called_off or record[-1] is not True)
 
-        found = self._all()
+        records = self._all()
         if self._has_places:
-            found = _in_their_places(found)
+            records = _in_their_places(records)
         self.drop()
-        self._recent = [one for one in found if not is_meant(one)]
-        self._has_places = any(len(one) == _PLACE for one in self._recent)
-        return [one for one in found if is_meant(one)]
+        self._recent = [record for record in records if not is_requested(record)]
+        self._has_places = any(len(record) == _PLACE for record in self._recent)
+        return [record for record in records if is_requested(record)]
 
     def rename(self, names: Mapping[str, str]) -> None:
-        """Name the activities that are recorded as another version of the process does."""
-        found = self._all()
-        if found:
-            has_places = self._has_places
+        """Replace the recorded activity IDs with those of another version of the process."""
+        records = self._all()
+        if records:
+            has_placeholders = self._has_places
             self.drop()
-            self._recent, self._has_places = renamed(found, names), has_places
+            self._recent, self._has_places = renamed(records, names), has_placeholders
 
     def named(self) -> set[str]:
-        """Return the activities that are recorded, and those inside of them."""
+        """Return the IDs of all recorded activities, including nested ones."""
         return activities_in(self._all())
 
     def _all(self) -> list[Record]:
@@ -89,11 +92,11 @@ class Records:
         self._recent, self._put_away, self._has_places = [], 0, False
 
     def load(self, recent: list[Record], put_away: int = 0, *has_places: bool) -> None:
-        """Take up what the scope's row says."""
+        """Restore the fields that `store` returned. `put_away` is the number of archived parts."""
         self._recent, self._put_away, self._has_places = recent, put_away, bool(has_places)
 
     def store(self) -> list[Any]:
-        """Put away what is old; returns what the scope's row is to say, nothing when there are no records."""
+        """Archive old records and return the fields to save with the scope, or none if it has no records."""
         while len(self._recent) >= 2 * IN_A_PART:
             self._parts.write(self._name(self._put_away), self._recent[:IN_A_PART])
             self._recent = self._recent[IN_A_PART:]
@@ -105,11 +108,11 @@ class Records:
         return [self._recent] if self._recent else []
 
     def _name(self, number: int) -> str:
-        return f"u:{self._host}:{number}"  # names of tokens begin with t, those of variables with v
+        return f"u:{self._host}:{number}"  # parts of tokens start with t, and parts of variables with v
 
 
 def renamed(records: Iterable[Record], names: Mapping[str, str]) -> list[Record]:
-    """Return records with their activities, and those inside, under other names; places that are kept have none."""
+    """Return the records with all activity IDs replaced, including nested ones. Placeholders have none."""
     return [
         record
         if len(record) == _PLACE
@@ -119,24 +122,27 @@ def renamed(records: Iterable[Record], names: Mapping[str, str]) -> list[Record]
 
 
 def activities_in(records: Sequence[Record]) -> set[str]:
-    """Return the activities of records, and those inside of them."""
-    found = [record for record in records if len(record) != _PLACE]
-    return {record[0] for record in found}.union(*(activities_in(record[2] or ()) for record in found))
+    """Return the IDs of the activities in these records, including nested ones."""
+    activity_records = [record for record in records if len(record) != _PLACE]
+    return {record[0] for record in activity_records}.union(
+        *(activities_in(record[2] or ()) for record in activity_records)
+    )
 
 
 def _in_their_places(records: list[Record]) -> list[Record]:
-    placed: dict[str, list[Record]] = {record[0]: [] for record in records if len(record) == _PLACE}
+    """Move each record that has a placeholder to the placeholder's position."""
+    records_by_token: dict[str, list[Record]] = {record[0]: [] for record in records if len(record) == _PLACE}
     others = []
     for record in records:
-        if len(record) == _PLACED and record[-1] in placed:
-            placed[record[-1]].append(record[:-1])
+        if len(record) == _PLACED and record[-1] in records_by_token:
+            records_by_token[record[-1]].append(record[:-1])
         else:
             others.append(record)
-    return [one for record in others for one in _at_its_place(record, placed)]
+    return [resolved for record in others for resolved in _at_its_place(record, records_by_token)]
 
 
-def _at_its_place(record: Record, placed: Mapping[str, list[Record]]) -> list[Record]:
-    """Return what stands where a record does; a place whose activity still runs stays one."""
+def _at_its_place(record: Record, records_by_token: Mapping[str, list[Record]]) -> list[Record]:
+    """Return the records that belong at this position. The placeholder of a running activity remains."""
     if len(record) == _PLACE:
-        return placed[record[0]] or [record]
+        return records_by_token[record[0]] or [record]
     return [record if record[-1] is True else record[:3]]

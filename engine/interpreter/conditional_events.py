@@ -1,8 +1,8 @@
-"""Events that hang on variables: looked at when they begin to wait, and when a variable that they name gets a value.
+"""Checks events that depend on variables, when they start waiting and when those variables change.
 
-A conditional event happens when its condition becomes true: one that stays (a non-interrupting one) happens again only
-after the condition was false in between. What took any message waits for those of its run once the run's key is known.
-This is done before anything else moves, so that no change is missed.
+A conditional event fires when its condition becomes true. A non-interrupting one fires again only after the condition
+has been false in between. A message event that accepted any correlation key is narrowed to the instance's key once that
+is known. These checks run before any token moves, so that no change is missed.
 """
 
 from __future__ import annotations
@@ -15,43 +15,43 @@ from engine.interpreter.spiffworkflow import Token
 
 
 def look(instance: Instance) -> None:
-    """Let the events happen whose condition has become true, the oldest first, those of scopes before others.
+    """Fire the events whose conditions have become true: scope listeners first, then by age.
 
     Raises:
-        StepFailed: A condition, or the key of a message, cannot be evaluated; the token that waits for it is named.
+        StepFailed: A condition or correlation key cannot be evaluated. The error names the waiting token.
     """
-    names, instance.changed, instance.to_look = instance.changed, set(), False
-    if names:
-        load_hearing_bodies(instance, lambda spec: bool(spec.heard_names & names))
+    changed_names, instance.changed, instance.to_look = instance.changed, set(), False
+    if changed_names:
+        load_hearing_bodies(instance, lambda spec: bool(spec.heard_names & changed_names))
     tokens = list(instance.index.values())
-    hearing = [token for token in tokens if token.wait is WaitKind.MESSAGE and token.name in names]
-    waiting = [token for token in tokens if token.wait is WaitKind.CONDITION]
-    waiting.sort(key=lambda one: (not one.task_spec.beside_scope, instance.age(one)))
-    for token in (*hearing, *waiting):
+    message_tokens = [token for token in tokens if token.wait is WaitKind.MESSAGE and token.name in changed_names]
+    condition_tokens = [token for token in tokens if token.wait is WaitKind.CONDITION]
+    condition_tokens.sort(key=lambda token: (not token.task_spec.beside_scope, instance.age(token)))
+    for token in (*message_tokens, *condition_tokens):
         if not token.alive or token.wait is None or instance.park(token):
             continue
         try:
             if token.wait is WaitKind.MESSAGE:
                 token.task_spec.learn_key(token)
             else:
-                _look_at(instance, token, names)
+                _look_at(instance, token, changed_names)
         except StepFailed as failure:
             failure.blame(token.id)
             raise
 
 
 def look_again(instance: Instance, token: Token) -> None:
-    """Let a token that was stopped here be looked at anew."""
+    """Schedule another check for a token that was parked because its check failed."""
     token.held, instance.to_look = None, True
     if token.wait is WaitKind.MESSAGE and token.name is not None:
         instance.changed.add(token.name)
 
 
-def _look_at(instance: Instance, token: Token, names: set[str]) -> None:
+def _look_at(instance: Instance, token: Token, changed_names: set[str]) -> None:
     spec = token.task_spec
-    if token.held is not None and not names & spec.names:
+    if token.held is not None and not changed_names & spec.names:
         return
-    holds = evaluate(spec.definition.condition, spec.scope_for(token), instance.context, spec.element.id) is True
-    happens, token.held = holds and not token.held, holds
-    if happens:
+    is_true = evaluate(spec.definition.condition, spec.scope_for(token), instance.context, spec.element.id) is True
+    became_true, token.held = is_true and not token.held, is_true
+    if became_true:
         spec.triggered(token, {})

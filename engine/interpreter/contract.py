@@ -1,6 +1,7 @@
-"""The words between the interpreter and the rest of the engine: what it is asked, what it waits for, what it did.
+"""The types that the interpreter exchanges with the rest of the engine: inputs, waits and effects.
 
-Nobody changes them. They are not frozen all the same: a step makes dozens, and frozen ones take twice as long.
+Treat them as immutable. They are not frozen because a step creates dozens, and frozen dataclasses take twice as long to
+create.
 """
 
 from __future__ import annotations
@@ -15,29 +16,32 @@ Variables = dict[str, Any]
 
 
 class WaitKind(StrEnum):
-    """What a live token waits for."""
+    """The kind of event or work that a token waits for."""
 
     USER_TASK = "user_task"
     JOB = "job"  # external work: service, send or business rule task without an in-process handler
     TIMER = "timer"
     MESSAGE = "message"
     SIGNAL = "signal"
-    CONDITION = "condition"  # becomes true when variables of the instance change: nothing outside is asked
+    CONDITION = "condition"  # triggered by a change to the instance's variables, not from outside
     CHILD = "child"  # a call activity's child instance
 
 
 @dataclass(slots=True)
 class Resumed:
-    """The time of an earlier task, with which one goes on that begins anew by a repair."""
+    """The timing of an earlier task, which is carried over when a repair restarts the task."""
 
     task: str
-    since: dt.datetime  # from when the due date is counted
-    moments: tuple[dt.datetime | None, dt.datetime | None] | None = None  # due and follow-up, where they stay
+    since: dt.datetime  # the moment from which the due date is counted
+    # due and follow-up dates, if unchanged
+    moments: tuple[dt.datetime | None, dt.datetime | None] | None = None
 
 
 @dataclass(slots=True)
 class Wait:
-    """A wait state, opened. `id` is stable over save and load and unique in the instance (a token may have several).
+    """An open wait state. `id` survives save and load, and is unique in the instance.
+
+    A token can have several waits.
 
     `part` names the state part (see ProcessState) that holds the token; `token` groups the waits of one element.
     """
@@ -61,14 +65,14 @@ class Wait:
     type: str | None = None
     retries: int | None = None
     headers: Mapping[str, str] = field(default_factory=dict)
-    # variables handed out: job and child input, a task's local scope
+    # the input of a job or child instance, or the local variables of a task
     variables: Variables = field(default_factory=dict)
     # timer
     due_at: dt.datetime | None = None
-    repeat: int | None = None  # firings left after this one of a cycle; None = endless
+    repeat: int | None = None  # remaining firings of a cycle after this one; None means unlimited
     # message, signal
     message_name: str | None = None
-    correlation_key: str | None = None  # of a message: None takes any
+    correlation_key: str | None = None  # None accepts a message with any key
     # child
     process_id: str | None = None
     binding: str = "latest"
@@ -92,7 +96,7 @@ class WaitOpened:
 
 @dataclass(slots=True)
 class WaitClosed:
-    """A wait state that is over; rows of it are closed by `wait_id`."""
+    """A wait state has ended. `wait_id` identifies the database rows to close."""
 
     wait_id: str
     kind: WaitKind
@@ -126,7 +130,7 @@ class FlowTaken:
 
 @dataclass(slots=True)
 class VariableChanged:
-    """A variable got a value in a scope (`scope_element_id` is the process id, a sub-process or a body's element)."""
+    """A variable was set. `scope_element_id` is the process, sub-process or activity that owns the scope."""
 
     scope: str
     scope_element_id: str
@@ -136,7 +140,7 @@ class VariableChanged:
 
 @dataclass(slots=True)
 class MessageThrown:
-    """A message left the instance: publish it."""
+    """The instance threw a message, which the engine must publish."""
 
     element_id: str
     name: str
@@ -147,7 +151,7 @@ class MessageThrown:
 
 @dataclass(slots=True)
 class SignalThrown:
-    """A signal left the instance for all others (listeners of the same instance have already had it)."""
+    """The instance threw a signal for other instances. Its own listeners have already received it."""
 
     element_id: str
     name: str
@@ -156,7 +160,7 @@ class SignalThrown:
 
 @dataclass(slots=True)
 class ErrorUncaught:
-    """An error end event that nobody caught: its token ended, administrators must know."""
+    """Nothing caught the error of an end event. Its token has ended, and administrators must be notified."""
 
     element_id: str
     code: str
@@ -165,17 +169,17 @@ class ErrorUncaught:
 
 @dataclass(slots=True)
 class EscalationUncaught:
-    """An escalation that nobody in the instance caught: handed to the caller of a call activity, if there is one."""
+    """Nothing in the instance caught an escalation. It goes to the calling instance, if there is one."""
 
     element_id: str
     code: str
-    variables: Variables = field(default_factory=dict)  # that the event hands over
-    outputs: Variables = field(default_factory=dict)  # the process scope's, for the caller's output mappings
+    variables: Variables = field(default_factory=dict)  # the event's payload
+    outputs: Variables = field(default_factory=dict)  # process variables, for the caller's output mappings
 
 
 @dataclass(slots=True)
 class DecisionMade:
-    """A business rule task's decision; `details` are what history keeps: its version, rules that matched, result."""
+    """A business rule task made a decision. `details` has the version, matched rules and result for history."""
 
     element_id: str
     details: Mapping[str, object]
@@ -191,13 +195,13 @@ class EndKind(StrEnum):
 
 @dataclass(slots=True)
 class InstanceEnded:
-    """No token is left; `variables` are the process scope's at the end."""
+    """The instance has no tokens left. `variables` are the final process variables."""
 
     kind: EndKind
     variables: Variables
     error_code: str | None = None
     error_message: str = ""
-    error_variables: Variables = field(default_factory=dict)  # that the error hands over
+    error_variables: Variables = field(default_factory=dict)  # the error's payload
 
 
 Effect = (
@@ -220,8 +224,8 @@ Effect = (
 class StepFailed(Exception):
     """The interpreter cannot go on at an element: a failed expression, mapping, handler, or a join that can never fire.
 
-    The in-memory process must be thrown away; the rows still hold the last good state. Where one token is to blame it
-    is named: the step can be done again without it.
+    The caller must discard the in-memory process. The database still holds the last good state. If one token caused the
+    failure, `token` names it, so that the step can be repeated without it.
     """
 
     element_id: str
@@ -230,49 +234,51 @@ class StepFailed(Exception):
     token: str | None = None
 
     def blame(self, token: str) -> None:
-        """Name the token that was moving, unless the one to blame is known already."""
+        """Attribute the failure to a token, unless it is already attributed to one."""
         self.token = self.token or token
 
 
-# An in-process handler call: (element_id, work type, headers, input variables) -> result variables; None in place of
-# a result table means that no handler has this type, so that the work becomes a job. May raise engine.ports.BpmnError.
+# An in-process handler call: (element_id, work type, headers, input variables) -> result variables. A result of None
+# means that no handler has this type, so the work becomes a job. May raise engine.ports.BpmnError.
 CallHandler = Callable[[str, str, Mapping[str, str], Variables], Variables | None]
 HasHandler = Callable[[str], bool]
 
 
 @dataclass(slots=True)
 class DecisionCall:
-    """A decision that a business rule task asks for: by id, bound to a version, over variables."""
+    """A business rule task's request to evaluate a version of a decision with these variables."""
 
     element_id: str
     decision_id: str
     binding: str  # latest | deployment | versionTag
     version_tag: str | None
     variables: Variables
-    result_as: str = ""  # as DecisionSettings says
+    result_as: str = ""  # see DecisionSettings
 
 
-# Makes a decision: its result, and what history keeps of it. Raises StepFailed when it cannot be made.
+# Evaluates a decision and returns its result and the details for history. Raises StepFailed on failure.
 CallDecision = Callable[[DecisionCall], tuple[object, Mapping[str, object]]]
 
 
 @dataclass(slots=True)
 class StepContext:
-    """What one step may use of the outside."""
+    """The current time, limits and callbacks that the engine provides for one step."""
 
     now: dt.datetime
     has_handler: HasHandler
     call_handler: CallHandler
     zone: dt.tzinfo = dt.UTC  # zone of local dates and times without an offset
-    max_items: int = 10_000  # of one multi-instance
+    max_items: int = 10_000  # per multi-instance activity
     call_decision: CallDecision | None = None
-    functions: Mapping[str, Callable[..., Any]] | None = None  # what the host lends to expressions
+    functions: Mapping[str, Callable[..., Any]] | None = None  # the host application's FEEL functions
     called: bool = False  # whether a call activity waits for the instance, and may catch its errors
 
 
 @dataclass(slots=True)
 class ProcessState:
-    """The stored state: parts by name. Part `""` is the head; each running parallel multi-instance body has its own.
+    """The stored state, as named parts.
+
+    Part `""` is the head. Each running body of a parallel multi-instance activity has its own part.
 
     A part is bytes in the codec's own versioned format. A step reads the head and the parts on the path of its token;
     others come through `load_part` only when an interruption or a completion condition needs them.
@@ -280,12 +286,12 @@ class ProcessState:
 
     parts: dict[str, bytes]
     load_part: Callable[[str], bytes] | None = None
-    load_parts: Callable[[Sequence[str]], Mapping[str, bytes]] | None = None  # the same for many, where the store can
+    load_parts: Callable[[Sequence[str]], Mapping[str, bytes]] | None = None  # bulk loading, if supported
 
 
 @dataclass(slots=True)
 class StateChange:
-    """What to write after a step: changed parts, and the names of those that are gone."""
+    """The state parts to write and to delete after a step."""
 
     written: Mapping[str, bytes]
     removed: tuple[str, ...]

@@ -1,7 +1,7 @@
-"""Cron expressions of six fields (second, minute, hour, day, month, day of week) as Camunda 8 takes them.
+"""Six-field cron expressions (second, minute, hour, day, month, weekday), as accepted by Camunda 8.
 
-Their form and meaning are those of Spring: 0 and 7 are Sunday; a day has to match both fields of days; `L`, `LW`,
-`15W`, `FRIL` and `FRI#2` name days of a month; `@yearly` to `@hourly` are short for the usual ones.
+The syntax and meaning follow Spring. Both 0 and 7 are Sunday, and a date must match both the day and the weekday field.
+`L`, `LW`, `15W`, `FRIL` and `FRI#2` select days of a month. The macros `@yearly` to `@hourly` are supported.
 """
 
 from __future__ import annotations
@@ -26,14 +26,14 @@ _MACROS: Final = {
 _MONTHS: Final = ("JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "OCT", "NOV", "DEC")
 _WEEKDAYS: Final = ("SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT")
 _FIELDS: Final = 6
-_YEARS_AHEAD: Final = 28  # after so many years the calendar repeats, leap days and weekdays together; twice for 2100
+_YEARS_AHEAD: Final = 28  # the cycle of leap days and weekdays; two are searched because 2100 is no leap year
 _SPAN: Final = re.compile(r"(\*|\d{1,2}(?:-\d{1,2})?)(?:/(\d{1,4}))?", re.ASCII)
 _LAST: Final = re.compile(r"L(?:-(\d{1,2}))?", re.ASCII)
 _NEAREST: Final = re.compile(r"(\d{1,2})W", re.ASCII)
 _LAST_WEEKDAY: Final = re.compile(r"([0-7])L", re.ASCII)
 _NTH_WEEKDAY: Final = re.compile(r"([0-7])#([1-5])", re.ASCII)
 
-Days = Callable[[int, int], frozenset[int]]  # of a year and month
+Days = Callable[[int, int], frozenset[int]]  # (year, month) -> matching days
 
 
 class UnreadableCron(ValueError):
@@ -42,7 +42,7 @@ class UnreadableCron(ValueError):
 
 @dataclass(frozen=True, slots=True)
 class Cron:
-    """A cron expression, read."""
+    """A parsed cron expression."""
 
     seconds: tuple[int, ...]
     minutes: tuple[int, ...]
@@ -52,23 +52,23 @@ class Cron:
     weekdays: Days
 
     def after(self, moment: dt.datetime, zone: dt.tzinfo) -> dt.datetime:
-        """Return the next moment that matches on the clocks of a zone, in UTC.
+        """Return, in UTC, the next moment whose local time in the zone matches.
 
         Raises:
-            UnreadableCron: None ever comes.
+            UnreadableCron: No future date matches.
         """
         local = moment.astimezone(zone).replace(tzinfo=None, microsecond=0)
         for day in self._days_from(local.date()):
             for time in self._times_from(local.time() if day == local.date() else dt.time()):
-                wall = dt.datetime.combine(day, time)
-                found = wall.replace(tzinfo=zone).astimezone(dt.UTC)
-                if wall > local and found > moment:
-                    return found
+                wall_time = dt.datetime.combine(day, time)
+                candidate = wall_time.replace(tzinfo=zone).astimezone(dt.UTC)
+                if wall_time > local and candidate > moment:
+                    return candidate
         raise UnreadableCron("Expected a cron expression that names a day of the calendar, but none ever comes.")
 
     def _days_from(self, first: dt.date) -> Iterator[dt.date]:
-        for number in range(first.month - 1, first.month - 1 + 12 * 2 * _YEARS_AHEAD):
-            year, month = first.year + number // 12, number % 12 + 1
+        for month_offset in range(first.month - 1, first.month - 1 + 12 * 2 * _YEARS_AHEAD):
+            year, month = first.year + month_offset // 12, month_offset % 12 + 1
             if year > dt.MAXYEAR:
                 return
             if month in self.months:
@@ -83,7 +83,7 @@ class Cron:
 
 
 def looks_like_cron(text: str) -> bool:
-    """Tell whether a text is meant as cron, rather than as a repeating interval."""
+    """Return whether a text is meant as a cron expression rather than a repeating interval."""
     return text.startswith("@") or len(text.split()) > 1
 
 
@@ -92,7 +92,7 @@ def read_cron(text: str) -> Cron:
     """Read a cron expression.
 
     Raises:
-        UnreadableCron: The text is none.
+        UnreadableCron: The text is not a valid cron expression.
     """
     fields = _MACROS.get(text.strip().lower(), text).upper().split()
     if len(fields) != _FIELDS:
@@ -111,7 +111,8 @@ def read_cron(text: str) -> Cron:
 
 
 def _numbers(field: str, lowest: int, highest: int) -> tuple[int, ...]:
-    found: set[int] = set()
+    """Expand a field such as `1,5-10,*/15` into a sorted tuple of numbers."""
+    numbers: set[int] = set()
     for part in field.split(","):
         match = _SPAN.fullmatch(part)
         if match is None:
@@ -121,8 +122,8 @@ def _numbers(field: str, lowest: int, highest: int) -> tuple[int, ...]:
         end = int(last) if last else (highest if match[2] else int(first))
         if step == 0 or not lowest <= int(first) <= end <= highest:
             raise UnreadableCron(f"Expected numbers from {lowest} to {highest} in a field of cron, but got {field!r}.")
-        found.update(range(int(first), end + 1, step))
-    return tuple(sorted(found))
+        numbers.update(range(int(first), end + 1, step))
+    return tuple(sorted(numbers))
 
 
 def _named(field: str, names: tuple[str, ...], first: int) -> str:
@@ -139,10 +140,10 @@ def _day(part: str) -> Days:
     if part == "LW":
         return lambda year, month: frozenset({_nearest_weekday(year, month, _length(year, month))})
     if (last := _LAST.fullmatch(part)) is not None:
-        before = int(last[1] or 0)
-        return lambda year, month: frozenset({_length(year, month) - before}) & frozenset(range(1, 32))
-    if (near := _NEAREST.fullmatch(part)) is not None and 1 <= int(near[1]) <= 31:  # noqa: PLR2004 - days of a month
-        day = int(near[1])
+        days_before_end = int(last[1] or 0)
+        return lambda year, month: frozenset({_length(year, month) - days_before_end}) & frozenset(range(1, 32))
+    if (nearest := _NEAREST.fullmatch(part)) is not None and 1 <= int(nearest[1]) <= 31:  # noqa: PLR2004 - days of a month
+        day = int(nearest[1])
         return lambda year, month: (
             frozenset({_nearest_weekday(year, month, day)}) if day <= _length(year, month) else frozenset()
         )
@@ -168,7 +169,7 @@ def _union(parts: list[Days]) -> Days:
 
 
 def _dates_of(year: int, month: int, weekday: int) -> list[int]:
-    """Return the days of a month that are a weekday, Sunday being 0."""
+    """Return the days of a month that fall on this weekday, where Sunday is 0."""
     first = (weekday - 1 - calendar.weekday(year, month, 1)) % 7 + 1
     return list(range(first, _length(year, month) + 1, 7))
 

@@ -1,4 +1,4 @@
-"""Expressions of the diagram: FEEL evaluated over a scope, literals as they are, and the types that settings need."""
+"""Evaluates a diagram's FEEL expressions and literals, and checks the types that settings need."""
 
 from __future__ import annotations
 
@@ -13,9 +13,9 @@ from engine.interpreter.scopes import Scope
 from engine.search_text import storable
 
 FAILED = "expression_error"
-_LARGEST: Final = 2**31 - 1  # of a setting: what a column of the database holds
-_MOST_NAMES: Final = 5  # that a message tells
-_MOST_DIGITS: Final = 1_000  # of a whole number; Python reads and writes 4,300
+_LARGEST: Final = 2**31 - 1  # the largest value of an integer database column
+_MOST_NAMES: Final = 5  # missing variables listed in an error message
+_MOST_DIGITS: Final = 1_000  # of a whole number; Python converts at most 4,300 to and from text
 _WHOLE: Final = re.compile(r"\s*-?\d{1,18}\s*")
 
 
@@ -23,7 +23,7 @@ def evaluate(expression: Expression, scope: Scope, context: StepContext, element
     """Return the value of an expression.
 
     Raises:
-        StepFailed: It cannot be evaluated.
+        StepFailed: The expression cannot be evaluated.
     """
     if not expression.is_feel:
         return expression.text
@@ -39,7 +39,7 @@ def condition(expression: Expression, scope: Scope, context: StepContext, elemen
     """Return whether a condition holds.
 
     Raises:
-        StepFailed: It is neither true nor false.
+        StepFailed: The value is neither true nor false.
     """
     value = evaluate(expression, scope, context, element_id)
     if value is True or value is False:
@@ -63,10 +63,10 @@ def names_in(condition: Expression | None) -> frozenset[str]:
 def text(
     expression: Expression | None, scope: Scope, context: StepContext, element_id: str, *, what: str = "a text"
 ) -> str | None:
-    """Return a text, or None where there is none.
+    """Evaluate an optional expression to a string, or None. `expected` names the value in error messages.
 
     Raises:
-        StepFailed: The value is no text, or none that can be stored.
+        StepFailed: The value is neither a number nor a string that can be stored.
     """
     if expression is None:
         return None
@@ -86,24 +86,24 @@ def text(
 def required_text(
     expression: Expression | None, scope: Scope, context: StepContext, element_id: str, *, what: str
 ) -> str:
-    """Return a text that must not be missing.
+    """Evaluate an expression to a non-empty string.
 
     Raises:
-        StepFailed: The value is no text, or empty.
+        StepFailed: The value is missing, empty or not usable as a string.
     """
-    found = text(expression, scope, context, element_id, what=what)
-    if not found:
+    evaluated = text(expression, scope, context, element_id, what=what)
+    if not evaluated:
         raise StepFailed(
             element_id, FAILED, f"Expected {what}, but {expression.text if expression else 'nothing'!r} gives none."
         )
-    return found
+    return evaluated
 
 
 def whole_number(expression: Expression | None, scope: Scope, context: StepContext, element_id: str) -> int | None:
-    """Return a whole number, or None where there is none.
+    """Evaluate an optional expression to an integer, or None.
 
     Raises:
-        StepFailed: The value is no whole number, or too large for a setting.
+        StepFailed: The value is not a whole number, or is too large for a setting.
     """
     if expression is None:
         return None
@@ -136,12 +136,12 @@ def as_whole(value: object) -> int | None:
 
 
 def null_because(expression: Expression, scope: Scope) -> str:
-    """Say that a value is null, and which variables of its expression have none."""
+    """Describe a null result for an error message, naming the variables that have no value."""
     if not expression.is_feel:
         return "null"
     missing = compile_expression(expression.text).without_value(scope.visible())
-    told = ", ".join(f"`{name}` (position {position})" for name, position in missing[:_MOST_NAMES])
-    return f"null; without a value: {told}" if told else "null"
+    names = ", ".join(f"`{name}` (position {position})" for name, position in missing[:_MOST_NAMES])
+    return f"null; without a value: {names}" if names else "null"
 
 
 def describe(value: object, expression: Expression, scope: Scope) -> str:
@@ -150,5 +150,5 @@ def describe(value: object, expression: Expression, scope: Scope) -> str:
 
 
 def _shown(value: object) -> str:
-    shown = repr(value)
-    return shown if len(shown) <= 200 else f"{shown[:200]}…"  # noqa: PLR2004 - a message, not a dump
+    preview = repr(value)
+    return preview if len(preview) <= 200 else f"{preview[:200]}…"  # noqa: PLR2004 - keeps messages short

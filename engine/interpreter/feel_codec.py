@@ -1,4 +1,4 @@
-"""FEEL's own values in storage: durations of months, and ranges, which JSON has no word for."""
+"""Registers storage formats for FEEL's month durations, ranges and dates outside Python's range."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Which outgoing flows a token takes."""
+"""Selects the outgoing flows that a token takes."""
 
 from __future__ import annotations
 
@@ -12,10 +12,10 @@ from engine.interpreter.spiffworkflow import Flow, Token
 def flows_out(instance: Instance, token: Token) -> tuple[Flow, ...]:
     """Return the flows to take: all that have no condition and all whose condition holds, else the default flow.
 
-    An exclusive gateway takes the first of them in the diagram's order, a parallel one asks no conditions.
+    An exclusive gateway takes only the first, in the diagram's order. A parallel gateway ignores conditions.
 
     Raises:
-        StepFailed: No flow can be taken, though there are some; or a condition cannot be evaluated.
+        StepFailed: None of the outgoing flows can be taken, or a condition cannot be evaluated.
     """
     flows: tuple[Flow, ...] = token.task_spec.flows
     kind = token.task_spec.element.kind
@@ -23,20 +23,20 @@ def flows_out(instance: Instance, token: Token) -> tuple[Flow, ...]:
         return flows
     if len(flows) == 1 and flows[0].condition is None:
         return flows
-    taken = []
+    selected = []
     for flow in flows:
         if not flow.is_default and (flow.condition is None or _holds(flow.condition, instance, token)):
-            taken.append(flow)
+            selected.append(flow)
             if kind is ElementKind.EXCLUSIVE_GATEWAY:
                 break
-    taken = taken or [flow for flow in flows if flow.is_default]
-    if not taken:
+    selected = selected or [flow for flow in flows if flow.is_default]
+    if not selected:
         raise StepFailed(
             token.task_spec.element.id,
             "no_flow",
             "Expected an outgoing flow whose condition holds, but none does and there is no default flow.",
         )
-    return tuple(taken)
+    return tuple(selected)
 
 
 def flows_that_hold(instance: Instance, token: Token) -> tuple[Flow, ...]:
@@ -46,8 +46,8 @@ def flows_that_hold(instance: Instance, token: Token) -> tuple[Flow, ...]:
         StepFailed: A condition cannot be evaluated.
     """
     flows: tuple[Flow, ...] = token.task_spec.flows
-    taken = [flow for flow in flows if flow.condition is not None and _holds(flow.condition, instance, token)]
-    return tuple(taken or [flow for flow in flows if flow.is_default])
+    selected = [flow for flow in flows if flow.condition is not None and _holds(flow.condition, instance, token)]
+    return tuple(selected or [flow for flow in flows if flow.is_default])
 
 
 def _holds(expression: Expression, instance: Instance, token: Token) -> bool:

@@ -1,4 +1,4 @@
-"""When an inclusive join goes on, or a complex gateway starts over; and joins at which no token can come any more."""
+"""Decides when inclusive joins continue and complex gateways reset, and detects deadlocked joins."""
 
 from __future__ import annotations
 
@@ -19,9 +19,9 @@ _THROWING: Final = frozenset({ElementKind.END_EVENT, ElementKind.INTERMEDIATE_TH
 
 
 def ready_join(workflow: Any) -> Join | None:
-    """Return the join of a scope that goes on next, when nothing else in the instance can move.
+    """Return the join of a scope that continues next, when nothing else in the instance can move.
 
-    Joins that only wait for each other are a ring; the first in the diagram goes on.
+    If joins wait only for each other, the first in the diagram continues to break the cycle.
     """
     parked = workflow.top_workflow.parked
     waiting = [spec for spec in workflow.joining if spec.rests(workflow) and spec.first(workflow).id not in parked]
@@ -36,12 +36,12 @@ def ready_join(workflow: Any) -> Join | None:
     for spec in workflow.joining:
         if spec not in blockers:
             blockers[spec] = _blockers(spec, workflow, tokens)
-    stuck = _held_from_outside(blockers, parked)
-    return next((spec for spec in waiting if spec not in stuck), None)
+    blocked = _held_from_outside(blockers, parked)
+    return next((spec for spec in waiting if spec not in blocked), None)
 
 
 def next_join(workflows: Iterable[Any]) -> tuple[Join, Any] | None:
-    """Return the join that goes on next, with its scope; outer scopes come first."""
+    """Return the join that continues next, with its scope. Outer scopes come first."""
     for workflow in sorted((workflow for workflow in workflows if workflow.joining), key=_age_of_host):
         spec = ready_join(workflow)
         if spec is not None:
@@ -62,7 +62,7 @@ def dead_joins(workflow: Any) -> list[Join]:
 
 
 def _catches_events(workflow: Any) -> bool:
-    """Tell whether a scope, or one around it, has an event through which an active token could end it."""
+    """Return whether this or an enclosing scope has an event through which a token could end it."""
     host = workflow.host
     if workflow.spec.handlers:
         return True
@@ -72,24 +72,26 @@ def _catches_events(workflow: Any) -> bool:
 def _independent(join: Join) -> frozenset[FlowNode]:
     """Return the nodes from which a token can neither meet the path through a parallel join nor end the scope."""
     if join.independent is None:
-        nodes = [one for one in join.scope_spec.task_specs.values() if isinstance(one, FlowNode)]
-        after = {one.element.id: set[str]() for one in nodes}
-        before = {one.element.id: set[str]() for one in nodes}
+        nodes = [spec for spec in join.scope_spec.task_specs.values() if isinstance(spec, FlowNode)]
+        successors = {spec.element.id: set[str]() for spec in nodes}
+        predecessors = {spec.element.id: set[str]() for spec in nodes}
         for node in nodes:
             for target in (*(flow.target for flow in node.flows), *node.boundary):
-                after[node.element.id].add(target.element.id)
-                before[target.element.id].add(node.element.id)
-        ends = (one.element.id for one in nodes if one.holds_choice or _may_end_scope(one.element))
-        related = set(walk_from([*walk_from([join.element.id], after.__getitem__), *ends], before.__getitem__))
+                successors[node.element.id].add(target.element.id)
+                predecessors[target.element.id].add(node.element.id)
+        ending_ids = (spec.element.id for spec in nodes if spec.holds_choice or _may_end_scope(spec.element))
+        related = set(
+            walk_from([*walk_from([join.element.id], successors.__getitem__), *ending_ids], predecessors.__getitem__)
+        )
         is_parallel = join.element.kind is ElementKind.PARALLEL_GATEWAY
-        join.independent = frozenset(one for one in nodes if is_parallel and one.element.id not in related)
+        join.independent = frozenset(spec for spec in nodes if is_parallel and spec.element.id not in related)
     return join.independent
 
 
 def _may_end_scope(element: Element) -> bool:
-    """Tell whether an element, or something inside it, may end the scope or make a calling process end it."""
+    """Return whether an element or its contents may end the scope, directly or through a caller."""
     if element.kind in _THROWING:
-        return any(one.kind in _ENDING for one in element.events)
+        return any(event.kind in _ENDING for event in element.events)
     return element.kind in CONTAINERS or element.call is not None
 
 
@@ -125,61 +127,64 @@ def awaited_tokens(join: Join, workflow: Any) -> list[Token]:
 
 
 def _blockers(join: Join, workflow: Any, tokens: list[Token]) -> list[Token]:
-    """Return the tokens that can still reach a flow without a token, and none that has one, not through the join.
+    """Return the tokens that can reach an empty incoming flow without passing through the join.
 
-    What a boundary event may send out is waited for; that it could come where a token stands already excuses nobody.
+    An inclusive or resetting join ignores tokens that can also reach a filled flow. Paths through boundary events count
+    for reaching an empty flow, but not for reaching a filled one.
     """
-    flows = join.filled(workflow)
-    empty = [reaching(join, flow, by_events=True) for flow in join.incoming if flow not in flows]
-    filled = [reaching(join, flow, by_events=False) for flow in flows]
-    found = []
+    filled_flows = join.filled(workflow)
+    empty_flow_sources = [reaching(join, flow, by_events=True) for flow in join.incoming if flow not in filled_flows]
+    filled_flow_sources = [reaching(join, flow, by_events=False) for flow in filled_flows]
+    blockers = []
     for token in tokens:
         spec = token.task_spec
-        if spec is join or not any(spec in nodes for nodes in empty):
+        if spec is join or not any(spec in nodes for nodes in empty_flow_sources):
             continue
-        if join.rests(workflow) and any(spec in nodes for nodes in filled):
+        if join.rests(workflow) and any(spec in nodes for nodes in filled_flow_sources):
             continue
-        found.append(token)
-    return found
+        blockers.append(token)
+    return blockers
 
 
 def _held_from_outside(blockers: dict[Join, list[Token]], parked: Mapping[str, None]) -> set[Join]:
-    """Return the joins that wait, through whatever other joins, for a token that can move by itself or by repair."""
-    held: set[Join] = set()
-    grows = True
-    while grows:
-        grows = False
+    """Return the joins that wait, directly or through other joins, for an active or parked token."""
+    blocked: set[Join] = set()
+    changed = True
+    while changed:
+        changed = False
         for spec, tokens in blockers.items():
-            moves = (t.state != AT_A_JOIN or t.task_spec in held or t.id in parked for t in tokens)
-            if spec not in held and any(moves):
-                held.add(spec)
-                grows = True
-    return held
+            can_move = (
+                token.state != AT_A_JOIN or token.task_spec in blocked or token.id in parked for token in tokens
+            )
+            if spec not in blocked and any(can_move):
+                blocked.add(spec)
+                changed = True
+    return blocked
 
 
 def reaching(join: Join, flow: str, *, by_events: bool) -> frozenset[FlowNode]:
-    """Return the nodes from which a path leads over `flow` into the join without passing it; found once.
+    """Return the nodes from which a path leads to `flow` without passing through the join.
 
-    It may go from an activity on to its boundary events, or by flows alone.
+    With `by_events`, a path can lead from an activity to its boundary events. The result is cached.
     """
-    known = join.reaching.get((flow, by_events))
-    if known is not None:
-        return known
+    cached = join.reaching.get((flow, by_events))
+    if cached is not None:
+        return cached
     sources = join.scope_spec.sources
-    found: set[FlowNode] = set()
-    to_see = [sources[flow]]
-    while to_see:
-        node = to_see.pop()
-        if node in found or node is join:
+    visited: set[FlowNode] = set()
+    stack = [sources[flow]]
+    while stack:
+        node = stack.pop()
+        if node in visited or node is join:
             continue
-        found.add(node)
+        visited.add(node)
         if node.door is not None:
-            found.add(node.door)
-        to_see.extend(sources[before] for before in node.incoming)
-        to_see.extend(node.linked_from)
+            visited.add(node.door)
+        stack.extend(sources[flow_id] for flow_id in node.incoming)
+        stack.extend(node.linked_from)
         if node.host is not None and by_events:
-            to_see.append(node.host)
-    join.reaching[flow, by_events] = nodes = frozenset(found)
+            stack.append(node.host)
+    join.reaching[flow, by_events] = nodes = frozenset(visited)
     return nodes
 
 

@@ -1,4 +1,7 @@
-"""The state of a process instance in memory, and what elements do with it; `scheduler` decides what moves next."""
+"""The in-memory state of a process instance, and the operations that elements perform on it.
+
+`scheduler` decides what moves next. A `workflow` is the token container of the process or of a sub-process.
+"""
 
 from __future__ import annotations
 
@@ -33,7 +36,7 @@ from engine.interpreter.state_parts import Parts
 
 
 class Instance(InstanceTree):
-    """A process instance: tokens, what moves next, and what happened."""
+    """A process instance, with its tokens, their queues and the effects of the current step."""
 
     def __init__(self, model: ProcessModel, context: StepContext, parts: Parts) -> None:
         super().__init__(model.root, model.scopes)
@@ -42,46 +45,50 @@ class Instance(InstanceTree):
         self.parts = parts
         self.data = ProcessVariables(parts)
         self.plant(Scope(model.process.id, model.process.id, self.data), "", None)
+        # The loaded tokens by ID.
         self.index: dict[str, Token] = {}
+        # The last token number used in each loaded state part.
         self.counters: dict[str, int] = {"": 0}
+        # Tokens that are about to arrive at an element or leave one.
         self.moving: deque[Token] = deque()
+        # Tokens whose element is ready to execute.
         self.work: deque[Token] = deque()
         self.effects: list[Effect] = []
-        self.error: str | None = None  # code of an error that nobody caught
+        self.error: str | None = None  # the code of an uncaught error
         self.ended = False
-        self.unfinished = False  # the budget was used up before all came to rest
-        self.parked: dict[str, None] = {}  # tokens, by id, that go on only when what stops them is repaired
+        self.unfinished = False  # the step's budget ran out while tokens could still move
+        self.parked: dict[str, None] = {}  # IDs of failed tokens that wait for a retry or repair
         self.endings = Endings(self.moving, self.parked)
-        self.avoid: frozenset[str] = frozenset()  # those that this step parks when it comes to them
-        self.changed: set[str] = set()  # variables that conditional events have still to look at
-        self.to_look = False  # whether any has to look
+        self.avoid: frozenset[str] = frozenset()  # IDs of the tokens that this step parks instead of moving
+        self.changed: set[str] = set()  # changed variables that conditional events have not yet seen
+        self.to_look = False  # whether conditional events need to be checked
 
     # -- what happened --------------------------------------------------------------------------------------------
 
     def emit(self, effect: Effect) -> None:
-        """Note what happened."""
+        """Record an effect of the current step."""
         self.effects.append(effect)
 
     def note_variable(self, scope: Scope, name: str) -> None:
-        """Note that a variable has got a value in its scope."""
+        """Record that a variable was set in a scope."""
         self.effects.append(VariableChanged(scope.id, scope.element_id, name, scope.values[name]))
         if name in self.model.watched:
             self.note_changed((name,))
 
     def note_changed(self, names: Iterable[str]) -> None:
-        """Let conditional events look at what has changed, where they read it."""
-        heard = self.model.watched.intersection(names)
-        if heard:
-            self.changed |= heard
+        """Schedule a check of conditional events if they watch any of these variables."""
+        watched_names = self.model.watched.intersection(names)
+        if watched_names:
+            self.changed |= watched_names
             self.to_look = True
 
     def open_wait(self, wait: Wait, token: Token) -> None:
-        """Note that a token waits."""
+        """Record that a token starts waiting."""
         token.wait = wait.kind
         self.effects.append(WaitOpened(wait))
 
     def close_wait(self, token: Token, reason: CloseReason) -> None:
-        """Note that a token waits no more."""
+        """Close a token's wait, if it has one."""
         if token.wait is not None:
             self.effects.append(WaitClosed(token.wait_id, token.wait, reason))
             token.wait = None
@@ -90,21 +97,21 @@ class Instance(InstanceTree):
     # -- tokens ---------------------------------------------------------------------------------------------------
 
     def new_token(self, spec: FlowNode, workflow: Any, parent: Token | None = None) -> Token:
-        """Make a token in a scope; without a parent it stands in the scope itself."""
+        """Create a token in a scope. Without a parent, it is one of the scope's root tokens."""
         part = workflow.part if parent is None else parent.part
         number = self.counters[part] = self.counters[part] + 1
         token_id = f"{part}.{number}" if part else f"t{number}"
         return self.adopt(Token(workflow, spec, parent or workflow.task_tree, token_id), part)
 
     def adopt(self, token: Token, part: str) -> Token:
-        """Take a token that was made or loaded into the index."""
+        """Add a new or loaded token to the index."""
         token.part = part
         self.index[token.id] = token
         return token
 
     @override
     def forget(self, token: Token) -> None:
-        """Note that the library has removed a token."""
+        """Drop a token from the index after SpiffWorkflow has removed it."""
         token.alive = False
         self.index.pop(token.id, None)
         self.parked.pop(token.id, None)
@@ -112,14 +119,15 @@ class Instance(InstanceTree):
             self.counters.pop(token.part, None)
 
     def find(self, token_id: str) -> Token | None:
-        """Return a token by id, from a part that is not loaded yet if need be; None when it is gone."""
+        """Return a token by ID, loading its state part if necessary, or None if it no longer exists."""
         if token_id not in self.index:
-            steps = token_id.split(".")
-            for depth in range(2, len(steps) + 1, 2):
-                wrapper, index = self.index.get(".".join(steps[: depth - 1])), int(steps[depth - 1])
+            # An ID alternates token numbers and body indexes: `t3.0.2` is token 2 in body 0 of the wrapper `t3`.
+            segments = token_id.split(".")
+            for depth in range(2, len(segments) + 1, 2):
+                wrapper, index = self.index.get(".".join(segments[: depth - 1])), int(segments[depth - 1])
                 if wrapper is None or wrapper.many is None:
                     return None
-                if ".".join(steps[:depth]) not in self.index and index < wrapper.many.kept:
+                if ".".join(segments[:depth]) not in self.index and index < wrapper.many.kept:
                     self.load_body(wrapper, index)
         return self.index.get(token_id)
 
@@ -128,37 +136,37 @@ class Instance(InstanceTree):
         raise NotImplementedError
 
     def lift(self, token: Token) -> None:
-        """Move a token out from below another one into its scope."""
-        above, root = token.parent, token.workflow.task_tree
-        above.children = [child for child in above.children if child is not token]
+        """Detach a token from its parent and make it a root token of its scope."""
+        parent, root = token.parent, token.workflow.task_tree
+        parent.children = [child for child in parent.children if child is not token]
         token.parent = root
         root.children = [*root.children, token]
 
     def complete(self, token: Token, results: dict[str, Any] | None = None) -> None:
-        """Note that a token's work is over: its wait and its listeners close now, it leaves when it is its turn.
+        """Finish a token's work: close its wait and listeners, and queue it to leave the element.
 
-        What it brought goes to its scopes at once, so that it can be seen and mended if the token cannot leave.
+        The results are written immediately, so that they can be inspected and fixed if the token cannot leave.
         """
         self.close_wait(token, CloseReason.COMPLETED)
         self.close_listeners(token)
-        inside = self.subprocesses.pop(token.id, None)
-        if inside is not None:
-            token.records = inside.records.take() or None
+        subprocess = self.subprocesses.pop(token.id, None)
+        if subprocess is not None:
+            token.records = subprocess.records.take() or None
         token.results = results
-        with suppress(StepFailed):  # it fails again, and counts, when the token leaves
+        with suppress(StepFailed):  # the failure recurs, and is reported, when the token leaves
             token.task_spec.bring(token)
         token.mark(DONE)
         self.moving.append(token)
 
     def close_listeners(self, token: Token) -> None:
-        """End what stands beside a token."""
+        """Remove the listeners attached to a token, such as its boundary events."""
         for listener in token.children:
-            for one in (listener, *listener.children):
-                self.close_wait(one, CloseReason.CANCELLED)
+            for waiting_token in (listener, *listener.children):
+                self.close_wait(waiting_token, CloseReason.CANCELLED)
             self.remove(listener)
 
     def move_on(self, token: Token, flows: tuple[Flow, ...]) -> None:
-        """Send tokens along flows in place of one; a scope without tokens is over."""
+        """Replace a token with one for each flow, and end the scope if no token is left."""
         workflow = token.workflow
         self.close_listeners(token)
         for flow in flows:
@@ -175,17 +183,17 @@ class Instance(InstanceTree):
             self.end_if_empty(workflow)
 
     def is_empty(self, workflow: Any) -> bool:
-        """Tell whether no token is left in a scope but its listeners."""
+        """Return whether a scope has no tokens other than its listeners."""
         return all(token.task_spec.beside_scope for token in workflow.root_tokens())
 
     def only_handlers_left(self, workflow: Any) -> bool:
-        """Tell whether a scope's own flow has ended: it waits for its event sub-processes, and no new one may begin."""
+        """Return whether only event sub-processes still run in a scope, so that no new one may start."""
         if workflow.host is not None and not workflow.host.task_spec.ends_when_empty:
             return False
         return not workflow.is_busy()
 
     def end_if_empty(self, workflow: Any) -> None:
-        """Finish a scope in which no token is left; one in which only event sub-processes run listens no more."""
+        """Finish a scope that has no tokens left. If only event sub-processes run, remove its listeners."""
         if self.ended:
             return
         if not self.is_empty(workflow):
@@ -198,7 +206,7 @@ class Instance(InstanceTree):
             self.close_scope(workflow)
 
     def close_scope(self, workflow: Any) -> None:
-        """Finish a scope; its listeners go with it."""
+        """Remove a scope's listeners, then end the instance or complete the sub-process."""
         self._stop_listening(workflow)
         host: Token | None = workflow.host
         if host is None:
@@ -211,70 +219,70 @@ class Instance(InstanceTree):
             self.terminate(listener)
 
     def end(self, kind: EndKind, code: str | None = None, message: str = "", handed: Variables | None = None) -> None:
-        """Note that the instance is over; of an error that leaves it, what the error says and hands over."""
+        """End the instance. If an error ends it, `code`, `message` and the payload `handed` describe that."""
         self.ended = True
         self.emit(InstanceEnded(kind, self.data.everything(), code, message, handed or {}))
 
     def terminate(self, token: Token) -> None:
-        """Remove a token with all that is inside and beside it, loaded or not."""
-        for one in reversed(self.subtree(token)):
-            self.close_wait(one, CloseReason.CANCELLED)
-            if one.entered:
-                self.emit(ElementLeft(one.task_spec.element.id, one.id, cancelled=True))
-            if one.many is not None:
-                one.task_spec.drop_parts(one)
-            inside = self.subprocesses.pop(one.id, None)
-            if inside is not None:
-                inside.records.drop()
-            if one is not token:
-                self.forget(one)
+        """Remove a token with its listeners and nested tokens, including those that are not yet loaded."""
+        for descendant in reversed(self.subtree(token)):
+            self.close_wait(descendant, CloseReason.CANCELLED)
+            if descendant.entered:
+                self.emit(ElementLeft(descendant.task_spec.element.id, descendant.id, cancelled=True))
+            if descendant.many is not None:
+                descendant.task_spec.drop_parts(descendant)
+            subprocess = self.subprocesses.pop(descendant.id, None)
+            if subprocess is not None:
+                subprocess.records.drop()
+            if descendant is not token:
+                self.forget(descendant)
         self.remove(token)
 
     def terminate_scope(self, workflow: Any, besides: Token | None = None) -> None:
-        """Remove all tokens of a scope, but one if that is named."""
+        """Remove all tokens of a scope except `besides`."""
         for token in workflow.root_tokens():
             if token is not besides:
                 self.terminate(token)
         workflow.joining.clear()
 
     def subtree(self, token: Token) -> list[Token]:
-        """Return a token and all inside and beside it, outer before inner; bodies are loaded for it."""
-        found, to_see = [], [token]
-        while to_see:
-            one = to_see.pop()
-            found.append(one)
-            to_see.extend(reversed(self.below(one)))
-        return found
+        """Return a token and its descendants, parents first, loading bodies if necessary."""
+        tokens, stack = [], [token]
+        while stack:
+            current = stack.pop()
+            tokens.append(current)
+            stack.extend(reversed(self.below(current)))
+        return tokens
 
     def below(self, token: Token) -> list[Token]:
-        """Return what is beside and inside a token, in order; bodies are loaded for it."""
+        """Return a token's listeners, bodies and sub-process tokens in order, loading bodies if necessary."""
         if token.many is not None:
             token.task_spec.load_bodies(token)
-        found: list[Token] = sorted(token.children, key=self.age) if token.many is not None else token.children
-        inside = self.subprocesses.get(token.id)
-        return found if inside is None else [*found, *inside.root_tokens()]
+        children: list[Token] = sorted(token.children, key=self.age) if token.many is not None else token.children
+        subprocess = self.subprocesses.get(token.id)
+        return children if subprocess is None else [*children, *subprocess.root_tokens()]
 
     def age(self, token: Token) -> tuple[int, ...]:
-        """Return by what tokens are sorted."""
+        """Return the key that sorts tokens from oldest to newest."""
         return order_of(token.id)
 
     # -- scopes ---------------------------------------------------------------------------------------------------
 
     def begin(self, workflow: Any, specs: Iterator[FlowNode] | list[FlowNode]) -> list[Token]:
-        """Set out tokens where a scope begins, and behind them the listeners of its event sub-processes."""
+        """Queue the first tokens of a scope, followed by the listeners of its event sub-processes."""
         tokens = self.set_out(workflow, specs)
         if tokens:
             self.listen(workflow)
         return tokens
 
     def set_out(self, workflow: Any, specs: Iterator[FlowNode] | list[FlowNode]) -> list[Token]:
-        """Make tokens that arrive at elements next."""
+        """Create a token for each node and queue it to arrive there."""
         tokens = [self.new_token(spec, workflow) for spec in specs]
         self.moving.extend(tokens)
         return tokens
 
     def listen(self, workflow: Any) -> None:
-        """Let the event sub-processes of a scope wait for their events."""
+        """Start the listeners of a scope's event sub-processes."""
         self.set_out(workflow, [listener for listener in workflow.spec.handlers if listener.listens])
 
     def workflows(self) -> list[Any]:
@@ -282,7 +290,7 @@ class Instance(InstanceTree):
         return [self, *self.subprocesses.values()]
 
     def park(self, token: Token) -> bool:
-        """Park a token that this step avoids; False when it may go on."""
+        """Park the token if this step must avoid it, and return whether it is parked."""
         if token.id in self.avoid:
             self.parked[token.id] = None
         return token.id in self.parked

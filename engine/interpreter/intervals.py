@@ -1,4 +1,4 @@
-"""Moments, and intervals with a solidus, as ISO 8601-1 writes them: an end leaves out what is as in the start."""
+"""Parses ISO 8601-1 moments and `start/end` intervals, whose end can omit leading components."""
 
 from __future__ import annotations
 
@@ -8,15 +8,15 @@ from collections.abc import Iterator
 from typing import Final
 from zoneinfo import ZoneInfo
 
-_SOLIDUS: Final = re.compile(r"/(?![^\[\]]*\])")  # not one in the name of a zone
+_SOLIDUS: Final = re.compile(r"/(?![^\[\]]*\])")  # a slash outside a bracketed zone name
 _DATE: Final = re.compile(r"\d{4}(?P<dash>-?)(?:(\d\d)(?P=dash)(\d\d)|(W\d\d)(?P=dash)(\d))", re.ASCII)
 _CLOCK: Final = re.compile(r"\d\d(?:(?P<colon>:?)(\d\d)(?:(?P=colon)(\d\d)(?:[.,]\d+)?)?)?", re.ASCII)
 _ZONE: Final = re.compile(r"(?:(?:Z|[+-]\d\d(?::?\d\d)?)(?:\[[\w/+\-]{1,64}\])?|\[[\w/+\-]{1,64}\])\Z", re.ASCII)
 _AT_ZONE: Final = re.compile(
     r"@([\w+\-]{1,64}(?:/[\w+\-]{1,64})*?)(?=/(?:P[\dT]|\d)|\Z)", re.ASCII
 )  # as FEEL writes it
-_MONTH_AND_DAY: Final = re.compile(r"\d\d-\d\d", re.ASCII)  # is no hour with an offset
-_HOUR: Final = 2  # digits
+_MONTH_AND_DAY: Final = re.compile(r"\d\d-\d\d", re.ASCII)  # must not be mistaken for an hour with an offset
+_HOUR: Final = 2
 _MIDNIGHT: Final = re.compile(r"T24(?=(?::?00){0,2}(?:[.,]0+)?(?:Z|[+-]|\Z))", re.ASCII)
 
 
@@ -29,22 +29,22 @@ class UnknownZone(ValueError):
 
 
 def read_moment(text: str) -> dt.datetime:
-    """Read a date and time, or a date, which is its midnight; 24:00 is that of the next day.
+    """Parse a date-time, or a date as its midnight. 24:00 is the start of the next day.
 
-    Of an offset and the name of a zone the offset says which moment it is.
+    If the text has both an offset and a zone name, the offset determines the instant.
 
     Raises:
-        ValueError: The text is neither, or there is no such zone.
+        ValueError: The text is not a date or date-time, or its zone does not exist.
         OverflowError: The next day is beyond the calendar.
     """
     text, zone = _bracketed(text.strip()), zone_of(text)
-    written, next_days = _MIDNIGHT.subn("T00", text.partition("[")[0])
-    moment = dt.datetime.fromisoformat(written) + dt.timedelta(days=next_days)
+    iso_text, next_days = _MIDNIGHT.subn("T00", text.partition("[")[0])
+    moment = dt.datetime.fromisoformat(iso_text) + dt.timedelta(days=next_days)
     return moment if zone is None or moment.tzinfo is not None else moment.replace(tzinfo=zone)
 
 
 def zone_of(text: str) -> ZoneInfo | None:
-    """Return the zone that a moment names: `…+01:00[Europe/Berlin]`, `…@Europe/Berlin`; None where it names none.
+    """Return the zone named in `…+01:00[Europe/Berlin]` or `…@Europe/Berlin`, or None if there is none.
 
     Raises:
         UnknownZone: There is no such zone.
@@ -57,18 +57,19 @@ def zone_of(text: str) -> ZoneInfo | None:
 
 
 def _bracketed(text: str) -> str:
+    """Rewrite FEEL's `@Europe/Berlin` as `[Europe/Berlin]`."""
     return _AT_ZONE.sub(r"[\1]", text) if "@" in text else text
 
 
 def has_zone(text: str) -> bool:
-    """Tell whether a moment says its zone."""
+    """Return whether a moment has an offset or a zone name."""
     return _ZONE.search(text.partition("T")[2]) is not None
 
 
 def parts_of(text: str) -> list[str]:
-    """Return what stands between the solidi of an interval; an end that says only what differs is written out.
+    """Split an interval at its slashes, and expand an abbreviated end to a full moment.
 
-    One that could mean several moments stays as it is, and is none then.
+    An ambiguous end is left unchanged, so that parsing it later fails.
     """
     parts = _SOLIDUS.split(_bracketed(text.strip()))
     if len(parts) > 1 and not parts[-1].startswith("P"):
@@ -80,10 +81,13 @@ def _written_out(start: str, end: str) -> str:
     if _DATE.match(start) is None:
         return end
     zone = _ZONE.search(start.partition("T")[2])
-    found = [each if zone is None or has_zone(each) else _in_zone(each, zone[0]) for each in _meanings(start, end)]
-    if len(found) > 1:
-        found = [each for each in found if _is_later(each, start)]
-    return found[0] if len(found) == 1 else end
+    candidates = [
+        candidate if zone is None or has_zone(candidate) else _in_zone(candidate, zone[0])
+        for candidate in _meanings(start, end)
+    ]
+    if len(candidates) > 1:
+        candidates = [candidate for candidate in candidates if _is_later(candidate, start)]
+    return candidates[0] if len(candidates) == 1 else end
 
 
 def _in_zone(moment: str, zone: str) -> str:
@@ -91,32 +95,32 @@ def _in_zone(moment: str, zone: str) -> str:
 
 
 def _meanings(start: str, end: str) -> Iterator[str]:
-    """Yield the moments that an end may mean: it leaves out what is greater than its own parts."""
+    """Yield the moments that an end can mean, taking its omitted leading components from the start."""
     date, _, time = start.partition("T")
     if _DATE.match(end) is not None:
         yield end
     elif "T" in end or not time:
-        day, separator, clock = end.partition("T")
-        whole = date if end.startswith("T") else _completed(_DATE, date, day)
-        if whole is not None:
-            yield f"{whole}{separator}{clock}"
+        day, separator, end_time = end.partition("T")
+        completed = date if end.startswith("T") else _completed(_DATE, date, day)
+        if completed is not None:
+            yield f"{completed}{separator}{end_time}"
     elif _MONTH_AND_DAY.fullmatch(end) is None:
         zone = _ZONE.search(end)
-        clock, said = (end, "") if zone is None else (end[: zone.start()], zone[0])
-        whole = _completed(_CLOCK, _ZONE.sub("", time), clock)
-        if whole is not None:
-            yield f"{date}T{whole}{said}"
-        if len(clock) > _HOUR and _CLOCK.fullmatch(clock) is not None and clock != whole:
-            yield f"{date}T{clock}{said}"
+        end_time, end_zone = (end, "") if zone is None else (end[: zone.start()], zone[0])
+        completed = _completed(_CLOCK, _ZONE.sub("", time), end_time)
+        if completed is not None:
+            yield f"{date}T{completed}{end_zone}"
+        if len(end_time) > _HOUR and _CLOCK.fullmatch(end_time) is not None and end_time != completed:
+            yield f"{date}T{end_time}{end_zone}"
 
 
-def _completed(pattern: re.Pattern[str], whole: str, tail: str) -> str | None:
-    """Put other last parts into a date or time; None where they do not fit."""
-    match, at = pattern.fullmatch(whole), len(whole) - len(tail)
-    if match is None or at not in {0, *(match.start(part) for part in range(2, match.re.groups + 1))}:
+def _completed(pattern: re.Pattern[str], text: str, tail: str) -> str | None:
+    """Replace the last components of a date or time. Return None if the tail does not fit."""
+    match, offset = pattern.fullmatch(text), len(text) - len(tail)
+    if match is None or offset not in {0, *(match.start(group) for group in range(2, match.re.groups + 1))}:
         return None
-    found = whole[:at] + tail
-    return found if pattern.fullmatch(found) is not None else None
+    replaced = text[:offset] + tail
+    return replaced if pattern.fullmatch(replaced) is not None else None
 
 
 def _is_later(moment: str, start: str) -> bool:

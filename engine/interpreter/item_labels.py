@@ -1,4 +1,4 @@
-"""Which item a token works on: of several that are done side by side, what tells one from the others."""
+"""Labels that distinguish the repetitions of an activity by the item that each works on."""
 
 from __future__ import annotations
 
@@ -13,20 +13,21 @@ _LONGEST: Final = 200
 
 
 def items_of(token: Token) -> tuple[str, ...]:
-    """Return what the items are called on which a token works, the outermost first; their numbers where nothing."""
-    found = []
-    here: Token | None = token
-    while here is not None:
-        if here.wrapper is not None:
-            found.append(_called(here, here.wrapper))
-        here = here.workflow.host
-    return tuple(reversed(found))
+    """Return the labels of the items that a token works on, outermost first."""
+    labels = []
+    current: Token | None = token
+    while current is not None:
+        if current.wrapper is not None:
+            labels.append(_called(current, current.wrapper))
+        current = current.workflow.host
+    return tuple(reversed(labels))
 
 
 def _called(body: Token, wrapper: Token) -> str:
+    """Return the text or name of a body's item or, failing that, the body's number."""
     spec = wrapper.task_spec
-    named = spec.settings.input_element if isinstance(spec, MultiInstanceActivity) else None
-    item: Any = body.scope.get(named) if named is not None else None
+    item_variable = spec.settings.input_element if isinstance(spec, MultiInstanceActivity) else None
+    item: Any = body.scope.get(item_variable) if item_variable is not None else None
     if isinstance(item, Mapping):
         item = next((item[key] for key in _CALLED_BY if isinstance(item.get(key), str) and item[key]), None)
     return item[:_LONGEST] if isinstance(item, str) and item else str(body.index + 1)

@@ -1,4 +1,7 @@
-"""Input and output mappings, as Camunda 8 does them; results without a mapping go to where their name lives."""
+"""Input and output mappings, as in Camunda 8.
+
+Without output mappings, each result is written to the scope that already has its name, or else to the process.
+"""
 
 from __future__ import annotations
 
@@ -24,23 +27,28 @@ def apply_inputs(instance: Instance, token: Token) -> None:
         instance.note_variable(scope, name)
 
 
-def correct_inputs(instance: Instance, token: Token, where: Scope, names: Collection[str]) -> None:
-    """Evaluate those inputs again that read a variable which was corrected in a scope; the others stay as they are.
+def correct_inputs(instance: Instance, token: Token, corrected_scope: Scope, names: Collection[str]) -> None:
+    """Re-evaluate only those input mappings that read a corrected variable.
 
-    What was corrected in the element's own scope stands above its input.
+    A correction in the element's own scope takes precedence over the input mapping for that variable.
     """
     element, scope = token.task_spec.element, token.scope
     assert scope.parent is not None
-    made = [_first_of(mapping.target) for mapping in element.inputs]
-    kept = set(names) if where is scope else set()
-    changed, around = set(names), scope.parent.visible()
-    for at, (mapping, name) in enumerate(zip(element.inputs, made, strict=True)):
-        if name in kept or changed.isdisjoint(names_in(mapping.source)):
+    target_names = [_first_of(mapping.target) for mapping in element.inputs]
+    overridden = set(names) if corrected_scope is scope else set()
+    changed, outer_variables = set(names), scope.parent.visible()
+    for index, (mapping, name) in enumerate(zip(element.inputs, target_names, strict=True)):
+        if name in overridden or changed.isdisjoint(names_in(mapping.source)):
             continue
-        later = {one for one in made[at:] if one in around and one not in kept and one not in made[:at]}
-        before = {one: value for one, value in scope.values.items() if one not in later}  # `a` may be made of `a`
-        seen = Scope(scope.id, element.id, before, scope.parent)
-        value = evaluate(mapping.source, seen, instance.context, element.id, code=_FAILED)
+        # Hide the results of this and later mappings, because a mapping can compute `a` from an outer `a`.
+        shadowing = {
+            variable
+            for variable in target_names[index:]
+            if variable in outer_variables and variable not in overridden and variable not in target_names[:index]
+        }
+        local_values = {variable: value for variable, value in scope.values.items() if variable not in shadowing}
+        source_scope = Scope(scope.id, element.id, local_values, scope.parent)
+        value = evaluate(mapping.source, source_scope, instance.context, element.id, code=_FAILED)
         instance.note_variable(scope, _put(scope.values, mapping.target, value, scope.values, element.id))
         changed.add(name)
 
@@ -50,39 +58,39 @@ def _first_of(path: str) -> str:
 
 
 def apply_results(instance: Instance, token: Token) -> None:
-    """Hand on what the element's work brought: by its output mappings alone, else every name to where it lives.
+    """Write a token's results to variables, through the output mappings if the element has any.
 
-    Where an element brings all, its outputs come on top.
+    An element with `brings_all` writes all its results first, and then applies its output mappings.
     """
     element = token.task_spec.element
     if element.keeps:
         _keep(instance, token)
     if token.results and (element.brings_all or not element.outputs):
-        # What a called process or a worker hands back as it was given stays inside the multi-instance that counts it.
-        own = {name: value for name, value in token.results.items() if not token.scope.is_lent(name)}
-        write(instance, token.scope, own)
+        # A called process or worker may echo the read-only multi-instance variables, which must not leak out.
+        writable_results = {name: value for name, value in token.results.items() if not token.scope.is_lent(name)}
+        write(instance, token.scope, writable_results)
     if element.outputs:
         mapped = _apply_outputs(instance, token, token.results or {})
         if token.results and token.wrapper is not None and token.wrapper.task_spec.collects:
-            # The collection of the whole, and its completion condition, read what this body brought.
-            brought = (name for name in token.results.keys() - set(mapped) if not token.scope.is_lent(name))
-            token.scope.values.update({name: token.results[name] for name in brought})
+            # The output collection and the completion condition can also read the body's unmapped results.
+            unmapped_names = (name for name in token.results.keys() - set(mapped) if not token.scope.is_lent(name))
+            token.scope.values.update({name: token.results[name] for name in unmapped_names})
     token.results = None
 
 
 def _keep(instance: Instance, token: Token) -> None:
-    """Keep what the first message of a run says of it."""
+    """Set process variables from a message, unless they already have a value from an earlier one."""
     element = token.task_spec.element
-    seen = Scope(token.id, element.id, dict(token.results or {}), token.scope)
+    message_scope = Scope(token.id, element.id, dict(token.results or {}), token.scope)
     for mapping in element.keeps:
         if instance.scope.get(mapping.target) is None:
-            value = evaluate(mapping.source, seen, instance.context, element.id, code=_FAILED)
+            value = evaluate(mapping.source, message_scope, instance.context, element.id, code=_FAILED)
             if value is not None:
                 write(instance, instance.scope, {mapping.target: value})
 
 
 def write(instance: Instance, scope: Scope, values: Mapping[str, Any], *, within: frozenset[str] = frozenset()) -> None:
-    """Give variables values, each where its name is, else in the outermost scope."""
+    """Set each variable in the nearest scope that has it, or else in the outermost scope."""
     for name, value in values.items():
         holder = scope.holder(name, within=within)
         holder.values[name] = value
@@ -90,15 +98,15 @@ def write(instance: Instance, scope: Scope, values: Mapping[str, Any], *, within
 
 
 def named(token: Token, path: str, value: Any) -> Variables:
-    """Return a result under its variable; `a.b` is a part of `a`, whose other parts stay as they are seen here."""
-    found: Variables = {}
+    """Return `{variable: value}` for a result. For a path `a.b`, the other members of `a` are preserved."""
+    variables: Variables = {}
     first, *rest = path.split(".")
-    _put(found, path, value, {first: token.scope.get(first)} if rest else {}, token.task_spec.element.id)
-    return found
+    _put(variables, path, value, {first: token.scope.get(first)} if rest else {}, token.task_spec.element.id)
+    return variables
 
 
 def own_scope(token: Token) -> Scope:
-    """Return the element's own scope, made when it has none yet."""
+    """Return the element's own scope, creating it if necessary."""
     if not token.own_scope:
         token.scope = Scope(token.id, token.task_spec.element.id, {}, token.scope)
         token.own_scope = True
@@ -111,7 +119,7 @@ def local_variables(token: Token) -> Variables:
 
 
 def _apply_outputs(instance: Instance, token: Token, results: Mapping[str, Any]) -> Collection[str]:
-    """Evaluate the output mappings; returns the names that they have written."""
+    """Apply the output mappings, and return the names of the variables that they set."""
     element = token.task_spec.element
     inner = Scope(token.id, element.id, dict(results), token.scope)
     # A multi-instance body writes to its own scope first: its output element reads there.
@@ -129,19 +137,19 @@ def _apply_outputs(instance: Instance, token: Token, results: Mapping[str, Any])
     return mapped.keys()
 
 
-def _put(table: dict[str, Any], path: str, value: Any, known: Mapping[str, Any], element_id: str) -> str:
-    """Set `a.b.c`, making tables on the way and sharing none with what stood there before; returns `a`."""
-    first, *rest = (step.strip() for step in path.split("."))
+def _put(variables: dict[str, Any], path: str, value: Any, existing: Mapping[str, Any], element_id: str) -> str:
+    """Set a path such as `a.b.c` and return its first name. Dicts along the path are created or copied."""
+    first, *rest = (segment.strip() for segment in path.split("."))
     if not first or not all(rest):
         raise StepFailed(element_id, _FAILED, f"Expected the name of a variable as target, but got {path!r}.")
     if not rest:
-        table[first] = value
+        variables[first] = value
         return first
-    around = known.get(first)
-    current = table[first] = dict(around) if isinstance(around, dict) else {}
-    for step in rest[:-1]:
-        inside = current.get(step)
-        current[step] = dict(inside) if isinstance(inside, dict) else {}
-        current = current[step]
+    old_root = existing.get(first)
+    current = variables[first] = dict(old_root) if isinstance(old_root, dict) else {}
+    for segment in rest[:-1]:
+        nested = current.get(segment)
+        current[segment] = dict(nested) if isinstance(nested, dict) else {}
+        current = current[segment]
     current[rest[-1]] = value
     return first

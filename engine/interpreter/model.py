@@ -1,4 +1,4 @@
-"""A process made ready to run: the library's specs of its scopes, shared by all threads and never changed."""
+"""The executable form of a process, as SpiffWorkflow specs. All threads share it and none changes it."""
 
 from __future__ import annotations
 
@@ -11,11 +11,11 @@ from engine.interpreter.spiffworkflow import FlowNode, ScopeSpec
 
 @dataclass(frozen=True, slots=True)
 class ProcessModel:
-    """What `build` makes of a process; `scopes` holds the specs of its sub-processes by id."""
+    """The result of `build`. `scopes` holds the specs of the process and its sub-processes by ID."""
 
     process: Process
     root: ScopeSpec
     scopes: Mapping[str, ScopeSpec]
-    specs: Mapping[str, FlowNode]  # of all flow nodes by id
+    specs: Mapping[str, FlowNode]  # all flow nodes by ID
     has_ad_hoc: bool = False
     watched: frozenset[str] = frozenset()  # variables that conditions of events read

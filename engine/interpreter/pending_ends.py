@@ -1,7 +1,7 @@
-"""Scopes that an end event is about to end: nothing in them is entered any more, so that history tells what happened.
+"""Keeps tokens from entering elements in a scope that is about to end, so that history is accurate.
 
-The end event has its turn after the work that was due before it. What is on its way meanwhile is held, and goes on if
-the end event did not end the scope after all.
+An end event executes after the work that was queued before it. Tokens that move in the meantime are held, and are
+released if the event does not end the scope after all.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from engine.interpreter.spiffworkflow import DUE, Token
 
 
 class Endings:
-    """End events that are due, by the scopes that they end, and the tokens that are held for them."""
+    """The queued end events, keyed by the scope that each will end, and the tokens held for them."""
 
     def __init__(self, moving: deque[Token], parked: Container[str]) -> None:
         self._moving = moving
@@ -22,11 +22,11 @@ class Endings:
         self.held: list[Token] = []
 
     def expect(self, event: Token, host: Token | None) -> None:
-        """Note that an end event will end all that is inside a token; without one, the whole instance."""
+        """Register that an event will end the scope of `host`, or the whole instance if that is None."""
         self._due["" if host is None else host.id] = event
 
     def holds(self, token: Token) -> bool:
-        """Hold a token that is on its way inside a scope that is about to end."""
+        """Hold a moving token if one of its scopes is about to end, and return whether it was held."""
         if not self._due:
             return False
         self._due = {key: event for key, event in self._due.items() if self._stands(event)}
@@ -36,7 +36,7 @@ class Endings:
         return True
 
     def release(self) -> bool:
-        """Let what was held go on, in its order; what is still to end is asked again. Tells whether there was any."""
+        """Requeue the held tokens in order, and return whether there were any. They can be held again."""
         if not self.held:
             return False
         self._moving.extendleft(reversed(self.held))
@@ -48,12 +48,12 @@ class Endings:
 
 
 def _around(token: Token) -> list[str]:
-    """Return the ids of all tokens inside which one is on its way, and that of the instance."""
-    found = [""]
+    """Return the IDs of all tokens that enclose this one, and the empty ID of the instance."""
+    token_ids = [""]
     host = token.workflow.host
     while host is not None:
-        found.append(host.id)
+        token_ids.append(host.id)
         if host.wrapper is not None:
-            found.append(host.wrapper.id)
+            token_ids.append(host.wrapper.id)
         host = host.workflow.host
-    return found
+    return token_ids

@@ -1,4 +1,4 @@
-"""The door of the room: one running process, loaded, acted on, run to its next wait states, and saved."""
+"""The interpreter's public API, which loads an instance, runs it to its next waits and saves it."""
 
 from __future__ import annotations
 
@@ -40,8 +40,8 @@ __all__ = ["LoadedProcess", "NotExecutable", "ProcessModel", "build"]
 class LoadedProcess:
     """A process instance in memory, for one step.
 
-    `start`, `complete`, `fire` and their like only note what happened: the wait is closed, results are kept. `run` does
-    the rest, so that what happened can be saved by itself even when the rest fails.
+    Methods such as `start`, `complete` and `fire` only close the wait and store the results. `run` then moves the
+    tokens, so the action itself can be saved even if what follows it fails.
     """
 
     runs_as: ClassVar[type[RunningInstance]] = RunningInstance
@@ -50,7 +50,7 @@ class LoadedProcess:
         self._instance = instance
         self._parked = tuple(instance.parked)
         self.had_one_token = len(instance.index) == 1
-        """Whether there was nothing but one token when it was taken up: what that waits for is all that waits."""
+        """Whether the instance had exactly one token when it was loaded, and therefore no other waits."""
 
     @classmethod
     def start(
@@ -61,7 +61,7 @@ class LoadedProcess:
         *,
         start_element_id: str | None = None,
     ) -> LoadedProcess:
-        """Begin an instance at its plain start events, or at the given element whose event has come.
+        """Start an instance at its plain start events, or at the element whose event has occurred.
 
         Raises:
             StepFailed: There is no such place to start.
@@ -72,7 +72,7 @@ class LoadedProcess:
 
     @classmethod
     def load(cls, model: ProcessModel, state: ProcessState, context: StepContext) -> Self:
-        """Take an instance up from its stored state."""
+        """Load an instance from its stored state."""
         instance = cls.runs_as(model, context, Parts(state))
         load_head(instance)
         return cls(instance)
@@ -80,81 +80,81 @@ class LoadedProcess:
     # -- what happened ------------------------------------------------------------------------------------------------
 
     def complete(self, wait_id: str, part: str, variables: Mapping[str, Any] | None = None) -> None:
-        """Note that a user task or job is done.
+        """Complete a user task or job.
 
         Raises:
-            StateConflict: Nothing waits under this id.
+            StateConflict: No open wait has this ID.
         """
         token = self._waiting(wait_id, part)
         self._instance.complete(token, copied(dict(variables or {})))
 
     def fire(self, wait_id: str, part: str, variables: Mapping[str, Any] | None = None, key: str = "") -> None:
-        """Note that a timer is due, or that a message or signal has come; the first message of a run tells its key.
+        """Trigger a timer, message or signal wait. The first message can set the instance's correlation key.
 
         Raises:
-            StateConflict: Nothing waits under this id.
+            StateConflict: No open wait has this ID.
         """
         token = self._waiting(wait_id, part)
         if key and token.wait is WaitKind.MESSAGE and token.name is not None:
-            self._instance.take_up(token.id)  # what the message says mends a key that could not be read
+            self._instance.take_up(token.id)  # the message supplies a key that could not be evaluated
             write(self._instance, self._instance.scope, {token.name: key})
         token.task_spec.triggered(token, copied(dict(variables or {})))
 
     def signal(self, waits: Iterable[tuple[str, str]], variables: Mapping[str, Any] | None = None) -> None:
-        """Note that a signal has come to waits, by id and part; those that it ended itself are passed over."""
-        found = [self._find(wait_id) for wait_id, _part in waits]
-        hear(self._instance, [token for token in found if token is not None], variables or {})
+        """Deliver a signal to waits, given by ID and part. Waits that the signal itself ends are skipped."""
+        listeners = [self._find(wait_id) for wait_id, _part in waits]
+        hear(self._instance, [token for token in listeners if token is not None], variables or {})
 
     def child_completed(self, wait_id: str, part: str, variables: Mapping[str, Any] | None = None) -> None:
-        """Note that the child of a call activity has ended.
+        """Complete a call activity whose child instance has ended.
 
         Raises:
-            StateConflict: Nothing waits under this id.
+            StateConflict: No open wait has this ID.
         """
         self.fire(wait_id, part, variables)
 
     def child_told(self, wait_id: str, part: str, variables: Mapping[str, Any]) -> None:
-        """Note what the child of a call activity has when an error or escalation leaves it, which comes next.
+        """Apply a child instance's variables to its call activity, ahead of its error or escalation.
 
         Raises:
-            StateConflict: Nothing waits under this id.
+            StateConflict: No open wait has this ID.
             StepFailed: An output mapping cannot be evaluated.
         """
         token = self._waiting(wait_id, part)
         token.task_spec.told(token, copied(dict(variables)))
 
     def escalate(self, wait_id: str, part: str, code: str, variables: Mapping[str, Any] | None = None) -> None:
-        """Take an escalation outwards from a call activity whose child did not catch it, or from a user task.
+        """Propagate an escalation from a user task, or from a call activity whose child did not catch it.
 
         Raises:
-            StateConflict: Nothing waits under this id.
+            StateConflict: No open wait has this ID.
         """
         escalate(self._instance, self._waiting(wait_id, part), code, copied(dict(variables or {})))
 
     def throw_error(
         self, wait_id: str, part: str, code: str, message: str = "", variables: Mapping[str, Any] | None = None
     ) -> None:
-        """Take a business error outwards from a job, user task or call activity.
+        """Propagate a business error from a job, user task or call activity.
 
         Raises:
-            StateConflict: Nothing waits under this id.
-            StepFailed: Nobody catches it.
+            StateConflict: No open wait has this ID.
+            StepFailed: Nothing catches the error.
         """
         throw_error(self._instance, self._waiting(wait_id, part), code, message, copied(dict(variables or {})))
 
     def cancel(self) -> None:
-        """Remove everything: all waits close."""
+        """Remove all tokens and close all waits."""
         self._instance.terminate_scope(self._instance)
         self._instance.ended = True
 
     def set_variables(self, scope: str, variables: Mapping[str, Any]) -> None:
-        """Give variables values in a scope: the process by its id (or nothing), others by the id of their token.
+        """Set variables in a scope, given by its token's ID. The process ID or an empty ID means the process.
 
-        They reach work that is still to be done through its inputs, too.
+        The input mappings of unfinished work are re-evaluated with the new values.
 
         Raises:
             StateConflict: There is no such scope.
-            StepFailed: An input cannot be evaluated with them.
+            StepFailed: An input mapping cannot be evaluated with the new values.
         """
         instance = self._instance
         target: Scope | None = instance.scope
@@ -171,10 +171,10 @@ class LoadedProcess:
                 correct_inputs(instance, token, target, variables.keys())
 
     def work_anew(self, wait_id: str, part: str) -> None:
-        """Withdraw a job: its step looks again for who does its work.
+        """Withdraw a job and execute its element again, so that the handler is looked up again.
 
         Raises:
-            StateConflict: Nothing waits under this id.
+            StateConflict: No open wait has this ID.
         """
         token = self._waiting(wait_id, part)
         self._instance.close_wait(token, CloseReason.CANCELLED)
@@ -183,98 +183,105 @@ class LoadedProcess:
         self._instance.work.append(token)
 
     def merge_variables(self, wait_id: str, part: str, variables: Mapping[str, Any]) -> None:
-        """Give variables values as seen from a wait: each where its name lives, else in the outermost scope.
+        """Set each variable in the nearest scope around a wait that has it, or else in the process scope.
 
         Raises:
-            StateConflict: Nothing waits under this id.
+            StateConflict: No open wait has this ID.
         """
         write(self._instance, self._waiting(wait_id, part).scope, copied(dict(variables)))
 
     def activate(self, ad_hoc: str, element_ids: Sequence[str]) -> None:
-        """Begin what somebody has chosen inside an ad-hoc sub-process: named by its token's id, or by its element's.
+        """Start elements in an ad-hoc sub-process, which is identified by its token ID or element ID.
 
         Raises:
-            StateConflict: None is running, or several are: name its token; or nothing may be begun now.
-            InvalidArgument: It is none of what may be chosen.
+            StateConflict: The ID does not match exactly one running sub-process, or nothing can start now.
+            InvalidArgument: An element is not among the choices.
         """
-        found = self._one_ad_hoc(ad_hoc)
-        found.host.task_spec.activate(found, element_ids)
+        workflow = self._one_ad_hoc(ad_hoc)
+        workflow.host.task_spec.activate(workflow, element_ids)
 
     def conclude(self, ad_hoc: str) -> None:
-        """End an ad-hoc sub-process because somebody says that it is done; it is named as in `activate`.
+        """End an ad-hoc sub-process on request. It is identified as in `activate`.
 
         Raises:
-            StateConflict: None is running, or several are; or a condition ends it.
+            StateConflict: The ID does not match exactly one running sub-process, or a condition ends it.
         """
-        found = self._one_ad_hoc(ad_hoc)
-        found.host.task_spec.conclude(found)
+        workflow = self._one_ad_hoc(ad_hoc)
+        workflow.host.task_spec.conclude(workflow)
 
     def may_conclude(self) -> frozenset[str]:
-        """Return the tokens of those ad-hoc sub-processes that somebody may end."""
-        return frozenset(one.host.id for one in self._ad_hoc() if one.host.task_spec.may_conclude(one))
+        """Return the token IDs of the ad-hoc sub-processes that a user may end."""
+        return frozenset(
+            workflow.host.id for workflow in self._ad_hoc() if workflow.host.task_spec.may_conclude(workflow)
+        )
 
     def _one_ad_hoc(self, ad_hoc: str) -> Any:
-        found = [one for one in self._ad_hoc() if ad_hoc in (one.host.id, one.host.task_spec.element.id)]
-        if len(found) != 1:
+        matches = [
+            workflow for workflow in self._ad_hoc() if ad_hoc in (workflow.host.id, workflow.host.task_spec.element.id)
+        ]
+        if len(matches) != 1:
             raise StateConflict(
-                f"Expected one running ad-hoc sub-process {ad_hoc!r}, but there are {len(found)}.", ad_hoc=ad_hoc
+                f"Expected one running ad-hoc sub-process {ad_hoc!r}, but there are {len(matches)}.", ad_hoc=ad_hoc
             )
-        return found[0]
+        return matches[0]
 
     def choices(self) -> list[tuple[str, str, tuple[str, ...]]]:
-        """Return the running ad-hoc sub-processes: token, element, and what may be begun; bodies are loaded for it."""
+        """Return the token ID, element ID and startable elements of each running ad-hoc sub-process.
+
+        This loads all multi-instance bodies.
+        """
         return [
             (one.host.id, one.host.task_spec.element.id, tuple(s.element.id for s in one.host.task_spec.choices(one)))
             for one in self._ad_hoc()
         ]
 
     def take_up(self, token: str | None = None) -> None:
-        """Let a parked token try again, or all of them; one that is parked no more is none of our business."""
-        for one in (token,) if token is not None else tuple(self._instance.parked):
-            self._instance.take_up(one)
+        """Retry one parked token, or all of them. A token that is no longer parked is ignored."""
+        for token_id in (token,) if token is not None else tuple(self._instance.parked):
+            self._instance.take_up(token_id)
 
     # -- run and save -------------------------------------------------------------------------------------------------
 
     def run(self, budget: int, avoid: frozenset[str] = frozenset()) -> bool:
-        """Move tokens until none can move; False when `budget` elements were used up before: go on after loading.
+        """Move tokens until none can move. Return False if the budget ran out and another step must follow.
 
         Args:
             budget: How many elements may be entered.
-            avoid: Tokens, by id, that have failed: they are parked where they failed, and the others go on.
+            avoid: The IDs of tokens that have failed. They are parked where they failed, and the others continue.
 
         Raises:
-            StepFailed: An element cannot go on; the process in memory is spoilt.
+            StepFailed: An element failed, and this object must be discarded.
         """
         return self._instance.run(budget, avoid)
 
     @property
     def parked(self) -> tuple[str, ...]:
-        """Tokens, by id, that wait to be taken up."""
+        """The IDs of failed tokens that wait for a retry."""
         return tuple(self._instance.parked)
 
-    def attempts_of(self, token: str) -> int | None:
-        """Return how often the work at a token is tried, where its element says so."""
-        found = self._instance.find(token)
-        work = None if found is None else found.task_spec.element.work
-        if found is None or work is None:
+    def attempts_of(self, token_id: str) -> int | None:
+        """Return the number of attempts configured for a token's element, or None if it has none."""
+        job_token = self._instance.find(token_id)
+        work = None if job_token is None else job_token.task_spec.element.work
+        if job_token is None or work is None:
             return None
         try:
-            return whole_number(work.retries, found.scope, self._instance.context, found.task_spec.element.id)
+            return whole_number(work.retries, job_token.scope, self._instance.context, job_token.task_spec.element.id)
         except StepFailed:
-            return None  # what cannot be counted is tried as often as anything else
+            return None  # an invalid setting falls back to the default
 
     @property
     def parked_before(self) -> tuple[str, ...]:
-        """Those that were parked when the process was loaded."""
+        """The IDs of the tokens that were parked when the process was loaded."""
         return self._parked
 
     def drain(self) -> list[Effect]:
-        """Return what happened since the last time, in order."""
+        """Return and clear the effects recorded since the last call, in order."""
         effects, self._instance.effects = self._instance.effects, []
         return effects
 
     def change(self) -> StateChange:
-        """Return what is to be written.
+        """Serialise the state, and return the parts to write and delete.
 
         Raises:
             StepFailed: A variable has a value that cannot be stored exactly.
@@ -288,14 +295,14 @@ class LoadedProcess:
     # -- reading ------------------------------------------------------------------------------------------------------
 
     def is_waiting(self, wait_id: str) -> bool:
-        """Tell whether something waits under this id."""
+        """Return whether an open wait has this ID."""
         return self._find(wait_id) is not None
 
     def variables(self, wait_id: str | None = None, part: str = "") -> Variables:
-        """Return everything visible from a wait, or from the process scope.
+        """Return the variables visible from a wait, or from the process scope.
 
         Raises:
-            StateConflict: Nothing waits under this id.
+            StateConflict: No open wait has this ID.
         """
         if wait_id is None:
             return copied(self._instance.scope.everything())
@@ -325,45 +332,47 @@ class LoadedProcess:
         ]
 
     def tokens(self) -> list[tuple[str, str, str]]:
-        """Return where the instance stands: id, element and kind of every token; bodies are loaded for it."""
-        found = []
-        to_see = list(reversed(self._instance.root_tokens()))
-        while to_see:
-            token = to_see.pop()
+        """Return the ID, element ID and kind of every token except listeners. This loads all bodies."""
+        positions = []
+        stack = list(reversed(self._instance.root_tokens()))
+        while stack:
+            token = stack.pop()
             if token.task_spec.beside_scope:
                 continue
             if not token.task_spec.holds_choice:
-                found.append((token.id, token.task_spec.element.id, _kind(token)))
-            below = reversed(self._instance.below(token))
-            to_see.extend(child for child in below if not isinstance(child.task_spec, (BoundaryEvent, EventPart)))
-        return found
+                positions.append((token.id, token.task_spec.element.id, _kind(token)))
+            children = reversed(self._instance.below(token))
+            stack.extend(child for child in children if not isinstance(child.task_spec, (BoundaryEvent, EventPart)))
+        return positions
 
     def items_of(self, token_id: str) -> tuple[str, ...]:
-        """Return on which items of multi-instances a token works, the outermost first."""
+        """Return the labels of the multi-instance items that a token works on, outermost first."""
         token = self._instance.find(token_id)
         return items_of(token) if token is not None else ()
 
     def is_whole(self, token_id: str) -> bool:
-        """Tell whether a token stands for all runs of a repeated activity."""
+        """Return whether a token is the wrapper of a repeated activity, rather than one repetition."""
         token = self._instance.find(token_id)
         return token is not None and token.many is not None
 
     def _work_with_inputs(self) -> list[Token]:
-        """Return the tokens whose inputs are evaluated and whose work is not done: it is stuck, or left to a worker."""
+        """Return the tokens with evaluated inputs whose work is blocked or is waiting for a worker."""
         instance = self._instance
-        if not any(one.inputs for one in instance.model.process.elements.values()):
+        if not any(element.inputs for element in instance.model.process.elements.values()):
             return []
-        every = (token for root in instance.root_tokens() for token in instance.subtree(root))
-        mapped = (token for token in every if isinstance(token.task_spec, WorkNode) and token.task_spec.element.inputs)
+        all_tokens = (token for root in instance.root_tokens() for token in instance.subtree(root))
+        mapped = (
+            token for token in all_tokens if isinstance(token.task_spec, WorkNode) and token.task_spec.element.inputs
+        )
         return [token for token in mapped if token.own_scope and (token.state == DUE or token.wait is WaitKind.JOB)]
 
     def _ad_hoc(self) -> list[Any]:
         if not self._instance.model.has_ad_hoc:
             return []
-        self.tokens()  # loads all
-        inside = self._instance.workflows()[1:]
-        found = [one for one in inside if isinstance(one.host.task_spec, AdHocSubProcess)]
-        return sorted(found, key=lambda one: self._instance.age(one.host))
+        self.tokens()  # loads all bodies
+        subprocesses = self._instance.workflows()[1:]
+        workflows = [workflow for workflow in subprocesses if isinstance(workflow.host.task_spec, AdHocSubProcess)]
+        return sorted(workflows, key=lambda workflow: self._instance.age(workflow.host))
 
     def _find(self, wait_id: str) -> Token | None:
         token = self._instance.find(wait_id.partition(":")[0])

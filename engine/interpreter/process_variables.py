@@ -1,7 +1,7 @@
-"""The variables of a process: small ones stand in the head of its state, each large one in a part of its own.
+"""Stores process variables: small ones in the head of the state, and each large one in its own part.
 
-A list of hundreds of units is then neither read nor written by a step that does not use it. Values are replaced, never
-changed in place, so that a value is unchanged when it is still the one that was read.
+A step therefore neither reads nor writes a large value that it does not use, such as a list of hundreds of units.
+Values are replaced and never mutated, so comparing identity is enough to detect a change.
 """
 
 from __future__ import annotations
@@ -15,29 +15,29 @@ from engine import codec
 from engine.interpreter.state_parts import Parts
 
 LARGE: Final = 1_024
-"""Bytes (characters of a text) above which a value has a part of its own."""
+"""The size in bytes, or characters for a string, above which a value gets its own part."""
 _UNREAD: Final = object()
 
 
 class ProcessVariables(MutableMapping[str, Any]):
-    """The variables by name, in the order in which they were made; a large one is read when it is asked for."""
+    """The process variables in order of creation. Large values are loaded on first access."""
 
     def __init__(self, parts: Parts) -> None:
         self._parts = parts
         self._values: dict[str, Any] = {}
-        self._small: dict[str, Any] = {}  # as they stand in the head
-        self._apart: dict[str, Any] = {}  # as they stand in parts of their own
-        self._unread: set[str] = set()  # parts of the store whose bytes nobody has seen
+        self._small: dict[str, Any] = {}  # the values as stored in the head
+        self._apart: dict[str, Any] = {}  # the values as stored in their own parts
+        self._unread: set[str] = set()  # large variables whose stored parts have not been fetched
 
     def load(self, small: dict[str, Any], apart: Iterable[str]) -> None:
-        """Take up what the head says: all names in order, and which of them stand apart."""
+        """Restore the variables from the head, which has all names in order and lists the large ones."""
         self._apart = dict.fromkeys(apart, _UNREAD)
         self._unread = set(self._apart)
         self._values = {**small, **self._apart}
         self._small = {name: value for name, value in small.items() if name not in self._apart}
 
     def store(self) -> tuple[dict[str, Any], list[str]]:
-        """Write what has changed of the large ones; returns what the head is to say.
+        """Write the large values that changed, and return the head's values and the names of large ones.
 
         Raises:
             InvalidVariables: A value cannot be stored exactly.
@@ -52,7 +52,7 @@ class ProcessVariables(MutableMapping[str, Any]):
         return {name: self._small.get(name) for name in self._values}, list(self._apart)
 
     def everything(self) -> dict[str, Any]:
-        """Return all of them; what is still unread is read at once."""
+        """Return all variables, fetching the unread ones together."""
         unread = [name for name, value in self._values.items() if value is _UNREAD]
         if not unread:
             return dict(self._values)
@@ -97,7 +97,7 @@ class ProcessVariables(MutableMapping[str, Any]):
             del self._apart[name]
 
     def _write(self, name: str, value: Any, data: bytes) -> None:
-        if name in self._unread:  # who writes over a part that stands in the store has read it
+        if name in self._unread:  # a stored part must be read before it is overwritten
             self._parts.fetch([_part_of(name)])
             self._unread.discard(name)
         self._parts.write_encoded(_part_of(name), data)
@@ -105,7 +105,7 @@ class ProcessVariables(MutableMapping[str, Any]):
 
 
 def _part_of(name: str) -> str:
-    return f"v:{name}"  # names of tokens begin with t
+    return f"v:{name}"  # parts of tokens start with t
 
 
 def _encoded_if_large(value: Any) -> bytes | None:

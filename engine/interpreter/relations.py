@@ -1,4 +1,4 @@
-"""What elements are to each other beyond their flows: halves of links, what undoes what, who hears what in bodies."""
+"""Connects nodes that are related other than by flows: links, compensation and events in bodies."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _HEARD: Final = frozenset(
 
 
 def relate_links(process: Process, specs: Mapping[str, FlowNode]) -> None:
-    """Let each link throw event jump to its catch event."""
+    """Connect each link throw event to its catch event."""
     for throw, catch in link_targets(process).items():
         specs[throw].flows = (Flow("", specs[catch], None, is_default=False),)
         specs[throw].connect(specs[catch])
@@ -31,52 +31,57 @@ def relate_links(process: Process, specs: Mapping[str, FlowNode]) -> None:
 
 
 def relate_undoing(process: Process, scopes: Mapping[str, ScopeSpec], specs: Mapping[str, FlowNode]) -> None:
-    """Tell activities what undoes them, and sub-processes that there is something inside that can be undone."""
-    undone: list[str] = []
+    """Link activities to their compensation handlers, and mark enclosing sub-processes as undoable."""
+    pending_scope_ids: list[str] = []
     for host, event in _boundaries(process):
         if event.handlers:
             for spec in _with_inner(specs[host]):
                 spec.undone_by, spec.undoable = specs[event.handlers[0]], True
-            undone.append(event.scope)
+            pending_scope_ids.append(event.scope)
         elif event.event_kind is EventKind.CANCEL:
             boundary = specs[event.id]
             specs[host].cancelled_by = boundary if isinstance(boundary, BoundaryEvent) else None
     for scope_id in (scope_id for scope_id, scope in scopes.items() if scope.compensation is not None):
-        undone.append(scope_id)
+        pending_scope_ids.append(scope_id)
         for spec in _with_inner(specs[scope_id]):
             spec.opens_again = True
     seen: set[str] = set()
-    while undone:
-        scope_id = undone.pop()
+    while pending_scope_ids:
+        scope_id = pending_scope_ids.pop()
         if scope_id in seen or scope_id not in specs:
             continue
         seen.add(scope_id)
         for spec in _with_inner(specs[scope_id]):
             spec.undoable = True
-        undone.append(specs[scope_id].element.scope)
+        pending_scope_ids.append(specs[scope_id].element.scope)
 
 
 def relate_events(process: Process, specs: Mapping[str, FlowNode]) -> None:
-    """Tell every multi-instance which signals and variables something in its bodies waits for: they are loaded then."""
+    """Record on each repeated activity whether its bodies await signals, and which variables they watch.
+
+    The bodies then have to be loaded only when a signal is thrown or such a variable changes.
+    """
     for element in process.elements.values():
         if element.kind not in _HEARD:
             continue
-        signals = any(definition.kind is EventKind.SIGNAL for definition in element.events)
+        awaits_signal = any(definition.kind is EventKind.SIGNAL for definition in element.events)
         names = watched_by(element)
-        around = process.elements.get(element.scope) if signals or names else None
-        while around is not None:
-            spec = specs[around.id]
+        container = process.elements.get(element.scope) if awaits_signal or names else None
+        while container is not None:
+            spec = specs[container.id]
             if isinstance(spec, RepeatedActivity):
-                spec.hears_signals |= signals
+                spec.hears_signals |= awaits_signal
                 spec.heard_names |= names
-            around = process.elements.get(around.scope)
+            container = process.elements.get(container.scope)
 
 
 def watched_by(element: Element) -> frozenset[str]:
-    """Return the variables that an element which waits looks at when they change."""
+    """Return the variables whose changes a waiting element reacts to."""
     conditions = (name for definition in element.events for name in names_in(definition.condition))
     messages = (element.message, *(definition.message for definition in element.events))
-    return frozenset(conditions).union(one.any_until for one in messages if one is not None and one.any_until)
+    return frozenset(conditions).union(
+        message.any_until for message in messages if message is not None and message.any_until
+    )
 
 
 def _boundaries(process: Process) -> Iterator[tuple[str, Element]]:

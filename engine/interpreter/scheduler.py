@@ -1,4 +1,4 @@
-"""What moves next in an instance: conditions, then tokens on their way, then work, then joins."""
+"""Decides what runs next in an instance: conditional events, moving tokens, queued work, then joins."""
 
 from __future__ import annotations
 
@@ -25,17 +25,18 @@ class RunningInstance(Instance):
         load_body(self, wrapper, index)
 
     def run(self, budget: int, avoid: frozenset[str] = frozenset()) -> bool:
-        """Move tokens until none can move; False when the budget of elements is used up before.
+        """Move tokens until none can move. Return False if the budget of elements runs out first.
 
-        Tokens are delivered first, then one element works: a throw never comes before its catch listens. With a budget
-        of nothing nothing moves, so that an act can be kept whose consequences fail. Tokens to avoid are parked.
+        All moving tokens arrive before an element executes, so catching events listen before anything is thrown. With a
+        budget of zero nothing moves, which allows saving an action whose consequences fail. The tokens in `avoid` are
+        parked.
 
         Raises:
-            StepFailed: An element cannot go on.
+            StepFailed: An element failed.
         """
-        left, self.unfinished, self.avoid = budget, False, avoid
+        remaining, self.unfinished, self.avoid = budget, False, avoid
         while not self.ended:
-            if self.to_look and left > 0:
+            if self.to_look and remaining > 0:
                 look(self)
                 continue
             queue = self._alive(self.moving) or self._alive(self.work)
@@ -46,17 +47,17 @@ class RunningInstance(Instance):
                 for workflow in self.workflows():
                     refuse_dead_joins(workflow)
                 return True
-            if left <= 0:
+            if remaining <= 0:
                 self.unfinished = True
                 return False
             if queue is not None:
-                left -= self._move(queue, left)
+                remaining -= self._move(queue, remaining)
             elif join is not None:
-                left -= self._go_on(*join)
+                remaining -= self._go_on(*join)
         return True
 
     def take_up(self, token_id: str) -> None:
-        """Let a parked token try again."""
+        """Retry a parked token."""
         if token_id not in self.parked:
             return
         del self.parked[token_id]
@@ -68,8 +69,8 @@ class RunningInstance(Instance):
         elif token is not None and token.wait is not None:
             look_again(self, token)
 
-    def _move(self, queue: deque[Token], left: int) -> int:
-        """Do what is next; return how many elements it entered."""
+    def _move(self, queue: deque[Token], remaining: int) -> int:
+        """Advance the first token of a queue, and return the number of elements entered."""
         token = queue[0]
         node: Node = token.task_spec
         if self.park(token):
@@ -78,7 +79,7 @@ class RunningInstance(Instance):
             return 0
         try:
             if token.state == DUE and token.many is not None:
-                token.task_spec.spawn(token, left)
+                token.task_spec.spawn(token, remaining)
                 return 0
             queue.popleft()
             if token.state == ON_ITS_WAY:
@@ -99,7 +100,7 @@ class RunningInstance(Instance):
         return 0
 
     def _go_on(self, join: Join, workflow: Any) -> int:
-        """Let an inclusive join go on; the oldest token at it stands for all of them."""
+        """Continue from a join. A failure is attributed to its oldest token, which represents the others."""
         token = join.first(workflow)
         if self.park(token):
             return 0
@@ -111,6 +112,7 @@ class RunningInstance(Instance):
         return 1
 
     def _alive(self, queue: deque[Token]) -> deque[Token] | None:
+        """Drop removed tokens from the front of a queue, and return the queue unless it is then empty."""
         while queue and not queue[0].alive:
             queue.popleft()
         return queue or None

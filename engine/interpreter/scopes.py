@@ -1,4 +1,4 @@
-"""Where variables live: the process, each sub-process, each multi-instance body, each element with input mappings."""
+"""Variable scopes of the process, sub-processes, multi-instance bodies and elements with inputs."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ _LONG: Final = 64  # From this length, it pays to check the types of a list in b
 
 
 class Scope:
-    """Named values with an outer scope; reading takes the innermost that has the name."""
+    """Variables with an optional parent scope. A lookup uses the innermost scope that has the name."""
 
     __slots__ = ("element_id", "id", "parent", "values", "writable")
 
@@ -29,11 +29,11 @@ class Scope:
         self.writable = writable
 
     def holder(self, name: str, *, within: frozenset[str] = frozenset()) -> Scope:
-        """Return the scope that a write of `name` goes to: where the name is, else the outermost.
+        """Return the innermost writable scope that has the variable, or else the outermost scope.
 
         Args:
             name: The variable.
-            within: Ids of scopes that an unknown name does not leave.
+            within: The IDs of scopes in which a new variable is created instead of in the outermost one.
         """
         scope, border = self, None
         while True:
@@ -47,14 +47,14 @@ class Scope:
             scope = scope.parent
 
     def is_within(self, other: Scope) -> bool:
-        """Tell whether this is that scope, or one inside it."""
+        """Return whether this scope is `other` or is nested in it."""
         scope: Scope | None = self
         while scope is not None and scope is not other:
             scope = scope.parent
         return scope is not None
 
     def is_lent(self, name: str) -> bool:
-        """Tell whether a name can only be read here: the counters of a multi-instance, and what it has collected."""
+        """Return whether a variable is read-only, like the counters and outputs of a multi-instance activity."""
         scope: Scope | None = self
         while scope is not None and name not in scope.values:
             scope = scope.parent
@@ -70,24 +70,26 @@ class Scope:
         return None
 
     def visible(self) -> Mapping[str, Any]:
-        """Return everything that can be read here, looked up when asked for."""
+        """Return a lazy view of all variables visible in this scope."""
         return self.values if self.parent is None else Visible(self)
 
     def everything(self) -> Variables:
-        """Return everything that can be read here as one table."""
+        """Return all variables visible in this scope as one dict."""
         chain = []
         scope: Scope | None = self
         while scope is not None:
             chain.append(scope.values)
             scope = scope.parent
-        found: Variables = {}
+        variables: Variables = {}
         for values in reversed(chain):
-            found |= values.everything() if isinstance(values, ProcessVariables) else {n: values[n] for n in values}
-        return found
+            variables |= (
+                values.everything() if isinstance(values, ProcessVariables) else {name: values[name] for name in values}
+            )
+        return variables
 
 
 class Visible(Mapping[str, Any]):
-    """A scope and all around it as one table, without copying."""
+    """A view of a scope and its ancestors as one mapping, without copying."""
 
     __slots__ = ("_scope",)
 
@@ -122,7 +124,7 @@ class Visible(Mapping[str, Any]):
 
 
 def copied(value: Any) -> Any:
-    """Copy tables and lists all the way down, so that nobody outside can change what is stored."""
+    """Copy dicts and lists recursively, so that callers cannot change stored values."""
     if isinstance(value, dict):
         return {key: copied(item) if isinstance(item, _NESTED) else item for key, item in value.items()}
     if isinstance(value, list):

@@ -1,7 +1,8 @@
-"""Tokens, flow nodes and scopes on SpiffWorkflow's classes: the only file of the engine that imports the library.
+"""Tokens, flow nodes and scopes based on SpiffWorkflow, which no other engine module imports.
 
-It is subclassed, never patched. It keeps the trees of tokens and specs; the scheduler moves the tokens, so none of the
-library's hooks is called. A test names each private member used here and fails when an upgrade moves one.
+The library is subclassed and never patched. It maintains the trees of tokens and specs, but the scheduler moves the
+tokens, so none of the library's hooks is called. A test lists each private member used here, and fails if an upgrade
+moves one.
 """
 
 from __future__ import annotations
@@ -25,34 +26,34 @@ from engine.interpreter.contract import Variables, WaitKind
 from engine.interpreter.scopes import Scope
 
 _ROOT_SPEC = "()"  # no XML id looks like this
-_ROOT_TOKEN = "root"  # noqa: S105 - no password
+_ROOT_TOKEN = "root"  # noqa: S105 - not a password
 
-ON_ITS_WAY = TaskState.FUTURE  # a flow was taken, its element does not know yet
+ON_ITS_WAY = TaskState.FUTURE  # has taken a flow, but has not yet arrived at the element
 AT_A_JOIN = TaskState.WAITING  # waits for tokens on other flows
-DUE = TaskState.READY  # arrived, its work is next
-LIVE = TaskState.STARTED  # waits for something from outside, or for what is inside it
-DONE = TaskState.COMPLETED  # its work is over, it leaves next
+DUE = TaskState.READY  # has arrived, and the element is ready to execute
+LIVE = TaskState.STARTED  # waits for an external event or for nested tokens
+DONE = TaskState.COMPLETED  # has finished its work and is about to leave
 
-ITEMS_IN_A_PART = 100  # of a multi-instance's collection, while bodies are still to come; stands in saved state
+ITEMS_IN_A_PART = 100  # chunk size of a stored multi-instance collection; saved state depends on it
 
 
 @dataclass(slots=True)
 class Many:
-    """How far an activity is that runs several times."""
+    """The progress of a loop or multi-instance activity, whose repetitions are called bodies."""
 
     total: int
     spawned: int = 0
     done: int = 0
-    chunks: int = 0  # parts in the store that hold items
-    kept: int = 0  # bodies whose parts may stand in the store
-    items: list[Any] | None = None  # all of them, in the step that read the collection
+    chunks: int = 0  # the number of stored parts that hold items
+    kept: int = 0  # the number of bodies that may have a stored part
+    items: list[Any] | None = None  # set only in the step that evaluated the collection
     outputs: dict[int, Any] = field(default_factory=dict)  # of bodies that this step has finished or loaded
 
 
 class Token(Task):
-    """One token: of the library's task only place, state and tree are used.
+    """A BPMN token. It uses only the spec, state and tree of SpiffWorkflow's `Task`.
 
-    Fields that most tokens never need stand on the class.
+    Fields that most tokens never need have class-level defaults.
     """
 
     task_spec: Any
@@ -60,28 +61,28 @@ class Token(Task):
     id: str
     scope: Scope
 
-    part: str = ""  # the state part that holds it
-    flow: str | None = None  # the flow it came along; a join's label
-    results: Variables | None = None  # what its work brought
-    brought: bool = False  # and whether that has gone to its scopes
-    wait: WaitKind | None = None  # what it waits for, while it does
-    name: str | None = None  # of the signal it waits for; of the variable that will tell its message's key
-    held: bool | None = None  # whether the condition it waits for held when it was last looked at
-    started_by: str | None = None  # of an event sub-process with several start events: the one that fired
-    closing: bool | None = None  # of an ad-hoc sub-process: it waits only for what still runs
-    asks: bool | None = None  # of an ad-hoc sub-process: it goes on until somebody says that it is done
-    queued: list[str] | None = None  # of an ad-hoc sub-process: elements that begin next, one after another
-    taken_in: list[str] | None = None  # at a complex gateway: flows whose tokens it has taken in
-    firing: int = 0  # how often its timer has fired
+    part: str = ""  # the state part that stores the token
+    flow: str | None = None  # the incoming flow, which selects the queue at a join
+    results: Variables | None = None  # the variables that the element's work produced
+    brought: bool = False  # whether the results have been written to their scopes
+    wait: WaitKind | None = None  # the kind of the open wait
+    name: str | None = None  # the awaited signal, or the variable that will hold the awaited message's key
+    held: bool | None = None  # the value of the awaited condition at the last check
+    started_by: str | None = None  # event sub-process with several start events: the one that fired
+    closing: bool | None = None  # ad-hoc sub-process: only waits for its running activities
+    asks: bool | None = None  # ad-hoc sub-process: stays open until a user ends it
+    queued: list[str] | None = None  # sequential ad-hoc sub-process: the elements to start next
+    taken_in: list[str] | None = None  # complex gateway: the flows whose tokens were consumed
+    firing: int = 0  # how often the wait was reopened, for example by a repeating timer
     cycle: Any = None  # the timer's repetition
-    many: Many | None = None  # of a multi-instance: how far it is
-    wrapper: Token | None = None  # of a body: its multi-instance
-    index: int = 0  # of a body: its number
+    many: Many | None = None  # wrapper of a repeated activity: its progress
+    wrapper: Token | None = None  # body (one repetition): the token of the whole activity
+    index: int = 0  # body: its position, from 0
     entered: bool = False
-    driver: str | None = None  # of a compensation handler: the token, by id, that goes on when it is over
-    pending: list[Any] | None = None  # of such a driver: what is still to be undone
-    records: list[Any] | None = None  # of what is inside and can be undone, until they go to the scope around
-    has_place: bool | None = None  # one is kept for its record among those of what can be undone
+    driver: str | None = None  # compensation handler: the ID of the token to resume afterwards
+    pending: list[Any] | None = None  # compensation driver: the records still to be undone
+    records: list[Any] | None = None  # nested compensation records, until they move to the enclosing scope
+    has_place: bool | None = None  # whether the compensation records have a placeholder for this token
     own_scope: bool = False
     alive: bool = True
 
@@ -91,22 +92,22 @@ class Token(Task):
 
     @property
     def wait_id(self) -> str:
-        """The name of the present wait; each firing of a repeated timer has its own."""
+        """The ID of the current wait. Each firing of a repeating timer has its own."""
         return f"{self.id}:{self.firing}" if self.firing else self.id
 
     def mark(self, state: int) -> None:
-        """Set the state directly: the library would build a log record."""
+        """Set the state directly, because the library's setter would build a log record."""
         self._state = state
 
 
 def order_of(token_id: str) -> tuple[int, ...]:
-    """Sort key of ids: by age, whatever was loaded when."""
+    """Return a key that sorts token IDs by age, regardless of the order in which they were loaded."""
     return tuple(int(number) for number in token_id[1:].split("."))
 
 
 @dataclass(frozen=True, slots=True, eq=False)
 class Flow:
-    """A sequence flow, joined to its target's spec; without an id it is the jump from a link to its other half."""
+    """A sequence flow with its target node. An empty ID marks the jump between two link events."""
 
     id: str
     target: FlowNode
@@ -122,61 +123,67 @@ class RootSpec(TaskSpec):
 
 
 class FlowNode(TaskSpec):
-    """A flow node as a place in the diagram; what it does with a token stands in `elements`."""
+    """A flow node and its connections in the diagram. The subclasses in `elements` add the behaviour."""
 
     joins = False
-    ends_when_empty = True  # of a sub-process: it is over when no token is left inside
-    beside_scope = False  # a listener of the scope itself: a scope in which nothing else is left is over
-    handles_events = False  # an event sub-process: when no other token is left, its scope only waits for it
-    holds_choice = False  # what follows from one choice in an ad-hoc sub-process stands inside it
+    ends_when_empty = True  # whether a sub-process ends when no token is left in it
+    beside_scope = False  # true for the listener of an event sub-process, which does not keep its scope open
+    handles_events = False  # true for an event sub-process, for which an otherwise empty scope waits
+    holds_choice = False  # true for the node that encloses one choice in an ad-hoc sub-process
 
     def __init__(self, scope_spec: ScopeSpec, element: Element, name: str | None = None) -> None:
         super().__init__(scope_spec, name or element.id, description=str(element.kind))
-        self.place = len(scope_spec.task_specs)  # in the diagram's order
-        self.host: FlowNode | None = None  # of a boundary event
-        self.door: FlowNode | None = None  # where tokens wait until there are enough for it to begin
+        self.place = len(scope_spec.task_specs)  # the position in the diagram's order
+        self.host: FlowNode | None = None  # the activity that a boundary event is attached to
+        self.door: FlowNode | None = None  # the join at which tokens wait until `startQuantity` is reached
         self.scope_spec = scope_spec
         self.element = element
         self.flows: tuple[Flow, ...] = ()
         self.incoming: tuple[str, ...] = element.incoming
         self.boundary: tuple[FlowNode, ...] = ()
-        self.undone_by: FlowNode | None = None  # the activity that undoes this one
-        self.opens_again = False  # a sub-process in which a handler of its own undoes it
-        self.undoable = False  # whether it is recorded when it is completed
-        self.cancelled_by: FlowNode | None = None  # of a transaction: where it is left when it is cancelled
-        self.inner: FlowNode | None = None  # of a multi-instance: the activity that each body runs
-        self.linked_from: list[FlowNode] = []  # throws that lead to this link
+        self.undone_by: FlowNode | None = None  # the compensation handler
+        self.opens_again = False  # whether a sub-process is reopened to run its own compensation handler
+        self.undoable = False  # whether completion is recorded for compensation
+        self.cancelled_by: FlowNode | None = None  # the cancel boundary event of a transaction
+        self.inner: FlowNode | None = None  # the node that each body of a repeated activity runs
+        self.linked_from: list[FlowNode] = []  # the link throw events that lead here
 
     def listen(self, token: Token) -> None:
-        """Open what stands beside the element."""
+        """Start the element's boundary events listening."""
         for boundary in self.boundary:
             boundary.listen(token)
 
 
 class ScopeSpec(BpmnProcessSpec):
-    """A process or sub-process, over when only listeners are left: without the library's Start, End and EndJoin."""
+    """The spec of a process or sub-process, which ends when only listeners are left.
+
+    It omits the library's Start, End and EndJoin specs.
+    """
 
     def __init__(self, scope_id: str) -> None:
         WorkflowSpec.__init__(self, name=scope_id)
         self.data_objects: dict[str, Any] = {}
         self.start = RootSpec(self)
         self.end = None
-        self.starts: list[FlowNode] = []  # where tokens begin when nobody says where
-        self.begins: list[FlowNode] = []  # elements without incoming flow: they begin with the scope, however it starts
-        self.compensation: FlowNode | None = None  # undoes the whole sub-process
-        self.handlers: list[FlowNode] = []  # its event sub-processes, in the diagram's order
-        self.sources: dict[str, FlowNode] = {}  # of flows by id
+        self.starts: list[FlowNode] = []  # the default start events
+        self.begins: list[FlowNode] = []  # elements without an incoming flow, which always start with the scope
+        self.compensation: FlowNode | None = None  # the event sub-process that compensates this scope
+        self.handlers: list[FlowNode] = []  # the listeners of event sub-processes, in the diagram's order
+        self.sources: dict[str, FlowNode] = {}  # the source node of each flow, by flow ID
 
     def _add_notify(self, task_spec: TaskSpec) -> None:
-        WorkflowSpec._add_notify(self, task_spec)  # noqa: SLF001 - past BpmnProcessSpec, which looks for its own starts
+        WorkflowSpec._add_notify(self, task_spec)  # noqa: SLF001 - bypasses BpmnProcessSpec's search for starts
 
     def nodes(self) -> Iterator[FlowNode]:
-        """All flow nodes."""
+        """Return all flow nodes of the scope."""
         return (spec for spec in self.task_specs.values() if isinstance(spec, FlowNode))
 
 
 class ScopeTokens:
-    """What both kinds of workflow share: a root, its tokens in order, lines at joins."""
+    """The token tree and join queues of a process or sub-process.
+
+    `host` is the sub-process's own token in the enclosing scope, or None for the process.
+    """
 
     spec: Any
     tasks: dict[str, Token]
@@ -185,11 +192,11 @@ class ScopeTokens:
     part: str
     joining: dict[Any, dict[str | None, list[Token]]]
     host: Token | None
-    records: Records  # of what is completed here and can be undone
+    records: Records  # completed activities that can be compensated
     top_workflow: Any
 
     def plant(self, scope: Scope, part: str, host: Token | None) -> None:
-        """Make the root of the tokens."""
+        """Initialise the scope and create the root of its token tree."""
         self.scope = scope
         self.part = part
         self.host = host
@@ -198,13 +205,13 @@ class ScopeTokens:
         self.task_tree = Token(self, self.spec.start, None, _ROOT_TOKEN, LIVE)
 
     def root_tokens(self) -> list[Token]:
-        """Return the tokens of this scope, without what is inside or beside them."""
-        found: list[Token] = self.task_tree.children
-        return found
+        """Return the top-level tokens of this scope, without their listeners and nested tokens."""
+        tokens: list[Token] = self.task_tree.children
+        return tokens
 
     def is_busy(self) -> bool:
-        """Tell whether anything runs here but event sub-processes, which stand beside the scope's own flow."""
-        return not all(one.task_spec.beside_scope or one.task_spec.handles_events for one in self.root_tokens())
+        """Return whether the scope has tokens other than event sub-processes and their listeners."""
+        return not all(token.task_spec.beside_scope or token.task_spec.handles_events for token in self.root_tokens())
 
 
 class InstanceTree(ScopeTokens, BpmnWorkflow):
@@ -213,20 +220,21 @@ class InstanceTree(ScopeTokens, BpmnWorkflow):
     subprocesses: dict[str, ScopeWorkflow]
 
     def __init__(self, root: ScopeSpec, scopes: Mapping[str, ScopeSpec]) -> None:
-        # The first token is left to us. No script is run, but without a script engine the library would make its own.
+        # `deserializing` stops the library from creating a first token. No script is run, but the library would create
+        # a script engine if it were given none.
         super().__init__(root, scopes, script_engine=root, deserializing=True)
 
     def create_subprocess(self, token: Token, spec_name: str) -> ScopeWorkflow:
-        """Open the inside of a sub-process."""
-        inside = self.subprocesses[token.id] = ScopeWorkflow(self.subprocess_specs[spec_name], token, self)
-        return inside
+        """Create the workflow that holds the tokens of a sub-process."""
+        subprocess = self.subprocesses[token.id] = ScopeWorkflow(self.subprocess_specs[spec_name], token, self)
+        return subprocess
 
     def remove(self, token: Token) -> None:
-        """Take a token out, with the listeners beside it."""
+        """Remove a token and the listeners attached to it."""
         token.workflow._remove_task(token.id)  # noqa: SLF001 - the library's own way to drop a branch
 
     def forget(self, token: Token) -> None:
-        """Note that a token is removed."""
+        """Update the instance after a token has been removed."""
         raise NotImplementedError
 
     def _task_removed_notify(self, task: Token) -> None:
@@ -234,7 +242,7 @@ class InstanceTree(ScopeTokens, BpmnWorkflow):
 
 
 class ScopeWorkflow(ScopeTokens, BpmnSubWorkflow):
-    """The inside of a sub-process."""
+    """The tokens inside a running sub-process."""
 
     def __init__(self, spec: ScopeSpec, host: Token, top: InstanceTree) -> None:
         super().__init__(spec, host.id, top, deserializing=True)
@@ -242,14 +250,14 @@ class ScopeWorkflow(ScopeTokens, BpmnSubWorkflow):
         self.data = host.scope.values
 
     def _calculate_depth(self) -> int:
-        return 0  # nobody asks; the library would walk over all hosts
+        return 0  # the depth is unused, and the library would visit every host to calculate it
 
     def _task_removed_notify(self, task: Token) -> None:
         self.top_workflow.forget(task)
 
 
 def quiet() -> None:
-    """Keep the library from building log records that nobody reads: a quarter of its time."""
+    """Stop the library from building unused log records, which take a quarter of its time."""
     logging.getLogger("spiff").setLevel(logging.WARNING)
     for name in ("spiff.task", "spiff.workflow"):
         logging.getLogger(name).setLevel(logging.WARNING)

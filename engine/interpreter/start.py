@@ -1,4 +1,4 @@
-"""Where an instance begins: at its plain start events, or where the event has come that begins it."""
+"""Starts an instance at its plain start events, or at the element whose event has occurred."""
 
 from __future__ import annotations
 
@@ -16,12 +16,12 @@ from engine.interpreter.scopes import copied
 
 
 def begin(instance: Instance, variables: Mapping[str, Any], element_id: str | None) -> None:
-    """Set out the first tokens.
+    """Set the initial variables and create the first tokens.
 
     Args:
         instance: The instance, still empty.
-        variables: What it begins with, or what the event has brought.
-        element_id: The start event, or other element, whose event has come; none: all plain start events.
+        variables: The initial variables, or the payload of the event.
+        element_id: The element whose event has occurred, or None for all plain start events.
 
     Raises:
         StepFailed: There is no such place to begin.
@@ -55,7 +55,7 @@ def _begin_at_start(instance: Instance, spec: Node, variables: Mapping[str, Any]
 
 
 def _begin_at_event(instance: Instance, spec: Node, variables: Mapping[str, Any]) -> None:
-    """Begin where a message has come to a receive task or behind an event-based gateway."""
+    """Start at a receive task, or at an event after an event-based gateway, that received a message."""
     results = copied(dict(variables))
     sources = [instance.model.root.sources[flow] for flow in spec.incoming]
     gateway = next((source for source in sources if isinstance(source, EventGateway)), None)
@@ -68,17 +68,17 @@ def _begin_at_event(instance: Instance, spec: Node, variables: Mapping[str, Any]
 
 
 def first_values(instance: Instance, variables: Mapping[str, Any]) -> dict[str, Any]:
-    """Return what data objects of the process hold from the beginning, unless they are given another value."""
+    """Return the initial values of the process's data objects, except those that `variables` sets."""
     process = instance.model.process
     return {
-        name: evaluate(first, instance.scope, instance.context, process.id)
-        for name, first in process.data_objects.items()
-        if first is not None and name not in variables
+        name: evaluate(initial_value, instance.scope, instance.context, process.id)
+        for name, initial_value in process.data_objects.items()
+        if initial_value is not None and name not in variables
     }
 
 
 def give(instance: Instance, variables: Mapping[str, Any]) -> None:
-    """Give variables of the process their first values."""
+    """Set the initial values of process variables."""
     scope = instance.scope
     for name, value in variables.items():
         scope.values[name] = copied(value)

@@ -1,9 +1,13 @@
-"""State as bytes and back, in a versioned format of our own: tokens in order, scopes, queues; a part for each body.
+"""Saves and loads an instance's tokens, scopes and queues in a versioned format.
 
-A row is `[id, element, state, id of the token above or "", rest]`; `rest` holds only what is set. Values of variables
-are written by `engine.codec`, which keeps every type. A head whose step was cut short names the queues of tokens that
-move or work next (`m`, `w`), the parts in which a join may be ready or an event has to look (`j`), and the variables
-that conditional events have still to look at (`c`); any head names the parked tokens (`p`).
+The state has a head part, and one part for each body of a parallel multi-instance activity.
+
+A token's row is `[ID, element, state, parent ID or "", fields]`, where `fields` holds only what is set. Variables are
+encoded by `engine.codec`, which preserves their types.
+
+The head lists the parked tokens (`p`). After an unfinished step it also lists the queues of moving and working tokens
+(`m`, `w`), the parts with joins or conditional events to check (`j`), and the changed variables that conditional events
+have not yet seen (`c`).
 """
 
 from __future__ import annotations
@@ -20,19 +24,18 @@ from engine.interpreter.timers import Cycle
 
 FORMAT: Final = 1
 FORMAT_WITH_VARIABLES_APART: Final = 2
-"""That of a head which names variables with parts of their own (`a`); earlier versions must not take it for theirs."""
+"""The format of a head that lists variables stored in their own parts (`a`). Older versions must reject it."""
 
 FORMAT_WITH_RECORDS_APART: Final = 3
-"""That of a part in which a scope names parts with older records of what can be undone."""
+"""The format of a part in which a scope refers to archived compensation records."""
 
 FORMAT_WITH_CHOICES: Final = 4
-"""That of a part with scopes of what was chosen in an ad-hoc sub-process, with a timer that says when it ends, or with
-places that are kept among the records of what can be undone."""
+"""The format of a part with ad-hoc choice scopes, a timer with an end date, or compensation placeholders."""
 
 HEAD: Final = ""
 
 Row = list[Any]
-# Fields of a token that are stored as they are, while they are set on it.
+# The token attributes that are stored unchanged if they are set, by their key in the row.
 _PLAIN: Final = {
     "r": "results",
     "b": "brought",
@@ -58,7 +61,7 @@ _PLAIN: Final = {
 def write_parts(instance: Instance) -> None:
     """Write the head and every part that is loaded; unchanged ones are left as they are."""
     scopes: dict[str, list[Any]] = {part: [] for part in instance.counters}
-    newest = {token.part for token in instance.index.values() if _is_new(token)}
+    newest_format_parts = {token.part for token in instance.index.values() if _is_new(token)}
     for workflow in instance.workflows():
         host = "" if workflow.host is None else workflow.host.id
         rows = _rows(workflow.root_tokens(), workflow.part)
@@ -66,16 +69,21 @@ def write_parts(instance: Instance) -> None:
     for part, counter in instance.counters.items():
         if part != HEAD:
             body = _row(instance.index[part])
-            version = FORMAT_WITH_CHOICES if part in newest else _format_of(scopes[part])
+            version = FORMAT_WITH_CHOICES if part in newest_format_parts else _format_of(scopes[part])
             instance.parts.write(part, {"v": version, "n": counter, "b": body, "s": scopes[part]})
     for token in list(instance.index.values()):
         if token.many is not None:
             _write_many(instance, token)
-    small, apart = instance.data.store()
-    head: dict[str, Any] = {"v": _format_of(scopes[HEAD]), "n": instance.counters[HEAD], "d": small, "s": scopes[HEAD]}
-    if apart:
-        head |= {"v": max(head["v"], FORMAT_WITH_VARIABLES_APART), "a": apart}
-    if HEAD in newest:
+    inline_values, large_names = instance.data.store()
+    head: dict[str, Any] = {
+        "v": _format_of(scopes[HEAD]),
+        "n": instance.counters[HEAD],
+        "d": inline_values,
+        "s": scopes[HEAD],
+    }
+    if large_names:
+        head |= {"v": max(head["v"], FORMAT_WITH_VARIABLES_APART), "a": large_names}
+    if HEAD in newest_format_parts:
         head["v"] = FORMAT_WITH_CHOICES
     head |= _going_on(instance)
     if instance.error is not None:
@@ -98,7 +106,7 @@ def load_head(instance: Instance) -> None:
                 if queue is instance.work:
                     token.task_spec.foretell(token)
     for part in head.get("j", ()):
-        instance.find(part)  # loads it
+        instance.find(part)  # loads the part
     instance.parked.update(dict.fromkeys(head.get("p", ())))
     instance.changed, instance.to_look = set(head.get("c", ())), "c" in head
 
@@ -117,67 +125,70 @@ def load_body(instance: Instance, wrapper: Token, index: int) -> None:
 
 
 def _is_new(token: Token) -> bool:
-    """Tell whether a token is one that earlier versions cannot read."""
+    """Return whether a token uses a feature that earlier versions cannot read."""
     return token.task_spec.holds_choice or (token.cycle is not None and token.cycle.until is not None)
 
 
 def _format_of(scopes: list[Any]) -> int:
-    # host, rows, newest records, number of parts with older ones, whether places are kept among them
+    # The length of a scope's entry shows which features it uses. Its fields are the host, the rows, the recent records,
+    # the number of archived parts and the placeholder flag.
     return {4: FORMAT_WITH_RECORDS_APART, 5: FORMAT_WITH_CHOICES}.get(max(map(len, scopes), default=0), FORMAT)
 
 
 def _going_on(instance: Instance) -> dict[str, list[str]]:
-    """Return what the next step takes up, as far as there is any."""
-    found = {
+    """Return the head fields for the work that the next step must resume."""
+    fields = {
         "m": [token.id for token in (*instance.endings.held, *instance.moving) if token.alive],
         "w": [token.id for token in instance.work if token.alive],
         "j": _parts_going_on(instance),
         "p": list(instance.parked),
     }
-    going_on = {name: ids for name, ids in found.items() if ids}
-    return going_on | {"c": sorted(instance.changed)} if instance.to_look else going_on
+    pending = {name: ids for name, ids in fields.items() if ids}
+    return pending | {"c": sorted(instance.changed)} if instance.to_look else pending
 
 
 def _parts_going_on(instance: Instance) -> list[str]:
-    """Return the parts in which a join may be ready, or an event has still to look, when a step was cut short."""
+    """Return the parts whose joins or conditional events must be checked after an unfinished step."""
     if not instance.unfinished:
         return []
-    found = {workflow.part for workflow in instance.workflows() if workflow.joining}
+    part_names = {workflow.part for workflow in instance.workflows() if workflow.joining}
     if instance.to_look:
         tokens = instance.index.values()
-        found |= {token.part for token in tokens if token.wait is WaitKind.CONDITION and token.held is None}
-    return sorted(found - {HEAD})
+        part_names |= {token.part for token in tokens if token.wait is WaitKind.CONDITION and token.held is None}
+    return sorted(part_names - {HEAD})
 
 
 def _rows(tokens: list[Any], part: str) -> list[Row]:
-    found, to_see = [], list(reversed(tokens))
-    while to_see:
-        token = to_see.pop()
-        found.append(_row(token))
-        to_see.extend(child for child in reversed(token.children) if child.part == part)
-    return found
+    rows, stack = [], list(reversed(tokens))
+    while stack:
+        token = stack.pop()
+        rows.append(_row(token))
+        stack.extend(child for child in reversed(token.children) if child.part == part)
+    return rows
 
 
 def _row(token: Token) -> Row:
-    above, own = token.parent, vars(token)
-    rest: dict[str, Any] = {key: own[name] for key, name in _PLAIN.items() if own.get(name) is not None}
+    parent, attributes = token.parent, vars(token)
+    fields: dict[str, Any] = {key: attributes[name] for key, name in _PLAIN.items() if attributes.get(name) is not None}
     if token.own_scope:
-        rest["l"] = token.scope.values
+        fields["l"] = token.scope.values
     if token.cycle is not None:
         cycle: Cycle = token.cycle
-        rest["c"] = [cycle.origin.isoformat(), cycle.period, cycle.shift, cycle.left, cycle.count]
+        fields["c"] = [cycle.origin.isoformat(), cycle.period, cycle.shift, cycle.left, cycle.count]
         if cycle.until is not None:
-            rest["c"].append(cycle.until.isoformat())
+            fields["c"].append(cycle.until.isoformat())
         if cycle.zone is not None:
-            rest["g"] = cycle.zone  # apart: versions that know no zones go on by the offset of the first time
+            # a separate key, so that older versions can continue with the first offset
+            fields["g"] = cycle.zone
     if token.many is not None:
-        many = token.many
-        if _waits_for_items(token) and many.chunks == 0:
-            many.chunks = -(-many.total // ITEMS_IN_A_PART)
-        rest["m"] = [many.total, many.spawned, many.done, many.chunks]
+        progress = token.many
+        if _waits_for_items(token) and progress.chunks == 0:
+            # Round the division up.
+            progress.chunks = -(-progress.total // ITEMS_IN_A_PART)
+        fields["m"] = [progress.total, progress.spawned, progress.done, progress.chunks]
     name = token.task_spec.name
-    row = [token.id, name, token.state, "" if above is token.workflow.task_tree else above.id]
-    return [*row, rest] if rest else row
+    row = [token.id, name, token.state, "" if parent is token.workflow.task_tree else parent.id]
+    return [*row, fields] if fields else row
 
 
 def _load_scopes(instance: Instance, scopes: list[Any]) -> None:
@@ -194,53 +205,53 @@ def _load_scopes(instance: Instance, scopes: list[Any]) -> None:
 
 
 def _load_row(instance: Instance, workflow: Any, row: Row, part: str) -> None:
-    token_id, name, state, above_id = row[:4]
+    token_id, name, state, parent_id = row[:4]
     spec = workflow.spec.task_specs[name]
-    above = instance.index[above_id] if above_id else workflow.task_tree
-    token = instance.adopt(Token(workflow, spec, above, token_id, state), part)
-    if len(row) > 4:  # noqa: PLR2004 - the row has a rest
+    parent = instance.index[parent_id] if parent_id else workflow.task_tree
+    token = instance.adopt(Token(workflow, spec, parent, token_id, state), part)
+    if len(row) > 4:  # noqa: PLR2004 - the row has optional fields
         _load_rest(token, row[4])
     if state == AT_A_JOIN:
         spec.line_up(token)
 
 
-def _load_rest(token: Token, rest: dict[str, Any]) -> None:
+def _load_rest(token: Token, fields: dict[str, Any]) -> None:
     spec = token.task_spec
-    for key in rest.keys() & _PLAIN.keys():
-        setattr(token, _PLAIN[key], rest[key])
-    if "w" in rest:
-        token.wait = WaitKind(rest["w"])
-    if "c" in rest:
-        origin, period, shift, left, count, *until = rest["c"]
-        ends = dt.datetime.fromisoformat(until[0]) if until else None
-        token.cycle = Cycle(dt.datetime.fromisoformat(origin), period, shift, left, count, ends, rest.get("g"))
-    if "m" in rest:
-        spec.restore(token, *rest["m"])
-    if "i" in rest:
+    for key in fields.keys() & _PLAIN.keys():
+        setattr(token, _PLAIN[key], fields[key])
+    if "w" in fields:
+        token.wait = WaitKind(fields["w"])
+    if "c" in fields:
+        origin, period, shift, left, count, *until = fields["c"]
+        ends_at = dt.datetime.fromisoformat(until[0]) if until else None
+        token.cycle = Cycle(dt.datetime.fromisoformat(origin), period, shift, left, count, ends_at, fields.get("g"))
+    if "m" in fields:
+        spec.restore(token, *fields["m"])
+    if "i" in fields:
         token.wrapper = token.parent
-    if "l" in rest:
-        around = token.wrapper.scope if token.wrapper is not None else token.workflow.scope
-        token.scope = Scope(token.id, spec.element.id, rest["l"], around)
+    if "l" in fields:
+        outer_scope = token.wrapper.scope if token.wrapper is not None else token.workflow.scope
+        token.scope = Scope(token.id, spec.element.id, fields["l"], outer_scope)
         token.own_scope = True
 
 
 def _waits_for_items(token: Token) -> bool:
-    many = token.many
-    return many is not None and many.items is not None and many.spawned < many.total
+    progress = token.many
+    return progress is not None and progress.items is not None and progress.spawned < progress.total
 
 
 def _write_many(instance: Instance, token: Token) -> None:
     """Write the outputs of bodies that this step has finished, and the items that are still to come."""
-    many, spec = token.many, token.task_spec
-    assert many is not None
+    progress, spec = token.many, token.task_spec
+    assert progress is not None
     if spec.keeps_finished:
-        for index, output in many.outputs.items():
+        for index, output in progress.outputs.items():
             instance.parts.write(spec.part_of(token, index), {"v": FORMAT, "o": output})
-    many.kept = spec.kept_of(many.spawned, many.done)
+    progress.kept = spec.kept_of(progress.spawned, progress.done)
     if _waits_for_items(token):
-        assert many.items is not None
-        for chunk in range(many.chunks):
-            items = many.items[chunk * ITEMS_IN_A_PART : (chunk + 1) * ITEMS_IN_A_PART]
+        assert progress.items is not None
+        for chunk in range(progress.chunks):
+            items = progress.items[chunk * ITEMS_IN_A_PART : (chunk + 1) * ITEMS_IN_A_PART]
             instance.parts.write(f"{token.id}.i{chunk}", items)
 
 

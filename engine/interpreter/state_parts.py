@@ -1,4 +1,4 @@
-"""The stored parts of an instance's state: what was read, what is asked for later, what a step changed."""
+"""Loads the parts of an instance's state on demand, and tracks which ones a step changes."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from engine.interpreter.contract import ProcessState, StateChange
 
 
 class Parts:
-    """Bytes by name; a part is fetched when it is first needed."""
+    """The encoded parts of the state by name. A part is fetched when it is first needed."""
 
     def __init__(self, state: ProcessState | None = None) -> None:
         self._stored = dict(state.parts) if state is not None else {}
@@ -32,7 +32,7 @@ class Parts:
         return self._values[name]
 
     def fetch(self, names: Iterable[str]) -> None:
-        """Fetch several parts at once, where the store can."""
+        """Fetch several parts at once, if the store supports that."""
         missing = [name for name in names if name not in self._stored and name not in self._written]
         if missing and self._load_many is not None:
             self._stored.update(self._load_many(missing))
@@ -51,13 +51,13 @@ class Parts:
             self._written[name] = data
 
     def remove(self, name: str, *, stored: bool) -> None:
-        """Drop a part; `stored` tells whether it may stand in the store."""
+        """Delete a part. `stored` means that it may exist in the store, even if it was not read."""
         self._written.pop(name, None)
         self._values.pop(name, None)
         if stored or name in self._stored:
             self._removed[name] = None
 
     def change(self) -> StateChange:
-        """Return what the step changed."""
+        """Return the parts that the step wrote and deleted."""
         written: Mapping[str, bytes] = dict(self._written)
         return StateChange(written, tuple(self._removed))

@@ -1,4 +1,7 @@
-"""ISO 8601 moments, durations and repetitions, and cron, as aware UTC moments; months and days are those of a zone."""
+"""Resolves ISO 8601 moments, durations and repetitions, and cron expressions, to UTC moments.
+
+Months and days are counted in a given time zone.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +24,7 @@ _DURATION: Final = re.compile(
 )
 _REPEAT: Final = re.compile(r"R(\d*)", re.ASCII)
 _MONTHS: Final = 12
-_MOST_PERIODS: Final = range(1, 10**18)  # that the calendar has room for, if they are a microsecond long
+_MOST_PERIODS: Final = range(1, 10**18)  # covers the whole calendar, even with periods of one microsecond
 
 
 class UnreadableTimer(ValueError):
@@ -30,14 +33,14 @@ class UnreadableTimer(ValueError):
 
 @dataclass(frozen=True, slots=True)
 class Duration:
-    """An ISO 8601 duration; months and days are those of the calendar, `exact` is elapsed time."""
+    """An ISO 8601 duration, in calendar months, calendar days and elapsed time (`exact`)."""
 
     months: int = 0
     days: int = 0
     exact: dt.timedelta = dt.timedelta()
 
     def after(self, origin: dt.datetime, zone: dt.tzinfo, times: int = 1) -> dt.datetime:
-        """Return the moment `times` durations after `origin`, in UTC; a day that a month lacks is its last day."""
+        """Return the moment `times` durations after `origin`, in UTC. Days are clamped to the month's end."""
         moment = origin
         if self.months or self.days:
             local = origin.astimezone(zone)
@@ -51,53 +54,53 @@ class Duration:
 
 @dataclass(frozen=True, slots=True)
 class Cycle:
-    """A repetition: firing number `count` is due `count` periods after the first, which is counted from `origin`.
+    """A repeating timer, whose current firing is due `count + shift` periods after `origin`.
 
-    One that is counted back from its end begins with a number below zero. Where the period is a cron expression, the
-    origin is when the present firing is due.
+    A cycle that is counted back from its end starts with a negative `count`. If the period is a cron expression,
+    `origin` is the due time of the current firing.
     """
 
     origin: dt.datetime
     period: str
     shift: int  # 1 when the first firing is one period after the origin
-    left: int | None  # firings after the present one; None: endless
+    left: int | None  # remaining firings after the current one; None means unlimited
     count: int = 0
-    until: dt.datetime | None = None  # no further firing comes later
-    zone: str | None = None  # whose days and months count; those of the engine, unless a moment of the text names one
+    until: dt.datetime | None = None  # the latest time for a further firing
+    zone: str | None = None  # the zone in which days and months are counted; None means the engine's zone
 
     def due(self, zone: dt.tzinfo) -> dt.datetime:
-        """Return when the present firing is due: counted from the origin, so that month ends do not wear down."""
+        """Return the due time of the current firing. Counting from the origin avoids drift at month ends."""
         times = self.count + self.shift
         zone = zone if self.zone is None else ZoneInfo(self.zone)
         return duration(self.period).after(self.origin, zone, times) if times else self.origin
 
     def following(self, now: dt.datetime, zone: dt.tzinfo) -> Cycle | None:
-        """Return the repetition after this firing; None when it is over.
+        """Return the cycle at its next firing, or None if it has ended.
 
-        A counted one fires as often as it says, what was missed by now at once; an endless one passes over the missed.
+        A limited cycle catches up on missed firings immediately. An unlimited cycle skips them.
 
         Raises:
-            OverflowError: The next firing lies beyond the calendar; so does ValueError.
+            OverflowError: The next firing is beyond the calendar. This can also raise ValueError.
         """
-        found = self._next(now, zone)
-        is_over = found is not None and self.until is not None and found.due(zone) > self.until
-        return None if is_over else found
+        next_cycle = self._next(now, zone)
+        is_over = next_cycle is not None and self.until is not None and next_cycle.due(zone) > self.until
+        return None if is_over else next_cycle
 
     def _next(self, now: dt.datetime, zone: dt.tzinfo) -> Cycle | None:
         if looks_like_cron(self.period):
             return replace(self, origin=read_cron(self.period).after(max(now, self.origin), zone))
-        found = self.later(1)
+        next_cycle = self.later(1)
         if self.left is not None:
-            return found
+            return next_cycle
         step = duration(self.period)
-        if found is not None and not step.months and not step.days and found.due(zone) <= now:
-            found = found.later((now - found.due(zone)) // step.exact)
-        while found is not None and found.due(zone) <= now:
-            found = found.later(1)
-        return found
+        if next_cycle is not None and not step.months and not step.days and next_cycle.due(zone) <= now:
+            next_cycle = next_cycle.later((now - next_cycle.due(zone)) // step.exact)
+        while next_cycle is not None and next_cycle.due(zone) <= now:
+            next_cycle = next_cycle.later(1)
+        return next_cycle
 
     def later(self, firings: int) -> Cycle | None:
-        """Return the repetition so many firings on; None when there are not that many."""
+        """Advance the cycle by a number of firings. Return None if fewer remain."""
         if self.left is None:
             return replace(self, count=self.count + firings)
         if firings > self.left:
@@ -106,15 +109,15 @@ class Cycle:
 
 
 def resolve(timer: Timer, value: Any, now: dt.datetime, zone: dt.tzinfo, until: Any = None) -> dt.datetime | Cycle:
-    """Return when a timer is due, or its repetition, which may say beside it until when it goes on.
+    """Return a timer's due time, or its cycle if it repeats. `until` is the optional end of a cycle.
 
     Raises:
         UnreadableTimer: The value is not what this kind of timer needs, or lies beyond the calendar.
     """
     try:
         if timer.kind is TimerKind.CYCLE:
-            found = _cycle(value, now, zone)
-            return found if until in (None, "") else replace(found, until=_moment(until, zone))
+            cycle = _cycle(value, now, zone)
+            return cycle if until in (None, "") else replace(cycle, until=_moment(until, zone))
         if timer.kind is TimerKind.DURATION:
             return (
                 _end_of(value, zone)
@@ -134,28 +137,30 @@ def duration(text: str) -> Duration:
     """Read an ISO 8601 duration.
 
     Raises:
-        UnreadableTimer: The text is none.
+        UnreadableTimer: The text is not a valid duration.
     """
     match = _DURATION.fullmatch(text.strip())
     if match is None:
         raise UnreadableTimer(f"Expected an ISO 8601 duration such as P5D or PT12H, but got {text!r}.")
     sign = -1 if match["sign"] == "-" else 1
-    part = {name: int(match[name] or 0) for name in ("years", "months", "weeks", "days", "hours", "minutes")}
+    components = {name: int(match[name] or 0) for name in ("years", "months", "weeks", "days", "hours", "minutes")}
     seconds = (match["seconds"] or "0").replace(",", ".")
-    whole, _, fraction = seconds.partition(".")
+    whole_seconds, _, fraction = seconds.partition(".")
     exact = dt.timedelta(
-        hours=part["hours"],
-        minutes=part["minutes"],
-        seconds=int(whole),
+        hours=components["hours"],
+        minutes=components["minutes"],
+        seconds=int(whole_seconds),
         microseconds=int(fraction[:6].ljust(6, "0")) if fraction else 0,
     )
     return Duration(
-        sign * (part["years"] * _MONTHS + part["months"]), sign * (part["weeks"] * 7 + part["days"]), sign * exact
+        sign * (components["years"] * _MONTHS + components["months"]),
+        sign * (components["weeks"] * 7 + components["days"]),
+        sign * exact,
     )
 
 
 def _end_of(text: str, zone: dt.tzinfo) -> dt.datetime:
-    """Return when an interval is over that says its start, its end or both."""
+    """Return the end of an interval written as start/duration, duration/end or start/end."""
     match parts_of(text):
         case [start, period] if _DURATION.fullmatch(period):
             return duration(period).after(_moment(start, zone), zone_of(start) or zone)
@@ -200,56 +205,65 @@ def _cycle(value: Any, now: dt.datetime, zone: dt.tzinfo) -> Cycle:
     if looks_like_cron(text):
         return Cycle(read_cron(text).after(now, zone), text, 0, None)
     repeats, *interval = parts_of(text)
-    times = _REPEAT.fullmatch(repeats)
-    if times is None or times[1] == "0" * max(1, len(times[1])):
+    repeat_match = _REPEAT.fullmatch(repeats)
+    # `R` alone repeats without limit, and a count of zero is invalid.
+    if repeat_match is None or repeat_match[1] == "0" * max(1, len(repeat_match[1])):
         raise UnreadableTimer(f"Expected a repetition such as R3/PT1H, but got {value!r}.")
-    left = int(times[1]) - 1 if times[1] else None
+    remaining = int(repeat_match[1]) - 1 if repeat_match[1] else None
     match interval:
         case [period]:
-            found = Cycle(now.astimezone(dt.UTC), period, 1, left)
+            cycle = Cycle(now.astimezone(dt.UTC), period, 1, remaining)
         case [period, end] if _DURATION.fullmatch(period):
-            own = zone_of(end)
-            found = replace(
-                _ending(_moment(end, zone), period, now, own or zone), zone=None if own is None else own.key
+            named_zone = zone_of(end)
+            cycle = replace(
+                _ending(_moment(end, zone), period, now, named_zone or zone),
+                zone=None if named_zone is None else named_zone.key,
             )
-            if left is not None:  # it counts: so many, of which the end is the last
-                left = min(left, -found.count)
-                found = replace(found, left=left, count=-left, until=None)
+            if remaining is not None:  # a limited cycle, whose last firing is at the end
+                remaining = min(remaining, -cycle.count)
+                cycle = replace(cycle, left=remaining, count=-remaining, until=None)
         case [start, period] if _DURATION.fullmatch(period):
-            own = zone_of(start)
-            found = Cycle(_moment(start, zone), period, 0, left, zone=None if own is None else own.key)
+            named_zone = zone_of(start)
+            cycle = Cycle(
+                _moment(start, zone), period, 0, remaining, zone=None if named_zone is None else named_zone.key
+            )
         case [start, end]:
-            found = _from_to(_moment(start, zone), _moment(end, zone), zone_of(start), left)
+            cycle = _from_to(_moment(start, zone), _moment(end, zone), zone_of(start), remaining)
         case _:
             raise UnreadableTimer(f"Expected a repetition such as R3/PT1H, but got {value!r}.")
-    if duration(found.period).after(now, zone) <= now:
+    if duration(cycle.period).after(now, zone) <= now:
         raise UnreadableTimer(f"Expected a period of more than nothing, but got {value!r}.")
-    return found
+    return cycle
 
 
 def _ending(end: dt.datetime, period: str, now: dt.datetime, zone: dt.tzinfo) -> Cycle:
-    """Return the repetition whose last firing is due at an end; one that is over fires once, as a date that is past."""
-    read = duration(period)
+    """Return the cycle whose last firing is at `end`. If that has passed, it fires once, like a past date."""
+    step = duration(period)
 
     def is_past(periods: int) -> int:
         try:
-            return int(read.after(end, zone, -periods) <= now)
+            return int(step.after(end, zone, -periods) <= now)
         except (OverflowError, ValueError):
             return 1  # before the calendar began
 
     return Cycle(end, period, 0, None, -bisect.bisect_left(_MOST_PERIODS, 1, key=is_past), until=end)
 
 
-def _from_to(first: dt.datetime, last: dt.datetime, own: ZoneInfo | None, left: int | None) -> Cycle:
-    """Repeat what lies between two moments: days, where both are the same time of day in the zone of the first."""
-    if own is not None:
-        days, rest = divmod(last.astimezone(own) - first.astimezone(own), dt.timedelta(days=1))  # by the wall clock
+def _from_to(first: dt.datetime, last: dt.datetime, named_zone: ZoneInfo | None, remaining: int | None) -> Cycle:
+    """Return a cycle whose period is the time between two moments.
+
+    The period is in calendar days if both have the same time of day in the zone that the first names.
+    """
+    if named_zone is not None:
+        days, rest = divmod(
+            last.astimezone(named_zone) - first.astimezone(named_zone), dt.timedelta(days=1)
+        )  # by the wall clock
         if days > 0 and not rest:
-            return Cycle(first, f"P{days}D", 0, left, zone=own.key)
-    return Cycle(first, _spelled(last - first), 0, left)
+            return Cycle(first, f"P{days}D", 0, remaining, zone=named_zone.key)
+    return Cycle(first, _spelled(last - first), 0, remaining)
 
 
 def _spelled(length: dt.timedelta) -> str:
-    """Write elapsed time as an ISO 8601 duration; nothing for an interval that ends before it begins."""
+    """Format elapsed time as an ISO 8601 duration. A negative length becomes zero."""
     seconds, rest = divmod(length // dt.timedelta(microseconds=1), 1_000_000)
     return f"PT{seconds}.{rest:06}S" if seconds >= 0 else "PT0S"

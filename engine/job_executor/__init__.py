@@ -1,4 +1,4 @@
-"""The worker: a heartbeat that wakes when something is due, and the runner that does it."""
+"""The background worker, which polls for due jobs and runs them."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The worker's heartbeat: APScheduler calls, at the latest every ten seconds, and sooner when something falls due."""
+"""The worker's polling timer, based on APScheduler. It polls at an interval, and sooner if work is due."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from engine.logs import EventLog
 from engine.store.forks import MindsForks, follow_forks
 
 log = EventLog(__name__)
-# Waking the worker during a beat is normal, and `_once` handles it, but APScheduler would warn about a skipped run.
+# Waking the worker during a poll is normal, and `_once` handles it, but APScheduler would warn about a skipped run.
 _scheduler_log = logging.getLogger("apscheduler.scheduler.heartbeat")
 _scheduler_log.addFilter(lambda record: "maximum number of running instances" not in record.getMessage())
 
@@ -25,7 +25,10 @@ _SHORTEST: Final = dt.timedelta(milliseconds=20)
 
 
 class Heartbeat(MindsForks):
-    """Calls one function again and again, never twice at once; it says how long it may rest."""
+    """Calls a poll function repeatedly, never concurrently.
+
+    The function returns the delay until the next poll, or None for the maximum interval.
+    """
 
     def __init__(self, beat: Callable[[], dt.timedelta | None], *, longest: dt.timedelta) -> None:
         self._beat = beat
@@ -35,7 +38,7 @@ class Heartbeat(MindsForks):
 
     @override
     def after_fork(self, *, in_child: bool) -> None:
-        if in_child:  # its threads have stayed with the parent, perhaps with locks
+        if in_child:  # a child has none of the parent's threads, which may have held locks
             self._rest()
 
     def _rest(self) -> None:
@@ -47,7 +50,7 @@ class Heartbeat(MindsForks):
         self._steady = threading.Thread()
 
     def start(self) -> None:
-        """Beat at once, then at the latest every `longest`."""
+        """Poll immediately, and then at least once per maximum interval."""
         if self._ended.is_set():  # a scheduler that was shut down cannot run jobs again
             self._rest()
         self._running = True
@@ -65,7 +68,7 @@ class Heartbeat(MindsForks):
         self._steady.start()
 
     def stop(self) -> None:
-        """Wait for the beat in hand, then beat no more."""
+        """Wait for the current poll to finish, and stop polling."""
         if self._running:
             self._running = False
             self._ended.set()
@@ -73,28 +76,28 @@ class Heartbeat(MindsForks):
             self._scheduler.shutdown(wait=True)
 
     def wake_at(self, _moment: dt.datetime) -> None:
-        """Something new is due at a moment: look at once, and rest until then."""
+        """Poll immediately because new work was scheduled. That poll determines the next delay."""
         self._woken = True
         if self._running:
             self._scheduler.modify_job(_JOB, next_run_time=self._machine_now())
 
     def _once(self) -> None:
         self._woken = False
-        rest = self._beat()
-        if self._woken:  # while this beat looked elsewhere: the scheduler begins no second one beside it
-            rest = _SHORTEST
-        if rest is not None and rest < self._longest and self._running:
-            pause = max(rest, _SHORTEST)
+        delay = self._beat()
+        if self._woken:  # woken during this poll, when the scheduler could not start another
+            delay = _SHORTEST
+        if delay is not None and delay < self._longest and self._running:
+            pause = max(delay, _SHORTEST)
             self._scheduler.modify_job(_JOB, next_run_time=self._machine_now() + pause)
 
     def _count_steadily(self) -> None:
-        """Beat when the next beat is too far away: the machine's clock, by which it is set, went back."""
-        while not self._ended.wait(self._longest.total_seconds() / 4):  # by a clock that nobody sets
+        """Poll immediately if the next poll is too far away, which means the system clock was set back."""
+        while not self._ended.wait(self._longest.total_seconds() / 4):  # uses the monotonic clock
             job = self._scheduler.get_job(_JOB)
             if job is not None and job.next_run_time - self._machine_now() > self._longest:
                 log.warning("clock_set_back")
                 self.wake_at(self._machine_now())
 
     def _machine_now(self) -> dt.datetime:
-        """The scheduler rests by the machine's clock, whatever clock the engine has."""
+        """Return the system time, which the scheduler uses regardless of the engine's clock."""
         return dt.datetime.now(dt.UTC)  # noqa: TID251

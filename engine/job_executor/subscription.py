@@ -66,6 +66,7 @@ class Subscription:
         return bool(jobs)
 
     def _outcome(self, job: Job) -> object:
+        """Call the job's function, and return its result or the exception that it raised."""
         try:
             return self.function(job)
         except BpmnError as error:
@@ -73,9 +74,9 @@ class Subscription:
         except BaseException as error:  # `sys.exit` or `CancelledError` must not end a worker thread either
             if not isinstance(error, Exception) and threading.current_thread() is threading.main_thread():
                 raise
-            for kind in type(error).__mro__:
-                if kind in self.errors:
-                    return BpmnError(self.errors[kind], str(error))
+            for error_class in type(error).__mro__:
+                if error_class in self.errors:
+                    return BpmnError(self.errors[error_class], str(error))
             log.warning("job_failed", extra={"job_id": job.id, "code": "job_failed"}, exc_info=True)
             return error
 

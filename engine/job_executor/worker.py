@@ -1,4 +1,4 @@
-"""Runs what is due, each job in its own unit of work, from a heartbeat until it is told to stop."""
+"""The worker, which runs each due job in its own unit of work until it is stopped."""
 
 from __future__ import annotations
 
@@ -31,10 +31,10 @@ class Worker:
 
     def __init__(self, engine: ProcessEngine, *, after_beat: Callable[[dt.datetime], None] | None = None) -> None:
         self._engine = engine
-        self._after_beat = after_beat  # the host's sign of life; work that falls due is a `Duty`
+        self._after_beat = after_beat  # for liveness reports only; scheduled work belongs in a `Duty`
         self._stopping = threading.Event()
         self._heartbeat = Heartbeat(self._beat, longest=engine.config.heartbeat)
-        self._tidied: float | None = None  # by the steady clock, which nobody sets
+        self._tidied: float | None = None  # monotonic time
         self.last_beat: dt.datetime | None = None
         self._subscriptions: dict[str, Subscription] = {}
         self._threads: list[threading.Thread] | None = None  # None while the worker is not running
@@ -71,8 +71,8 @@ class Worker:
         expect("job_type", job_type, (str,))
         expect("lock", lease, (dt.timedelta,))
         expect("threads", threads, (int,))
-        for kind, code in (errors or {}).items():
-            expect("a key of errors", kind, (type,))
+        for error_class, code in (errors or {}).items():
+            expect("a key of errors", error_class, (type,))
             expect("a value of errors", code, (str,))
         if not job_type or lease <= dt.timedelta(0) or threads < 1:
             raise InvalidArgument("Expected a job type, a positive lock and at least one thread.")
@@ -92,8 +92,8 @@ class Worker:
     def run_jobs(self) -> int:
         """Run the registered functions in this thread until no job waits, and return the number of attempts."""
         attempts = 0
-        while ran := sum(one.run_one() for one in self._subscriptions.values()):
-            attempts += ran
+        while new_attempts := sum(subscription.run_one() for subscription in self._subscriptions.values()):
+            attempts += new_attempts
         return attempts
 
     def start(self) -> None:
@@ -103,9 +103,11 @@ class Worker:
         self._heartbeat.start()
         if not any(thread.is_alive() for thread in self._threads or ()):
             self._threads = [
-                threading.Thread(target=one.serve, args=(self._stopping,), name=f"job-{one.job_type}", daemon=True)
-                for one in self._subscriptions.values()
-                for _ in range(one.threads)
+                threading.Thread(
+                    target=subscription.serve, args=(self._stopping,), name=f"job-{subscription.job_type}", daemon=True
+                )
+                for subscription in self._subscriptions.values()
+                for _ in range(subscription.threads)
             ]
             for thread in self._threads:
                 thread.start()
@@ -130,7 +132,7 @@ class Worker:
         self._stopping.set()
 
     def _beat(self) -> dt.timedelta | None:
-        """Do what is due and tell how long nothing will be."""
+        """Run the due work, and return the time until more is due, or None if that is unknown."""
         try:
             earliest = self._engine.work(stopping=self._stopping.is_set).next_at
             now = self._engine.clock.now()

@@ -1,1 +1,4 @@
-"""Running instances go over to another version: `plan` → `preview` (`state`: `tokens`, `waits`) → `apply`."""
+"""Migrates running instances to another version of their process.
+
+The stages are `plan`, `preview` and `apply`. The preview uses `state`, which builds on `tokens` and `waits`.
+"""

@@ -1,4 +1,4 @@
-"""What each obstacle of a migration or a repair means to a program's author, and what can be done about it."""
+"""Messages that explain each migration or repair obstacle to a programmer, and how to resolve it."""
 
 from __future__ import annotations
 
@@ -68,4 +68,4 @@ ADVICE: Final[Mapping[str, str]] = {
     "no_basis": "A decision is left out only by a law or rule; name it as `basis`.",
     "is_called": "Another run has called this one; end that.",
 }
-"""By `ObstacleCode`."""
+"""The advice for each `ObstacleCode`."""

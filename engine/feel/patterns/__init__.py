@@ -1,4 +1,7 @@
-"""Regular expressions of XPath (as DMN asks for), in time that grows with pattern times text whatever the pattern."""
+"""XPath regular expressions, as DMN requires them.
+
+Without back-references, matching time is bounded by the pattern's size times the text's length.
+"""
 
 from engine.feel.patterns.characters import PatternError
 from engine.feel.patterns.matching import Match, Pattern, compile_pattern

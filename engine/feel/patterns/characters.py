@@ -1,4 +1,4 @@
-"""Sets of characters in a pattern: single ones, ranges, escapes, categories and blocks of Unicode."""
+"""Character sets in a pattern: single characters, ranges, escapes, and Unicode categories and blocks."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ class PatternError(ValueError):
 
 CharacterSet = Callable[[str], bool]
 
-# Blocks that people write; a name that is not among them is refused, not guessed.
+# The commonly used Unicode blocks. Any other block name is rejected.
 _BLOCKS: Final = {
     "BasicLatin": (0x0000, 0x007F),
     "Latin-1Supplement": (0x0080, 0x00FF),
@@ -96,8 +96,8 @@ def one(character: str, *, any_case: bool) -> CharacterSet:
     """Return the set of one character."""
     if any_case:
         folded = character.casefold()
-        return lambda found: found == character or found.casefold() == folded
-    return lambda found: found == character
+        return lambda candidate: candidate == character or candidate.casefold() == folded
+    return lambda candidate: candidate == character
 
 
 def between(first: str, last: str, *, any_case: bool) -> CharacterSet:
@@ -105,25 +105,27 @@ def between(first: str, last: str, *, any_case: bool) -> CharacterSet:
     if first > last:
         raise PatternError(f"Expected a range of characters, but {first}-{last} runs backwards.")
     if any_case:
-        return lambda found: any(first <= form <= last for form in (found, found.lower(), found.upper()))
-    return lambda found: first <= found <= last
+        return lambda character: any(
+            first <= form <= last for form in (character, character.lower(), character.upper())
+        )
+    return lambda character: first <= character <= last
 
 
 def union(parts: Sequence[CharacterSet]) -> CharacterSet:
-    """Return the set of what is in one of several."""
+    """Return the set of characters that are in any of the sets."""
     if len(parts) == 1:
         return parts[0]
-    return lambda found: any(part(found) for part in parts)
+    return lambda character: any(part(character) for part in parts)
 
 
-def without(part: CharacterSet, other: CharacterSet) -> CharacterSet:
-    """Return the set of what is in the first and not in the second."""
-    return lambda found: part(found) and not other(found)
+def without(included: CharacterSet, excluded: CharacterSet) -> CharacterSet:
+    """Return the set of characters that are in the first set but not in the second."""
+    return lambda character: included(character) and not excluded(character)
 
 
-def outside(part: CharacterSet) -> CharacterSet:
-    """Return the set of everything else."""
-    return lambda found: not part(found)
+def outside(excluded: CharacterSet) -> CharacterSet:
+    """Return the set of characters that are not in this set."""
+    return lambda character: not excluded(character)
 
 
 def category(name: str) -> CharacterSet:
@@ -133,36 +135,36 @@ def category(name: str) -> CharacterSet:
         if block is None:
             raise PatternError(f"Expected a block of Unicode, but {name!r} is none that is known.")
         first, last = block
-        return lambda found: first <= ord(found) <= last
+        return lambda character: first <= ord(character) <= last
     if name not in _CATEGORIES:
         raise PatternError(f"Expected a category of Unicode, but {name!r} is none.")
-    return lambda found: unicodedata.category(found).startswith(name)
+    return lambda character: unicodedata.category(character).startswith(name)
 
 
-def _is_word(found: str) -> bool:
-    return unicodedata.category(found)[0] not in "PZC"
+def _is_word(character: str) -> bool:
+    return unicodedata.category(character)[0] not in "PZC"
 
 
-def _is_name_character(found: str) -> bool:
-    return _NAME_START.match(found) is not None or _NAME_MORE.match(found) is not None
+def _is_name_character(character: str) -> bool:
+    return _NAME_START.match(character) is not None or _NAME_MORE.match(character) is not None
 
 
 ESCAPES: Final[dict[str, CharacterSet]] = {
-    "s": lambda found: found in " \t\n\r",
-    "d": lambda found: unicodedata.category(found) == "Nd",
+    "s": lambda character: character in " \t\n\r",
+    "d": lambda character: unicodedata.category(character) == "Nd",
     "w": _is_word,
-    "i": lambda found: _NAME_START.match(found) is not None,
+    "i": lambda character: _NAME_START.match(character) is not None,
     "c": _is_name_character,
 }
-ESCAPES.update({name.upper(): outside(part) for name, part in list(ESCAPES.items())})
-SINGLE: Final = {"n": "\n", "r": "\r", "t": "\t", **{sign: sign for sign in "\\|.?*+(){}-[]^$"}}
+ESCAPES.update({name.upper(): outside(character_set) for name, character_set in list(ESCAPES.items())})
+SINGLE: Final = {"n": "\n", "r": "\r", "t": "\t", **{character: character for character in "\\|.?*+(){}-[]^$"}}
 
 
-def any_but_line_end(found: str) -> bool:
-    """Tell whether `.` matches a character."""
-    return found not in "\n\r"
+def any_but_line_end(character: str) -> bool:
+    """Return whether `.` matches a character."""
+    return character not in "\n\r"
 
 
 def anything(_: str) -> bool:
-    """Tell whether `.` matches a character with the flag `s`."""
+    """Match every character, as `.` does with the flag `s`."""
     return True

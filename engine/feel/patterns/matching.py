@@ -1,7 +1,8 @@
-"""Patterns as small programs, and the machine that runs them: each place of program and text is tried once.
+"""Compiles patterns into small programs and runs them with memoised backtracking.
 
-Backtracking that remembers where it failed finds what every engine with greedy and lazy repetitions finds, in at most
-pattern times text steps; only back-references need more, and are held by the limit on steps.
+Each pair of instruction and text position is tried once. This finds the same matches as other engines with greedy and
+lazy repetition, in at most program size times text length steps. Only back-references need more, and the step limit
+bounds them.
 """
 
 from __future__ import annotations
@@ -27,13 +28,13 @@ from engine.feel.patterns.syntax import (
 )
 
 _MAX_PROGRAM: Final = 5_000
-_BATCH: Final = 256  # steps between two looks at the limit
+_BATCH: Final = 256  # steps between checks of the step limit
 _FLAGS: Final = frozenset("smixq")
 _META: Final = frozenset("\\|.?*+(){}[]^$")
 
 
 class Op(IntEnum):
-    """What the machine does."""
+    """The operation of an instruction. `AGAIN` matches a back-reference."""
 
     CHARACTER = 0
     SPLIT = 1
@@ -49,7 +50,7 @@ Spend = Callable[[int], None]
 
 
 class Match(NamedTuple):
-    """Where a pattern matches; `groups` are starts and ends by number, the whole first."""
+    """The position of a match. `groups` has the start and end of each group, with the whole match first."""
 
     start: int
     end: int
@@ -58,7 +59,7 @@ class Match(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Pattern:
-    """A compiled pattern; `literal` is set where it is plain text."""
+    """A compiled pattern. `literal` is set if the pattern is plain text."""
 
     program: tuple[Instruction, ...]
     groups: int
@@ -66,14 +67,14 @@ class Pattern:
     literal: str | None = None
 
     def search(self, text: str, start: int, spend: Spend) -> Match | None:
-        """Return the first match from a place on; every so many steps are told to `spend`."""
+        """Return the first match at or after `start`, reporting the steps used to `spend` in batches."""
         if self.literal is not None:
-            found = text.find(self.literal, start)
-            spend(1 + ((found if found >= 0 else len(text)) - start) // TEXT_A_STEP)
-            return None if found < 0 else Match(found, found + len(self.literal), ((found, found + len(self.literal)),))
+            index = text.find(self.literal, start)
+            spend(1 + ((index if index >= 0 else len(text)) - start) // TEXT_A_STEP)
+            return None if index < 0 else Match(index, index + len(self.literal), ((index, index + len(self.literal)),))
         seen: set[int] | None = None if self.remembers else set()
-        for at in range(start, len(text) + 1):
-            slots = self._run(text, at, seen, spend)
+        for position in range(start, len(text) + 1):
+            slots = self._run(text, position, seen, spend)
             if slots is not None:
                 pairs = zip(slots[::2], slots[1::2], strict=True)
                 groups = tuple((first, last) if last >= 0 else None for first, last in pairs)
@@ -81,27 +82,28 @@ class Pattern:
         return None
 
     def matches(self, text: str, spend: Spend) -> Iterator[Match]:
-        """Yield every match, none overlapping another."""
-        at = 0
-        while at <= len(text):
-            found = self.search(text, at, spend)
-            if found is None:
+        """Yield all non-overlapping matches."""
+        position = 0
+        while position <= len(text):
+            match = self.search(text, position, spend)
+            if match is None:
                 return
-            yield found
-            at = found.end if found.end > found.start else found.end + 1
+            yield match
+            position = match.end if match.end > match.start else match.end + 1
 
-    def _run(  # noqa: C901, PLR0912 - one loop is what makes it quick
+    def _run(  # noqa: C901, PLR0912 - a single loop is faster
         self, text: str, start: int, seen: set[int] | None, spend: Spend
     ) -> list[int] | None:
-        """Try at one place; return where the groups begin and end."""
-        program, width = self.program, len(self.program)
+        """Try to match at `start`, and return the start and end positions of the groups."""
+        program, program_size = self.program, len(self.program)
         slots = [-1] * (2 * (self.groups + 1))
+        # An entry is (program counter, text position, -1), or (unused, previous value, slot) to undo a SAVE.
         stack: list[tuple[int, int, int]] = [(0, start, -1)]
         steps = 0
         while stack:
-            at, place, restored = stack.pop()
-            if restored >= 0:
-                slots[restored] = place  # an older value, on the way back
+            counter, position, restored_slot = stack.pop()
+            if restored_slot >= 0:
+                slots[restored_slot] = position  # restore the previous value when backtracking
                 continue
             while True:
                 steps += 1
@@ -109,53 +111,57 @@ class Pattern:
                     spend(steps)
                     steps = 0
                 if seen is not None:
-                    key = place * width + at
+                    key = position * program_size + counter
                     if key in seen:
                         break
                     seen.add(key)
-                op, first, second = program[at]
+                op, first, second = program[counter]
                 if op is Op.CHARACTER:
-                    if place == len(text) or not first(text[place]):
+                    if position == len(text) or not first(text[position]):
                         break
-                    at, place = at + 1, place + 1
+                    counter, position = counter + 1, position + 1
                 elif op is Op.SPLIT:
-                    stack.append((second, place, -1))
-                    at = first
+                    stack.append((second, position, -1))
+                    counter = first
                 elif op is Op.JUMP:
-                    # A round that has taken nothing ends its repetition, as in Java and Python.
-                    at = first if second is None or seen is None or place * width + first not in seen else second
+                    # An iteration that consumed nothing ends the repetition, as in Java and Python.
+                    counter = (
+                        first
+                        if second is None or seen is None or position * program_size + first not in seen
+                        else second
+                    )
                 elif op is Op.SAVE:
-                    stack.append((at, slots[first], first))
-                    slots[first] = place
-                    at += 1
+                    stack.append((counter, slots[first], first))
+                    slots[first] = position
+                    counter += 1
                 elif op is Op.DONE:
                     spend(steps)
                     return slots
                 else:
-                    moved = self._look(program[at], text, place, slots)
-                    if moved is None:
+                    next_position = self._look(program[counter], text, position, slots)
+                    if next_position is None:
                         break
-                    at, place = at + 1, moved
+                    counter, position = counter + 1, next_position
         spend(steps + 1)
         return None
 
-    def _look(self, instruction: Instruction, text: str, place: int, slots: list[int]) -> int | None:
-        """Return the place after an anchor or back-reference, or None if it does not hold here."""
+    def _look(self, instruction: Instruction, text: str, position: int, slots: list[int]) -> int | None:
+        """Return the position after an anchor or back-reference, or None if it does not match here."""
         op, first, second = instruction
         if op is Op.ANCHOR:
-            return place if _anchored(first, second, text, place) else None
+            return position if _anchored(first, second, text, position) else None
         start, end = slots[2 * first], slots[2 * first + 1]
         if end < 0:
-            return place  # a group that took no part matches nothing
-        again, now = text[start:end], text[place : place + end - start]
-        same = again.casefold() == now.casefold() if second else again == now
-        return place + end - start if same else None
+            return position  # a group that captured nothing matches the empty string
+        captured, upcoming = text[start:end], text[position : position + end - start]
+        same = captured.casefold() == upcoming.casefold() if second else captured == upcoming
+        return position + end - start if same else None
 
 
-def _anchored(sign: str, lines: bool, text: str, place: int) -> bool:  # noqa: FBT001 - part of the instruction
-    if sign == "^":
-        return place == 0 or (lines and place < len(text) and text[place - 1] == "\n")
-    return place == len(text) or (lines and text[place] == "\n")
+def _anchored(anchor: str, multiline: bool, text: str, position: int) -> bool:  # noqa: FBT001 - part of the instruction
+    if anchor == "^":
+        return position == 0 or (multiline and position < len(text) and text[position - 1] == "\n")
+    return position == len(text) or (multiline and text[position] == "\n")
 
 
 @lru_cache(maxsize=512)
@@ -163,12 +169,12 @@ def compile_pattern(text: str, flags: str = "") -> Pattern:
     """Compile a pattern.
 
     Raises:
-        PatternError: The pattern or a flag is none of XPath's.
+        PatternError: The pattern or a flag is not valid in XPath.
     """
     if not set(flags) <= _FLAGS:
         raise PatternError(f"Expected flags among s, m, i, x and q, but got {flags!r}.")
     if "q" in flags:
-        text = "".join(f"\\{sign}" if sign in _META or sign == "-" else sign for sign in text)
+        text = "".join(f"\\{character}" if character in _META or character == "-" else character for character in text)
         flags = "i" if "i" in flags else ""
     elif not flags and text and not _META & set(text):
         return Pattern((), 0, remembers=False, literal=text)
@@ -180,7 +186,7 @@ def compile_pattern(text: str, flags: str = "") -> Pattern:
 
 
 class _Writer:
-    """Writes a tree as a program."""
+    """Translates the syntax tree of a pattern into instructions."""
 
     def __init__(self) -> None:
         self.program: list[Instruction] = []
@@ -240,7 +246,7 @@ class _Writer:
         self._point(splits, greedy=part.greedy)
 
     def _point(self, splits: list[int], *, greedy: bool) -> None:
-        """Let splits go on with what they repeat, or behind it; which of them first is what greed means."""
+        """Point each split at the repeated part and at what follows it. A greedy split tries the part first."""
         end = len(self.program)
         for split in splits:
             first, second = (split + 1, end) if greedy else (end, split + 1)

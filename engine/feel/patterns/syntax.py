@@ -1,4 +1,4 @@
-"""The text of a pattern as a tree (XPath 3.1, 5.6.1): characters, groups, choices, repetitions, anchors."""
+"""Parses a regular expression (XPath 3.1, 5.6.1) into a syntax tree."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ _MAX_DEPTH: Final = 50
 
 @dataclass(frozen=True, slots=True)
 class Part:
-    """A part of a pattern."""
+    """A node in the syntax tree of a pattern."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -26,21 +26,21 @@ class Character(Part):
 
 @dataclass(frozen=True, slots=True)
 class Sequence(Part):
-    """Parts one after the other."""
+    """Parts that must match in order."""
 
     parts: tuple[Part, ...]
 
 
 @dataclass(frozen=True, slots=True)
 class Choice(Part):
-    """One of several, the first that fits."""
+    """Alternatives, of which the first that matches is used."""
 
     branches: tuple[Part, ...]
 
 
 @dataclass(frozen=True, slots=True)
 class Repeat(Part):
-    """A part several times; `most` is None without an end."""
+    """A repeated part. `most` is None if there is no upper bound."""
 
     part: Part
     least: int
@@ -50,7 +50,7 @@ class Repeat(Part):
 
 @dataclass(frozen=True, slots=True)
 class Group(Part):
-    """A part that is remembered by its number."""
+    """A numbered capturing group."""
 
     part: Part
     number: int
@@ -58,7 +58,7 @@ class Group(Part):
 
 @dataclass(frozen=True, slots=True)
 class Anchor(Part):
-    """`^` or `$`; with `lines`, of each line."""
+    """`^` or `$`. If `lines` is set, the anchor matches at the start or end of every line."""
 
     sign: str
     lines: bool
@@ -66,14 +66,14 @@ class Anchor(Part):
 
 @dataclass(frozen=True, slots=True)
 class Backreference(Part):
-    """The same text again that a group has matched."""
+    """A match of the text that an earlier group captured."""
 
     number: int
     any_case: bool
 
 
 class Reader:
-    """Reads a pattern."""
+    """A recursive descent parser for patterns."""
 
     def __init__(self, text: str, flags: str) -> None:
         self._text = _without_blanks(text) if "x" in flags else text
@@ -84,31 +84,31 @@ class Reader:
         self._open: set[int] = set()
 
     def pattern(self) -> Part:
-        """Read all of it.
+        """Parse the whole pattern.
 
         Raises:
-            PatternError: It is none.
+            PatternError: The pattern is invalid.
         """
-        found = self._choice()
+        tree = self._choice()
         if self._at < len(self._text):
             raise PatternError(f"Expected the end of the pattern, but got {self._text[self._at]!r}.")
-        return found
+        return tree
 
     def _peek(self, ahead: int = 0) -> str:
         return self._text[self._at + ahead : self._at + ahead + 1]
 
     def _take(self) -> str:
-        sign = self._peek()
-        if not sign:
+        character = self._peek()
+        if not character:
             raise PatternError("Expected more of the pattern, but it ends.")
         self._at += 1
-        return sign
+        return character
 
     def _accept(self, text: str) -> bool:
-        found = self._text.startswith(text, self._at)
-        if found:
+        matches = self._text.startswith(text, self._at)
+        if matches:
             self._at += len(text)
-        return found
+        return matches
 
     def _choice(self) -> Part:
         self._depth += 1
@@ -127,11 +127,11 @@ class Reader:
         return Sequence(tuple(parts))
 
     def _repeated(self, part: Part) -> Part:
-        sign = self._peek()
-        bounds: tuple[int, int | None] | None = {"?": (0, 1), "*": (0, None), "+": (1, None)}.get(sign)
+        character = self._peek()
+        bounds: tuple[int, int | None] | None = {"?": (0, 1), "*": (0, None), "+": (1, None)}.get(character)
         if bounds is not None:
             self._at += 1
-        elif sign == "{":
+        elif character == "{":
             bounds = self._bounds()
         if bounds is None:
             return part
@@ -142,31 +142,31 @@ class Reader:
 
     def _bounds(self) -> tuple[int, int | None]:
         end = self._text.find("}", self._at)
-        least, comma, most = self._text[self._at + 1 : end].partition(",")
-        if end < 0 or not _is_count(least) or (most and not _is_count(most)):
+        min_text, comma, max_text = self._text[self._at + 1 : end].partition(",")
+        if end < 0 or not _is_count(min_text) or (max_text and not _is_count(max_text)):
             raise PatternError("Expected a number of repetitions such as {2} or {1,3}.")
         self._at = end + 1
-        low = int(least)
-        high = low if not comma else int(most) if most else None
+        low = int(min_text)
+        high = low if not comma else int(max_text) if max_text else None
         if low > _MAX_REPEAT or (high is not None and not low <= high <= _MAX_REPEAT):
             raise PatternError(f"Expected at most {_MAX_REPEAT} repetitions, the smaller number first.")
         return low, high
 
     def _atom(self) -> Part:
-        sign = self._take()
-        if sign == "(":
+        character = self._take()
+        if character == "(":
             return self._group()
-        if sign == "[":
+        if character == "[":
             return Character(self._class())
-        if sign == "\\":
+        if character == "\\":
             return self._escape()
-        if sign == ".":
+        if character == ".":
             return Character(characters.anything if self._dot_all else characters.any_but_line_end)
-        if sign in "^$":
-            return Anchor(sign, self._lines)
-        if sign in "?*+{}]":
-            raise PatternError(f"Expected a character, but got {sign!r}.")
-        return Character(characters.one(sign, any_case=self._any_case))
+        if character in "^$":
+            return Anchor(character, self._lines)
+        if character in "?*+{}]":
+            raise PatternError(f"Expected a character, but got {character!r}.")
+        return Character(characters.one(character, any_case=self._any_case))
 
     def _group(self) -> Part:
         number = 0
@@ -194,19 +194,19 @@ class Reader:
         return Backreference(number, self._any_case)
 
     def _escaped(self) -> CharacterSet:
-        sign = self._take()
-        if sign in SINGLE:
-            return characters.one(SINGLE[sign], any_case=self._any_case)
-        if sign in ESCAPES:
-            return ESCAPES[sign]
-        if sign in "pP" and self._accept("{"):
+        character = self._take()
+        if character in SINGLE:
+            return characters.one(SINGLE[character], any_case=self._any_case)
+        if character in ESCAPES:
+            return ESCAPES[character]
+        if character in "pP" and self._accept("{"):
             end = self._text.find("}", self._at)
             if end < 0:
                 raise PatternError("Expected a category of Unicode between braces.")
-            found = characters.category(self._text[self._at : end])
+            category = characters.category(self._text[self._at : end])
             self._at = end + 1
-            return found if sign == "p" else characters.outside(found)
-        raise PatternError(f"Expected an escape of XPath, but got \\{sign}.")
+            return category if character == "p" else characters.outside(category)
+        raise PatternError(f"Expected an escape of XPath, but got \\{character}.")
 
     # -- character classes --------------------------------------------------------------------------------------------
 
@@ -227,8 +227,8 @@ class Reader:
         if not parts:
             raise PatternError("Expected characters between brackets, but there are none.")
         self._depth -= 1
-        found = characters.outside(characters.union(parts)) if negated else characters.union(parts)
-        return found if removed is None else characters.without(found, removed)
+        included = characters.outside(characters.union(parts)) if negated else characters.union(parts)
+        return included if removed is None else characters.without(included, removed)
 
     def _member(self, *, is_first: bool) -> CharacterSet:
         first = self._single(is_first=is_first)
@@ -244,29 +244,29 @@ class Reader:
 
     def _single(self, *, is_first: bool) -> str | CharacterSet:
         """Read one character of a class, or an escape that means a set."""
-        sign = self._take()
-        if sign == "\\":
+        character = self._take()
+        if character == "\\":
             if self._peek() in SINGLE and self._peek():
                 return SINGLE[self._take()]
             return self._escaped()
-        if sign == "[" or (sign == "-" and not is_first and self._peek() != "]"):
-            raise PatternError(f"Expected a character in a class, but got {sign!r}.")
-        return sign
+        if character == "[" or (character == "-" and not is_first and self._peek() != "]"):
+            raise PatternError(f"Expected a character in a class, but got {character!r}.")
+        return character
 
 
 def _is_count(text: str) -> bool:
-    return text.isascii() and text.isdigit() and len(text) < 6  # noqa: PLR2004 - more is refused anyhow
+    return text.isascii() and text.isdigit() and len(text) < 6  # noqa: PLR2004 - larger counts exceed the limit
 
 
 def _without_blanks(text: str) -> str:
-    """Leave white space out, but within a character class (flag `x`)."""
-    kept: list[str] = []
+    """Remove whitespace outside character classes, for the flag `x`."""
+    output: list[str] = []
     depth, escaped = 0, False
-    for sign in text:
-        if sign in " \t\n\r" and depth == 0:
+    for character in text:
+        if character in " \t\n\r" and depth == 0:
             continue
         if not escaped:
-            depth += {"[": 1, "]": -1}.get(sign, 0)
-        escaped = sign == "\\" and not escaped
-        kept.append(sign)
-    return "".join(kept)
+            depth += {"[": 1, "]": -1}.get(character, 0)
+        escaped = character == "\\" and not escaped
+        output.append(character)
+    return "".join(output)

@@ -1,1 +1,1 @@
-"""What each kind of BPMN element does with a token, one kind a file; `node` holds what they do alike."""
+"""The behaviour of each kind of BPMN element, one per module. `node` has the shared base classes."""

@@ -1,4 +1,4 @@
-"""Ad-hoc sub-processes: what is inside begins when somebody, or an expression, chooses it; any number of times."""
+"""Ad-hoc sub-processes, whose activities start whenever a user or an expression chooses them."""
 
 from __future__ import annotations
 
@@ -19,11 +19,14 @@ from engine.interpreter.mappings import named, own_scope, write
 from engine.interpreter.spiffworkflow import LIVE, ScopeSpec, Token
 
 _NOTHING_SAID = AdHoc()
-_CHOICE = "+"  # what follows from a choice is named by its sub-process's id and this; no XML id has it
+_CHOICE = "+"  # appended to the sub-process ID to name its choice node; not valid in an XML ID
 
 
 class Choice(Node):
-    """What follows from one choice, where results are collected: with variables of its own, so that none get mixed."""
+    """The scope of one chosen activity and its successors, in a sub-process that collects results.
+
+    Each choice has its own variables, so that choices cannot overwrite each other's results.
+    """
 
     holds_choice = True
     ends_when_empty = False
@@ -33,46 +36,46 @@ class Choice(Node):
         self.settings = settings
 
     def begin(self, workflow: Any, chosen: Node) -> None:
-        """Begin what is chosen."""
+        """Start the chosen activity in a new scope."""
         instance: Instance = workflow.top_workflow
         token = instance.new_token(self, workflow)
         token.mark(LIVE)
-        scope, result = own_scope(token), variable_of(self.settings.output_element)
-        if result is not None:
-            scope.values[result] = None
+        scope, output_variable = own_scope(token), variable_of(self.settings.output_element)
+        if output_variable is not None:
+            scope.values[output_variable] = None
         instance.set_out(instance.create_subprocess(token, self.element.id), [chosen])
 
     @override
     def inner_left(self, workflow: Any) -> None:
-        """End with the last token; before that the sub-process is asked whether it is complete."""
-        around = workflow.host.workflow
+        """Close the choice if it is empty, and otherwise let the sub-process check its own completion."""
+        outer_workflow = workflow.host.workflow
         if workflow.top_workflow.is_empty(workflow):
             workflow.top_workflow.close_scope(workflow)
         else:
-            around.host.task_spec.inner_left(around)
+            outer_workflow.host.task_spec.inner_left(outer_workflow)
 
     @override
     def bring(self, token: Token) -> None:
-        """Nothing: the mappings are those of the sub-process."""
+        """Do nothing, because the output mappings belong to the sub-process."""
 
     @override
     def leave(self, token: Token) -> None:
-        """Add the result to the others."""
+        """Append the result of this choice to the output collection."""
         instance: Instance = token.workflow.top_workflow
-        around, name = token.workflow, self.settings.output_collection
+        outer_workflow, name = token.workflow, self.settings.output_collection
         if name is not None and self.settings.output_element is not None:
-            result = evaluate(self.settings.output_element, token.scope, instance.context, self.element.id)
-            others = around.scope.values.get(name)
-            around.scope.values[name] = [*(others if isinstance(others, list) else ()), result]
-            instance.note_variable(around.scope, name)
-        around.records.add(token.records or ())
+            output = evaluate(self.settings.output_element, token.scope, instance.context, self.element.id)
+            collected = outer_workflow.scope.values.get(name)
+            outer_workflow.scope.values[name] = [*(collected if isinstance(collected, list) else ()), output]
+            instance.note_variable(outer_workflow.scope, name)
+        outer_workflow.records.add(token.records or ())
         instance.move_on(token, ())
 
 
 class AdHocSubProcess(SubProcess):
-    """An ad-hoc sub-process; its token lives until its completion condition holds, or somebody says that it is done.
+    """An ad-hoc sub-process, which runs until its completion condition is true or a user ends it.
 
-    Without a condition one whose elements an expression names is over when all of them are (as in Camunda 8).
+    If it has no condition and an expression chooses its elements, it ends when they all have, as in Camunda 8.
     """
 
     ends_when_empty = False
@@ -82,10 +85,10 @@ class AdHocSubProcess(SubProcess):
         self.settings = element.ad_hoc or _NOTHING_SAID
         self._choice: Choice | None = None
 
-    def collect(self, inside: ScopeSpec) -> None:
-        """Get ready to collect results, where that is asked for."""
+    def collect(self, inner_spec: ScopeSpec) -> None:
+        """Create the `Choice` node if the sub-process has an output collection."""
         if self.settings.output_collection is not None:
-            self._choice = Choice(inside, self.element, self.settings)
+            self._choice = Choice(inner_spec, self.element, self.settings)
 
     @override
     def execute(self, token: Token) -> bool:
@@ -95,19 +98,22 @@ class AdHocSubProcess(SubProcess):
         if name is not None and name not in token.scope.values:
             token.scope.values[name] = []
         chosen = self._chosen_by_expression(instance, token)
-        inside = instance.create_subprocess(token, self.element.id)
+        subprocess = instance.create_subprocess(token, self.element.id)
         token.mark(LIVE)
-        if not inside.spec.begins:  # nothing can be chosen, so there is nothing to wait for
-            instance.close_scope(inside)
+        if not subprocess.spec.begins:  # nothing can be chosen, so there is nothing to wait for
+            instance.close_scope(subprocess)
             return False
         token.asks = (self.settings.completion_condition is None and self.settings.active_elements is None) or None
-        instance.listen(inside)
-        self._begin(instance, inside, chosen)
+        instance.listen(subprocess)
+        self._begin(instance, subprocess, chosen)
         return False
 
     @override
     def bring(self, token: Token) -> None:
-        """Hand on what was collected, then what the mappings say; the body of a multi-instance keeps it to itself."""
+        """Write the output collection to the outer scope, then apply the output mappings.
+
+        In the body of a multi-instance activity, the collection stays local.
+        """
         name = self.settings.output_collection
         is_body = token.wrapper is not None and isinstance(token.wrapper.task_spec, MultiInstanceActivity)
         if name is not None and not is_body and not token.brought:
@@ -117,30 +123,30 @@ class AdHocSubProcess(SubProcess):
 
     @override
     def inner_left(self, workflow: Any) -> None:
-        """Ask whether it is complete: each time that something inside is over."""
+        """Check whether the sub-process is complete, each time an element inside it ends."""
         instance: Instance = workflow.top_workflow
         host = workflow.host
-        until = self.settings.completion_condition
-        if until is not None and not host.closing:
-            enough = condition(until, workflow.scope, instance.context, self.element.id)
-            if enough and self.settings.cancel_remaining:
+        completion_condition = self.settings.completion_condition
+        if completion_condition is not None and not host.closing:
+            is_complete = condition(completion_condition, workflow.scope, instance.context, self.element.id)
+            if is_complete and self.settings.cancel_remaining:
                 instance.terminate_scope(workflow)
-            host.closing = enough or None
-            host.queued = None if enough else host.queued
+            host.closing = is_complete or None
+            host.queued = None if is_complete else host.queued
         if host.queued and not workflow.is_busy():
             self._begin(instance, workflow, host.queued)
-        elif instance.is_empty(workflow) and (host.closing or (until is None and not host.asks)):
+        elif instance.is_empty(workflow) and (host.closing or (completion_condition is None and not host.asks)):
             instance.close_scope(workflow)
 
     def may_conclude(self, workflow: Any) -> bool:
-        """Tell whether somebody may say that it is done: no condition does, and nobody has said so yet."""
+        """Return whether a user may end the sub-process: it has no condition and is not already closing."""
         return self.settings.completion_condition is None and not workflow.host.closing
 
     def conclude(self, workflow: Any) -> None:
-        """End because somebody says that it is done; what still runs is called off, or waited for, as the diagram says.
+        """End the sub-process on request. Running activities are cancelled or awaited, as the diagram sets.
 
         Raises:
-            StateConflict: A condition ends it, or it is about to end.
+            StateConflict: The sub-process has a completion condition or is already closing.
         """
         instance: Instance = workflow.top_workflow
         if not self.may_conclude(workflow):
@@ -155,22 +161,22 @@ class AdHocSubProcess(SubProcess):
             instance.close_scope(workflow)
 
     def choices(self, workflow: Any) -> list[Node]:
-        """Return what may be begun now; nothing while one of a sequence runs, or when it only waits for the rest."""
+        """Return the nodes that can start now. A closing or busy sequential sub-process has none."""
         host: Token = workflow.host
         busy = self.settings.sequential and workflow.is_busy()
         return [] if busy or host.closing else list(workflow.spec.begins)
 
     def activate(self, workflow: Any, element_ids: Sequence[str]) -> None:
-        """Begin what somebody has chosen.
+        """Start the elements that a user chose.
 
         Raises:
-            InvalidArgument: It is none of what may be chosen.
-            StateConflict: Nothing may be begun now, or only one.
+            InvalidArgument: No element is given, or one is not among the choices.
+            StateConflict: Nothing can start now, or several elements were chosen in a sequential sub-process.
         """
-        known = {spec.element.id for spec in workflow.spec.begins}
-        if not element_ids or not known.issuperset(element_ids):
+        available_ids = {spec.element.id for spec in workflow.spec.begins}
+        if not element_ids or not available_ids.issuperset(element_ids):
             raise InvalidArgument(
-                f"Expected some of {', '.join(sorted(known))}, but got {', '.join(element_ids) or 'nothing'}.",
+                f"Expected some of {', '.join(sorted(available_ids))}, but got {', '.join(element_ids) or 'nothing'}.",
                 ad_hoc=self.element.id,
             )
         if not self.choices(workflow) or (self.settings.sequential and len(element_ids) > 1):
@@ -182,25 +188,28 @@ class AdHocSubProcess(SubProcess):
         self._begin(workflow.top_workflow, workflow, list(element_ids))
 
     def _begin(self, instance: Instance, workflow: Any, element_ids: list[str]) -> None:
-        now = element_ids[:1] if self.settings.sequential else element_ids
-        workflow.host.queued = element_ids[len(now) :] or None
+        """Start the elements. A sequential sub-process starts the first and queues the rest."""
+        starting_ids = element_ids[:1] if self.settings.sequential else element_ids
+        workflow.host.queued = element_ids[len(starting_ids) :] or None
         specs = {spec.element.id: spec for spec in workflow.spec.begins}
         if self._choice is None:
-            instance.set_out(workflow, [specs[element_id] for element_id in now])
+            instance.set_out(workflow, [specs[element_id] for element_id in starting_ids])
             return
-        for element_id in now:
+        for element_id in starting_ids:
             self._choice.begin(workflow, specs[element_id])
 
     def _chosen_by_expression(self, instance: Instance, token: Token) -> list[str]:
         expression = self.settings.active_elements
         if expression is None:
             return []
-        found = evaluate(expression, token.scope, instance.context, self.element.id)
-        known = {spec.element.id for spec in instance.subprocess_specs[self.element.id].begins}
-        if not isinstance(found, list) or not all(isinstance(one, str) and one in known for one in found):
+        chosen_ids = evaluate(expression, token.scope, instance.context, self.element.id)
+        available_ids = {spec.element.id for spec in instance.subprocess_specs[self.element.id].begins}
+        if not isinstance(chosen_ids, list) or not all(
+            isinstance(element_id, str) and element_id in available_ids for element_id in chosen_ids
+        ):
             raise StepFailed(
                 self.element.id,
                 "ad_hoc_elements",
-                f"Expected a list of some of {', '.join(sorted(known))} from {expression.text!r}, but got {found!r}.",
+                f"Expected a list of some of {', '.join(sorted(available_ids))} from {expression.text!r}, but got {chosen_ids!r}.",
             )
-        return found
+        return chosen_ids

@@ -1,4 +1,4 @@
-"""Boundary events: they listen beside an activity, and interrupt it or go on beside it."""
+"""Boundary events, which either interrupt their activity or start a parallel path."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from engine.interpreter.spiffworkflow import Token
 
 
 class BoundaryEvent(ListeningNode):
-    """A boundary event: a listener beside its host, and the place where a token starts when it fires."""
+    """A boundary event, which listens while its host activity runs and starts a token when it fires."""
 
     @override
     def scope_for(self, token: Token) -> Scope:
@@ -25,14 +25,14 @@ class BoundaryEvent(ListeningNode):
 
     @override
     def listen(self, host: Token) -> None:
-        """Wait beside the host."""
+        """Start waiting for the event, with a child token of the host."""
         if self.listens:
             listener = host.workflow.top_workflow.new_token(self, host.workflow, parent=host)
             self.open(listener, host.scope, host.id)
 
     @override
     def happened(self, token: Token, cause: Token | None, results: dict[str, Any]) -> None:
-        """Leave the host by this event, or beside it."""
+        """Fire the event. A non-interrupting event keeps listening."""
         instance: Instance = token.workflow.top_workflow
         host = token.parent
         assert isinstance(host, Token)
@@ -43,7 +43,7 @@ class BoundaryEvent(ListeningNode):
         self.catch(host, results)
 
     def catch(self, host: Token, results: dict[str, Any]) -> None:
-        """Start a token here; an interrupting event removes the host with all that is in it."""
+        """Start a token at this event. An interrupting event first terminates the host and its contents."""
         instance: Instance = host.workflow.top_workflow
         if self.element.interrupting:
             instance.terminate(host)

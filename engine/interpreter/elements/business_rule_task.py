@@ -1,4 +1,4 @@
-"""Business rule tasks: a decision is made, and its result kept."""
+"""Business rule tasks, which evaluate a decision and store its result."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from engine.interpreter.spiffworkflow import Token
 
 
 class BusinessRuleTask(WorkNode):
-    """A business rule task: a decision over everything in scope, into a variable."""
+    """A business rule task, which evaluates a decision with all variables in scope."""
 
     @override
     def execute(self, token: Token) -> bool:
@@ -31,6 +31,6 @@ class BusinessRuleTask(WorkNode):
         instance.emit(DecisionMade(element_id, details))
         if settings.result_variable:
             token.results = named(token, settings.result_variable, copied(value))
-        else:  # what the outputs of the decision are called
+        else:  # each output of the decision becomes a variable
             token.results = copied(value) if isinstance(value, dict) else {}
         return True

@@ -14,7 +14,7 @@ from engine.interpreter.spiffworkflow import Token
 
 
 class CallActivity(WorkNode):
-    """A call activity: a child instance runs, and hands back its variables."""
+    """A call activity, which waits for a child instance and receives its variables."""
 
     @override
     def execute(self, token: Token) -> bool:
@@ -23,7 +23,7 @@ class CallActivity(WorkNode):
         if call is None:
             raise StepFailed(element_id, "expression_error", "Expected a process to call, but there is none.")
         process_id = required_text(call.process_id, scope, instance.context, element_id, what="the id of a process")
-        handed = scope.everything() if call.propagate_all_parent_variables else local_variables(token)
+        inputs = scope.everything() if call.propagate_all_parent_variables else local_variables(token)
         wait = Wait(
             id=token.wait_id,
             token=token.id,
@@ -31,7 +31,7 @@ class CallActivity(WorkNode):
             kind=WaitKind.CHILD,
             element_id=element_id,
             name=self.element.name,
-            variables=copied(handed),
+            variables=copied(inputs),
             process_id=process_id,
             binding=call.binding,
             version_tag=call.version_tag,
@@ -42,16 +42,17 @@ class CallActivity(WorkNode):
 
     @override
     def triggered(self, token: Token, results: Variables) -> None:
-        """Take what the child hands back: through the outputs, or all of it where the diagram says so.
+        """Receive the child's variables through the output mappings, or all of them if the diagram says so.
 
-        A multi-instance reads also of a child that hands nothing on, where the caller has no value of that name.
+        A multi-instance activity can read the child's variables even if none is propagated, as long as the caller has
+        no value under the same name.
         """
         if not self._takes and token.wrapper is not None and token.wrapper.task_spec.collects:
             token.scope.values.update({name: value for name, value in results.items() if token.scope.get(name) is None})
         token.workflow.top_workflow.complete(token, results if self._takes else None)
 
     def told(self, token: Token, results: Variables) -> None:
-        """Take what the child has when an error or escalation leaves it, before anybody catches that."""
+        """Receive the child's variables when it throws an error or escalation, before that is caught."""
         if self._takes:
             token.results = results
             apply_results(token.workflow.top_workflow, token)

@@ -1,4 +1,4 @@
-"""Cancel end events: a transaction is called off, and what is done in it undone."""
+"""Cancel end events, which cancel a transaction and compensate its completed work."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from engine.interpreter.spiffworkflow import LIVE, Token
 
 
 class CancelEvent(WorkNode):
-    """A cancel end event: what runs in its transaction is removed, what is done there undone, then it is left."""
+    """A cancel end event, which stops its transaction, undoes the completed work and then leaves it."""
 
     @override
     def execute(self, token: Token) -> bool:
@@ -27,21 +27,22 @@ class CancelEvent(WorkNode):
 
     @override
     def foretell(self, token: Token) -> None:
-        """Call off the transaction."""
+        """Register that this event is about to end its transaction."""
         token.workflow.top_workflow.endings.expect(token, transaction_of(token.workflow))
 
     def call_off(self, workflow: Any) -> None:
-        """Remove what runs in a transaction and undo what is done there, in all its instances if it has several.
+        """Stop a transaction and undo its completed work, in all its instances if it has several.
 
-        An event sub-process that calls its transaction off stays open until all is undone, what it did itself first.
+        An event sub-process that cancels its transaction stays open until everything is undone. Its own work is undone
+        first.
         """
         instance: Instance = workflow.top_workflow
-        in_parts = call_off(workflow)
+        partial_records = call_off(workflow)
         transaction = workflow.host
         while transaction.task_spec.handles_events:
-            in_parts += call_off(transaction.workflow, besides=transaction)
+            partial_records += call_off(transaction.workflow, besides=transaction)
             transaction = transaction.workflow.host
-        records = [*take_records(workflow, None, called_off=True), *in_parts]
+        records = [*take_records(workflow, None, called_off=True), *partial_records]
         if transaction.wrapper is not None:
             records = [*_done_in_others(instance, transaction), *records]
         compensate(instance, instance.new_token(self, workflow), records)
@@ -50,24 +51,27 @@ class CancelEvent(WorkNode):
         """Leave the transaction by its cancel boundary event."""
         transaction = transaction_of(driver.workflow)
         assert transaction is not None
-        whole = transaction.wrapper or transaction
-        whole.task_spec.cancelled_by.catch(whole, {})
+        activity_token = transaction.wrapper or transaction
+        activity_token.task_spec.cancelled_by.catch(activity_token, {})
 
 
 def _done_in_others(instance: Instance, body: Token) -> list[Any]:
-    """Stop the other instances of a transaction; return what can be undone: of completed ones before those that ran."""
-    whole = body.wrapper
-    assert whole is not None
-    around = whole.workflow.host
-    found: list[Any] = [["" if around is None else around.id, record] for record in whole.records or ()]
-    whole.records = None
-    whole.mark(LIVE)
-    others = [other for other in whole.task_spec.load_bodies(whole) if other is not body]
+    """Stop the other instances of a multi-instance transaction and return their compensation records.
+
+    The records of completed instances come before those of instances that were still running.
+    """
+    wrapper = body.wrapper
+    assert wrapper is not None
+    outer_host = wrapper.workflow.host
+    records: list[Any] = [["" if outer_host is None else outer_host.id, record] for record in wrapper.records or ()]
+    wrapper.records = None
+    wrapper.mark(LIVE)
+    others = [other for other in wrapper.task_spec.load_bodies(wrapper) if other is not body]
     for queue in (instance.moving, instance.work):
-        for token in (token for token in (whole, *others) if token in queue):
+        for token in (token for token in (wrapper, *others) if token in queue):
             queue.remove(token)
             token.mark(LIVE)
-    for inside in (instance.subprocesses[other.id] for other in others if other.id in instance.subprocesses):
-        in_parts = call_off(inside)
-        found += [*take_records(inside, None, called_off=True), *in_parts]
-    return found
+    for subprocess in (instance.subprocesses[other.id] for other in others if other.id in instance.subprocesses):
+        partial_records = call_off(subprocess)
+        records += [*take_records(subprocess, None, called_off=True), *partial_records]
+    return records

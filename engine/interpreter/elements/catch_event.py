@@ -21,10 +21,10 @@ class CatchEvent(ListeningNode):
 
     @override
     def happened(self, token: Token, cause: Token | None, results: dict[str, Any]) -> None:
-        """Go on; one of a race lets its gateway leave first and calls off the others."""
+        """Complete the event. After an event-based gateway, first leave that and cancel its other events."""
         instance: Instance = token.workflow.top_workflow
-        race = token.parent
-        if isinstance(race, Token) and isinstance(race.task_spec, EventGateway):
-            race.task_spec.decide(race, token)
+        parent = token.parent
+        if isinstance(parent, Token) and isinstance(parent.task_spec, EventGateway):
+            parent.task_spec.decide(parent, token)
             self.announce(token)
         instance.complete(token, results)

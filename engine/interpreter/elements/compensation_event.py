@@ -12,14 +12,14 @@ from engine.interpreter.elements.node import Node, WorkNode
 from engine.interpreter.instance import Instance
 from engine.interpreter.spiffworkflow import ScopeSpec, Token
 
-_ASIDE = "!"  # the driver of a throw event that does not wait is named by its id and this; no XML id has it
+_ASIDE = "!"  # appended to the event's ID to name its background driver; not valid in an XML ID
 
 
 class CompensationDriver(Node):
-    """Drives compensation beside the flow, for a throw event that goes on at once."""
+    """Runs compensation in parallel with the flow, for a throw event that does not wait for it."""
 
     def compensated(self, driver: Token) -> None:
-        """End."""
+        """Remove the driver's token after compensation has finished."""
         instance: Instance = driver.workflow.top_workflow
         instance.remove(driver)
         instance.end_if_empty(driver.workflow)
@@ -37,19 +37,22 @@ class CompensationEvent(WorkNode):
         return not self.undoing.begin(token)
 
     def compensated(self, driver: Token) -> None:
-        """Go on."""
+        """Complete the event after compensation has finished."""
         driver.workflow.top_workflow.complete(driver)
 
 
 class Undoing:
-    """What the compensation definitions of an event undo; several are undone in the order in which they are written."""
+    """Starts the compensation that an event defines. Several definitions run in document order."""
 
     def __init__(self, scope_spec: ScopeSpec, element: Element) -> None:
-        self._definitions = [one for one in element.events if one.kind is EventKind.COMPENSATE]
+        self._definitions = [definition for definition in element.events if definition.kind is EventKind.COMPENSATE]
         self._aside = CompensationDriver(scope_spec, element, f"{element.id}{_ASIDE}")
 
     def begin(self, thrower: Token) -> bool:
-        """Undo what is recorded; tells whether the event waits for it, to be told by its spec's `compensated`."""
+        """Start compensation, and return whether the event must wait for it.
+
+        If it must, the `compensated` method of its node is called at the end.
+        """
         instance: Instance = thrower.workflow.top_workflow
         awaited: list[Any] = []
         for definition in self._definitions:

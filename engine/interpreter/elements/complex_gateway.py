@@ -1,7 +1,7 @@
-"""The complex gateway: goes on when its activation condition holds, then takes in what still comes and starts over.
+"""Complex gateways, which fire on an activation condition, then consume late tokens and reset.
 
-A token that stays at the gateway remembers on which flows tokens were taken in: the standard's state of waiting for
-reset (BPMN 2.0.2, table 13.5).
+A marker token stays at the gateway and remembers the flows whose tokens were consumed. It represents the state "waiting
+for reset" (BPMN 2.0.2, table 13.5).
 """
 
 from __future__ import annotations
@@ -39,9 +39,9 @@ class ComplexJoin(Join):
 
     @override
     def filled(self, workflow: Any) -> frozenset[str]:
-        memory = self._memory(workflow)
-        lines = workflow.joining[self]
-        return frozenset(flow for flow in lines if flow is not None).union((memory and memory.taken_in) or ())
+        marker = self._memory(workflow)
+        queues = workflow.joining[self]
+        return frozenset(flow for flow in queues if flow is not None).union((marker and marker.taken_in) or ())
 
     @override
     def first(self, workflow: Any) -> Token:
@@ -49,24 +49,26 @@ class ComplexJoin(Join):
 
     @override
     def go_on(self, workflow: Any) -> None:
-        """Take in what came late; the conditions are asked once more, and may send tokens out once more."""
+        """Reset the gateway. Late tokens are consumed, and the flow conditions may then send tokens again."""
         instance: Instance = workflow.top_workflow
-        memory = self._memory(workflow)
-        assert memory is not None
-        lines = workflow.joining[self]
-        late = [line[0] for flow, line in lines.items() if flow is not None and flow not in (memory.taken_in or ())]
-        memory.scope = self._scope(memory, waiting=False)
-        flows = flows_that_hold(instance, memory) if late else ()
-        del lines[None]
-        for token in late:
+        marker = self._memory(workflow)
+        assert marker is not None
+        queues = workflow.joining[self]
+        late_tokens = [
+            queue[0] for flow, queue in queues.items() if flow is not None and flow not in (marker.taken_in or ())
+        ]
+        marker.scope = self._scope(marker, waiting=False)
+        flows = flows_that_hold(instance, marker) if late_tokens else ()
+        del queues[None]
+        for token in late_tokens:
             self._take(workflow, token)
             instance.remove(token)
-        if not lines:
+        if not queues:
             del workflow.joining[self]
         if flows:
-            self.announce(memory)
-            instance.emit(ElementLeft(self.element.id, memory.id))
-        instance.move_on(memory, flows)
+            self.announce(marker)
+            instance.emit(ElementLeft(self.element.id, marker.id))
+        instance.move_on(marker, flows)
         self._look(workflow)
 
     @override
@@ -75,11 +77,11 @@ class ComplexJoin(Join):
         super().take_flows(token)
 
     def _look(self, workflow: Any) -> None:
-        """Do what the tokens that are here allow: activate, or start over when none is missing any more."""
+        """Activate the gateway if its condition is true, or reset it once every flow has had a token."""
         if self not in workflow.joining:
             return
-        memory = self._memory(workflow)
-        if memory is None:
+        marker = self._memory(workflow)
+        if marker is None:
             scope = self._scope(super().first(workflow), waiting=True)
             if condition(self.activation, scope, workflow.top_workflow.context, self.element.id):
                 self._activate(workflow)
@@ -87,45 +89,46 @@ class ComplexJoin(Join):
             self.go_on(workflow)
 
     def _activate(self, workflow: Any) -> None:
-        """Let the first token of each line go on as one; flows that had none are waited for."""
+        """Merge the first token of each flow into one and continue. The other flows are still awaited."""
         instance: Instance = workflow.top_workflow
-        merged = sorted((line[0] for line in workflow.joining[self].values()), key=instance.age)
-        taken_in = [flow for flow in self.incoming if flow in workflow.joining[self]]
+        merged = sorted((queue[0] for queue in workflow.joining[self].values()), key=instance.age)
+        consumed_flows = [flow for flow in self.incoming if flow in workflow.joining[self]]
         for token in merged:
             self._take(workflow, token)
         for token in merged[1:]:
             instance.remove(token)
-        if len(taken_in) < len(self.incoming):
-            memory = instance.new_token(self, workflow)
-            memory.taken_in = taken_in
-            memory.mark(AT_A_JOIN)
-            self.line_up(memory)
+        if len(consumed_flows) < len(self.incoming):
+            marker = instance.new_token(self, workflow)
+            marker.taken_in = consumed_flows
+            marker.mark(AT_A_JOIN)
+            self.line_up(marker)
         if not workflow.joining[self]:
             del workflow.joining[self]
-        merged[0].flow, merged[0].taken_in = None, taken_in
+        merged[0].flow, merged[0].taken_in = None, consumed_flows
         self.enter(merged[0])
         self.run(merged[0])
         self._look(workflow)
 
     def _take(self, workflow: Any, token: Token) -> None:
-        lines = workflow.joining[self]
-        lines[token.flow].remove(token)
-        if not lines[token.flow]:
-            del lines[token.flow]
+        queues = workflow.joining[self]
+        queues[token.flow].remove(token)
+        if not queues[token.flow]:
+            del queues[token.flow]
 
     def _memory(self, workflow: Any) -> Token | None:
-        found: list[Token] = workflow.joining.get(self, {}).get(None, [])
-        return found[0] if found else None
+        """Return the marker token, which is queued under None, if the gateway is waiting for reset."""
+        markers: list[Token] = workflow.joining.get(self, {}).get(None, [])
+        return markers[0] if markers else None
 
     def _scope(self, token: Token, *, waiting: bool) -> Scope:
-        """Return the variables with the gateway's own: how many flows have a token, and which state it is in."""
+        """Return a scope that adds the gateway's token counts and state to the variables."""
         workflow = token.workflow
-        counts = {flow: len(line) for flow, line in workflow.joining.get(self, {}).items() if flow is not None}
+        counts = {flow: len(queue) for flow, queue in workflow.joining.get(self, {}).items() if flow is not None}
         if waiting and token.taken_in is not None:
             counts = dict.fromkeys(token.taken_in, 1)
-        own = {
+        gateway_variables = {
             "activationCount": len(counts),
             "activationCounts": {flow: counts.get(flow, 0) for flow in self.incoming},
             "waitingForStart": waiting,
         }
-        return Scope(token.id, self.element.id, own, workflow.scope, writable=False)
+        return Scope(token.id, self.element.id, gateway_variables, workflow.scope, writable=False)

@@ -1,4 +1,4 @@
-"""Event-based gateways: the events behind one race, and the first wins."""
+"""Event-based gateways, which continue with whichever of the following events happens first."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from engine.interpreter.spiffworkflow import LIVE, Flow, Token
 
 
 class EventGateway(Node):
-    """An event-based gateway: what follows it waits in a race, each with its own due moment."""
+    """An event-based gateway. Each following event has its own wait, and the first to fire wins."""
 
     @override
     def start(self, token: Token) -> None:
@@ -23,22 +23,22 @@ class EventGateway(Node):
             self.let_race(token, flow)
 
     def let_race(self, gateway: Token, flow: Flow) -> None:
-        """Wait for what follows on a flow, beside the others."""
+        """Start waiting for the event at the end of one outgoing flow."""
         assert isinstance(flow.target, ListeningNode)
-        runner = gateway.workflow.top_workflow.new_token(flow.target, gateway.workflow, parent=gateway)
-        runner.flow = flow.id
-        flow.target.open(runner, runner.scope, gateway.id)
+        listener = gateway.workflow.top_workflow.new_token(flow.target, gateway.workflow, parent=gateway)
+        listener.flow = flow.id
+        flow.target.open(listener, listener.scope, gateway.id)
 
-    def begin_with(self, instance: Instance, happened: Node, results: dict[str, Any]) -> None:
-        """Begin an instance by one of the events; of a parallel gateway the others are waited for, too."""
+    def begin_with(self, instance: Instance, fired_event: Node, results: dict[str, Any]) -> None:
+        """Start an instance with one of the gateway's events. A parallel gateway then awaits the others."""
         gateway = instance.new_token(self, instance)
         self.announce(gateway)
         instance.emit(ElementLeft(self.element.id, gateway.id))
         for flow in self.flows:
-            if flow.target is happened:
+            if flow.target is fired_event:
                 instance.emit(FlowTaken(flow.id))
-                token = instance.new_token(happened, instance)
-                happened.announce(token)
+                token = instance.new_token(fired_event, instance)
+                fired_event.announce(token)
                 instance.complete(token, results)
             elif self.element.event_gateway_type == "Parallel":
                 instance.emit(FlowTaken(flow.id))
@@ -46,7 +46,7 @@ class EventGateway(Node):
         instance.remove(gateway)
 
     def decide(self, gateway: Token, winner: Token) -> None:
-        """End the race."""
+        """Leave the gateway towards the event that fired, and cancel the other events."""
         instance: Instance = gateway.workflow.top_workflow
         instance.lift(winner)
         instance.emit(ElementLeft(self.element.id, gateway.id))

@@ -1,4 +1,4 @@
-"""Event sub-processes: listeners of a scope, and the handlers that they start inside it."""
+"""Event sub-processes, and the listeners that start them."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from engine.interpreter.spiffworkflow import ScopeSpec, Token
 
 
 class EventSubProcess(SubProcess):
-    """An event sub-process that runs: one token for each time that its start event has happened."""
+    """An event sub-process, which gets one token each time its start event fires."""
 
     handles_events = True
     triggers: tuple[Element, ...] = ()  # its start events, a compensation start event first
@@ -33,15 +33,15 @@ class EventSubProcess(SubProcess):
     @override
     def execute(self, token: Token) -> bool:
         results, token.results = token.results, None
-        inside, trigger = self.open(token), self.trigger_of(token)
-        start = next(spec for spec in inside.spec.starts if spec.element.id == trigger.id)
-        tokens = token.workflow.top_workflow.begin(inside, [start, *inside.spec.begins])
-        tokens[0].results = results  # the start event hands them on
+        subprocess, trigger = self.open(token), self.trigger_of(token)
+        start = next(spec for spec in subprocess.spec.starts if spec.element.id == trigger.id)
+        tokens = token.workflow.top_workflow.begin(subprocess, [start, *subprocess.spec.begins])
+        tokens[0].results = results  # the start event writes them to variables
         return False
 
 
 class ScopeListener(ListeningNode):
-    """The start event of an event sub-process, seen from the scope around: it waits while the scope is open."""
+    """Waits in the enclosing scope, while that is open, for the start event of an event sub-process."""
 
     beside_scope = True
 
@@ -64,7 +64,7 @@ class ScopeListener(ListeningNode):
 
     @override
     def happened(self, token: Token, cause: Token | None, results: dict[str, Any]) -> None:
-        """Start the handler; an interrupting one takes the place of all that is in the scope."""
+        """Start the event sub-process. An interrupting one replaces all other tokens of the scope."""
         instance: Instance = token.workflow.top_workflow
         if not self.element.interrupting:
             self.stay(token, cause, token.id)
@@ -78,7 +78,7 @@ class ScopeListener(ListeningNode):
         if self.element.interrupting:
             interrupt(workflow)
             if workflow.host is not None and not workflow.host.task_spec.ends_when_empty:
-                workflow.host.closing = True  # the handler is the last that runs in it
+                workflow.host.closing = True  # nothing else may start in the ad-hoc sub-process
         token = instance.new_token(self.handler, workflow)
         token.results = results
         if len(self.handler.triggers) > 1:
@@ -87,7 +87,7 @@ class ScopeListener(ListeningNode):
 
 
 def is_interrupted(workflow: Any) -> bool:
-    """Tell whether an interrupting handler has taken a scope over: no other handler begins there any more."""
+    """Return whether an interrupting event sub-process is running, so that no other may start."""
     return any(
         isinstance(token.task_spec, EventSubProcess) and token.task_spec.interrupts(token)
         for token in workflow.root_tokens()
@@ -95,15 +95,16 @@ def is_interrupted(workflow: Any) -> bool:
 
 
 def handlers_of(workflow: Any, running: Token) -> list[ScopeListener]:
-    """Return the event sub-processes of a scope that may catch what comes out of one of its tokens: not themselves.
+    """Return the listeners of a scope that may catch an event thrown from one of its tokens.
 
-    None begins when only others are left in the scope (13.5.4).
+    An event sub-process does not catch its own events. None starts if only event sub-processes are left in the scope
+    (BPMN 2.0.2, 13.5.4).
     """
-    found: list[ScopeListener] = workflow.spec.handlers
-    if not found or is_opened_again(workflow.host) or is_interrupted(workflow):
+    listeners: list[ScopeListener] = workflow.spec.handlers
+    if not listeners or is_opened_again(workflow.host) or is_interrupted(workflow):
         return []
     if workflow.host is not None and workflow.host.task_spec.holds_choice:
-        return []  # they stand beside it
+        return []  # the listeners belong to the enclosing ad-hoc sub-process
     if running.task_spec.handles_events and workflow.top_workflow.only_handlers_left(workflow):
         return []
-    return [listener for listener in found if listener.handler is not running.task_spec]
+    return [listener for listener in listeners if listener.handler is not running.task_spec]

@@ -1,4 +1,4 @@
-"""Inclusive gateways that join; `inclusive_joins` works out when no token can come any more."""
+"""Inclusive gateways that join. The `inclusive_joins` module decides when they continue."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from engine.interpreter.elements.join import Join
 
 
 class InclusiveJoin(Join):
-    """Waits until no token can come any more on a flow that has none; looked at when nothing else can move."""
+    """Waits until no token can reach an empty incoming flow. This is checked when nothing else can move."""
 
     @override
     def rests(self, workflow: Any) -> bool:

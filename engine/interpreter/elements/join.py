@@ -1,4 +1,4 @@
-"""What all joins share: tokens wait for each other, in a line for each incoming flow."""
+"""The base class of joins, at which tokens wait in one queue for each incoming flow."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from engine.interpreter.spiffworkflow import AT_A_JOIN, FlowNode, ScopeSpec, Tok
 
 
 class Join(Node):
-    """A gateway with several incoming flows: tokens wait here, labelled with their flow; they are its whole state."""
+    """A gateway with several incoming flows. Its only state is the waiting tokens and their flows."""
 
     joins = True
 
@@ -29,39 +29,39 @@ class Join(Node):
         return False
 
     def line_up(self, token: Token) -> None:
-        """Take a token into the line of its flow."""
-        lines = token.workflow.joining.setdefault(self, {})
-        lines.setdefault(token.flow, []).append(token)
+        """Add a token to the queue of its flow."""
+        queues = token.workflow.joining.setdefault(self, {})
+        queues.setdefault(token.flow, []).append(token)
 
     def leave_line(self, token: Token) -> None:
-        """Take a token out of the line of its flow."""
+        """Remove a token from the queue of its flow."""
         joining = token.workflow.joining
         joining[self][token.flow].remove(token)
-        left = {flow: line for flow, line in joining.pop(self).items() if line}
-        if left:
-            joining[self] = left
+        remaining = {flow: queue for flow, queue in joining.pop(self).items() if queue}
+        if remaining:
+            joining[self] = remaining
 
-    def rests(self, workflow: Any) -> bool:  # noqa: ARG002 - subclasses look at it
-        """Tell whether it goes on when no token can come any more on a flow that has none."""
+    def rests(self, workflow: Any) -> bool:  # noqa: ARG002 - used by subclasses
+        """Return whether the join continues as soon as no token can reach any of its empty flows."""
         return False
 
     def filled(self, workflow: Any) -> frozenset[str]:
-        """Return the flows on which no token is waited for."""
+        """Return the incoming flows that already have a token."""
         return frozenset(workflow.joining[self])
 
     def first(self, workflow: Any) -> Token:
-        """Return the oldest token that goes on next."""
-        found: Token = min((line[0] for line in workflow.joining[self].values()), key=workflow.top_workflow.age)
-        return found
+        """Return the oldest of the tokens at the front of the queues."""
+        oldest: Token = min((queue[0] for queue in workflow.joining[self].values()), key=workflow.top_workflow.age)
+        return oldest
 
     def go_on(self, workflow: Any) -> None:
-        """Let the first token of each line go on as one; what is left waits for the next round."""
+        """Merge the first token of each queue into one and continue. The rest wait for the next round."""
         instance: Instance = workflow.top_workflow
-        lines = workflow.joining.pop(self)
-        merged = sorted((line[0] for line in lines.values()), key=instance.age)
-        left = {flow: line[1:] for flow, line in lines.items() if len(line) > 1}
-        if left:
-            workflow.joining[self] = left
+        queues = workflow.joining.pop(self)
+        merged = sorted((queue[0] for queue in queues.values()), key=instance.age)
+        remaining = {flow: queue[1:] for flow, queue in queues.items() if len(queue) > 1}
+        if remaining:
+            workflow.joining[self] = remaining
         for token in merged[1:]:
             instance.remove(token)
         merged[0].flow = None

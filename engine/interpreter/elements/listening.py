@@ -1,4 +1,4 @@
-"""Waiting for an event: a message, a timer, a signal or a condition; or for several, any of them or all."""
+"""Nodes that wait for a message, timer, signal or condition, or for any or all of several events."""
 
 from __future__ import annotations
 
@@ -16,15 +16,15 @@ from engine.interpreter.scopes import Scope
 from engine.interpreter.spiffworkflow import LIVE, ScopeSpec, Token
 from engine.interpreter.timers import Cycle, UnreadableTimer, resolve
 
-# Looked up when they are thrown; nothing waits for them.
+# These events need no wait, because their catching event is looked up when they are thrown.
 THROWN = frozenset({EventKind.ERROR, EventKind.ESCALATION, EventKind.COMPENSATE, EventKind.CANCEL})
 
 
-_PART = "?"  # one of several events is named by its element's id, this and its number; no XML id has it
+_PART = "?"  # joins the element ID and the event's number; not valid in an XML ID
 
 
 class ListeningNode(Node):
-    """A flow node that waits for an event; where it has several, each part of it waits for one of them."""
+    """A flow node that waits for an event. With several events, it has an `EventPart` for each."""
 
     def __init__(
         self,
@@ -39,16 +39,18 @@ class ListeningNode(Node):
             self.definitions = (EventDefinition(EventKind.MESSAGE, message=element.message),)
         self.definition = self.definitions[0]
         self.names = names_in(self.definition.condition)
-        several = self.definitions if len(self.definitions) > 1 else ()
-        self.parts = tuple(EventPart(self, number, one) for number, one in enumerate(several) if one.kind not in THROWN)
+        part_definitions = self.definitions if len(self.definitions) > 1 else ()
+        self.parts = tuple(
+            EventPart(self, number, event) for number, event in enumerate(part_definitions) if event.kind not in THROWN
+        )
 
     @property
     def listens(self) -> bool:
-        """Whether it waits; others are looked up when they are thrown."""
+        """Whether the node opens a wait, as opposed to being looked up when its event is thrown."""
         return any(definition.kind not in THROWN for definition in self.definitions)
 
     def happened(self, token: Token, cause: Token | None, results: dict[str, Any]) -> None:
-        """What is waited for has happened: the cause is the token that waited, None when several had to come."""
+        """React to the event. `cause` is the token that waited, or None if several events were required."""
         raise NotImplementedError
 
     @override
@@ -56,7 +58,7 @@ class ListeningNode(Node):
         self.happened(token, None if self.parts else token, results)
 
     def stay(self, token: Token, cause: Token | None, group: str) -> None:
-        """Go on waiting after the event has happened, as far as it can happen again."""
+        """Keep waiting after a non-interrupting event has fired, if it can fire again."""
         instance: Instance = token.workflow.top_workflow
         if cause is None and self.element.parallel_multiple and self.parts:
             timers = (definition.timer for definition in self.definitions)
@@ -70,15 +72,15 @@ class ListeningNode(Node):
                 instance.remove(cause)
 
     def scope_for(self, token: Token) -> Scope:
-        """Return where the event's condition is looked at."""
+        """Return the scope in which the event's expressions are evaluated."""
         return token.scope
 
     def open(self, token: Token, scope: Scope, group: str) -> None:
         """Begin to wait.
 
         Args:
-            token: Waits.
-            scope: Where the expressions of the event are evaluated.
+            token: The token that will wait.
+            scope: The scope in which the event's expressions are evaluated.
             group: Id of the token whose element the wait belongs to.
         """
         instance: Instance = token.workflow.top_workflow
@@ -101,7 +103,7 @@ class ListeningNode(Node):
             instance.open_wait(self._wait(token, WaitKind.SIGNAL, group, message_name=name), token)
 
     def repeat(self, token: Token, group: str) -> bool:
-        """Wait for the next firing of a repeated timer; False when there is none."""
+        """Wait for the next firing of a repeating timer. Return False if there is none."""
         context = token.workflow.top_workflow.context
         try:
             following = token.cycle.following(context.now, context.zone) if token.cycle is not None else None
@@ -137,26 +139,29 @@ class ListeningNode(Node):
         instance.open_wait(self._wait(token, WaitKind.TIMER, group, due_at=due, repeat=cycle.left), token)
 
     def _open_message(self, instance: Instance, token: Token, scope: Scope, group: str) -> None:
-        message, context, element = self.definition.message, instance.context, self.element.id
+        message, context, element_id = self.definition.message, instance.context, self.element.id
         if message is None:
-            raise StepFailed(element, "expression_error", "Expected a message to wait for, but there is none.")
-        name = required_text(message.name, scope, context, element, what="a message's name")
-        key = evaluated_text(message.correlation_key, scope, context, element, what="a correlation key")
-        source = message.correlation_key
+            raise StepFailed(element_id, "expression_error", "Expected a message to wait for, but there is none.")
+        name = required_text(message.name, scope, context, element_id, what="a message's name")
+        key = evaluated_text(message.correlation_key, scope, context, element_id, what="a correlation key")
+        key_expression = message.correlation_key
         if key is None and message.any_until is not None:
+            # Accept a message with any key until this variable has a value.
             token.name = message.any_until
-        elif key is None and source is not None:
-            got = null_because(source, scope)
+        elif key is None and key_expression is not None:
+            actual = null_because(key_expression, scope)
             raise StepFailed(
-                element, "expression_error", f"Expected a correlation key from {source.text!r}, but got {got}."
+                element_id,
+                "expression_error",
+                f"Expected a correlation key from {key_expression.text!r}, but got {actual}.",
             )
-        expected = None if token.name is not None else key or ""
+        expected_key = None if token.name is not None else key or ""
         instance.open_wait(
-            self._wait(token, WaitKind.MESSAGE, group, message_name=name, correlation_key=expected), token
+            self._wait(token, WaitKind.MESSAGE, group, message_name=name, correlation_key=expected_key), token
         )
 
     def learn_key(self, token: Token) -> None:
-        """Wait for the messages of one key alone, now that the run knows it."""
+        """Replace a wait for any correlation key with a wait for the key that is now known."""
         instance: Instance = token.workflow.top_workflow
         instance.close_wait(token, CloseReason.CANCELLED)
         token.firing += 1
@@ -189,16 +194,16 @@ class EventPart(ListeningNode):
 
     @override
     def triggered(self, token: Token, results: dict[str, Any]) -> None:
-        """Tell the element, at once or when the last of its events has come."""
-        whole = token.parent
-        assert isinstance(whole, Token)
+        """Notify the owning node, at once or, if it needs all its events, when the last has arrived."""
+        owner_token = token.parent
+        assert isinstance(owner_token, Token)
         if not self.element.parallel_multiple:
-            self.owner.happened(whole, token, results)
+            self.owner.happened(owner_token, token, results)
             return
         instance: Instance = token.workflow.top_workflow
         instance.close_wait(token, CloseReason.COMPLETED)
         instance.remove(token)
-        results = {**(whole.results or {}), **results}
-        whole.results = None if not whole.children else results
-        if not whole.children:
-            self.owner.happened(whole, None, results)
+        results = {**(owner_token.results or {}), **results}
+        owner_token.results = None if not owner_token.children else results
+        if not owner_token.children:
+            self.owner.happened(owner_token, None, results)

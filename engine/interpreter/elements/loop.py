@@ -1,4 +1,4 @@
-"""The loop marker: an activity runs again and again while its condition holds, as often as its maximum allows."""
+"""Standard loops, which repeat an activity while a condition is true, up to an optional maximum."""
 
 from __future__ import annotations
 
@@ -15,11 +15,11 @@ from engine.interpreter.instance import Instance
 from engine.interpreter.scopes import Scope
 from engine.interpreter.spiffworkflow import DUE, LIVE, Many, ScopeSpec, Token
 
-_COUNTER = "loopCounter"  # as the standard names it; 1 in the first run, 0 where the condition is tested before it
+_COUNTER = "loopCounter"  # the standard's name; 1 in the first iteration, 0 in a test before it
 
 
 class LoopActivity(RepeatedActivity):
-    """The whole of an activity with a loop marker; its runs follow one another."""
+    """The wrapper of an activity with a loop marker, whose iterations run one after another."""
 
     def __init__(self, scope_spec: ScopeSpec, element: Element, inner: Node, settings: StandardLoop) -> None:
         super().__init__(scope_spec, element, inner)
@@ -38,31 +38,31 @@ class LoopActivity(RepeatedActivity):
 
     @override
     def spawn(self, token: Token, limit: int) -> None:
-        """Begin the next run; the first one only when its condition holds, where that is tested before."""
+        """Start the next iteration. With `test_before`, the first one also needs a true condition."""
         instance: Instance = token.workflow.top_workflow
-        many = token.many
-        assert many is not None
-        begins = many.spawned > 0 or not self.settings.test_before or self._holds(token, _counting(token, 0))
+        progress = token.many
+        assert progress is not None
+        should_start = progress.spawned > 0 or not self.settings.test_before or self._holds(token, _counting(token, 0))
         instance.work.popleft()
         token.mark(LIVE)
-        if begins:
-            self.make_body(token, {_COUNTER: many.spawned + 1})
+        if should_start:
+            self.make_body(token, {_COUNTER: progress.spawned + 1})
         else:
             instance.complete(token)
 
     @override
     def body_done(self, body: Token) -> None:
-        """Ask whether it runs again: what the run has made of the variables is seen, its own ones too."""
+        """Decide whether to repeat. The condition sees the iteration's changes and local variables."""
         instance: Instance = body.workflow.top_workflow
         wrapper = body.wrapper
         assert wrapper is not None
         assert wrapper.many is not None
-        most, runs = self.settings.maximum, wrapper.many.done + 1
-        again = (most is None or runs < most) and self._holds(wrapper, body.scope)
-        wrapper.many.done = runs
+        maximum, iterations = self.settings.maximum, wrapper.many.done + 1
+        should_repeat = (maximum is None or iterations < maximum) and self._holds(wrapper, body.scope)
+        wrapper.many.done = iterations
         instance.emit(ElementLeft(self.element.id, body.id))
         instance.remove(body)
-        if again:
+        if should_repeat:
             wrapper.mark(DUE)
             instance.work.append(wrapper)
         else:
@@ -73,5 +73,5 @@ class LoopActivity(RepeatedActivity):
         return test is None or condition(test, scope, token.workflow.top_workflow.context, self.element.id)
 
 
-def _counting(token: Token, runs: int) -> Scope:
-    return Scope(token.id, token.task_spec.element.id, {_COUNTER: runs}, token.workflow.scope, writable=False)
+def _counting(token: Token, iterations: int) -> Scope:
+    return Scope(token.id, token.task_spec.element.id, {_COUNTER: iterations}, token.workflow.scope, writable=False)

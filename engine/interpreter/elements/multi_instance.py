@@ -1,8 +1,8 @@
-"""Multi-instance: one token for the whole and a body for each item, each parallel body in a state part of its own.
+"""Multi-instance activities, which have one wrapper token and one body token for each item.
 
-What the whole must know is a few counters, however many bodies there are. A finished body leaves its output in its
-part until the end, so that finishing one of many reads and writes two small parts. Items of a sequential run wait in
-chunks.
+The wrapper stores only a few counters, however many bodies there are. Each parallel body has its own state part, where
+its output stays until the activity ends. Finishing one body therefore reads and writes only two small parts. The
+remaining items of a sequential activity are stored in chunks.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ from engine.interpreter.spiffworkflow import DONE, DUE, ITEMS_IN_A_PART, LIVE, M
 
 
 class Counters(Mapping[str, Any]):
-    """What the bodies and the completion condition can read of the whole: counters, and outputs so far by name."""
+    """The read-only variables for bodies and the completion condition: counters and the outputs so far."""
 
     def __init__(self, wrapper: Token, spec: MultiInstanceActivity) -> None:
         self._wrapper = wrapper
@@ -33,15 +33,15 @@ class Counters(Mapping[str, Any]):
 
     @override
     def __getitem__(self, name: str) -> Any:
-        many = self._wrapper.many
-        if many is None:
+        progress = self._wrapper.many
+        if progress is None:
             raise KeyError(name)
         if name == "numberOfInstances":
-            return many.total
+            return progress.total
         if name == "numberOfActiveInstances":
-            return (many.spawned if self._spec.sequential else many.total) - many.done
+            return (progress.spawned if self._spec.sequential else progress.total) - progress.done
         if name == "numberOfCompletedInstances":
-            return many.done
+            return progress.done
         if name == "numberOfTerminatedInstances":
             return 0
         if name == self._spec.settings.output_collection:
@@ -54,7 +54,7 @@ class Counters(Mapping[str, Any]):
 
     @override
     def __iter__(self) -> Iterator[str]:
-        return iter(_NAMES)  # outputs so far are read by name only: gathering them costs
+        return iter(_NAMES)  # omits the outputs, because gathering them is expensive
 
     @override
     def __len__(self) -> int:
@@ -70,7 +70,7 @@ _NAMES: Final = (
 
 
 class MultiInstanceActivity(RepeatedActivity):
-    """The whole of a multi-instance activity."""
+    """The wrapper of a multi-instance activity, which starts the bodies and collects their outputs."""
 
     collects = True
 
@@ -85,7 +85,7 @@ class MultiInstanceActivity(RepeatedActivity):
 
     @override
     def enter(self, token: Token) -> None:
-        """Read the collection; boundary events listen beside the whole."""
+        """Evaluate the collection, and attach the boundary events to the wrapper."""
         self.announce(token)
         items, total = self._collection(token)
         limit = token.workflow.top_workflow.context.max_items
@@ -103,48 +103,50 @@ class MultiInstanceActivity(RepeatedActivity):
 
     @override
     def spawn(self, token: Token, limit: int) -> None:
-        """Make bodies: all of a parallel run before anything else works, within the budget; one of a sequential run."""
+        """Start the next sequential body, or up to `limit` parallel bodies before any other work runs."""
         instance: Instance = token.workflow.top_workflow
-        many = token.many
-        assert many is not None
-        until = many.total if not self.sequential else min(many.total, many.done + 1)
-        until = min(until, many.spawned + limit)
-        while many.spawned < until:
-            self._new_body(instance, token, many)
-        if many.spawned < many.total and not self.sequential:
-            return  # the rest comes first in the next transaction
-        if many.spawned == many.total:
-            self._drop_items(token, many)
+        progress = token.many
+        assert progress is not None
+        target_count = progress.total if not self.sequential else min(progress.total, progress.done + 1)
+        target_count = min(target_count, progress.spawned + limit)
+        while progress.spawned < target_count:
+            self._new_body(instance, token, progress)
+        if progress.spawned < progress.total and not self.sequential:
+            return  # the next transaction starts the remaining bodies first
+        if progress.spawned == progress.total:
+            self._drop_items(token, progress)
         instance.work.popleft()
         token.mark(LIVE)
-        if many.total == 0:
+        if progress.total == 0:
             instance.complete(token)
 
     @override
     def body_done(self, body: Token) -> None:
-        """Keep a body's output; go on to the next one, or end when it was the last or the condition holds."""
+        """Store a body's output, then continue, or end if it was the last or the condition is true."""
         instance: Instance = body.workflow.top_workflow
-        wrapper, many = body.wrapper, body.wrapper and body.wrapper.many
+        wrapper, progress = body.wrapper, body.wrapper and body.wrapper.many
         assert wrapper is not None
-        assert many is not None
-        many.done += 1
+        assert progress is not None
+        progress.done += 1
         if self.settings.output_element is not None:
-            many.outputs[body.index] = evaluate(
+            progress.outputs[body.index] = evaluate(
                 self.settings.output_element, body.scope, instance.context, self.element.id
             )
         elif not self.sequential:
-            many.outputs[body.index] = None
+            progress.outputs[body.index] = None
         instance.note_changed((*_NAMES, self.settings.output_collection or ""))
-        until = self.settings.completion_condition
-        enough = until is not None and condition(until, body.scope, instance.context, self.element.id)
-        due = events_due(instance, wrapper, self.settings, body.scope)
+        completion_condition = self.settings.completion_condition
+        is_complete = completion_condition is not None and condition(
+            completion_condition, body.scope, instance.context, self.element.id
+        )
+        events = events_due(instance, wrapper, self.settings, body.scope)
         instance.emit(ElementLeft(self.element.id, body.id))
         instance.remove(body)
-        for event in due:
+        for event in events:
             throw_behavior(instance, wrapper, event, {"loopCounter": body.index + 1, **wrapper.scope.values})
             if not wrapper.alive:
                 return
-        if enough or many.done == many.total:
+        if is_complete or progress.done == progress.total:
             self.end_early(wrapper)
         elif self.sequential:
             wrapper.mark(DUE)
@@ -163,64 +165,67 @@ class MultiInstanceActivity(RepeatedActivity):
 
     @override
     def load_bodies(self, wrapper: Token) -> list[Token]:
-        """Return the bodies that are live, in order; parts are loaded for it."""
+        """Return the running bodies in order, loading their state parts if necessary."""
         instance: Instance = wrapper.workflow.top_workflow
-        many = wrapper.many
-        assert many is not None
+        progress = wrapper.many
+        assert progress is not None
         if self.sequential or wrapper.state == DONE:
             return super().load_bodies(wrapper)
-        unknown = [i for i in range(many.kept) if i not in many.outputs]
-        missing = [i for i in unknown if self.part_of(wrapper, i) not in instance.index]
-        instance.parts.fetch(self.part_of(wrapper, i) for i in missing)
+        without_output = [index for index in range(progress.kept) if index not in progress.outputs]
+        missing = [index for index in without_output if self.part_of(wrapper, index) not in instance.index]
+        instance.parts.fetch(self.part_of(wrapper, index) for index in missing)
         for index in missing:
             instance.load_body(wrapper, index)
         return sorted(super().load_bodies(wrapper), key=lambda body: body.index)
 
     def gather(self, wrapper: Token) -> list[Any]:
-        """Return the outputs in the items' order; null where there is none yet."""
+        """Return the outputs in the order of the items, with null for unfinished bodies."""
         instance: Instance = wrapper.workflow.top_workflow
-        many = wrapper.many
-        assert many is not None
-        if self.settings.output_element is not None and len(many.outputs) < many.done:
-            missing = [i for i in range(many.kept) if i not in many.outputs]
-            missing = [i for i in missing if self.part_of(wrapper, i) not in instance.index]
-            instance.parts.fetch(self.part_of(wrapper, i) for i in missing)
+        progress = wrapper.many
+        assert progress is not None
+        if self.settings.output_element is not None and len(progress.outputs) < progress.done:
+            missing = [index for index in range(progress.kept) if index not in progress.outputs]
+            missing = [index for index in missing if self.part_of(wrapper, index) not in instance.index]
+            instance.parts.fetch(self.part_of(wrapper, index) for index in missing)
             for index in missing:
                 instance.load_body(wrapper, index)
-        return [many.outputs.get(index) for index in range(many.total)]
+        return [progress.outputs.get(index) for index in range(progress.total)]
 
     @override
     def drop_parts(self, wrapper: Token) -> None:
-        """Forget the parts of a multi-instance that is over."""
-        parts, many = wrapper.workflow.top_workflow.parts, wrapper.many
-        assert many is not None
-        for index in range(many.kept):
+        """Delete the state parts of a multi-instance activity that has ended."""
+        parts, progress = wrapper.workflow.top_workflow.parts, wrapper.many
+        assert progress is not None
+        for index in range(progress.kept):
             parts.remove(self.part_of(wrapper, index), stored=True)
-        many.kept = 0
-        self._drop_items(wrapper, many)
+        progress.kept = 0
+        self._drop_items(wrapper, progress)
 
-    def _drop_items(self, wrapper: Token, many: Many) -> None:
-        for chunk in range(many.chunks):
+    def _drop_items(self, wrapper: Token, progress: Many) -> None:
+        for chunk in range(progress.chunks):
             wrapper.workflow.top_workflow.parts.remove(f"{wrapper.id}.i{chunk}", stored=True)
-        many.chunks = 0
+        progress.chunks = 0
 
-    def _new_body(self, instance: Instance, wrapper: Token, many: Many) -> None:
-        index = many.spawned
+    def _new_body(self, instance: Instance, wrapper: Token, progress: Many) -> None:
+        index = progress.spawned
         values: dict[str, Any] = {"loopCounter": index + 1}
         if self.settings.input_element is not None and self.settings.input_collection is not None:
-            values[self.settings.input_element] = self._item(instance, wrapper, many, index)
+            values[self.settings.input_element] = self._item(instance, wrapper, progress, index)
         if self._local_output is not None and self._local_output not in values:
             values[self._local_output] = None
         self.make_body(wrapper, values)
 
-    def _item(self, instance: Instance, wrapper: Token, many: Many, index: int) -> Any:
-        if many.items is not None:
-            return many.items[index]
-        chunk, place = divmod(index, ITEMS_IN_A_PART)
-        return instance.parts.value(f"{wrapper.id}.i{chunk}")[place]
+    def _item(self, instance: Instance, wrapper: Token, progress: Many, index: int) -> Any:
+        if progress.items is not None:
+            return progress.items[index]
+        chunk, offset = divmod(index, ITEMS_IN_A_PART)
+        return instance.parts.value(f"{wrapper.id}.i{chunk}")[offset]
 
     def _collection(self, token: Token) -> tuple[list[Any] | None, int]:
-        """Return the items and how many instances there are: a cardinality beside a collection takes the first ones."""
+        """Return the items and the number of instances.
+
+        If there is also a cardinality, the collection is truncated or padded with null to that length.
+        """
         context = token.workflow.top_workflow.context
         collection, total = self.settings.input_collection, None
         if collection is None or self.settings.cardinality is not None:
@@ -238,14 +243,14 @@ class MultiInstanceActivity(RepeatedActivity):
         if total is None:
             return items, len(items)
         if total > context.max_items:
-            return None, total  # refused as too many
+            return None, total  # the caller rejects this as too many
         return [*items[:total], *[None] * (total - len(items))], total
 
 
 def variable_of(element: Expression | None) -> str | None:
     """Return the variable that an output element names, alone or as the start of a path.
 
-    It is made in each body's own scope, so that bodies that run side by side do not overwrite each other's.
+    The variable is created in each body's scope, so that parallel bodies do not overwrite each other's value.
     """
     if element is None or not element.is_feel:
         return None
@@ -255,16 +260,16 @@ def variable_of(element: Expression | None) -> str | None:
         return None
     (name,) = names
     steps = [step.strip() for step in element.text.split(".")]
-    is_path = steps[0] == name and not any(mark in step for step in steps for mark in "()[]{}+-*/<>=,;\"'")
+    is_path = steps[0] == name and not any(character in step for step in steps for character in "()[]{}+-*/<>=,;\"'")
     return name if is_path else None
 
 
 def body_scopes(token: Token) -> frozenset[str]:
-    """Return the ids of the bodies around a token: collections of outputs stay in the body that they were made in."""
-    found = []
+    """Return the IDs of the bodies that enclose a token. A new output collection stays in its body."""
+    body_ids = []
     host = token.workflow.host
     while host is not None:
         if host.wrapper is not None and isinstance(host.wrapper.task_spec, MultiInstanceActivity):
-            found.append(host.id)
+            body_ids.append(host.id)
         host = host.workflow.host
-    return frozenset(found)
+    return frozenset(body_ids)

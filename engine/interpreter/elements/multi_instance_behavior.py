@@ -1,4 +1,4 @@
-"""Events that a multi-instance throws when one of its instances completes: for its own boundary events alone."""
+"""Events that a multi-instance activity throws to its own boundary events when a body completes."""
 
 from __future__ import annotations
 
@@ -13,12 +13,13 @@ from engine.interpreter.spiffworkflow import Token
 
 
 def events_due(instance: Instance, wrapper: Token, settings: MultiInstance, scope: Scope) -> list[EventDefinition]:
-    """Return what is thrown now that an instance has completed; `scope` is that instance's.
+    """Return the events to throw for a body that has just completed. `scope` is the body's scope.
 
     Raises:
         StepFailed: A condition cannot be evaluated.
     """
     assert wrapper.many is not None
+    # In BPMN, the behaviour "None" throws for every body, and "One" only for the first.
     if settings.behavior == "None":
         return [settings.none_event] if settings.none_event is not None else []
     if settings.behavior == "One":
@@ -31,12 +32,12 @@ def events_due(instance: Instance, wrapper: Token, settings: MultiInstance, scop
     ]
 
 
-def throw_behavior(instance: Instance, wrapper: Token, event: EventDefinition, facts: dict[str, Any]) -> None:
-    """Take an event to the boundary events of the whole that catch it: a signal to all of them, others to the first."""
+def throw_behavior(instance: Instance, wrapper: Token, event: EventDefinition, variables: dict[str, Any]) -> None:
+    """Deliver an event to the first matching boundary event, or a signal to all matching ones."""
     for boundary in wrapper.task_spec.boundary:
         if not any(_catches(instance, wrapper, caught, event) for caught in boundary.element.events):
             continue
-        results = dict(facts) if boundary.element.outputs else {}
+        results = dict(variables) if boundary.element.outputs else {}
         _catch(wrapper, boundary, results)
         if event.kind is not EventKind.SIGNAL or not wrapper.alive:
             return
@@ -55,11 +56,11 @@ def _catches(instance: Instance, wrapper: Token, caught: EventDefinition, thrown
         return False
     if thrown.kind in (EventKind.ERROR, EventKind.ESCALATION) and caught.code is None:
         return True
-    found, expected = (_named(event) for event in (caught, thrown))
-    if found is None or expected is None:
+    caught_name, thrown_name = (_named(event) for event in (caught, thrown))
+    if caught_name is None or thrown_name is None:
         return False
     element_id = wrapper.task_spec.element.id
-    values = [evaluate(name, wrapper.scope, instance.context, element_id) for name in (found, expected)]
+    values = [evaluate(name, wrapper.scope, instance.context, element_id) for name in (caught_name, thrown_name)]
     return bool(values[0] == values[1])
 
 

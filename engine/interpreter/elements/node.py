@@ -1,4 +1,4 @@
-"""What all flow nodes do alike with a token: it arrives, the node starts and executes, it leaves."""
+"""The base classes of flow nodes. A token arrives, the node starts and executes, and the token leaves."""
 
 from __future__ import annotations
 
@@ -23,16 +23,16 @@ class Node(FlowNode):
     # -- the way of a token -------------------------------------------------------------------------------------------
 
     def arrive(self, token: Token) -> bool:
-        """Take a token in; tells whether the node starts now."""
+        """Receive a token, and return whether the node starts now."""
         self.enter(token)
         return True
 
     def start(self, token: Token) -> None:
-        """Begin with a token that is due: at once, unless the node waits or its work has a turn."""
+        """Run the node immediately. Subclasses open a wait or queue their work instead."""
         self.run(token)
 
     def run(self, token: Token) -> None:
-        """Execute, and leave if that was all; a token that has removed itself meanwhile does not go on."""
+        """Execute the node, and leave it if the work is done and the token still exists."""
         is_done = self.execute(token)
         if not token.alive:
             return
@@ -42,12 +42,12 @@ class Node(FlowNode):
         elif token.state == DUE:
             token.mark(LIVE)
 
-    def execute(self, token: Token) -> bool:  # noqa: ARG002 - subclasses look at it
-        """Do the node's work; tells whether it is done, else the token waits."""
+    def execute(self, token: Token) -> bool:  # noqa: ARG002 - used by subclasses
+        """Do the node's work and return whether it is done. If it is not, the token waits."""
         return True
 
     def leave(self, token: Token) -> None:
-        """Leave: results to their scopes, then along the flows."""
+        """Write the results, then take the outgoing flows or return to the token's wrapper or driver."""
         self.bring(token)
         if token.driver is not None:
             handler_done(token)
@@ -62,25 +62,25 @@ class Node(FlowNode):
     # -- what subclasses share ----------------------------------------------------------------------------------------
 
     def enter(self, token: Token) -> None:
-        """Make the element live: its inputs are mapped, its boundary events listen."""
+        """Activate the element, apply its input mappings and start its boundary events listening."""
         self.announce(token)
         if self.element.inputs:
             apply_inputs(token.workflow.top_workflow, token)
         self.listen(token)
 
     def announce(self, token: Token) -> None:
-        """Note that the element is live."""
+        """Record that the token has entered the element."""
         token.entered = True
         token.workflow.top_workflow.emit(ElementEntered(self.element.id, token.id, token.wrapper is not None))
 
     def bring(self, token: Token) -> None:
-        """Hand on what the element's work brought, once."""
+        """Write the results of the element's work to variables, unless that has already been done."""
         if not token.brought:
             apply_results(token.workflow.top_workflow, token)
             token.brought = True
 
     def take_flows(self, token: Token) -> None:
-        """Go on along the flows."""
+        """Leave the element along its outgoing flows."""
         instance: Instance = token.workflow.top_workflow
         flows = flows_out(instance, token)
         if self.element.completion_quantity > 1:
@@ -89,18 +89,21 @@ class Node(FlowNode):
         instance.move_on(token, flows)
 
     def foretell(self, token: Token) -> None:
-        """Of an end event that is due: say which scope it is going to end."""
+        """Register the scope that a queued end event is about to end. Other nodes do nothing."""
 
     def inner_left(self, workflow: Any) -> None:
-        """Of an ad-hoc sub-process: something inside it is over."""
+        """React to the end of an element inside an ad-hoc sub-process. Other nodes do nothing."""
 
     def triggered(self, token: Token, results: dict[str, Any]) -> None:
-        """What the token waited for has happened."""
+        """Complete the token, because the event that it waited for has happened."""
         token.workflow.top_workflow.complete(token, results)
 
 
 class WorkNode(Node):
-    """A flow node whose work comes when all tokens are where they go: a throw never precedes its catch."""
+    """A flow node whose work is queued until all moving tokens have arrived.
+
+    This ensures that catching events are listening before anything is thrown.
+    """
 
     @override
     def start(self, token: Token) -> None:

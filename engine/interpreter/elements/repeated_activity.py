@@ -1,4 +1,7 @@
-"""An activity that runs several times: one token for the whole, and a body for each run of the activity itself."""
+"""The base class of loops and multi-instance activities.
+
+A wrapper token represents the activity as a whole, and a body token represents each repetition.
+"""
 
 from __future__ import annotations
 
@@ -15,37 +18,37 @@ from engine.interpreter.spiffworkflow import Many, ScopeSpec, Token
 
 
 class RepeatedActivity(WorkNode):
-    """The whole; `inner` is the activity that each body runs. Boundary events stand beside the whole."""
+    """The wrapper of a repeated activity, which owns its boundary events. Each body runs `inner`."""
 
     sequential = True  # one body at a time
-    keeps_finished = False  # whether a finished body leaves a part behind
-    collects = False  # whether the whole reads what a body has brought, whatever its mappings hand on
+    keeps_finished = False  # whether a finished body keeps a state part
+    collects = False  # whether the wrapper reads a body's results, regardless of its output mappings
 
     def __init__(self, scope_spec: ScopeSpec, element: Element, inner: Node) -> None:
         super().__init__(scope_spec, element)
         self.inner = inner
         self.hears_signals = False
-        self.heard_names: frozenset[str] = frozenset()  # variables that conditions of events in its bodies read
+        self.heard_names: frozenset[str] = frozenset()  # variables watched by events in the bodies
 
     # -- what kinds of repetition differ in ---------------------------------------------------------------------------
 
     def spawn(self, token: Token, limit: int) -> None:
-        """Make the bodies that are next, at most `limit`."""
+        """Start the next bodies, at most `limit` of them."""
         raise NotImplementedError
 
     def body_done(self, body: Token) -> None:
-        """Go on when a body is over."""
+        """Continue after a body has finished."""
         raise NotImplementedError
 
     def values_of(self, token: Token) -> Any:
-        """Return what bodies and conditions can read of the whole."""
+        """Return the wrapper's variables, which bodies and conditions can read."""
         raise NotImplementedError
 
     # -- what they share ----------------------------------------------------------------------------------------------
 
     @override
     def bring(self, token: Token) -> None:
-        """Nothing: the mappings are those of each body."""
+        """Do nothing, because the output mappings apply to each body."""
 
     @override
     def leave(self, token: Token) -> None:
@@ -63,26 +66,26 @@ class RepeatedActivity(WorkNode):
         return Scope(token.id, self.element.id, self.values_of(token), token.workflow.scope, writable=False)
 
     def restore(self, token: Token, total: int, spawned: int, done: int, chunks: int) -> None:
-        """Take up the counters from the stored state."""
+        """Restore the counters from the saved state."""
         token.many = Many(total, spawned, done, chunks, self.kept_of(spawned, done))
         token.scope = self.scope_of(token)
 
     def kept_of(self, spawned: int, done: int) -> int:
-        """Return how many bodies have, or have left, a part in the store."""
+        """Return the number of running or finished bodies that have a stored state part."""
         if self.sequential:
             return done if self.keeps_finished else 0
         return spawned
 
     def part_of(self, wrapper: Token, index: int) -> str:
-        """Return the name of a body, which is its part's name, too."""
+        """Return a body's token ID, which is also the name of its state part."""
         return f"{wrapper.id}.{index}"
 
     def load_bodies(self, wrapper: Token) -> list[Token]:
-        """Return the bodies that are live, in order; parts are loaded for it."""
+        """Return the running bodies in order."""
         return [child for child in wrapper.children if child.wrapper is wrapper]
 
     def end_early(self, wrapper: Token) -> None:
-        """End the whole with the bodies that still run."""
+        """Terminate the bodies that are still running, and complete the wrapper."""
         instance: Instance = wrapper.workflow.top_workflow
         for running in self.load_bodies(wrapper):
             instance.terminate(running)
@@ -91,21 +94,21 @@ class RepeatedActivity(WorkNode):
         instance.complete(wrapper)
 
     def drop_parts(self, wrapper: Token) -> None:
-        """Forget the parts of a repetition that is over."""
+        """Delete the state parts of an activity that has ended, if it has any."""
 
     def make_body(self, wrapper: Token, values: dict[str, Any]) -> None:
-        """Set out the next body, in a scope of its own with these values."""
+        """Start the next body, with these variables in its own scope."""
         instance: Instance = wrapper.workflow.top_workflow
-        many = wrapper.many
-        assert many is not None
-        name = self.part_of(wrapper, many.spawned)
+        progress = wrapper.many
+        assert progress is not None
+        name = self.part_of(wrapper, progress.spawned)
         body = Token(wrapper.workflow, self.inner, wrapper, name)
-        body.wrapper, body.index, body.own_scope = wrapper, many.spawned, True
+        body.wrapper, body.index, body.own_scope = wrapper, progress.spawned, True
         body.scope = Scope(name, self.element.id, values, wrapper.scope)
         if self.sequential:
             instance.adopt(body, wrapper.part)
         else:
             instance.counters[name] = 0
             instance.adopt(body, name)
-        many.spawned += 1
+        progress.spawned += 1
         instance.moving.append(body)

@@ -1,4 +1,4 @@
-"""Script tasks: FEEL, and no other language."""
+"""Script tasks, whose only supported language is FEEL."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from engine.interpreter.spiffworkflow import Token
 
 
 class ScriptTask(WorkNode):
-    """A script task: a FEEL expression into a variable, or a context whose entries are variables."""
+    """A script task, which stores a FEEL result in a variable, or a context's entries as variables."""
 
     @override
     def execute(self, token: Token) -> bool:
@@ -28,8 +28,8 @@ class ScriptTask(WorkNode):
         elif isinstance(value, dict):
             token.results = copied(value)
         else:
-            expected = (
+            message = (
                 "Expected a script that makes a context, whose entries are variables, but it makes something else."
             )
-            raise StepFailed(self.element.id, "expression_error", expected)
+            raise StepFailed(self.element.id, "expression_error", message)
         return True

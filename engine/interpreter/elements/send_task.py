@@ -1,4 +1,4 @@
-"""Send tasks, and the throw and end events of one message."""
+"""Send tasks, and throw and end events that have a single message."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from engine.interpreter.spiffworkflow import Token
 
 
 class SendTask(WorkNode):
-    """A send task, throw or end event that publishes a message; its inputs are what the message carries."""
+    """A send task, throw event or end event that publishes a message, with its inputs as the payload."""
 
     @override
     def execute(self, token: Token) -> bool:

@@ -1,4 +1,4 @@
-"""Service tasks, and all else that names a type of work: done by a handler of the host, or by a worker outside."""
+"""Service tasks and other elements with a job type, run by a handler or by an external worker."""
 
 from __future__ import annotations
 
@@ -16,12 +16,12 @@ from engine.ports import BpmnError
 
 
 class ServiceTask(WorkNode):
-    """Work of a type: done at once by a handler in the process, else left to a worker. Also throws with such work."""
+    """A task or throw event with a job type. It calls an in-process handler, or else creates a job."""
 
     def handed(self, token: Token) -> Variables:
-        """Return what who does the work is given: what the inputs have made, without inputs all that is in scope."""
-        found: Variables = copied(local_variables(token) if self.element.inputs else token.scope.everything())
-        return found
+        """Return the job's variables: the mapped inputs or, without input mappings, everything in scope."""
+        variables: Variables = copied(local_variables(token) if self.element.inputs else token.scope.everything())
+        return variables
 
     @override
     def execute(self, token: Token) -> bool:
@@ -30,10 +30,10 @@ class ServiceTask(WorkNode):
         if work is None:
             raise StepFailed(element_id, "expression_error", "Expected a type of work, but there is none.")
         work_type = required_text(work.type, scope, context, element_id, what="a type of work")
-        handed = self.handed(token)
+        variables = self.handed(token)
         if context.has_handler(work_type):
             try:
-                results = context.call_handler(element_id, work_type, work.headers, handed)
+                results = context.call_handler(element_id, work_type, work.headers, variables)
             except BpmnError as error:
                 throw_error(instance, token, error.code, error.message, error.variables)
                 return False
@@ -50,7 +50,7 @@ class ServiceTask(WorkNode):
             type=work_type,
             retries=whole_number(work.retries, scope, context, element_id),
             headers=work.headers,
-            variables=handed,
+            variables=variables,
         )
         instance.open_wait(wait, token)
         return False

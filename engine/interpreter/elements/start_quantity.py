@@ -1,4 +1,4 @@
-"""An activity that begins only when so many tokens have come (startQuantity): they wait in front of it."""
+"""BPMN's `startQuantity`: an activity starts only when a given number of tokens have arrived."""
 
 from __future__ import annotations
 
@@ -8,11 +8,11 @@ from engine.interpreter.elements.join import Join
 from engine.interpreter.elements.node import Node
 from engine.interpreter.spiffworkflow import Token
 
-_DOOR = ">"  # what stands in front of an activity is named by its id and this; no XML id has it
+_DOOR = ">"  # appended to the activity's ID to name this node; not valid in an XML ID
 
 
 class StartQuantity(Join):
-    """Stands in front of an activity; tokens wait here whichever flow they came on."""
+    """A join in front of an activity that counts tokens, whichever flow they arrive on."""
 
     def __init__(self, behind: Node) -> None:
         super().__init__(behind.scope_spec, behind.element, f"{behind.element.id}{_DOOR}")
@@ -23,12 +23,12 @@ class StartQuantity(Join):
         super().arrive(token)
         workflow = token.workflow
         instance = workflow.top_workflow
-        lines = workflow.joining[self]
-        waiting = sorted((one for line in lines.values() for one in line), key=instance.age)
+        queues = workflow.joining[self]
+        waiting = sorted((waiting_token for queue in queues.values() for waiting_token in queue), key=instance.age)
         if len(waiting) < self.element.start_quantity:
             return False
-        for one in waiting:
-            instance.remove(one)
+        for waiting_token in waiting:
+            instance.remove(waiting_token)
         del workflow.joining[self]
         instance.set_out(workflow, [self.behind])
         return False

@@ -17,28 +17,32 @@ class SubProcess(WorkNode):
     @override
     def execute(self, token: Token) -> bool:
         instance: Instance = token.workflow.top_workflow
-        inside = self.open(token)
-        if not instance.begin(inside, [*inside.spec.starts, *inside.spec.begins]):
-            instance.end_if_empty(inside)
+        subprocess = self.open(token)
+        if not instance.begin(subprocess, [*subprocess.spec.starts, *subprocess.spec.begins]):
+            instance.end_if_empty(subprocess)
         return False
 
     def open(self, token: Token) -> ScopeWorkflow:
-        """Open the inside for tokens."""
+        """Create the variable scope and the workflow that holds the sub-process's tokens."""
         self.make_scope(token)
-        inside: ScopeWorkflow = token.workflow.top_workflow.create_subprocess(token, self.element.id)
+        subprocess: ScopeWorkflow = token.workflow.top_workflow.create_subprocess(token, self.element.id)
         token.mark(LIVE)
-        return inside
+        return subprocess
 
     def make_scope(self, token: Token) -> None:
-        """Give the sub-process a scope of its own, with those of its data objects that are not there yet."""
+        """Give the sub-process its own scope, and initialise the data objects that are not yet in it."""
         if not token.own_scope:
             own_scope(token)
         instance: Instance = token.workflow.top_workflow
-        for name, first in self.element.data_objects.items():
+        for name, initial_value in self.element.data_objects.items():
             if name not in token.scope.values:
-                value = None if first is None else evaluate(first, token.scope, instance.context, self.element.id)
+                value = (
+                    None
+                    if initial_value is None
+                    else evaluate(initial_value, token.scope, instance.context, self.element.id)
+                )
                 token.scope.values[name] = value
 
-    def compensated(self, opened: Token) -> None:
-        """Close a sub-process that was opened again to undo what is inside."""
-        opened.workflow.top_workflow.complete(opened)
+    def compensated(self, reopened: Token) -> None:
+        """Close a sub-process that was reopened for compensation."""
+        reopened.workflow.top_workflow.complete(reopened)

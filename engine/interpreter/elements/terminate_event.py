@@ -13,7 +13,7 @@ from engine.interpreter.spiffworkflow import Token
 
 
 class TerminateEvent(WorkNode):
-    """A terminate end event: its scope ends with all that is in it."""
+    """A terminate end event, which ends its scope and all tokens in it."""
 
     @override
     def foretell(self, token: Token) -> None:
@@ -30,7 +30,7 @@ class TerminateEvent(WorkNode):
 
 
 def end_scope(workflow: Any) -> None:
-    """End a scope with all that is in it."""
+    """Terminate all tokens of a scope, then end the instance or complete the sub-process."""
     instance: Instance = workflow.top_workflow
     instance.terminate_scope(workflow)
     if workflow.host is None:

@@ -20,7 +20,8 @@ from engine.interpreter.instance import Instance
 from engine.interpreter.scopes import copied
 from engine.interpreter.spiffworkflow import ScopeSpec, Token
 
-# Of several events one is thrown first after which the others can still be thrown. What is undone is waited for.
+# An element with several events throws them in this order, so that no event prevents a later one. Compensation is
+# awaited before the rest are thrown.
 _ORDER: Final = (
     EventKind.MESSAGE,
     EventKind.SIGNAL,
@@ -30,7 +31,7 @@ _ORDER: Final = (
     EventKind.TERMINATE,
     EventKind.CANCEL,
 )
-_CANCEL: Final = "%"  # the part of an event that calls its transaction off: its id and this; no XML id has it
+_CANCEL: Final = "%"  # appended to the event's ID to name its cancel node; not valid in an XML ID
 
 
 class ThrowEvent(WorkNode):
@@ -38,12 +39,12 @@ class ThrowEvent(WorkNode):
 
     def __init__(self, scope_spec: ScopeSpec, element: Element, name: str | None = None) -> None:
         super().__init__(scope_spec, element, name)
-        events = sorted((one for one in element.events if one.kind is not EventKind.COMPENSATE), key=_order)
+        events = sorted((event for event in element.events if event.kind is not EventKind.COMPENSATE), key=_order)
         self.undoing = Undoing(scope_spec, element) if len(events) < len(element.events) else None
-        borderline = _ORDER.index(EventKind.COMPENSATE) if self.undoing is not None else -1
-        self.at_first = [one for one in events if _order(one) < borderline]
-        self.at_last = [one for one in events if _order(one) > borderline]
-        cancels = any(one.kind is EventKind.CANCEL for one in events)
+        compensation_rank = _ORDER.index(EventKind.COMPENSATE) if self.undoing is not None else -1
+        self.at_first = [event for event in events if _order(event) < compensation_rank]
+        self.at_last = [event for event in events if _order(event) > compensation_rank]
+        cancels = any(event.kind is EventKind.CANCEL for event in events)
         self.cancel = CancelEvent(scope_spec, element, f"{element.id}{_CANCEL}") if cancels else None
 
     @override
@@ -55,26 +56,26 @@ class ThrowEvent(WorkNode):
         return self.end(token)
 
     def end(self, token: Token) -> bool:
-        """Throw the rest; tells whether the token goes on, as the work of an element does."""
+        """Throw the remaining events, and return whether the token continues, as `execute` does."""
         self.throw(token, self.at_last)
         return True
 
     def compensated(self, driver: Token) -> None:
-        """Go on when all is undone."""
+        """Throw the remaining events after compensation has finished."""
         if self.end(driver) and driver.alive:
             driver.workflow.top_workflow.complete(driver)
 
     def throw(self, token: Token, definitions: Iterable[EventDefinition]) -> None:
-        """Throw events, what ends the scope last; what an earlier one has called off is not thrown."""
-        around = token.workflow.host if not token.alive else token
+        """Throw the events in order, skipping the rest if one terminates the thrower or its scope."""
+        owner = token.workflow.host if not token.alive else token
         for definition in definitions:
-            if not token.workflow.top_workflow.ended and (around is None or around.alive):
+            if not token.workflow.top_workflow.ended and (owner is None or owner.alive):
                 self._throw(token, definition)
 
     def _throw(self, token: Token, definition: EventDefinition) -> None:
         instance: Instance = token.workflow.top_workflow
         element_id = self.element.id
-        handed: dict[str, Any] = copied(dict(token.scope.values)) if token.own_scope else {}
+        payload: dict[str, Any] = copied(dict(token.scope.values)) if token.own_scope else {}
         if definition.kind is EventKind.MESSAGE:
             publish(token, definition.message)
             return
@@ -86,18 +87,18 @@ class ThrowEvent(WorkNode):
             return
         if definition.kind is EventKind.SIGNAL:
             name = required_text(definition.name, token.scope, instance.context, element_id, what="a signal's name")
-            broadcast(instance, element_id, name, handed)
+            broadcast(instance, element_id, name, payload)
             return
-        what = "an error's code" if definition.kind is EventKind.ERROR else "an escalation's code"
-        code = required_text(definition.code, token.scope, instance.context, element_id, what=what)
+        description = "an error's code" if definition.kind is EventKind.ERROR else "an escalation's code"
+        code = required_text(definition.code, token.scope, instance.context, element_id, what=description)
         if definition.kind is EventKind.ESCALATION:
-            escalate(instance, token, code, handed)
+            escalate(instance, token, code, payload)
         else:
-            end_with_error(instance, token, code, handed)
+            end_with_error(instance, token, code, payload)
 
 
 class ThrowingEndEvent(ThrowEvent):
-    """An end event that throws: its token has ended before anybody catches, so that none is called off by its own."""
+    """An end event that throws. Its token ends first, so that the catching event cannot cancel it."""
 
     @override
     def foretell(self, token: Token) -> None:

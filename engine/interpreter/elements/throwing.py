@@ -1,4 +1,4 @@
-"""Errors, escalations and signals on their way to who catches them."""
+"""Publishes messages, and delivers errors, escalations and signals to the events that catch them."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ UNHANDLED = "unhandled_error"
 
 @dataclass(frozen=True, slots=True)
 class Thrown:
-    """An error or an escalation on its way."""
+    """An error or escalation that has been thrown."""
 
     kind: EventKind
     code: str
@@ -42,16 +42,16 @@ class Thrown:
     message: str = ""
 
     def told_to(self, definition: EventDefinition) -> Variables:
-        """Return what it brings to who catches it: its variables, and code and message where they are asked for."""
-        told = {definition.code_variable: self.code, definition.message_variable: self.message or None}
-        return {**self.variables, **{name: value for name, value in told.items() if name is not None}}
+        """Return the variables for a catching event, with the code and message if it asks for them."""
+        details = {definition.code_variable: self.code, definition.message_variable: self.message or None}
+        return {**self.variables, **{name: value for name, value in details.items() if name is not None}}
 
 
 def throw_error(instance: Instance, token: Token, code: str, message: str, variables: Variables | None = None) -> None:
-    """Take a business error from work to the nearest boundary event with its code, outwards.
+    """Propagate a task's business error outwards to the nearest event that catches its code.
 
     Raises:
-        StepFailed: Nobody catches it, neither here nor in the caller.
+        StepFailed: Nothing catches the error, and the instance has no caller.
     """
     thrown = Thrown(EventKind.ERROR, code, variables or {}, message)
     if _catch(instance, token, thrown):
@@ -67,7 +67,10 @@ def throw_error(instance: Instance, token: Token, code: str, message: str, varia
 
 
 def end_with_error(instance: Instance, token: Token, code: str, variables: Variables) -> None:
-    """Take the error of an end event outwards; uncaught, it ends the instance for its caller, else only its token."""
+    """Propagate the error of an end event outwards.
+
+    If nothing catches it, a called instance ends with the error. In any other instance only the token ends.
+    """
     thrown = Thrown(EventKind.ERROR, code, variables)
     if _catch(instance, token, thrown):
         return
@@ -79,79 +82,87 @@ def end_with_error(instance: Instance, token: Token, code: str, variables: Varia
 
 
 def escalate(instance: Instance, token: Token, code: str, variables: Variables) -> None:
-    """Take an escalation outwards; uncaught, it is told to the caller and the thrower goes on."""
+    """Propagate an escalation outwards. If uncaught, it goes to the caller and the thrower continues."""
     if not _catch(instance, token, Thrown(EventKind.ESCALATION, code, variables)):
         outputs = instance.data.everything() if instance.context.called else {}
         instance.emit(EscalationUncaught(token.task_spec.element.id, code, variables, outputs))
 
 
 def foretell_end(instance: Instance, event: Token, definition: EventDefinition) -> None:
-    """Say which scope an error or escalation is going to end, as far as its code tells."""
+    """Register the scope that an error or escalation will end, if its code is a literal."""
     code = definition.code
     if code is None or code.is_feel:
         return
-    found = _find_catching(instance, event, Thrown(definition.kind, code.text, {}))
-    if found is None:
+    catcher = _find_catching(instance, event, Thrown(definition.kind, code.text, {}))
+    if catcher is None:
         if definition.kind is EventKind.ERROR and instance.context.called:
             instance.endings.expect(event, None)
         return
-    spec, _, place = found
+    spec, _, target = catcher
     if spec.element.interrupting:
-        instance.endings.expect(event, place if isinstance(place, Token) else place.host)
+        instance.endings.expect(event, target if isinstance(target, Token) else target.host)
 
 
 def broadcast(instance: Instance, element_id: str, name: str, variables: Variables) -> None:
-    """Take a signal to every listener of this instance, the oldest first, and out to all others."""
+    """Send a signal to this instance's listeners, oldest first, and to all other instances."""
     instance.emit(SignalThrown(element_id, name, variables))
     load_hearing_bodies(instance, lambda spec: spec.hears_signals)
-    hear(instance, [t for t in instance.index.values() if t.wait is WaitKind.SIGNAL and t.name == name], variables)
+    hear(
+        instance,
+        [token for token in instance.index.values() if token.wait is WaitKind.SIGNAL and token.name == name],
+        variables,
+    )
 
 
 def hear(instance: Instance, listeners: list[Token], variables: Mapping[str, Any]) -> None:
-    """Let listeners hear a signal, the oldest first, each unless an earlier one has ended it.
+    """Deliver a signal to listeners, oldest first, skipping those that an earlier one has cancelled.
 
     Listeners of scopes come before boundary events: where an interrupting event sub-process takes the signal, the
     interrupting boundary event of its scope does not.
     """
-    taken: set[str] = set()
+    interrupted_ids: set[str] = set()
     in_order = sorted(listeners, key=lambda token: (not token.task_spec.beside_scope, instance.age(token)))
     for listener in _staying_first(in_order):
         if not listener.alive or listener.wait is not WaitKind.SIGNAL:
             continue
         spec = listener.task_spec
         if spec.element.interrupting:
-            whole: Any = listener.parent if isinstance(spec, EventPart) else listener
-            host = whole.workflow.host if spec.beside_scope else whole.parent
+            event_token: Any = listener.parent if isinstance(spec, EventPart) else listener
+            host = event_token.workflow.host if spec.beside_scope else event_token.parent
             host_id = "" if host is None else (getattr(host, "wrapper", None) or host).id
             if spec.beside_scope:
-                taken.add(host_id)
-            elif whole.task_spec.host is not None and host_id in taken:
+                interrupted_ids.add(host_id)
+            elif event_token.task_spec.host is not None and host_id in interrupted_ids:
                 continue
         spec.triggered(listener, copied(dict(variables)))
 
 
 def _staying_first(listeners: list[Token]) -> list[Token]:
-    """Let those that stand at one activity or scope hear before the one that ends it, so that each hears."""
-    beside: dict[str, list[int]] = {}
-    for place, listener in enumerate(listeners):
-        whole = listener.parent if isinstance(listener.task_spec, EventPart) else listener
-        if whole.task_spec.beside_scope:
-            beside.setdefault(f"scope {whole.workflow.host.id if whole.workflow.host else ''}", []).append(place)
-        elif whole.task_spec.host is not None:
-            beside.setdefault(whole.parent.id, []).append(place)
-    found = list(listeners)
-    for places in beside.values():
-        together = sorted((listeners[place] for place in places), key=lambda one: one.task_spec.element.interrupting)
-        for place, listener in zip(places, together, strict=True):
-            found[place] = listener
-    return found
+    """Put the interrupting listeners of each activity or scope last, so that the others also fire."""
+    positions_by_host: dict[str, list[int]] = {}
+    for position, listener in enumerate(listeners):
+        event_token = listener.parent if isinstance(listener.task_spec, EventPart) else listener
+        if event_token.task_spec.beside_scope:
+            positions_by_host.setdefault(
+                f"scope {event_token.workflow.host.id if event_token.workflow.host else ''}", []
+            ).append(position)
+        elif event_token.task_spec.host is not None:
+            positions_by_host.setdefault(event_token.parent.id, []).append(position)
+    reordered = list(listeners)
+    for positions in positions_by_host.values():
+        siblings = sorted(
+            (listeners[position] for position in positions), key=lambda sibling: sibling.task_spec.element.interrupting
+        )
+        for position, listener in zip(positions, siblings, strict=True):
+            reordered[position] = listener
+    return reordered
 
 
 def publish(token: Token, message: Message | None) -> None:
     """Publish a message, with the variables of the thrower's input mappings.
 
     Raises:
-        StepFailed: There is no message, or its name or key cannot be worked out.
+        StepFailed: There is no message, or its name or key cannot be evaluated.
     """
     instance: Instance = token.workflow.top_workflow
     element_id, scope, context = token.task_spec.element.id, token.scope, instance.context
@@ -161,42 +172,43 @@ def publish(token: Token, message: Message | None) -> None:
     key = text(message.correlation_key, scope, context, element_id, what="a correlation key")
     if key is None and message.correlation_key is not None:
         source = message.correlation_key
-        told = f"Expected a correlation key from {source.text!r}, but got {null_because(source, scope)}."
-        raise StepFailed(element_id, FAILED, told)
-    handed = copied(dict(token.scope.values)) if token.own_scope else {}
-    instance.emit(MessageThrown(element_id, name, key or "", handed))
+        reason = f"Expected a correlation key from {source.text!r}, but got {null_because(source, scope)}."
+        raise StepFailed(element_id, FAILED, reason)
+    payload = copied(dict(token.scope.values)) if token.own_scope else {}
+    instance.emit(MessageThrown(element_id, name, key or "", payload))
 
 
-def load_hearing_bodies(instance: Instance, hears: Callable[[RepeatedActivity], bool]) -> None:
-    """Load the bodies of those multi-instances in which something may wait for what comes."""
+def load_hearing_bodies(instance: Instance, may_listen: Callable[[RepeatedActivity], bool]) -> None:
+    """Load the bodies of the repeated activities, at any depth, for which `may_listen` is true."""
     seen: set[str] = set()
     while True:
-        wrappers = [t for t in instance.index.values() if t.many is not None and t.id not in seen]
+        wrappers = [token for token in instance.index.values() if token.many is not None and token.id not in seen]
         if not wrappers:
             return
         for wrapper in wrappers:
             seen.add(wrapper.id)
-            if hears(wrapper.task_spec):
+            if may_listen(wrapper.task_spec):
                 wrapper.task_spec.load_bodies(wrapper)
 
 
 def _catch(instance: Instance, thrower: Token, thrown: Thrown) -> bool:
-    """Walk outwards from the thrower: on each level its boundary events, then the event sub-processes beside it.
+    """Deliver an event to its nearest catching event, and return whether there was one.
 
-    Of each kind one with the code comes before one for all.
+    The search goes outwards from the thrower. At each level it tries boundary events, then event sub-processes. Within
+    each group, a matching code is preferred to a catch-all.
     """
-    found = _find_catching(instance, thrower, thrown)
-    if found is None:
+    catcher = _find_catching(instance, thrower, thrown)
+    if catcher is None:
         return False
-    spec, definition, place = found
-    spec.catch(place, thrown.told_to(definition))
+    spec, definition, target = catcher
+    spec.catch(target, thrown.told_to(definition))
     return True
 
 
 def _find_catching(
     instance: Instance, thrower: Token, thrown: Thrown
 ) -> tuple[BoundaryEvent | ScopeListener, EventDefinition, Any] | None:
-    """Return what catches, by which definition, and where: at a token, or in a scope."""
+    """Return the catching node, its matching definition, and the token or scope that it is attached to."""
     token: Token | None = thrower
     while token is not None:
         host = token.wrapper or token
@@ -211,10 +223,10 @@ def _find_catching(
 
 
 def _best(
-    instance: Instance, catching: Iterable[_Catching], scope: Scope, thrown: Thrown
+    instance: Instance, candidates: Iterable[_Catching], scope: Scope, thrown: Thrown
 ) -> tuple[_Catching, EventDefinition] | None:
     catch_all = None
-    for spec in catching:
+    for spec in candidates:
         for definition in (definition for definition in spec.definitions if definition.kind is thrown.kind):
             if definition.code is None:
                 catch_all = catch_all or (spec, definition)

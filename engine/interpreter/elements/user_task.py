@@ -1,4 +1,4 @@
-"""User tasks: what a person is asked, worked out when the token arrives."""
+"""User tasks, whose assignment, dates and other settings are evaluated when the token arrives."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _NO_SETTINGS = UserTaskSettings()
 
 
 class UserTask(Node):
-    """A user task: somebody will complete it."""
+    """A user task, which waits until a person completes it."""
 
     @override
     def start(self, token: Token) -> None:
@@ -25,7 +25,7 @@ class UserTask(Node):
         token.workflow.top_workflow.open_wait(self.wait_of(token), token)
 
     def wait_of(self, token: Token, *, assigns: bool = True) -> Wait:
-        """Return what a token waits for, worked out now. Without `assigns`, the task keeps its current people.
+        """Evaluate the task's settings and return its wait. Without `assigns`, the assignment is skipped.
 
         Raises:
             StepFailed: An expression cannot be evaluated, or the assignment names nobody.
@@ -37,16 +37,16 @@ class UserTask(Node):
             None if expression is None else evaluate(expression, scope, context, element_id)
             for expression in (settings.due_date, settings.follow_up_date)
         )
-        people = Assignment(scope, context, element_id)
+        assignment = Assignment(scope, context, element_id)
         wait = Wait(
             id=token.wait_id,
             token=token.id,
             part=token.part,
             kind=WaitKind.USER_TASK,
             element_id=element_id,
-            assignee=people.assignee(settings.assignee) if assigns else None,
-            candidate_groups=people.candidates(settings.candidate_groups) if assigns else (),
-            candidate_users=people.candidates(settings.candidate_users) if assigns else (),
+            assignee=assignment.assignee(settings.assignee) if assigns else None,
+            candidate_groups=assignment.candidates(settings.candidate_groups) if assigns else (),
+            candidate_users=assignment.candidates(settings.candidate_users) if assigns else (),
             due_date=due,
             follow_up_date=follow_up,
             priority=whole_number(settings.priority, scope, context, element_id),
@@ -56,5 +56,5 @@ class UserTask(Node):
             variables=local_variables(token),
         )
         if assigns:
-            people.ensure_restricted(settings, wait)
+            assignment.ensure_restricted(settings, wait)
         return wait
