@@ -48,11 +48,13 @@ def compare(symbol: str, a: Value, b: Value) -> bool | None:
     if kind is not kind_of(b) or kind not in ORDERED:
         return None
     if kind in (Kind.DATE_TIME, Kind.TIME):
-        a, b = comparable(a, kind), comparable(b, kind)
+        a = comparable(a, kind)
+        b = comparable(b, kind)
         if (a.tzinfo is None) is not (b.tzinfo is None):
             return None
     elif kind is Kind.NUMBER:
-        a, b = _exact(a), _exact(b)
+        a = _exact(a)
+        b = _exact(b)
         if a != a or b != b:  # noqa: PLR0124 - only NaN differs from itself
             return None
     return ORDERS[symbol](a, b)
@@ -115,7 +117,8 @@ def _numbers_equal(a: Any, b: Any, _: Run) -> bool:
 
 def _times_equal(a: Any, b: Any, _: Run) -> bool | None:
     kind = kind_of(a)
-    left, right = comparable(a, kind), comparable(b, kind)
+    left = comparable(a, kind)
+    right = comparable(b, kind)
     return None if (left.tzinfo is None) is not (right.tzinfo is None) else left == right
 
 

@@ -56,20 +56,21 @@ class CompiledExpression:
         self._candidates: list[Candidate] = candidates(text, self._tokens)
         self._readings: dict[Known, Closure] = {}
         try:
-            external_names, value_names = free_names(self.tree), read_names(self.tree)
+            external_names = free_names(self.tree)
+            value_names = read_names(self.tree)
         except RecursionError as error:
             raise FeelSyntaxError("Expected less nesting", 1) from error
-        #: What it reads from its variables: names that neither the expression itself nor the language brings.
+        #: The variables that the expression reads: names that neither the expression nor the language defines.
         self.names: frozenset[str] = external_names - BUILTINS.keys() - FORMS
-        #: Names that it reads, though functions of the language are called so, too: `count > 5`.
+        #: Names that are read as values but are also names of built-in functions, as in `count > 5`.
         self.like_functions: frozenset[str] = value_names & BUILTINS.keys()
         compound_names = (
             variant for candidate in self._candidates if not candidate.is_member for variant in candidate.written
         )
-        #: Every variable that it may read, whatever is in scope: where there is an `a-b`, `a-b` is not a less b.
+        #: Every variable that may be read in any scope. `a-b` is a variable if one has that name, else a subtraction.
         self.may_read: frozenset[str] = external_names.union(compound_names)
         callees = (node.function for node in parts_of(self.tree) if isinstance(node, Call))
-        #: Functions that it calls and nothing defines, unless a variable or the host does: spelling mistakes, mostly.
+        #: Called functions that only a variable or the host could define. These are usually spelling mistakes.
         self.unknown_functions: frozenset[str] = self.names & {node.name for node in callees if isinstance(node, Name)}
 
     def evaluate(
@@ -196,7 +197,8 @@ def check_size(value: Value) -> None:
     Raises:
         LimitReached: The value is too large or too deeply nested.
     """
-    remaining, level = MAX_RESULT, [value]
+    remaining = MAX_RESULT
+    level = [value]
     for _ in range(MAX_NESTING):
         next_level: list[Value] = []
         for container in level:

@@ -36,7 +36,9 @@ class FarDate:
         """
         if abs(year) > LAST_YEAR:
             raise ValueError(f"Expected a year up to {LAST_YEAR}, but got {year}")
-        self.year, self.month, self.day = year, month, day
+        self.year = year
+        self.month = month
+        self.day = day
         self.near = dt.date(_BASE + year % _YEARS, month, day)
 
     def toordinal(self) -> int:

@@ -59,7 +59,8 @@ def _number(value: Any) -> int | Decimal:
 
 
 def _range(value: Range) -> str:
-    start, end = (spelled(end) for end in (value.start, value.end))
+    start = spelled(value.start)
+    end = spelled(value.end)
     if value.sign is not None:
         return f"({value.sign} {start if value.end is None else end})"
     return f"{'[' if value.start_included else '('}{start}..{end}{']' if value.end_included else ')'}"

@@ -28,7 +28,8 @@ def path(node: tree.Path, build: Build) -> Closure:
     """
     if isinstance(node.base, tree.Path):
         return _long_path(node, build)
-    base, name = build(node.base), node.name
+    base = build(node.base)
+    name = node.name
 
     def evaluate(scope: Scope) -> Value:
         value = base(scope)
@@ -58,10 +59,12 @@ def _along(value: Value, names: tuple[str, ...], evaluation: Run) -> Value:
         if type(value) is list:
             evaluation.spend(len(value) * (len(names) - position))
             return [_along(element, names[position:], evaluation) for element in value]
-        name, end = names[position], position + 1
+        name = names[position]
+        end = position + 1
         if type(value) is dict:
             while name not in value and end < len(names):
-                name, end = f"{name}.{names[end]}", end + 1
+                name = f"{name}.{names[end]}"
+                end += 1
             value = value.get(name)
         else:
             value = member(value, name, evaluation)
@@ -88,8 +91,11 @@ def filtered(node: tree.Filter, build: Build) -> Closure:
     The result is null if the condition gives something other than a Boolean or null for an item, such as a string, a
     date, a list or a number.
     """
-    base, condition, cost = build(node.base), build(node.condition), weight(node.condition)
-    mentions_item, may_be_position = mentions(node.condition, _ITEM), node.by_position and not is_truth(node.condition)
+    base = build(node.base)
+    condition = build(node.condition)
+    cost = weight(node.condition)
+    mentions_item = mentions(node.condition, _ITEM)
+    may_be_position = node.by_position and not is_truth(node.condition)
 
     if node.by_position and isinstance(node.condition, tree.Literal) and is_number(node.condition.value):
         position = whole(node.condition.value)
@@ -97,7 +103,8 @@ def filtered(node: tree.Filter, build: Build) -> Closure:
 
     def evaluate(scope: Scope) -> Value:
         items = as_list(base(scope))
-        if may_be_position and is_number(position := condition(scope)):  # where the filter stands, not within an item
+        # A position is evaluated in the scope around the filter, not in the scope of an item.
+        if may_be_position and is_number(position := condition(scope)):
             return at(items, whole(position))
         selected = []
         evaluation = scope.run
@@ -183,8 +190,10 @@ def list_of(node: tree.ListOf, build: Build) -> Closure:
 
 def range_of(node: tree.RangeOf, build: Build) -> Closure:
     """Compile a range literal, which is null if its endpoints have different types."""
-    start, end = build(node.start), build(node.end)
-    start_included, end_included = node.start_included, node.end_included
+    start = build(node.start)
+    end = build(node.end)
+    start_included = node.start_included
+    end_included = node.end_included
     if isinstance(node.start, tree.Literal) and isinstance(node.end, tree.Literal):
         constant = _range(node.start.value, node.end.value, start_included=start_included, end_included=end_included)
         return lambda _: constant
@@ -202,7 +211,8 @@ def for_each(node: tree.For, build: Build) -> Closure:
 
     In the body, `partial` is the list of results so far.
     """
-    body, cost = build(node.body), weight(node.body)
+    body = build(node.body)
+    cost = weight(node.body)
     iterators = [_iterator(iterator, build) for iterator in node.iterators]
     uses_partial = mentions(node.body, PARTIAL)
     min_steps = cost * _known_count(node)
@@ -225,7 +235,8 @@ def _known_count(node: tree.For) -> int:
     """Return how often a loop over literal ranges runs its body, or 0 if that depends on data."""
     count = 1
     for iterator in node.iterators:
-        first, last = iterator.source, iterator.last
+        first = iterator.source
+        last = iterator.last
         if not (isinstance(first, tree.Literal) and isinstance(last, tree.Literal)):
             return 0
         ends = _places(first.value, last.value)
@@ -242,12 +253,16 @@ def quantified(node: tree.Quantified, build: Build) -> Closure:
     A test result of any other type makes the result null, wherever it occurs in the list. The loop therefore stops
     early only if the test is known to give a Boolean or null.
     """
-    test, cost = build(node.condition), weight(node.condition)
+    test = build(node.condition)
+    cost = weight(node.condition)
     iterators = [_iterator(iterator, build) for iterator in node.iterators]
-    deciding_value, default_result, may_stop = not node.every, node.every, is_truth(node.condition)
+    deciding_value = not node.every
+    default_result = node.every
+    may_stop = is_truth(node.condition)
 
     def evaluate(scope: Scope) -> Value:
-        decided, all_known = False, True
+        decided = False
+        all_known = True
         for inner in _combinations(iterators, 0, scope, cost):
             if inner is None:
                 return None
@@ -262,7 +277,9 @@ def quantified(node: tree.Quantified, build: Build) -> Closure:
                 continue
             else:
                 return None
-        return deciding_value if decided else default_result if all_known else None
+        if decided:
+            return deciding_value
+        return default_result if all_known else None
 
     return evaluate
 
@@ -297,7 +314,8 @@ Items = Callable[[Scope], "tuple[str, Any] | None"]
 
 def _iterator(node: tree.Iterator, build: Build) -> Items:
     """Compile `name in source` into a closure that returns the name and its values, or None."""
-    name, source = node.name, build(node.source)
+    name = node.name
+    source = build(node.source)
     last = None if node.last is None else build(node.last)
 
     def evaluate(scope: Scope) -> tuple[str, Any] | None:
@@ -348,13 +366,16 @@ def _within(range_: Range) -> Any:
     if range_.sign is not None or ends is None or ends[0] > ends[1]:
         return None
     low, high = ends
-    return _dated(range(low + (not range_.start_included), high + range_.end_included), range_.start)
+    start = low if range_.start_included else low + 1
+    stop = high + 1 if range_.end_included else high
+    return _dated(range(start, stop), range_.start)
 
 
 def _places(first: Value, last: Value) -> tuple[int, int] | None:
     """Convert two whole numbers or two dates to integers. Return None for other values."""
     if is_number(first) and is_number(last):
-        low, high = whole(first), whole(last)
+        low = whole(first)
+        high = whole(last)
         return None if low is None or high is None else (low, high)
     if kind_of(first) is Kind.DATE and kind_of(last) is Kind.DATE:
         return first.toordinal(), last.toordinal()

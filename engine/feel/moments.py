@@ -83,10 +83,12 @@ def read_date_time(text: str) -> dt.datetime | None:
     instant.
     """
     if text.endswith("]") and (match := _BOTH.fullmatch(text)) is not None:
-        moment, zone = read_date_time(match[1]), zone_of(match[2])
+        moment = read_date_time(match[1])
+        zone = zone_of(match[2])
         return None if moment is None or zone is None else _in_zone(moment, zone)
     date_text, separator, time_text = text.partition("T")
-    date, time = read_date(date_text), read_time(time_text) if separator else None
+    date = read_date(date_text)
+    time = read_time(time_text) if separator else None
     if date is None or time is None:
         return None
     date_time: dt.datetime = far_dates.moment_of(date, time)
@@ -156,7 +158,8 @@ def offset_of(value: dt.time | dt.datetime) -> dt.timedelta | None:
 def show(value: Temporal) -> str:
     """Format a date, time or duration as text that FEEL can parse."""
     if isinstance(value, dt.datetime) and value.fold and value.utcoffset() != value.replace(fold=0).utcoffset():
-        return show_with_offset(value)  # the hour that comes twice when summer time ends: a zone alone means the first
+        # An hour occurs twice when summer time ends, and the zone alone would mean its first occurrence.
+        return show_with_offset(value)
     if isinstance(value, dt.datetime | far_dates.FarMoment):
         return f"{value.date().isoformat()}T{show(value.timetz())}"
     if isinstance(value, dt.time):
@@ -188,7 +191,9 @@ def _zone_shown(value: dt.time) -> str:
 
 def _days_shown(value: dt.timedelta) -> str:
     length = abs(value)
-    hours, minutes, seconds = length.seconds // 3600, length.seconds // 60 % 60, length.seconds % 60
+    hours = length.seconds // 3600
+    minutes = length.seconds // 60 % 60
+    seconds = length.seconds % 60
     fraction = f".{length.microseconds:06}".rstrip("0") if length.microseconds else ""
     time_part = (f"{hours}H" if hours else "") + (f"{minutes}M" if minutes else "")
     if seconds or fraction:

@@ -102,7 +102,8 @@ def _bases(tokens: Sequence[Token], index: int) -> tuple[tuple[tuple[str, ...], 
     if index > 0 and tokens[index - 1].text == ".":
         path = _path_before(tokens, index - 1)
         return ((path,) if path else ()), True
-    filtered_paths, depth = [], 0
+    filtered_paths = []
+    depth = 0
     for earlier_index in range(index - 1, -1, -1):
         text = tokens[earlier_index].text if tokens[earlier_index].kind is Kind.SIGN else ""
         if text in ("]", ")", "}"):

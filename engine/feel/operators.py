@@ -72,11 +72,14 @@ def comparison(node: Comparison, build: Build) -> Closure:
     """Compile a comparison. `=` and `!=` apply to all values, the other operators to ordered ones."""
     if node.sign in ("=", "!="):
         return _equality(node, build)
-    symbol, left, right = node.sign, build(node.left), build(node.right)
+    symbol = node.sign
+    left = build(node.left)
+    right = build(node.right)
     order = ORDERS[symbol]
 
     def evaluate(scope: Scope) -> bool | None:
-        a, b = left(scope), right(scope)
+        a = left(scope)
+        b = right(scope)
         if type(a) is int and type(b) is int:
             return order(a, b)
         return compare(symbol, a, b)
@@ -96,7 +99,9 @@ def disjunction(node: Disjunction, build: Build) -> Closure:
 
 def between(node: Between, build: Build) -> Closure:
     """Compile `value between low and high`, which includes both bounds."""
-    value, low, high = build(node.value), build(node.low), build(node.high)
+    value = build(node.value)
+    low = build(node.low)
+    high = build(node.high)
 
     def evaluate(scope: Scope) -> Value:
         operand = value(scope)
@@ -107,13 +112,15 @@ def between(node: Between, build: Build) -> Closure:
 
 def instance_of(node: InstanceOf, build: Build) -> Closure:
     """Compile `value instance of type`."""
-    value, expected_type = build(node.value), node.type
+    value = build(node.value)
+    expected_type = node.type
     return lambda scope: types.is_instance(value(scope), expected_type)
 
 
 def unary_range(node: UnaryRange, build: Build) -> Closure:
     """Compile a comparison such as `(< 5)` into a range value."""
-    end, symbol = build(node.end), node.sign
+    end = build(node.end)
+    symbol = node.sign
     if isinstance(node.end, Literal):
         constant = _from(symbol, node.end.value)
         return lambda _: constant
@@ -214,7 +221,8 @@ _OPERATIONS: Final[dict[str, Callable[[Value, Value, Scope], Value]]] = {
 
 
 def _equality(node: Comparison, build: Build) -> Closure:
-    left, right = build(node.left), build(node.right)
+    left = build(node.left)
+    right = build(node.right)
     if node.sign == "!=":
         return lambda scope: _opposite(equal(left(scope), right(scope), scope.run))
     if isinstance(node.right, Literal) and type(node.right.value) in (str, int, bool):
@@ -283,7 +291,8 @@ def _is(constant: Any) -> Test:
 
 def _cell_test(node: Node, build: Build) -> Test:
     """Compile a test in a cell, which can also be a condition that ignores the input and passes if true."""
-    test, closure = _test(node, build), build(node)
+    test = _test(node, build)
+    closure = build(node)
     if isinstance(node, RangeOf | UnaryRange) or (isinstance(node, Literal) and node.value is not True):
         return test
 

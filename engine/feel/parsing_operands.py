@@ -194,13 +194,15 @@ class Operands(Types):
 
     def _enclosed(self, rule: Callable[[], T]) -> T:
         """Apply a rule to text between brackets or keywords, where `[` never closes an outer range."""
-        was_in_range_end, self._closing_open = self._closing_open, False
+        was_in_range_end = self._closing_open
+        self._closing_open = False
         parsed = rule()
         self._closing_open = was_in_range_end
         return parsed
 
     def _range_end(self, start: Node, *, start_included: bool) -> Node:
-        was_in_range_end, self._closing_open = self._closing_open, True
+        was_in_range_end = self._closing_open
+        self._closing_open = True
         with self.deeper():
             end = self.addition()
         self._closing_open = was_in_range_end
@@ -260,8 +262,9 @@ class Operands(Types):
             parameter = self.spelled_until(":", ",", ")")
             if parameter is None:
                 raise self.wrong("the name of a parameter")
-            names[parameter[0]] = parameter[1]
-            parameters.append((parameter[1], self.type() if self.accept(":") else None))
+            spelling, name = parameter
+            names[spelling] = name
+            parameters.append((name, self.type() if self.accept(":") else None))
         self.advance()
         external = self.at_word("external") and self.ahead().text == "{" and self.accept_word("external")
         with self.knowing(names):
@@ -305,13 +308,15 @@ class Operands(Types):
             with self.knowing(names):
                 source = self._inner()
                 last = self._inner() if self.accept("..") else None
-            iterators.append(Iterator(variable[1], source, last))
-            names[variable[0]] = variable[1]
+            spelling, name = variable
+            iterators.append(Iterator(name, source, last))
+            names[spelling] = name
         self.expect_word(end)
         return tuple(iterators), names
 
 
 def _names_within(base: Node) -> dict[Spelling, str]:
     """Return the keys of a context literal, or of the context literals in a list literal."""
-    contexts = [one for one in (base.items if isinstance(base, ListOf) else (base,)) if isinstance(one, Context)]
+    nodes = base.items if isinstance(base, ListOf) else (base,)
+    contexts = [node for node in nodes if isinstance(node, Context)]
     return {spelling_of(name): name for context in contexts for name, _ in context.entries if is_name(name)}

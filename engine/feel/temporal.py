@@ -23,9 +23,11 @@ _MAX_MONTHS: Final = 10**11
 
 def add(a: Value, b: Value) -> Value:
     """Return a + b where at least one is a duration."""
-    left_kind, right_kind = kind_of(a), kind_of(b)
+    left_kind = kind_of(a)
+    right_kind = kind_of(b)
     if left_kind in _DURATIONS and right_kind not in _DURATIONS:
-        a, b, left_kind, right_kind = b, a, right_kind, left_kind
+        a, b = b, a
+        left_kind, right_kind = right_kind, left_kind
     if right_kind is Kind.DAYS:
         return _plus_days(a, b, left_kind)
     if right_kind is Kind.MONTHS:
@@ -35,7 +37,8 @@ def add(a: Value, b: Value) -> Value:
 
 def subtract(a: Value, b: Value) -> Value:
     """Return a - b, which subtracts a duration or gives the duration from moment b to moment a."""
-    left_kind, right_kind = kind_of(a), kind_of(b)
+    left_kind = kind_of(a)
+    right_kind = kind_of(b)
     if right_kind in _DURATIONS:
         return None if left_kind in _DURATIONS and left_kind is not right_kind else add(a, negate(b))
     if left_kind is Kind.TIME and right_kind is Kind.TIME:
@@ -90,7 +93,8 @@ def months_between(start: dt.date, end: dt.date) -> YearsMonthsDuration:
     """Return the whole months from one date to another, ignoring the time of day."""
     sign = 1
     if _day(start) > _day(end):
-        start, end, sign = end, start, -1
+        start, end = end, start
+        sign = -1
     months = (end.year - start.year) * 12 + end.month - start.month
     if start.day > end.day:
         months -= 1

@@ -72,7 +72,8 @@ def tokenize(text: str) -> list[Token]:
     if len(text) > MAX_TEXT:
         raise FeelSyntaxError(f"Expected at most {MAX_TEXT} characters, but there are {len(text)}", MAX_TEXT + 1)
     tokens: list[Token] = []
-    position, end = 0, len(text)
+    position = 0
+    end = len(text)
     while position < end:
         match = _TOKEN.match(text, position)
         if match is None or match.lastgroup == "open":
@@ -97,7 +98,9 @@ def is_name(text: str) -> bool:
 
 
 def _token(match: re.Match[str], previous: list[Token]) -> Token:
-    text, start, end = match[0], match.start(), match.end()
+    text = match[0]
+    start = match.start()
+    end = match.end()
     if match.lastgroup == "number":
         if text[0] == "." and previous and previous[-1].end == start and previous[-1].kind is not Kind.SIGN:
             return Token(Kind.SIGN, ".", ".", start, start + 1)  # member access, not a decimal point

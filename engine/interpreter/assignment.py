@@ -16,7 +16,9 @@ class Assignment:
     """Evaluates the assignment expressions of one task. Its methods raise `StepFailed` for an unusable value."""
 
     def __init__(self, scope: Scope, context: StepContext, element_id: str) -> None:
-        self._scope, self._context, self._element_id = scope, context, element_id
+        self._scope = scope
+        self._context = context
+        self._element_id = element_id
 
     def assignee(self, expression: Expression | None) -> str | None:
         """Return the assignee, or None if the value is null or blank."""
@@ -33,7 +35,8 @@ class Assignment:
         if sum(map(len, entries)) > 1:
             values = [self._entry(parts) for parts in entries]
         else:
-            values = [] if (value := self._value(expression)) is None else [value]
+            evaluated = self._value(expression)
+            values = [] if evaluated is None else [evaluated]
         names = (name.strip() for value in values for name in self._names(value, expression))
         return tuple(dict.fromkeys(filter(None, names)))
 
@@ -44,9 +47,9 @@ class Assignment:
         """
         if wait.candidate_groups or wait.candidate_users:
             return
-        restriction = (
-            settings.candidate_groups or settings.candidate_users or (None if wait.assignee else settings.assignee)
-        )
+        restriction = settings.candidate_groups or settings.candidate_users
+        if restriction is None and not wait.assignee:
+            restriction = settings.assignee
         if restriction is not None:
             raise self._failure("somebody who may do the task", restriction, self._value(restriction))
 

@@ -100,10 +100,8 @@ def build(process: Process) -> ProcessModel:
     for spec in specs.values():
         _connect(spec, specs, process)
     for scope_id, scope in scopes.items():
-        container, nodes = (
-            process.elements.get(scope_id),
-            [specs[element_id] for element_id in process.children[scope_id]],
-        )
+        container = process.elements.get(scope_id)
+        nodes = [specs[element_id] for element_id in process.children[scope_id]]
         _find_starts(scope, nodes, triggered_by_event=container is not None and container.triggered_by_event)
         _find_handlers(scope, nodes, process)
         for node in (spec.inner or spec for spec in nodes):
@@ -120,7 +118,8 @@ def build(process: Process) -> ProcessModel:
 def _spec(scope: ScopeSpec, element: Element) -> Node:
     if element.activation is not None and element.incoming:
         return ComplexJoin(scope, element, element.activation)
-    multi_instance, loop = element.multi_instance, element.standard_loop
+    multi_instance = element.multi_instance
+    loop = element.standard_loop
     if (multi_instance is None and loop is None) or element.triggered_by_event:
         return _class_of(element)(scope, element)
     inner = _class_of(element)(scope, element, f"{element.id}{_INNER}")

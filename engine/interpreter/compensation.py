@@ -22,7 +22,8 @@ from engine.interpreter.spiffworkflow import LIVE, FlowNode, Token
 def note_completed(token: Token) -> None:
     """Record the completion of an activity that can be compensated."""
     spec = token.task_spec
-    inner_records, token.records = token.records, None
+    inner_records = token.records
+    token.records = None
     if spec.undone_by is not None:
         if token.wrapper is not None and spec.element.kind not in CONTAINERS:
             return  # its handler undoes all bodies at once: see `note_repeated`
@@ -53,7 +54,8 @@ def note_repeated(wrapper: Token) -> None:
     The handler of a task or call activity runs once for all repetitions. The handler of a sub-process runs once for
     each (BPMN 2.0.2, 10.7.2 and 13.5.5).
     """
-    spec, records = wrapper.task_spec, list(wrapper.records or ())
+    spec = wrapper.task_spec
+    records = list(wrapper.records or ())
     if spec.undone_by is not None and spec.element.kind not in CONTAINERS:
         records.append([spec.element.id, None, None])
     wrapper.workflow.records.add(records, wrapper.id if wrapper.has_place else None)
@@ -115,7 +117,7 @@ def _parts_done(instance: Instance, token: Token) -> list[list[Any]]:
 def interrupt(workflow: Any) -> None:
     """Cancel all tokens of a scope. A cancellable transaction keeps the records of their completed work."""
     transaction = transaction_of(workflow)
-    activity_token = transaction and (transaction.wrapper or transaction)
+    activity_token = None if transaction is None else (transaction.wrapper or transaction)
     if activity_token is None or activity_token.task_spec.cancelled_by is None:
         workflow.top_workflow.terminate_scope(workflow)
     else:
@@ -195,7 +197,8 @@ def _open_again(
     """
     spec, values, inner_records = record
     token = instance.new_token(spec.inner or spec, workflow)
-    token.driver, token.brought = driver.id, True
+    token.driver = driver.id
+    token.brought = True
     token.mark(LIVE)
     _restore(token, values)
     subprocess = instance.create_subprocess(token, spec.element.id)

@@ -74,7 +74,8 @@ class Records:
         if records:
             has_placeholders = self._has_places
             self.drop()
-            self._recent, self._has_places = renamed(records, names), has_placeholders
+            self._recent = renamed(records, names)
+            self._has_places = has_placeholders
 
     def named(self) -> set[str]:
         """Return the IDs of all recorded activities, including nested ones."""
@@ -89,11 +90,15 @@ class Records:
         """Forget all records."""
         for number in range(self._put_away):
             self._parts.remove(self._name(number), stored=True)
-        self._recent, self._put_away, self._has_places = [], 0, False
+        self._recent = []
+        self._put_away = 0
+        self._has_places = False
 
     def load(self, recent: list[Record], put_away: int = 0, *has_places: bool) -> None:
         """Restore the fields that `store` returned. `put_away` is the number of archived parts."""
-        self._recent, self._put_away, self._has_places = recent, put_away, bool(has_places)
+        self._recent = recent
+        self._put_away = put_away
+        self._has_places = bool(has_places)
 
     def store(self) -> list[Any]:
         """Archive old records and return the fields to save with the scope, or none if it has no records."""
@@ -113,12 +118,15 @@ class Records:
 
 def renamed(records: Iterable[Record], names: Mapping[str, str]) -> list[Record]:
     """Return the records with all activity IDs replaced, including nested ones. Placeholders have none."""
-    return [
-        record
-        if len(record) == _PLACE
-        else [names[record[0]], record[1], record[2] and renamed(record[2], names), *record[3:]]
-        for record in records
-    ]
+    renamed_records: list[Record] = []
+    for record in records:
+        if len(record) == _PLACE:
+            renamed_records.append(record)
+            continue
+        activity_id = names[record[0]]
+        inner_records = renamed(record[2], names) if record[2] else record[2]
+        renamed_records.append([activity_id, record[1], inner_records, *record[3:]])
+    return renamed_records
 
 
 def activities_in(records: Sequence[Record]) -> set[str]:

@@ -20,7 +20,9 @@ def look(instance: Instance) -> None:
     Raises:
         StepFailed: A condition or correlation key cannot be evaluated. The error names the waiting token.
     """
-    changed_names, instance.changed, instance.to_look = instance.changed, set(), False
+    changed_names = instance.changed
+    instance.changed = set()
+    instance.to_look = False
     if changed_names:
         load_hearing_bodies(instance, lambda spec: bool(spec.heard_names & changed_names))
     tokens = list(instance.index.values())
@@ -42,7 +44,8 @@ def look(instance: Instance) -> None:
 
 def look_again(instance: Instance, token: Token) -> None:
     """Schedule another check for a token that was parked because its check failed."""
-    token.held, instance.to_look = None, True
+    token.held = None
+    instance.to_look = True
     if token.wait is WaitKind.MESSAGE and token.name is not None:
         instance.changed.add(token.name)
 
@@ -52,6 +55,7 @@ def _look_at(instance: Instance, token: Token, changed_names: set[str]) -> None:
     if token.held is not None and not changed_names & spec.names:
         return
     is_true = evaluate(spec.definition.condition, spec.scope_for(token), instance.context, spec.element.id) is True
-    became_true, token.held = is_true and not token.held, is_true
+    became_true = is_true and not token.held
+    token.held = is_true
     if became_true:
         spec.triggered(token, {})

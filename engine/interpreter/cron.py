@@ -68,7 +68,8 @@ class Cron:
 
     def _days_from(self, first: dt.date) -> Iterator[dt.date]:
         for month_offset in range(first.month - 1, first.month - 1 + 12 * 2 * _YEARS_AHEAD):
-            year, month = first.year + month_offset // 12, month_offset % 12 + 1
+            year = first.year + month_offset // 12
+            month = month_offset % 12 + 1
             if year > dt.MAXYEAR:
                 return
             if month in self.months:
@@ -117,9 +118,15 @@ def _numbers(field: str, lowest: int, highest: int) -> tuple[int, ...]:
         match = _SPAN.fullmatch(part)
         if match is None:
             raise UnreadableCron(f"Expected numbers, ranges and steps in a field of cron, but got {field!r}.")
-        span, step = match[1], int(match[2] or 1)
+        span = match[1]
+        step = int(match[2] or 1)
         first, _, last = (f"{lowest}-{highest}" if span == "*" else span).partition("-")
-        end = int(last) if last else (highest if match[2] else int(first))
+        if last:
+            end = int(last)
+        elif match[2]:  # `5/15` continues to the highest value
+            end = highest
+        else:
+            end = int(first)
         if step == 0 or not lowest <= int(first) <= end <= highest:
             raise UnreadableCron(f"Expected numbers from {lowest} to {highest} in a field of cron, but got {field!r}.")
         numbers.update(range(int(first), end + 1, step))

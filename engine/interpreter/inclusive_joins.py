@@ -24,7 +24,9 @@ def ready_join(workflow: Any) -> Join | None:
     If joins wait only for each other, the first in the diagram continues to break the cycle.
     """
     parked = workflow.top_workflow.parked
-    waiting = [spec for spec in workflow.joining if spec.rests(workflow) and spec.first(workflow).id not in parked]
+    waiting = [
+        spec for spec in workflow.joining if spec.joins_inclusively(workflow) and spec.first(workflow).id not in parked
+    ]
     if not waiting:
         return None
     waiting.sort(key=_place)
@@ -80,9 +82,8 @@ def _independent(join: Join) -> frozenset[FlowNode]:
                 successors[node.element.id].add(target.element.id)
                 predecessors[target.element.id].add(node.element.id)
         ending_ids = (spec.element.id for spec in nodes if spec.holds_choice or _may_end_scope(spec.element))
-        related = set(
-            walk_from([*walk_from([join.element.id], successors.__getitem__), *ending_ids], predecessors.__getitem__)
-        )
+        downstream_ids = walk_from([join.element.id], successors.__getitem__)
+        related = set(walk_from([*downstream_ids, *ending_ids], predecessors.__getitem__))
         is_parallel = join.element.kind is ElementKind.PARALLEL_GATEWAY
         join.independent = frozenset(spec for spec in nodes if is_parallel and spec.element.id not in related)
     return join.independent
@@ -140,7 +141,7 @@ def _blockers(join: Join, workflow: Any, tokens: list[Token]) -> list[Token]:
         spec = token.task_spec
         if spec is join or not any(spec in nodes for nodes in empty_flow_sources):
             continue
-        if join.rests(workflow) and any(spec in nodes for nodes in filled_flow_sources):
+        if join.joins_inclusively(workflow) and any(spec in nodes for nodes in filled_flow_sources):
             continue
         blockers.append(token)
     return blockers

@@ -63,7 +63,7 @@ class Instance(InstanceTree):
         self.changed: set[str] = set()  # changed variables that conditional events have not yet seen
         self.to_look = False  # whether conditional events need to be checked
 
-    # -- what happened --------------------------------------------------------------------------------------------
+    # -- effects --------------------------------------------------------------------------------------------------
 
     def emit(self, effect: Effect) -> None:
         """Record an effect of the current step."""
@@ -124,7 +124,8 @@ class Instance(InstanceTree):
             # An ID alternates token numbers and body indexes: `t3.0.2` is token 2 in body 0 of the wrapper `t3`.
             segments = token_id.split(".")
             for depth in range(2, len(segments) + 1, 2):
-                wrapper, index = self.index.get(".".join(segments[: depth - 1])), int(segments[depth - 1])
+                wrapper = self.index.get(".".join(segments[: depth - 1]))
+                index = int(segments[depth - 1])
                 if wrapper is None or wrapper.many is None:
                     return None
                 if ".".join(segments[:depth]) not in self.index and index < wrapper.many.kept:
@@ -137,7 +138,8 @@ class Instance(InstanceTree):
 
     def lift(self, token: Token) -> None:
         """Detach a token from its parent and make it a root token of its scope."""
-        parent, root = token.parent, token.workflow.task_tree
+        parent = token.parent
+        root = token.workflow.task_tree
         parent.children = [child for child in parent.children if child is not token]
         token.parent = root
         root.children = [*root.children, token]
@@ -154,7 +156,7 @@ class Instance(InstanceTree):
             token.records = subprocess.records.take() or None
         token.results = results
         with suppress(StepFailed):  # the failure recurs, and is reported, when the token leaves
-            token.task_spec.bring(token)
+            token.task_spec.write_results(token)
         token.mark(DONE)
         self.moving.append(token)
 
@@ -221,7 +223,15 @@ class Instance(InstanceTree):
     def end(self, kind: EndKind, code: str | None = None, message: str = "", handed: Variables | None = None) -> None:
         """End the instance. If an error ends it, `code`, `message` and the payload `handed` describe that."""
         self.ended = True
-        self.emit(InstanceEnded(kind, self.data.everything(), code, message, handed or {}))
+        self.emit(
+            InstanceEnded(
+                kind=kind,
+                variables=self.data.everything(),
+                error_code=code,
+                error_message=message,
+                error_variables=handed or {},
+            )
+        )
 
     def terminate(self, token: Token) -> None:
         """Remove a token with its listeners and nested tokens, including those that are not yet loaded."""
@@ -247,7 +257,8 @@ class Instance(InstanceTree):
 
     def subtree(self, token: Token) -> list[Token]:
         """Return a token and its descendants, parents first, loading bodies if necessary."""
-        tokens, stack = [], [token]
+        tokens = []
+        stack = [token]
         while stack:
             current = stack.pop()
             tokens.append(current)

@@ -37,7 +37,8 @@ def read_moment(text: str) -> dt.datetime:
         ValueError: The text is not a date or date-time, or its zone does not exist.
         OverflowError: The next day is beyond the calendar.
     """
-    text, zone = _bracketed(text.strip()), zone_of(text)
+    zone = zone_of(text)
+    text = _bracketed(text.strip())
     iso_text, next_days = _MIDNIGHT.subn("T00", text.partition("[")[0])
     moment = dt.datetime.fromisoformat(iso_text) + dt.timedelta(days=next_days)
     return moment if zone is None or moment.tzinfo is not None else moment.replace(tzinfo=zone)
@@ -116,7 +117,8 @@ def _meanings(start: str, end: str) -> Iterator[str]:
 
 def _completed(pattern: re.Pattern[str], text: str, tail: str) -> str | None:
     """Replace the last components of a date or time. Return None if the tail does not fit."""
-    match, offset = pattern.fullmatch(text), len(text) - len(tail)
+    match = pattern.fullmatch(text)
+    offset = len(text) - len(tail)
     if match is None or offset not in {0, *(match.start(group) for group in range(2, match.re.groups + 1))}:
         return None
     replaced = text[:offset] + tail
@@ -125,7 +127,8 @@ def _completed(pattern: re.Pattern[str], text: str, tail: str) -> str | None:
 
 def _is_later(moment: str, start: str) -> bool:
     try:
-        first, last = read_moment(start), read_moment(moment)
+        first = read_moment(start)
+        last = read_moment(moment)
     except (ValueError, OverflowError):
         return False
     return last.replace(tzinfo=last.tzinfo or first.tzinfo) > first.replace(tzinfo=first.tzinfo or last.tzinfo)

@@ -32,11 +32,13 @@ def correct_inputs(instance: Instance, token: Token, corrected_scope: Scope, nam
 
     A correction in the element's own scope takes precedence over the input mapping for that variable.
     """
-    element, scope = token.task_spec.element, token.scope
+    element = token.task_spec.element
+    scope = token.scope
     assert scope.parent is not None
     target_names = [_first_of(mapping.target) for mapping in element.inputs]
     overridden = set(names) if corrected_scope is scope else set()
-    changed, outer_variables = set(names), scope.parent.visible()
+    changed = set(names)
+    outer_variables = scope.parent.visible()
     for index, (mapping, name) in enumerate(zip(element.inputs, target_names, strict=True)):
         if name in overridden or changed.isdisjoint(names_in(mapping.source)):
             continue

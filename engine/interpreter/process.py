@@ -77,7 +77,7 @@ class LoadedProcess:
         load_head(instance)
         return cls(instance)
 
-    # -- what happened ------------------------------------------------------------------------------------------------
+    # -- actions ------------------------------------------------------------------------------------------------------
 
     def complete(self, wait_id: str, part: str, variables: Mapping[str, Any] | None = None) -> None:
         """Complete a user task or job.
@@ -121,7 +121,7 @@ class LoadedProcess:
             StepFailed: An output mapping cannot be evaluated.
         """
         token = self._waiting(wait_id, part)
-        token.task_spec.told(token, copied(dict(variables)))
+        token.task_spec.receive_child_variables(token, copied(dict(variables)))
 
     def escalate(self, wait_id: str, part: str, code: str, variables: Mapping[str, Any] | None = None) -> None:
         """Propagate an escalation from a user task, or from a call activity whose child did not catch it.
@@ -230,10 +230,12 @@ class LoadedProcess:
 
         This loads all multi-instance bodies.
         """
-        return [
-            (one.host.id, one.host.task_spec.element.id, tuple(s.element.id for s in one.host.task_spec.choices(one)))
-            for one in self._ad_hoc()
-        ]
+        sub_processes: list[tuple[str, str, tuple[str, ...]]] = []
+        for workflow in self._ad_hoc():
+            spec = workflow.host.task_spec
+            startable_ids = tuple(node.element.id for node in spec.choices(workflow))
+            sub_processes.append((workflow.host.id, spec.element.id, startable_ids))
+        return sub_processes
 
     def take_up(self, token: str | None = None) -> None:
         """Retry one parked token, or all of them. A token that is no longer parked is ignored."""
@@ -277,7 +279,8 @@ class LoadedProcess:
 
     def drain(self) -> list[Effect]:
         """Return and clear the effects recorded since the last call, in order."""
-        effects, self._instance.effects = self._instance.effects, []
+        effects = self._instance.effects
+        self._instance.effects = []
         return effects
 
     def change(self) -> StateChange:
@@ -316,7 +319,7 @@ class LoadedProcess:
         token = self._find(wait_id)
         if token is None or token.wait is not WaitKind.JOB:
             return None
-        return self.variables(wait_id) if whole_scope else token.task_spec.handed(token)
+        return self.variables(wait_id) if whole_scope else token.task_spec.input_variables(token)
 
     def active_elements(self, token_ids: Sequence[str] | None = None) -> list[ElementEntered]:
         """Return the elements that these tokens, or else all tokens, have entered or are parked at."""

@@ -36,7 +36,8 @@ def relate_undoing(process: Process, scopes: Mapping[str, ScopeSpec], specs: Map
     for host, event in _boundaries(process):
         if event.handlers:
             for spec in _with_inner(specs[host]):
-                spec.undone_by, spec.undoable = specs[event.handlers[0]], True
+                spec.undone_by = specs[event.handlers[0]]
+                spec.undoable = True
             pending_scope_ids.append(event.scope)
         elif event.event_kind is EventKind.CANCEL:
             boundary = specs[event.id]

@@ -34,7 +34,9 @@ class RunningInstance(Instance):
         Raises:
             StepFailed: An element failed.
         """
-        remaining, self.unfinished, self.avoid = budget, False, avoid
+        remaining = budget
+        self.unfinished = False
+        self.avoid = avoid
         while not self.ended:
             if self.to_look and remaining > 0:
                 look(self)

@@ -35,7 +35,8 @@ class Scope:
             name: The variable.
             within: The IDs of scopes in which a new variable is created instead of in the outermost one.
         """
-        scope, border = self, None
+        scope = self
+        border = None
         while True:
             if scope.writable:
                 if name in scope.values:

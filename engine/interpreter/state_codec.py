@@ -104,11 +104,12 @@ def load_head(instance: Instance) -> None:
             if token is not None:
                 queue.append(token)
                 if queue is instance.work:
-                    token.task_spec.foretell(token)
+                    token.task_spec.register_pending_end(token)
     for part in head.get("j", ()):
         instance.find(part)  # loads the part
     instance.parked.update(dict.fromkeys(head.get("p", ())))
-    instance.changed, instance.to_look = set(head.get("c", ())), "c" in head
+    instance.changed = set(head.get("c", ()))
+    instance.to_look = "c" in head
 
 
 def load_body(instance: Instance, wrapper: Token, index: int) -> None:
@@ -159,7 +160,8 @@ def _parts_going_on(instance: Instance) -> list[str]:
 
 
 def _rows(tokens: list[Any], part: str) -> list[Row]:
-    rows, stack = [], list(reversed(tokens))
+    rows = []
+    stack = list(reversed(tokens))
     while stack:
         token = stack.pop()
         rows.append(_row(token))
@@ -168,7 +170,8 @@ def _rows(tokens: list[Any], part: str) -> list[Row]:
 
 
 def _row(token: Token) -> Row:
-    parent, attributes = token.parent, vars(token)
+    parent = token.parent
+    attributes = vars(token)
     fields: dict[str, Any] = {key: attributes[name] for key, name in _PLAIN.items() if attributes.get(name) is not None}
     if token.own_scope:
         fields["l"] = token.scope.values
@@ -224,7 +227,15 @@ def _load_rest(token: Token, fields: dict[str, Any]) -> None:
     if "c" in fields:
         origin, period, shift, left, count, *until = fields["c"]
         ends_at = dt.datetime.fromisoformat(until[0]) if until else None
-        token.cycle = Cycle(dt.datetime.fromisoformat(origin), period, shift, left, count, ends_at, fields.get("g"))
+        token.cycle = Cycle(
+            origin=dt.datetime.fromisoformat(origin),
+            period=period,
+            shift=shift,
+            left=left,
+            count=count,
+            until=ends_at,
+            zone=fields.get("g"),
+        )
     if "m" in fields:
         spec.restore(token, *fields["m"])
     if "i" in fields:
@@ -242,7 +253,8 @@ def _waits_for_items(token: Token) -> bool:
 
 def _write_many(instance: Instance, token: Token) -> None:
     """Write the outputs of bodies that this step has finished, and the items that are still to come."""
-    progress, spec = token.many, token.task_spec
+    progress = token.many
+    spec = token.task_spec
     assert progress is not None
     if spec.keeps_finished:
         for index, output in progress.outputs.items():

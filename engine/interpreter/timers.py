@@ -119,11 +119,9 @@ def resolve(timer: Timer, value: Any, now: dt.datetime, zone: dt.tzinfo, until: 
             cycle = _cycle(value, now, zone)
             return cycle if until in (None, "") else replace(cycle, until=_moment(until, zone))
         if timer.kind is TimerKind.DURATION:
-            return (
-                _end_of(value, zone)
-                if isinstance(value, str) and "/" in value
-                else _as_duration(value).after(now, zone)
-            )
+            if isinstance(value, str) and "/" in value:
+                return _end_of(value, zone)
+            return _as_duration(value).after(now, zone)
         return _moment(value, zone)
     except (OverflowError, ValueError, TypeError) as error:
         if isinstance(error, UnreadableTimer):
@@ -153,9 +151,9 @@ def duration(text: str) -> Duration:
         microseconds=int(fraction[:6].ljust(6, "0")) if fraction else 0,
     )
     return Duration(
-        sign * (components["years"] * _MONTHS + components["months"]),
-        sign * (components["weeks"] * 7 + components["days"]),
-        sign * exact,
+        months=sign * (components["years"] * _MONTHS + components["months"]),
+        days=sign * (components["weeks"] * 7 + components["days"]),
+        exact=sign * exact,
     )
 
 
@@ -203,7 +201,7 @@ def _cycle(value: Any, now: dt.datetime, zone: dt.tzinfo) -> Cycle:
         raise UnreadableTimer(f"Expected a repetition such as R3/PT1H, but got {value!r}.")
     text = value.strip()
     if looks_like_cron(text):
-        return Cycle(read_cron(text).after(now, zone), text, 0, None)
+        return Cycle(origin=read_cron(text).after(now, zone), period=text, shift=0, left=None)
     repeats, *interval = parts_of(text)
     repeat_match = _REPEAT.fullmatch(repeats)
     # `R` alone repeats without limit, and a count of zero is invalid.
@@ -212,7 +210,7 @@ def _cycle(value: Any, now: dt.datetime, zone: dt.tzinfo) -> Cycle:
     remaining = int(repeat_match[1]) - 1 if repeat_match[1] else None
     match interval:
         case [period]:
-            cycle = Cycle(now.astimezone(dt.UTC), period, 1, remaining)
+            cycle = Cycle(origin=now.astimezone(dt.UTC), period=period, shift=1, left=remaining)
         case [period, end] if _DURATION.fullmatch(period):
             named_zone = zone_of(end)
             cycle = replace(
@@ -225,7 +223,11 @@ def _cycle(value: Any, now: dt.datetime, zone: dt.tzinfo) -> Cycle:
         case [start, period] if _DURATION.fullmatch(period):
             named_zone = zone_of(start)
             cycle = Cycle(
-                _moment(start, zone), period, 0, remaining, zone=None if named_zone is None else named_zone.key
+                origin=_moment(start, zone),
+                period=period,
+                shift=0,
+                left=remaining,
+                zone=None if named_zone is None else named_zone.key,
             )
         case [start, end]:
             cycle = _from_to(_moment(start, zone), _moment(end, zone), zone_of(start), remaining)
@@ -246,7 +248,8 @@ def _ending(end: dt.datetime, period: str, now: dt.datetime, zone: dt.tzinfo) ->
         except (OverflowError, ValueError):
             return 1  # before the calendar began
 
-    return Cycle(end, period, 0, None, -bisect.bisect_left(_MOST_PERIODS, 1, key=is_past), until=end)
+    earlier_firings = bisect.bisect_left(_MOST_PERIODS, 1, key=is_past)
+    return Cycle(origin=end, period=period, shift=0, left=None, count=-earlier_firings, until=end)
 
 
 def _from_to(first: dt.datetime, last: dt.datetime, named_zone: ZoneInfo | None, remaining: int | None) -> Cycle:
@@ -259,8 +262,8 @@ def _from_to(first: dt.datetime, last: dt.datetime, named_zone: ZoneInfo | None,
             last.astimezone(named_zone) - first.astimezone(named_zone), dt.timedelta(days=1)
         )  # by the wall clock
         if days > 0 and not rest:
-            return Cycle(first, f"P{days}D", 0, remaining, zone=named_zone.key)
-    return Cycle(first, _spelled(last - first), 0, remaining)
+            return Cycle(origin=first, period=f"P{days}D", shift=0, left=remaining, zone=named_zone.key)
+    return Cycle(origin=first, period=_spelled(last - first), shift=0, left=remaining)
 
 
 def _spelled(length: dt.timedelta) -> str:

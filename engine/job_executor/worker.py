@@ -84,7 +84,14 @@ class Worker:
                 raise InvalidArgument(f"Expected one function for {job_type!r}, but it already has one.")
             if inspect.iscoroutinefunction(function):
                 raise InvalidArgument("Expected a plain function, but it is async. Call it through `asyncio.run`.")
-            self._subscriptions[job_type] = Subscription(self._engine, job_type, function, lease, errors or {}, threads)
+            self._subscriptions[job_type] = Subscription(
+                engine=self._engine,
+                job_type=job_type,
+                function=function,
+                lock=lease,
+                errors=errors or {},
+                threads=threads,
+            )
             return function
 
         return register

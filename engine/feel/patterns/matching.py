@@ -71,7 +71,10 @@ class Pattern:
         if self.literal is not None:
             index = text.find(self.literal, start)
             spend(1 + ((index if index >= 0 else len(text)) - start) // TEXT_A_STEP)
-            return None if index < 0 else Match(index, index + len(self.literal), ((index, index + len(self.literal)),))
+            if index < 0:
+                return None
+            end = index + len(self.literal)
+            return Match(index, end, ((index, end),))
         seen: set[int] | None = None if self.remembers else set()
         for position in range(start, len(text) + 1):
             slots = self._run(text, position, seen, spend)
@@ -95,7 +98,8 @@ class Pattern:
         self, text: str, start: int, seen: set[int] | None, spend: Spend
     ) -> list[int] | None:
         """Try to match at `start`, and return the start and end positions of the groups."""
-        program, program_size = self.program, len(self.program)
+        program = self.program
+        program_size = len(self.program)
         slots = [-1] * (2 * (self.groups + 1))
         # An entry is (program counter, text position, -1), or (unused, previous value, slot) to undo a SAVE.
         stack: list[tuple[int, int, int]] = [(0, start, -1)]
@@ -119,7 +123,8 @@ class Pattern:
                 if op is Op.CHARACTER:
                     if position == len(text) or not first(text[position]):
                         break
-                    counter, position = counter + 1, position + 1
+                    counter = counter + 1
+                    position = position + 1
                 elif op is Op.SPLIT:
                     stack.append((second, position, -1))
                     counter = first
@@ -141,7 +146,8 @@ class Pattern:
                     next_position = self._look(program[counter], text, position, slots)
                     if next_position is None:
                         break
-                    counter, position = counter + 1, next_position
+                    counter = counter + 1
+                    position = next_position
         spend(steps + 1)
         return None
 
@@ -150,10 +156,12 @@ class Pattern:
         op, first, second = instruction
         if op is Op.ANCHOR:
             return position if _anchored(first, second, text, position) else None
-        start, end = slots[2 * first], slots[2 * first + 1]
+        start = slots[2 * first]
+        end = slots[2 * first + 1]
         if end < 0:
             return position  # a group that captured nothing matches the empty string
-        captured, upcoming = text[start:end], text[position : position + end - start]
+        captured = text[start:end]
+        upcoming = text[position : position + end - start]
         same = captured.casefold() == upcoming.casefold() if second else captured == upcoming
         return position + end - start if same else None
 

@@ -77,7 +77,9 @@ class Reader:
 
     def __init__(self, text: str, flags: str) -> None:
         self._text = _without_blanks(text) if "x" in flags else text
-        self._any_case, self._dot_all, self._lines = "i" in flags, "s" in flags, "m" in flags
+        self._any_case = "i" in flags
+        self._dot_all = "s" in flags
+        self._lines = "m" in flags
         self._at = 0
         self._depth = 0
         self.groups = 0
@@ -147,7 +149,9 @@ class Reader:
             raise PatternError("Expected a number of repetitions such as {2} or {1,3}.")
         self._at = end + 1
         low = int(min_text)
-        high = low if not comma else int(max_text) if max_text else None
+        high: int | None = low
+        if comma:
+            high = int(max_text) if max_text else None
         if low > _MAX_REPEAT or (high is not None and not low <= high <= _MAX_REPEAT):
             raise PatternError(f"Expected at most {_MAX_REPEAT} repetitions, the smaller number first.")
         return low, high
@@ -261,7 +265,8 @@ def _is_count(text: str) -> bool:
 def _without_blanks(text: str) -> str:
     """Remove whitespace outside character classes, for the flag `x`."""
     output: list[str] = []
-    depth, escaped = 0, False
+    depth = 0
+    escaped = False
     for character in text:
         if character in " \t\n\r" and depth == 0:
             continue

@@ -40,7 +40,8 @@ class Choice(Node):
         instance: Instance = workflow.top_workflow
         token = instance.new_token(self, workflow)
         token.mark(LIVE)
-        scope, output_variable = own_scope(token), variable_of(self.settings.output_element)
+        scope = own_scope(token)
+        output_variable = variable_of(self.settings.output_element)
         if output_variable is not None:
             scope.values[output_variable] = None
         instance.set_out(instance.create_subprocess(token, self.element.id), [chosen])
@@ -55,14 +56,15 @@ class Choice(Node):
             outer_workflow.host.task_spec.inner_left(outer_workflow)
 
     @override
-    def bring(self, token: Token) -> None:
+    def write_results(self, token: Token) -> None:
         """Do nothing, because the output mappings belong to the sub-process."""
 
     @override
     def leave(self, token: Token) -> None:
         """Append the result of this choice to the output collection."""
         instance: Instance = token.workflow.top_workflow
-        outer_workflow, name = token.workflow, self.settings.output_collection
+        outer_workflow = token.workflow
+        name = self.settings.output_collection
         if name is not None and self.settings.output_element is not None:
             output = evaluate(self.settings.output_element, token.scope, instance.context, self.element.id)
             collected = outer_workflow.scope.values.get(name)
@@ -103,13 +105,14 @@ class AdHocSubProcess(SubProcess):
         if not subprocess.spec.begins:  # nothing can be chosen, so there is nothing to wait for
             instance.close_scope(subprocess)
             return False
-        token.asks = (self.settings.completion_condition is None and self.settings.active_elements is None) or None
+        needs_manual_end = self.settings.completion_condition is None and self.settings.active_elements is None
+        token.asks = True if needs_manual_end else None  # None is omitted from the saved state
         instance.listen(subprocess)
         self._begin(instance, subprocess, chosen)
         return False
 
     @override
-    def bring(self, token: Token) -> None:
+    def write_results(self, token: Token) -> None:
         """Write the output collection to the outer scope, then apply the output mappings.
 
         In the body of a multi-instance activity, the collection stays local.
@@ -119,7 +122,7 @@ class AdHocSubProcess(SubProcess):
         if name is not None and not is_body and not token.brought:
             collected = named(token, name, token.scope.values.get(name))
             write(token.workflow.top_workflow, token.workflow.scope, collected, within=body_scopes(token))
-        super().bring(token)
+        super().write_results(token)
 
     @override
     def inner_left(self, workflow: Any) -> None:
@@ -154,7 +157,8 @@ class AdHocSubProcess(SubProcess):
                 f"Expected that somebody ends {self.element.id!r}, but its condition does, or it is about to end.",
                 ad_hoc=self.element.id,
             )
-        workflow.host.closing, workflow.host.queued = True, None
+        workflow.host.closing = True
+        workflow.host.queued = None
         if self.settings.cancel_remaining:
             instance.terminate_scope(workflow)
         if instance.is_empty(workflow):
@@ -210,6 +214,7 @@ class AdHocSubProcess(SubProcess):
             raise StepFailed(
                 self.element.id,
                 "ad_hoc_elements",
-                f"Expected a list of some of {', '.join(sorted(available_ids))} from {expression.text!r}, but got {chosen_ids!r}.",
+                f"Expected a list of some of {', '.join(sorted(available_ids))} from {expression.text!r}, "
+                f"but got {chosen_ids!r}.",
             )
         return chosen_ids

@@ -19,13 +19,21 @@ class BusinessRuleTask(WorkNode):
     @override
     def execute(self, token: Token) -> bool:
         instance: Instance = token.workflow.top_workflow
-        settings, scope, context, element_id = self.element.decision, token.scope, instance.context, self.element.id
+        settings = self.element.decision
+        scope = token.scope
+        context = instance.context
+        element_id = self.element.id
         if settings is None or context.call_decision is None:
             raise StepFailed(element_id, "decision_not_found", "Expected a decision to make, but there is none.")
         decision_id = required_text(settings.decision_id, scope, context, element_id, what="the id of a decision")
         visible = copied(scope.everything())
         call = DecisionCall(
-            element_id, decision_id, settings.binding, settings.version_tag, visible, settings.result_as
+            element_id=element_id,
+            decision_id=decision_id,
+            binding=settings.binding,
+            version_tag=settings.version_tag,
+            variables=visible,
+            result_as=settings.result_as,
         )
         value, details = context.call_decision(call)
         instance.emit(DecisionMade(element_id, details))

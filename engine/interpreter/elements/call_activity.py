@@ -19,7 +19,9 @@ class CallActivity(WorkNode):
     @override
     def execute(self, token: Token) -> bool:
         instance: Instance = token.workflow.top_workflow
-        call, scope, element_id = self.element.call, token.scope, self.element.id
+        call = self.element.call
+        scope = token.scope
+        element_id = self.element.id
         if call is None:
             raise StepFailed(element_id, "expression_error", "Expected a process to call, but there is none.")
         process_id = required_text(call.process_id, scope, instance.context, element_id, what="the id of a process")
@@ -51,7 +53,7 @@ class CallActivity(WorkNode):
             token.scope.values.update({name: value for name, value in results.items() if token.scope.get(name) is None})
         token.workflow.top_workflow.complete(token, results if self._takes else None)
 
-    def told(self, token: Token, results: Variables) -> None:
+    def receive_child_variables(self, token: Token, results: Variables) -> None:
         """Receive the child's variables when it throws an error or escalation, before that is caught."""
         if self._takes:
             token.results = results

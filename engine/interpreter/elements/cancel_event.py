@@ -26,7 +26,7 @@ class CancelEvent(WorkNode):
         return False
 
     @override
-    def foretell(self, token: Token) -> None:
+    def register_pending_end(self, token: Token) -> None:
         """Register that this event is about to end its transaction."""
         token.workflow.top_workflow.endings.expect(token, transaction_of(token.workflow))
 

@@ -34,14 +34,15 @@ class ComplexJoin(Join):
         return False
 
     @override
-    def rests(self, workflow: Any) -> bool:
+    def joins_inclusively(self, workflow: Any) -> bool:
         return self._memory(workflow) is not None
 
     @override
     def filled(self, workflow: Any) -> frozenset[str]:
         marker = self._memory(workflow)
         queues = workflow.joining[self]
-        return frozenset(flow for flow in queues if flow is not None).union((marker and marker.taken_in) or ())
+        consumed_flows = None if marker is None else marker.taken_in
+        return frozenset(flow for flow in queues if flow is not None).union(consumed_flows or ())
 
     @override
     def first(self, workflow: Any) -> Token:
@@ -104,7 +105,8 @@ class ComplexJoin(Join):
             self.line_up(marker)
         if not workflow.joining[self]:
             del workflow.joining[self]
-        merged[0].flow, merged[0].taken_in = None, consumed_flows
+        merged[0].flow = None
+        merged[0].taken_in = consumed_flows
         self.enter(merged[0])
         self.run(merged[0])
         self._look(workflow)

@@ -32,8 +32,10 @@ class EventSubProcess(SubProcess):
 
     @override
     def execute(self, token: Token) -> bool:
-        results, token.results = token.results, None
-        subprocess, trigger = self.open(token), self.trigger_of(token)
+        results = token.results
+        token.results = None
+        subprocess = self.open(token)
+        trigger = self.trigger_of(token)
         start = next(spec for spec in subprocess.spec.starts if spec.element.id == trigger.id)
         tokens = token.workflow.top_workflow.begin(subprocess, [start, *subprocess.spec.begins])
         tokens[0].results = results  # the start event writes them to variables

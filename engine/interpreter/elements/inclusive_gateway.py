@@ -13,5 +13,5 @@ class InclusiveJoin(Join):
     """Waits until no token can reach an empty incoming flow. This is checked when nothing else can move."""
 
     @override
-    def rests(self, workflow: Any) -> bool:
+    def joins_inclusively(self, workflow: Any) -> bool:
         return True

@@ -41,7 +41,7 @@ class Join(Node):
         if remaining:
             joining[self] = remaining
 
-    def rests(self, workflow: Any) -> bool:  # noqa: ARG002 - used by subclasses
+    def joins_inclusively(self, workflow: Any) -> bool:  # noqa: ARG002 - used by subclasses
         """Return whether the join continues as soon as no token can reach any of its empty flows."""
         return False
 

@@ -117,7 +117,8 @@ class ListeningNode(Node):
         return True
 
     def _open_timer(self, instance: Instance, token: Token, scope: Scope, group: str) -> None:
-        timer, context = self.definition.timer, instance.context
+        timer = self.definition.timer
+        context = instance.context
         assert timer is not None
         value = evaluate(timer.value, scope, context, self.element.id)
         until = None if timer.until is None else evaluate(timer.until, scope, context, self.element.id)
@@ -139,7 +140,9 @@ class ListeningNode(Node):
         instance.open_wait(self._wait(token, WaitKind.TIMER, group, due_at=due, repeat=cycle.left), token)
 
     def _open_message(self, instance: Instance, token: Token, scope: Scope, group: str) -> None:
-        message, context, element_id = self.definition.message, instance.context, self.element.id
+        message = self.definition.message
+        context = instance.context
+        element_id = self.element.id
         if message is None:
             raise StepFailed(element_id, "expression_error", "Expected a message to wait for, but there is none.")
         name = required_text(message.name, scope, context, element_id, what="a message's name")

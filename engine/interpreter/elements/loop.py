@@ -57,7 +57,8 @@ class LoopActivity(RepeatedActivity):
         wrapper = body.wrapper
         assert wrapper is not None
         assert wrapper.many is not None
-        maximum, iterations = self.settings.maximum, wrapper.many.done + 1
+        maximum = self.settings.maximum
+        iterations = wrapper.many.done + 1
         should_repeat = (maximum is None or iterations < maximum) and self._holds(wrapper, body.scope)
         wrapper.many.done = iterations
         instance.emit(ElementLeft(self.element.id, body.id))

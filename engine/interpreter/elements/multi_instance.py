@@ -124,7 +124,8 @@ class MultiInstanceActivity(RepeatedActivity):
     def body_done(self, body: Token) -> None:
         """Store a body's output, then continue, or end if it was the last or the condition is true."""
         instance: Instance = body.workflow.top_workflow
-        wrapper, progress = body.wrapper, body.wrapper and body.wrapper.many
+        wrapper = body.wrapper
+        progress = None if wrapper is None else wrapper.many
         assert wrapper is not None
         assert progress is not None
         progress.done += 1
@@ -194,7 +195,8 @@ class MultiInstanceActivity(RepeatedActivity):
     @override
     def drop_parts(self, wrapper: Token) -> None:
         """Delete the state parts of a multi-instance activity that has ended."""
-        parts, progress = wrapper.workflow.top_workflow.parts, wrapper.many
+        parts = wrapper.workflow.top_workflow.parts
+        progress = wrapper.many
         assert progress is not None
         for index in range(progress.kept):
             parts.remove(self.part_of(wrapper, index), stored=True)
@@ -227,7 +229,8 @@ class MultiInstanceActivity(RepeatedActivity):
         If there is also a cardinality, the collection is truncated or padded with null to that length.
         """
         context = token.workflow.top_workflow.context
-        collection, total = self.settings.input_collection, None
+        collection = self.settings.input_collection
+        total = None
         if collection is None or self.settings.cardinality is not None:
             total = whole_number(self.settings.cardinality, token.scope, context, self.element.id)
             if total is None or total < 0:

@@ -56,7 +56,8 @@ def _catches(instance: Instance, wrapper: Token, caught: EventDefinition, thrown
         return False
     if thrown.kind in (EventKind.ERROR, EventKind.ESCALATION) and caught.code is None:
         return True
-    caught_name, thrown_name = (_named(event) for event in (caught, thrown))
+    caught_name = _named(caught)
+    thrown_name = _named(thrown)
     if caught_name is None or thrown_name is None:
         return False
     element_id = wrapper.task_spec.element.id

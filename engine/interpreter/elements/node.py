@@ -20,7 +20,7 @@ class Node(FlowNode):
     Other kinds override `arrive`, `start`, `execute`, `leave` and `triggered`.
     """
 
-    # -- the way of a token -------------------------------------------------------------------------------------------
+    # -- token life cycle ---------------------------------------------------------------------------------------------
 
     def arrive(self, token: Token) -> bool:
         """Receive a token, and return whether the node starts now."""
@@ -48,7 +48,7 @@ class Node(FlowNode):
 
     def leave(self, token: Token) -> None:
         """Write the results, then take the outgoing flows or return to the token's wrapper or driver."""
-        self.bring(token)
+        self.write_results(token)
         if token.driver is not None:
             handler_done(token)
             return
@@ -59,7 +59,7 @@ class Node(FlowNode):
         else:
             self.take_flows(token)
 
-    # -- what subclasses share ----------------------------------------------------------------------------------------
+    # -- helpers and hooks for subclasses -----------------------------------------------------------------------------
 
     def enter(self, token: Token) -> None:
         """Activate the element, apply its input mappings and start its boundary events listening."""
@@ -73,7 +73,7 @@ class Node(FlowNode):
         token.entered = True
         token.workflow.top_workflow.emit(ElementEntered(self.element.id, token.id, token.wrapper is not None))
 
-    def bring(self, token: Token) -> None:
+    def write_results(self, token: Token) -> None:
         """Write the results of the element's work to variables, unless that has already been done."""
         if not token.brought:
             apply_results(token.workflow.top_workflow, token)
@@ -88,7 +88,7 @@ class Node(FlowNode):
         instance.emit(ElementLeft(self.element.id, token.id))
         instance.move_on(token, flows)
 
-    def foretell(self, token: Token) -> None:
+    def register_pending_end(self, token: Token) -> None:
         """Register the scope that a queued end event is about to end. Other nodes do nothing."""
 
     def inner_left(self, workflow: Any) -> None:
@@ -108,4 +108,4 @@ class WorkNode(Node):
     @override
     def start(self, token: Token) -> None:
         token.workflow.top_workflow.work.append(token)
-        self.foretell(token)
+        self.register_pending_end(token)

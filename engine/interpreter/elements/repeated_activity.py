@@ -30,7 +30,7 @@ class RepeatedActivity(WorkNode):
         self.hears_signals = False
         self.heard_names: frozenset[str] = frozenset()  # variables watched by events in the bodies
 
-    # -- what kinds of repetition differ in ---------------------------------------------------------------------------
+    # -- implemented by subclasses ------------------------------------------------------------------------------------
 
     def spawn(self, token: Token, limit: int) -> None:
         """Start the next bodies, at most `limit` of them."""
@@ -44,10 +44,10 @@ class RepeatedActivity(WorkNode):
         """Return the wrapper's variables, which bodies and conditions can read."""
         raise NotImplementedError
 
-    # -- what they share ----------------------------------------------------------------------------------------------
+    # -- shared behaviour ---------------------------------------------------------------------------------------------
 
     @override
-    def bring(self, token: Token) -> None:
+    def write_results(self, token: Token) -> None:
         """Do nothing, because the output mappings apply to each body."""
 
     @override
@@ -67,7 +67,7 @@ class RepeatedActivity(WorkNode):
 
     def restore(self, token: Token, total: int, spawned: int, done: int, chunks: int) -> None:
         """Restore the counters from the saved state."""
-        token.many = Many(total, spawned, done, chunks, self.kept_of(spawned, done))
+        token.many = Many(total=total, spawned=spawned, done=done, chunks=chunks, kept=self.kept_of(spawned, done))
         token.scope = self.scope_of(token)
 
     def kept_of(self, spawned: int, done: int) -> int:
@@ -103,7 +103,9 @@ class RepeatedActivity(WorkNode):
         assert progress is not None
         name = self.part_of(wrapper, progress.spawned)
         body = Token(wrapper.workflow, self.inner, wrapper, name)
-        body.wrapper, body.index, body.own_scope = wrapper, progress.spawned, True
+        body.wrapper = wrapper
+        body.index = progress.spawned
+        body.own_scope = True
         body.scope = Scope(name, self.element.id, values, wrapper.scope)
         if self.sequential:
             instance.adopt(body, wrapper.part)

@@ -18,7 +18,7 @@ from engine.ports import BpmnError
 class ServiceTask(WorkNode):
     """A task or throw event with a job type. It calls an in-process handler, or else creates a job."""
 
-    def handed(self, token: Token) -> Variables:
+    def input_variables(self, token: Token) -> Variables:
         """Return the job's variables: the mapped inputs or, without input mappings, everything in scope."""
         variables: Variables = copied(local_variables(token) if self.element.inputs else token.scope.everything())
         return variables
@@ -26,11 +26,14 @@ class ServiceTask(WorkNode):
     @override
     def execute(self, token: Token) -> bool:
         instance: Instance = token.workflow.top_workflow
-        work, scope, context, element_id = self.element.work, token.scope, instance.context, self.element.id
+        work = self.element.work
+        scope = token.scope
+        context = instance.context
+        element_id = self.element.id
         if work is None:
             raise StepFailed(element_id, "expression_error", "Expected a type of work, but there is none.")
         work_type = required_text(work.type, scope, context, element_id, what="a type of work")
-        variables = self.handed(token)
+        variables = self.input_variables(token)
         if context.has_handler(work_type):
             try:
                 results = context.call_handler(element_id, work_type, work.headers, variables)

@@ -16,7 +16,7 @@ class TerminateEvent(WorkNode):
     """A terminate end event, which ends its scope and all tokens in it."""
 
     @override
-    def foretell(self, token: Token) -> None:
+    def register_pending_end(self, token: Token) -> None:
         token.workflow.top_workflow.endings.expect(token, token.workflow.host)
 
     @override

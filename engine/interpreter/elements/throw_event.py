@@ -101,7 +101,7 @@ class ThrowingEndEvent(ThrowEvent):
     """An end event that throws. Its token ends first, so that the catching event cannot cancel it."""
 
     @override
-    def foretell(self, token: Token) -> None:
+    def register_pending_end(self, token: Token) -> None:
         instance: Instance = token.workflow.top_workflow
         for definition in self.at_last:
             if definition.kind is EventKind.TERMINATE:

@@ -165,7 +165,9 @@ def publish(token: Token, message: Message | None) -> None:
         StepFailed: There is no message, or its name or key cannot be evaluated.
     """
     instance: Instance = token.workflow.top_workflow
-    element_id, scope, context = token.task_spec.element.id, token.scope, instance.context
+    element_id = token.task_spec.element.id
+    scope = token.scope
+    context = instance.context
     if message is None:
         raise StepFailed(element_id, FAILED, "Expected a message to send, but there is none.")
     name = required_text(message.name, scope, context, element_id, what="a message's name")

@@ -32,7 +32,9 @@ class UserTask(Node):
         """
         instance: Instance = token.workflow.top_workflow
         settings = self.element.user_task or _NO_SETTINGS
-        scope, context, element_id = token.scope, instance.context, self.element.id
+        scope = token.scope
+        context = instance.context
+        element_id = self.element.id
         due, follow_up = (
             None if expression is None else evaluate(expression, scope, context, element_id)
             for expression in (settings.due_date, settings.follow_up_date)
