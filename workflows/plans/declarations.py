@@ -1,4 +1,4 @@
-"""The form of declaration for an area that has shipped processes."""
+"""Defines the declaration of an application area that ships BPMN processes."""
 
 from __future__ import annotations
 
@@ -24,11 +24,11 @@ class PlanningArea(Area):
     """An area that also contributes what its shipped processes need in order to run."""
 
     handlers: Callable[[HandlerTable, Parties], HandlerTable]
-    """Takes the handlers of the lower areas by task type, and returns them with its own. It may wrap them."""
+    """Adds this area's handlers to those of the lower areas, by task type. It may wrap the lower areas' handlers."""
     inverses: Mapping[str, Inverse] = field(default_factory=dict)
-    """The functions that undo its handlers, by task type."""
+    """The functions that undo the area's handlers, by task type."""
     planning_listeners: Callable[[WorkingDays], Iterable[Ordered[EventListener]]] = lambda _working_days: ()
-    """The listeners without which its processes cannot run. Unlike `listeners`, `open_with` includes them."""
+    """The listeners that the area's processes need in order to run. `open_with` includes these, but not `listeners`."""
     bindings: Sequence[Ordered[Binding[Any]]] = ()
     contracts: Sequence[Ordered[Contract]] = ()
-    """The contracts of its processes that have no binding."""
+    """The contracts of the area's processes that have no binding."""

@@ -19,11 +19,14 @@ from workflows.plans.states import DocumentState, EditionState, FileRole
 
 _MOST_BYTES: Final = 8_000_000
 """The size of the cache, in bytes of content files."""
-_contents: Final = Cache[str, tuple[int, Content]](_MOST_BYTES, weigh=lambda one: one[0])
+_contents: Final = Cache[str, tuple[int, Content]](_MOST_BYTES, weigh=lambda entry: entry[0])
 
 
 def find_sealed(session: Session, document: Document, number: int | None) -> Content | None:
-    """Return the content of an edition if it is sealed, without withdrawn data; it is read once for many callers."""
+    """Return the content of a sealed edition without withdrawn data, or None if there is none.
+
+    The parsed file is cached and shared between callers.
+    """
     file = next(iter(sealed_files(session, document, number, FileRole.CONTENT)), None)
     if file is None:
         return None
@@ -33,9 +36,9 @@ def find_sealed(session: Session, document: Document, number: int | None) -> Con
 
 def announced_action_plans(session: Session, unit: str) -> dict[str, Document]:
     """Return a unit's announced action plans by the codes of their cycles, the newest first."""
-    wanted = select(Cycle.code, Document).join(Cycle, Cycle.id == Document.cycle_id).order_by(Cycle.fiscal_year.desc())
-    wanted = wanted.where(Document.unit == unit, Document.state == DocumentState.ANNOUNCED, ~DEVELOPMENT_CYCLE)
-    return {row.code: row.Document for row in session.execute(wanted)}
+    query = select(Cycle.code, Document).join(Cycle, Cycle.id == Document.cycle_id).order_by(Cycle.fiscal_year.desc())
+    query = query.where(Document.unit == unit, Document.state == DocumentState.ANNOUNCED, ~DEVELOPMENT_CYCLE)
+    return {row.code: row.Document for row in session.execute(query)}
 
 
 def sealed_files(session: Session, document: Document, number: int | None, role: FileRole) -> list[PlanFile]:
@@ -43,6 +46,6 @@ def sealed_files(session: Session, document: Document, number: int | None, role:
     edition = find_edition(session, document, number) if number is not None else None
     if edition is None or edition.state == EditionState.DRAFT:
         return []
-    found = (file for file in files_of(session, edition) if file.role == role)
+    role_files = (file for file in files_of(session, edition) if file.role == role)
     # A spreadsheet filed as the plan is more likely a list of people.
-    return [file for file in found if not file.withheld and "spreadsheet" not in file.media_type]
+    return [file for file in role_files if not file.withheld and "spreadsheet" not in file.media_type]

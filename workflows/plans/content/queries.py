@@ -1,4 +1,4 @@
-"""Reading content: the working copy, an edition, and who changed what."""
+"""Queries for a plan's working copy, the content of its editions and the authors of changes."""
 
 from __future__ import annotations
 
@@ -40,14 +40,16 @@ class EditionContent:
     content: Content
 
 
-def working_copy(read: UnitOfWork, plan_key: str, *only: ColumnElement[bool]) -> Content:
-    """Return the working copy of a plan with the revisions that changes begin from; empty where it has none.
+def working_copy(read: UnitOfWork, plan_key: str, *conditions: ColumnElement[bool]) -> Content:
+    """Return a plan's working copy, with the revision numbers on which edits are based.
+
+    The result is empty if the plan has no content.
 
     Raises:
         PlanNotFound: There is no such plan.
-        NotAuthorized: The actor is not of its unit.
+        NotAuthorized: The actor does not belong to the plan's unit.
     """
-    return copy_of(read.session, _own(read, plan_key), *only)
+    return copy_of(read.session, _own(read, plan_key), *conditions)
 
 
 _ANY_UNSEEN: Final = (
@@ -60,50 +62,57 @@ def unseen_parts(read: UnitOfWork, plan_key: str) -> int:
     session, document = read.session, _own(read, plan_key)
     if session.scalar(_ANY_UNSEEN, {"plan": document.id}) is None:
         return 0
-    return sum(one.unseen for one in content_of(session, document).beside_projects)
+    return sum(part.unseen for part in content_of(session, document).beside_projects)
 
 
-def copy_of(session: Session, document: Document, *only: ColumnElement[bool]) -> Content:
-    """Return the same to whoever has asked the policy."""
-    if not only:
+def copy_of(session: Session, document: Document, *conditions: ColumnElement[bool]) -> Content:
+    """Return a plan's working copy. The caller must already have checked the permission."""
+    if not conditions:
         return content_of(session, document)
-    return Content(frame_of(session, document), map(item_of, rows_of(session, document, *only)))
+    return Content(frame_of(session, document), map(item_of, rows_of(session, document, *conditions)))
 
 
 def whole_and_parts(read: UnitOfWork, plan_key: str, actor: Actor) -> tuple[Content, Content]:
-    """Return a working copy, to reckon with, and what an office sees of it: its parts, as if directly in the plan.
+    """Return the whole working copy, for calculations, and the parts that are visible to an office.
+
+    In the second result, the office's assigned parts appear at the top level of the plan.
 
     Raises:
         PlanNotFound: There is no such plan.
-        NotAuthorized: No part of it is given to the actor.
+        NotAuthorized: No part of the plan is assigned to the actor.
     """
     document = get_document(read.session, plan_key)
-    given = assigned_parts(read, document, to=POLICY.positions(read.session, actor, read.now))
-    if not given:
+    assigned = assigned_parts(read, document, to=POLICY.positions(read.session, actor, read.now))
+    if not assigned:
         raise NotAuthorized(f"Expected a part of {plan_key} at this office, but it has none.", act="read_working_copy")
     whole = content_of(read.session, document)
-    seen: dict[str | None, Item[Body]] = {}
+    visible: dict[str | None, Item[Body]] = {}
     for item in whole.items.values():
-        if item.uid in given or item.parent in seen:
-            seen[item.uid] = item if item.parent in seen else replace(item, parent=None)
-    return whole, Content(whole.frame, seen.values())
+        if item.uid in assigned or item.parent in visible:
+            visible[item.uid] = item if item.parent in visible else replace(item, parent=None)
+    return whole, Content(whole.frame, visible.values())
 
 
 def edition_content(read: UnitOfWork, plan_key: str, number: int | None = None) -> EditionContent:
-    """Return the content of an edition, else of the newest. Who reads a sealed one is asked as for its other files.
+    """Return the content of an edition, by default the newest.
+
+    For a sealed edition, the caller must check access as it does for the edition's other files.
 
     Raises:
         PlanNotFound: There is no such plan or edition, or it has only uploaded files.
-        NotAuthorized: It is a draft, and the actor is not of its unit.
-        SealBroken: It is not what was sealed.
+        NotAuthorized: The edition is a draft, and the actor does not belong to the plan's unit.
+        SealBroken: The stored content differs from what was sealed.
     """
     edition, file = content_file(read, plan_key, number)
-    written = bytes_of(read.session, file)
-    return EditionContent(edition.number, edition.state != EditionState.DRAFT, written, from_file(written))
+    file_bytes = bytes_of(read.session, file)
+    return EditionContent(edition.number, edition.state != EditionState.DRAFT, file_bytes, from_file(file_bytes))
 
 
 def content_file(read: UnitOfWork, plan_key: str, number: int | None = None) -> tuple[Edition, PlanFile]:
-    """Return that edition with the file of its content, unread; raises as `edition_content` does."""
+    """Return an edition and its content file, without reading the file.
+
+    The edition is selected, and access is checked, as in `edition_content`.
+    """
     session = read.session
     document = get_document(session, plan_key)
     edition = last_edition(session, document) if number is None else get_edition(session, document, number)
@@ -118,24 +127,25 @@ def content_file(read: UnitOfWork, plan_key: str, number: int | None = None) -> 
 
 
 def last_writer(read: UnitOfWork, plan_key: str, uid: str, *, but: str) -> str | None:
-    """Return who else has changed an object last, for somebody who may write it."""
-    own = (ContentChange.document_id == get_document(read.session, plan_key).id, ContentChange.uid == uid)
-    wanted = select(ContentChange.actor).where(*own, does(Act.CHANGED))
-    latest = read.session.scalars(wanted.order_by(ContentChange.id.desc()).limit(_LATELY))
+    """Return the latest editor of an object other than `but`, for a user who may edit the object."""
+    same_object = (ContentChange.document_id == get_document(read.session, plan_key).id, ContentChange.uid == uid)
+    query = select(ContentChange.actor).where(*same_object, does(Act.CHANGED))
+    latest = read.session.scalars(query.order_by(ContentChange.id.desc()).limit(_LATELY))
     return next((person for person in latest if person != but), None)
 
 
 def changed_by(person: str | ColumnElement[str]) -> ColumnElement[bool]:
-    """Return the condition on editions that somebody has written content of theirs, in them or in an earlier one."""
-    own = (
+    """Return an SQL condition that the person wrote content in an edition or in an earlier one."""
+    by_person = (
         ContentChange.document_id == Edition.document_id,
         ContentChange.actor == person,
         as_author(ContentChange.capacity),
     )
-    return select(ContentChange.id).where(*own, ContentChange.edition <= Edition.number).exists()
+    return select(ContentChange.id).where(*by_person, ContentChange.edition <= Edition.number).exists()
 
 
 def _own(read: UnitOfWork, plan_key: str) -> Document:
+    """Return the plan after checking that the actor may read its working copy."""
     document = get_document(read.session, plan_key)
     POLICY.check_unit(read.session, "read_working_copy", read.actor, read.now, unit=document.unit)
     return document

@@ -1,4 +1,7 @@
-"""Files that agencies send with their data: theirs alone until the data is sent, then read by the plan's own unit."""
+"""Manages the files that agencies attach to their data.
+
+Only the agency can read a file until it submits the data. After that, the plan's unit can read it too.
+"""
 
 from __future__ import annotations
 
@@ -24,7 +27,7 @@ from workflows.plans.models import DataReturn, Document, ReturnFile
 
 RETURNING: Final = ("provincial-plan", "return_data")
 MOST_FILES: Final = 20
-"""Of one agency for one plan."""
+"""The number of files that one agency may attach for one plan."""
 
 _SENT: Final = (
     select(ReturnFile, DataReturn.name)
@@ -36,7 +39,7 @@ _SENT: Final = (
 
 @dataclass(frozen=True, slots=True)
 class SentFiles:
-    """What one agency has sent."""
+    """The files that one agency has submitted."""
 
     unit: str
     name: str
@@ -44,9 +47,9 @@ class SentFiles:
 
 
 def return_of(session: Session, task: Task) -> DataReturn | None:
-    """Return the data that a task asks an agency for; None of every other task."""
-    is_asked = (task.process_id, task.element_id) == RETURNING
-    document = find_document(session, task.business_key or "") if is_asked else None
+    """Return the record of the data that a task requests from an agency, or None for any other task."""
+    is_data_task = (task.process_id, task.element_id) == RETURNING
+    document = find_document(session, task.business_key or "") if is_data_task else None
     if document is None:
         return None
     units = [split_group(position)[1] for position in task.candidate_groups]
@@ -54,48 +57,73 @@ def return_of(session: Session, task: Task) -> DataReturn | None:
     return next((row for row in rows if group(row.role, row.unit) in task.candidate_groups), None)
 
 
-def files_of(session: Session, owed: DataReturn) -> Sequence[ReturnFile]:
+def files_of(session: Session, data_return: DataReturn) -> Sequence[ReturnFile]:
     """Return the files of an agency, sent or not."""
-    own = select(ReturnFile).where(ReturnFile.document_id == owed.document_id, ReturnFile.unit == owed.unit)
-    return session.scalars(own.order_by(ReturnFile.id)).all()
+    query = select(ReturnFile).where(
+        ReturnFile.document_id == data_return.document_id, ReturnFile.unit == data_return.unit
+    )
+    return session.scalars(query.order_by(ReturnFile.id)).all()
 
 
-def is_sent(file: ReturnFile, owed: DataReturn) -> bool:
-    """Tell whether a file went with the data."""
-    return owed.returned_at is not None and file.uploaded_at <= owed.returned_at
+def is_sent(file: ReturnFile, data_return: DataReturn) -> bool:
+    """Return whether a file was submitted with the agency's data."""
+    return data_return.returned_at is not None and file.uploaded_at <= data_return.returned_at
 
 
 def attach(
-    session: Session, owed: DataReturn, stored: StoredFile, *, name: str, quota: int, actor: Actor, now: dt.datetime
+    session: Session,
+    data_return: DataReturn,
+    stored: StoredFile,
+    *,
+    name: str,
+    quota: int,
+    actor: Actor,
+    now: dt.datetime,
 ) -> None:
-    """Attach a stored file to an agency's data; what is sent twice is there once.
+    """Attach a stored file to an agency's data. A repeated upload of the same file is ignored.
 
-    The files of all agencies have a quota beside that of the plan: they never take the room of its editions.
+    The agencies share a quota that is separate from the plan's, so they never use up the space for its editions.
 
     Raises:
-        FileRefused: There would be too many, or more bytes than the quota.
+        FileRefused: The agency would have too many files, or the quota would be exceeded.
     """
-    session.get_one(Document, owed.document_id, with_for_update=True)
-    clean, there = clean_name(name, KIND_OF_TYPE[stored.media_type]), files_of(session, owed)
-    if any((file.name, file.sha256) == (clean, stored.sha256) for file in there):
+    session.get_one(Document, data_return.document_id, with_for_update=True)
+    file_name, existing_files = clean_name(name, KIND_OF_TYPE[stored.media_type]), files_of(session, data_return)
+    if any((file.name, file.sha256) == (file_name, stored.sha256) for file in existing_files):
         return
-    if len(there) >= MOST_FILES:
+    if len(existing_files) >= MOST_FILES:
         raise FileRefused(f"Expected at most {MOST_FILES} files, but there are more.", reason="many", limit=MOST_FILES)
-    held = session.scalar(select(func.sum(ReturnFile.size)).where(ReturnFile.document_id == owed.document_id))
-    if int(held or 0) + stored.size > quota:
+    used_bytes = session.scalar(
+        select(func.sum(ReturnFile.size)).where(ReturnFile.document_id == data_return.document_id)
+    )
+    if int(used_bytes or 0) + stored.size > quota:
         raise FileRefused(f"Expected at most {quota} bytes of data, but there are more.", reason="quota", limit=quota)
     session.add(
         ReturnFile(
-            document_id=owed.document_id, unit=owed.unit, name=clean, media_type=stored.media_type, size=stored.size,
-            sha256=stored.sha256, uploaded_at=now, uploaded_by=actor.id, capacity=actor.capacity,
+            document_id=data_return.document_id,
+            unit=data_return.unit,
+            name=file_name,
+            media_type=stored.media_type,
+            size=stored.size,
+            sha256=stored.sha256,
+            uploaded_at=now,
+            uploaded_by=actor.id,
+            capacity=actor.capacity,
         )
-    )  # fmt: skip
+    )
     session.flush()
 
 
-def detach(session: Session, owed: DataReturn, file_id: str) -> str | None:
-    """Take out a file that was not sent yet; returns its name, None where the agency has no such file."""
-    file = next((one for one in files_of(session, owed) if str(one.id) == file_id and not is_sent(one, owed)), None)
+def detach(session: Session, data_return: DataReturn, file_id: str) -> str | None:
+    """Remove an unsubmitted file and return its name, or return None if the agency has no such file."""
+    file = next(
+        (
+            candidate
+            for candidate in files_of(session, data_return)
+            if str(candidate.id) == file_id and not is_sent(candidate, data_return)
+        ),
+        None,
+    )
     if file is None:
         return None
     session.delete(file)
@@ -104,21 +132,21 @@ def detach(session: Session, owed: DataReturn, file_id: str) -> str | None:
 
 
 def sent_to(session: Session, document: Document, actor: Actor) -> list[SentFiles]:
-    """Return by agency the files that came with the data, as far as somebody reads them."""
-    wanted = _SENT
+    """Return the submitted files that the actor may read, grouped by agency."""
+    query = _SENT
     if reader_of(actor.capacity, document) is not Reader.OWN:
-        wanted = wanted.where(ReturnFile.unit == _seat(actor))
-    found: dict[str, SentFiles] = {}
-    for file, name in session.execute(wanted, {"plan": document.id}):
-        found.setdefault(file.unit, SentFiles(file.unit, name, [])).files.append(file)
-    return list(found.values())
+        query = query.where(ReturnFile.unit == _seat(actor))
+    files_by_unit: dict[str, SentFiles] = {}
+    for file, name in session.execute(query, {"plan": document.id}):
+        files_by_unit.setdefault(file.unit, SentFiles(file.unit, name, [])).files.append(file)
+    return list(files_by_unit.values())
 
 
 def readable_file(session: Session, document: Document, file_id: int, actor: Actor) -> ReturnFile:
-    """Return a file that somebody reads.
+    """Return an agency's file if the actor may read it.
 
     Raises:
-        PlanNotFound: There is none, or it is not for them; both are told alike.
+        PlanNotFound: The file does not exist, or the actor may not read it. The error is the same for both.
     """
     file = session.scalar(select(ReturnFile).where(ReturnFile.id == file_id, ReturnFile.document_id == document.id))
     if file is None or not (

@@ -41,7 +41,7 @@ class Problem(StrEnum):
 
 
 class NoteKind(StrEnum):
-    """What a reader should know about an answer."""
+    """The kind of remark that is attached to an answer."""
 
     REPEATED = "repeated"
     CORRECTED = "corrected"
@@ -124,6 +124,7 @@ def _number(text: str, unit: str) -> Decimal | None:
 
 
 def _expected(text: str, today: dt.date) -> Answer | Problem:
+    """Parse an answer that gives the date on which the value is expected."""
     prefix = _EXPECTED.match(text)
     if not prefix and not _DATE_ALONE.fullmatch(text):  # a mistyped number must not pass as a date
         return Problem.UNREADABLE
@@ -156,12 +157,18 @@ def observations_of(
     """Return an office's answers as observations, by cell key."""
     return {
         key: Observation(
-            period, answer.number, missing=answer.missing, expected_on=answer.expected_on, fiscal=is_fiscal(row.kind),
-            status=Status.PROVISIONAL if provisional else Status.FINAL, measure_id=row.measure.id,
-            series_id=row.series.id if row.series else None, area=row.measure.catalogue,
+            period,
+            answer.number,
+            missing=answer.missing,
+            expected_on=answer.expected_on,
+            fiscal=is_fiscal(row.kind),
+            status=Status.PROVISIONAL if provisional else Status.FINAL,
+            measure_id=row.measure.id,
+            series_id=row.series.id if row.series else None,
+            area=row.measure.catalogue,
             by_owner=row.measure.owner == office and Note(NoteKind.REPEATED) not in answer.notes,
         )
         for row in rows
         for period, key in row.cells.items()
         if (answer := reply.answers.get(key)) is not None
-    }  # fmt: skip
+    }

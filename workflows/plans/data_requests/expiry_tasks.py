@@ -70,7 +70,10 @@ class ExpiryTasks(TimedDuty):
 
     @override
     def earliest(self, session: Session) -> dt.datetime | None:
-        """Return when a measure next needs action. An old table is due when it is imported, not years before."""
+        """Return when a measure next needs action.
+
+        Data that is already expired when it is imported is due at the time of the import.
+        """
         row = self.next_due.row(session.connection(), {})
         if row is None:
             return None
@@ -93,7 +96,7 @@ class ExpiryTasks(TimedDuty):
 
 
 def release(session: Session, request: DataRequest, today: dt.date) -> None:
-    """Let the measures of a task that has ended be requested again after a while."""
+    """Detach the measures from a finished task, and postpone the next request for them."""
     states = update(ExpiryState).filter_by(request_id=request.id)
     session.execute(states.values(request_id=None, postponed_until=today + AFTER_NO_ANSWER))
 
@@ -121,6 +124,7 @@ def _state_of(session: Session, measure: Measure) -> ExpiryState:
 
 
 def _update_office(uow: UnitOfWork, catalogue: str, office: str) -> None:
+    """Open, update or close an office's task so that it covers the office's expired measures."""
     session, today = uow.session, day_of(uow.now)
     request = _open_request(uow, catalogue, office)
     if request is not None:
@@ -160,24 +164,25 @@ def _open_request(uow: UnitOfWork, catalogue: str, office: str) -> DataRequest |
 
 def _to_request(session: Session, catalogue: str, office: str, today: dt.date) -> list[Measure]:
     """Return the office's expired measures, and postpone those that a plan's open request already covers."""
-    of_plans = select(DataRequest.measure_ids).filter_by(catalogue=catalogue, closed_at=None)
-    of_plans = of_plans.where(DataRequest.plan_key.is_not(None), DataRequest.task_id.is_not(None))
-    asked = {measure_id for ids in session.scalars(of_plans) for measure_id in ids}
+    plan_requests = select(DataRequest.measure_ids).filter_by(catalogue=catalogue, closed_at=None)
+    plan_requests = plan_requests.where(DataRequest.plan_key.is_not(None), DataRequest.task_id.is_not(None))
+    requested_ids = {measure_id for ids in session.scalars(plan_requests) for measure_id in ids}
     due = select(Measure).filter_by(catalogue=catalogue, owner=office).outerjoin(ExpiryState)
-    found: list[Measure] = []
+    measures: list[Measure] = []
     expired = session.scalars(due.where(~_IN_TASK, today > _QUIET_UNTIL).order_by(Measure.id)).all()
-    elsewhere = about_other_areas(session, catalogue, expired)
+    other_area_ids = about_other_areas(session, catalogue, expired)
     for measure in expired:
-        if measure.id in elsewhere:
+        if measure.id in other_area_ids:
             _state_of(session, measure).postponed_until = today + AFTER_NO_ANSWER
-        elif measure.id in asked or len(found) == MAX_ROWS:
+        elif measure.id in requested_ids or len(measures) == MAX_ROWS:
             _state_of(session, measure).postponed_until = today + _WHILE_ASKED
         else:
-            found.append(measure)
-    return found
+            measures.append(measure)
+    return measures
 
 
 def _start(uow: UnitOfWork, request: DataRequest, position: str) -> None:
+    """Start the update process for the position, or for the planner if the position is vacant."""
     if not filled(uow.session, [position], uow.now):
         position = planner_of(request.catalogue)
     UPDATE_REQUEST.start(uow, request, request.catalogue, SUBJECT, {"position": position}, whose=request.office)

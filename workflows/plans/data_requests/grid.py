@@ -56,6 +56,8 @@ class Row:
 
 
 class _Gap(NamedTuple):
+    """A row of missing periods, before the grid is cut to its maximum size."""
+
     row: AskedRow
     older: int  # how many missing periods precede those of the row
 
@@ -69,10 +71,10 @@ def about_other_areas(session: Session, catalogue: str, measures: Sequence[Measu
 
 def set_measures(session: Session, request: DataRequest, measures: Sequence[Measure], today: dt.date) -> None:
     """Make a request ask for what these measures lack. A grid that is too large keeps totals and recent periods."""
-    wanted = _wanted_rows(session, request.catalogue, measures, today)
-    total = sum(len(gap.row["periods"]) + gap.older for gap in chain(*wanted))
-    kept = set(map(id, islice(filter(None, chain(*zip_longest(*wanted))), MAX_ROWS)))
-    rows = [gap.row for gap in chain(*wanted) if id(gap) in kept]
+    gaps_by_measure = _wanted_rows(session, request.catalogue, measures, today)
+    total = sum(len(gap.row["periods"]) + gap.older for gap in chain(*gaps_by_measure))
+    kept_gap_ids = set(map(id, islice(filter(None, chain(*zip_longest(*gaps_by_measure))), MAX_ROWS)))
+    rows = [gap.row for gap in chain(*gaps_by_measure) if id(gap) in kept_gap_ids]
     width = MAX_PERIODS
     while sum(min(len(row["periods"]), width) for row in rows) > MAX_CELLS:
         width -= 1
@@ -87,45 +89,52 @@ def set_measures(session: Session, request: DataRequest, measures: Sequence[Meas
 
 def load_grid(session: Session, request: DataRequest) -> list[Row]:
     """Return the rows of a request."""
-    asked = request.rows
-    ids, periods = {row["series"] for row in asked} - {None}, {row["last"] for row in asked} - {None}
-    measures = {one.id: one for one in session.scalars(select(Measure).where(Measure.id.in_(request.measure_ids)))}
-    series = {one.id: one for one in session.scalars(select(Series).where(Series.id.in_(ids)))}
+    requested_rows = request.rows
+    ids, periods = {row["series"] for row in requested_rows} - {None}, {row["last"] for row in requested_rows} - {None}
+    measures = {
+        measure.id: measure for measure in session.scalars(select(Measure).where(Measure.id.in_(request.measure_ids)))
+    }
+    series_by_id = {series.id: series for series in session.scalars(select(Series).where(Series.id.in_(ids)))}
     values = select(Value.series_id, Value.period, Value.number)
     values = values.where(Value.series_id.in_(ids), Value.period.in_(periods), is_current())
-    last = {(one.series_id, one.period): one.number for one in session.execute(values)}
+    last_numbers = {(record.series_id, record.period): record.number for record in session.execute(values)}
     return [
         Row(
             measures[row["measure"]],
-            series.get(row["series"] or 0),
+            series_by_id.get(row["series"] or 0),
             row["kind"],
             row["periods"],
             row["last"],
-            last.get((row["series"], row["last"])),
+            last_numbers.get((row["series"], row["last"])),
             row.get("omitted", ()),
         )
-        for row in asked
+        for row in requested_rows
     ]
 
 
 def _wanted_rows(session: Session, catalogue: str, measures: Sequence[Measure], today: dt.date) -> list[list[_Gap]]:
-    """Return the rows of each measure, with the totals of the own area first."""
+    """Return the rows to request for each measure, starting with the totals for the catalogue's own area."""
     measure_ids = {measure.id for measure in measures}
     local = select(Series).where(Series.measure_id.in_(measure_ids), _inside(catalogue, measure_ids))
-    series: dict[int, list[Series]] = defaultdict(list)
+    series_by_measure: dict[int, list[Series]] = defaultdict(list)
     order = (Series.area != catalogue, Series.is_total.desc(), Series.id)
-    for one in session.scalars(local.where(is_in_use()).order_by(*order)):
-        series[one.measure_id].append(one)
+    for series in session.scalars(local.where(is_in_use()).order_by(*order)):
+        series_by_measure[series.measure_id].append(series)
     values = local.join(Value, Value.series_id == Series.id).where(is_current())
-    numbered: dict[int, dict[str, list[str]]] = defaultdict(dict)
+    filled_periods: dict[int, dict[str, list[str]]] = defaultdict(dict)
     periods = values.with_only_columns(Series.measure_id, Series.period_kind, Value.period).where(
         Value.missing.is_(None)
     )
     for measure_id, kind, period in session.execute(periods.distinct().order_by(Value.period)):
-        numbered[measure_id].setdefault(kind, []).append(period)
-    never = values.with_only_columns(Series.id, Value.period).where(Value.missing == Missing.NOT_COLLECTED)
-    not_collected = {(series_id, period) for series_id, period in session.execute(never)}
-    return [_rows_of(one, series[one.id], numbered[one.id], not_collected, today) for one in measures]
+        filled_periods[measure_id].setdefault(kind, []).append(period)
+    not_collected_query = values.with_only_columns(Series.id, Value.period).where(
+        Value.missing == Missing.NOT_COLLECTED
+    )
+    not_collected = {(series_id, period) for series_id, period in session.execute(not_collected_query)}
+    return [
+        _rows_of(measure, series_by_measure[measure.id], filled_periods[measure.id], not_collected, today)
+        for measure in measures
+    ]
 
 
 def _inside(catalogue: str, measure_ids: set[int]) -> ColumnElement[bool]:
@@ -145,19 +154,21 @@ def _inside(catalogue: str, measure_ids: set[int]) -> ColumnElement[bool]:
 
 def _rows_of(
     measure: Measure,
-    series: Sequence[Series],
-    numbered: Mapping[str, Sequence[str]],
+    all_series: Sequence[Series],
+    filled_periods: Mapping[str, Sequence[str]],
     not_collected: Collection[tuple[int, str]],
     today: dt.date,
 ) -> list[_Gap]:
     """Ask for each period that has ended since the last value. If there is none, ask to confirm that value."""
     oldest = int((measure.latest_period or "0")[:4]) - _DORMANT_YEARS
-    active = [one for one in series if one.latest_period and int(one.latest_period[:4]) >= oldest] or series
+    active = [
+        series for series in all_series if series.latest_period and int(series.latest_period[:4]) >= oldest
+    ] or all_series
 
-    def row(series_id: int | None, last: str | None, kind: str) -> _Gap:
-        known, every = numbered.get(kind, ()), measure.every if kind == measure.period_kind else None
-        ended, step = shifted(containing(today, kind), kind, -1), every or usual_gap(known, kind)
-        is_guess = len(known) == 1 and not every and kind not in {PeriodKind.YEAR, PeriodKind.FISCAL_YEAR}
+    def find_gap(series_id: int | None, last: str | None, kind: str) -> _Gap:
+        known_periods, interval = filled_periods.get(kind, ()), measure.every if kind == measure.period_kind else None
+        ended, step = shifted(containing(today, kind), kind, -1), interval or usual_gap(known_periods, kind)
+        is_guess = len(known_periods) == 1 and not interval and kind not in {PeriodKind.YEAR, PeriodKind.FISCAL_YEAR}
         width = _FIRST_PERIODS if is_guess else MAX_PERIODS
         periods = [last or ended]
         older = range(0)
@@ -165,9 +176,17 @@ def _rows_of(
             periods = [shifted(last, kind, count) for count in steps[-width:]]
             older = steps[:-width]
         periods = [period for period in periods if (series_id, period) not in not_collected] or periods[-1:]
-        asked: AskedRow = {"measure": measure.id, "series": series_id, "kind": kind, "last": last, "periods": periods}
+        requested_row: AskedRow = {
+            "measure": measure.id,
+            "series": series_id,
+            "kind": kind,
+            "last": last,
+            "periods": periods,
+        }
         if last and older:
-            asked["omitted"] = [shifted(last, kind, older[0]), shifted(last, kind, older[-1])]
-        return _Gap(asked, len(older))
+            requested_row["omitted"] = [shifted(last, kind, older[0]), shifted(last, kind, older[-1])]
+        return _Gap(requested_row, len(older))
 
-    return [row(one.id, one.latest_period, one.period_kind) for one in active] or [row(None, None, measure.period_kind)]
+    return [find_gap(series.id, series.latest_period, series.period_kind) for series in active] or [
+        find_gap(None, None, measure.period_kind)
+    ]

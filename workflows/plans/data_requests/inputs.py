@@ -1,4 +1,4 @@
-"""What others owe a plan: data of the agencies, and the member provinces' input to the cluster plan."""
+"""Records the inputs to a plan: data from agencies, and member provinces' input to a cluster plan."""
 
 from __future__ import annotations
 
@@ -23,32 +23,42 @@ from workflows.plans.states import FINAL_STATES, DocumentState, InputState
 from workflows.plans.tracking.decision_notifications import tell_input, tell_inputs_closed
 
 ACCEPT: Final = "accept"
-"""The outcome by which a late input is taken into the edition at work."""
+"""The task outcome that accepts a late input into the current edition."""
 ADDENDUM_MESSAGE: Final = "cluster-addendum"
 
 
 def ask_for_data(session: Session, document: Document, agencies: Sequence[Mapping[str, str]]) -> None:
-    """Write down who is asked for data, so that who has not answered can be named; asked again, who is it now."""
-    known = {row.unit: row for row in session.scalars(select(DataReturn).where(DataReturn.document_id == document.id))}
-    asked = {agency["unit"] for agency in agencies}
-    for unit, row in known.items():
-        if unit not in asked and row.returned_at is None:
+    """Record which agencies are asked for data, so that those that have not answered can be listed.
+
+    A repeated call updates the list, but keeps the agencies that have already answered.
+    """
+    returns_by_unit = {
+        row.unit: row for row in session.scalars(select(DataReturn).where(DataReturn.document_id == document.id))
+    }
+    requested_units = {agency["unit"] for agency in agencies}
+    for unit, row in returns_by_unit.items():
+        if unit not in requested_units and row.returned_at is None:
             session.delete(row)
     session.add_all(
         DataReturn(
-            document_id=document.id, unit=agency["unit"], role=agency["role"], name=agency["name"],
-            summary="", needs="", source="",
+            document_id=document.id,
+            unit=agency["unit"],
+            role=agency["role"],
+            name=agency["name"],
+            summary="",
+            needs="",
+            source="",
         )
         for agency in agencies
-        if agency["unit"] not in known
-    )  # fmt: skip
+        if agency["unit"] not in returns_by_unit
+    )
     session.flush()
 
 
 def keep_return(
     session: Session, document: Document, unit: str, returned: object, *, actor: Actor, now: dt.datetime
 ) -> None:
-    """Keep what an agency sent.
+    """Store the data that an agency has submitted.
 
     Raises:
         PlanNotFound: The agency was not asked.
@@ -91,17 +101,22 @@ def external_members(session: Session, cycle: Cycle, cluster: Document) -> list[
 
 def external_cluster(session: Session, province: Document, now: dt.datetime) -> str | None:
     """Return the cluster of a province if it gets the province's input by letter."""
-    home = session.get_one(CycleUnit, (province.cycle_id, province.unit)).cluster
-    return home if home and is_external(session, home, now) and find_cluster(session, province) is None else None
+    cluster_code = session.get_one(CycleUnit, (province.cycle_id, province.unit)).cluster
+    return (
+        cluster_code
+        if cluster_code and is_external(session, cluster_code, now) and find_cluster(session, province) is None
+        else None
+    )
 
 
 def keep_external_input(
-    session: Session, cluster: Document, paper: PaperRecord, given: Mapping[str, object]
+    session: Session, cluster: Document, paper: PaperRecord, form_values: Mapping[str, object]
 ) -> tuple[str, str, dict[str, object]] | None:
-    """Store an external member's input. Returns the name, key and variables of the message for the cluster.
+    """Store an external member's input, and return the name, key and variables of the cluster's message.
 
-    A punctual letter from before adoption reached the cluster on paper. It is no addendum, and needs no message if
-    the collection has closed here. Nor does a further letter, unless it is an addendum that needs a new task.
+    A letter that is on time and dated before the cluster adopted the application reached the cluster on paper. It is
+    not an addendum, and needs no message if the inputs are already closed. A further letter from the same province
+    needs a message only if it is an addendum that needs a new task. If no message is needed, the result is None.
     """
     due = due_row(session, session.get_one(Cycle, cluster.cycle_id), "cluster_inputs", paper.sender)
     is_closed, key = takes_only_addenda(cluster), input_key(cluster.plan_key, paper.sender)
@@ -114,8 +129,8 @@ def keep_external_input(
     received = ClusterInput(
         document_id=cluster.id,
         province=paper.sender,
-        projects=text(given, "projects"),
-        summary=text(given, "summary"),
+        projects=text(form_values, "projects"),
+        summary=text(form_values, "summary"),
         comment="",
         received_at=paper.entered_at,
         sent_by=paper.recorded_by,
@@ -131,39 +146,46 @@ def keep_external_input(
     if not needs_message:
         return None
     name = provinces()[paper.sender].name_th
-    told = {"unit": paper.sender, "name": name, "late": is_addendum, "key": key, "signed": is_signed(cluster)}
+    input_variables = {
+        "unit": paper.sender,
+        "name": name,
+        "late": is_addendum,
+        "key": key,
+        "signed": is_signed(cluster),
+    }
     message = (ADDENDUM_MESSAGE, cluster.plan_key) if is_addendum else ("cluster-input", key)
-    return (*message, {"cluster_input": told})
+    return (*message, {"cluster_input": input_variables})
 
 
 def input_key(cluster_key: str, province: str) -> str:
-    """Return the key by which a province's input finds the place that waits for it."""
+    """Return the correlation key that routes a province's input to the step that waits for it."""
     return f"{cluster_key}/{province}"
 
 
 def submit_input(
-    session: Session, cycle: Cycle, province: Document, given: object, *, actor: Actor, now: dt.datetime
+    session: Session, cycle: Cycle, province: Document, form_values: object, *, actor: Actor, now: dt.datetime
 ) -> dict[str, object]:
-    """Keep a province's input to its cluster plan; once the cluster has closed its inputs it is an addendum.
+    """Store a province's input to its cluster plan, as an addendum if the cluster has closed its inputs.
 
-    It takes the place of what stood for its offers. What the cluster has had as offers makes no addendum.
+    The input replaces the provisional input made from the province's offers. Content that the cluster has already
+    received as offers does not create an addendum.
 
     Raises:
         PlanNotFound: The province has no cluster in this cycle.
     """
-    cluster, (due, done) = get_cluster(session, province), _due_and_done(session, cycle, province)
-    had, values = _inputs(session, cluster, ClusterInput.province == province.unit), mapping(given)
+    cluster, (due, done_at) = get_cluster(session, province), _due_and_done(session, cycle, province)
+    earlier_inputs, values = _inputs(session, cluster, ClusterInput.province == province.unit), mapping(form_values)
     projects, summary = text(values, "projects"), text(values, "summary")
-    if had and takes_only_addenda(cluster):
-        further = _not_among(projects, [row.projects for row in had])
-        if not further and not _not_among(summary, [row.summary for row in had]):
+    if earlier_inputs and takes_only_addenda(cluster):
+        new_projects = _not_among(projects, [row.projects for row in earlier_inputs])
+        if not new_projects and not _not_among(summary, [row.summary for row in earlier_inputs]):
             return _told(session, cluster, province, opens_task=False)
-        projects = further or projects
+        projects = new_projects or projects
     opens_task = _opens_task(session, cluster, province)
-    for row in had:
+    for row in earlier_inputs:
         if row.state == InputState.OFFERED:
             session.delete(row)
-    late = due is not None and (done or now) > due
+    late = due is not None and (done_at or now) > due
     _keep_input(session, cluster, province, projects=projects, summary=summary, late=late, actor=actor, now=now)
     return _told(session, cluster, province, opens_task=opens_task)
 
@@ -171,52 +193,58 @@ def submit_input(
 def keep_offered(
     session: Session, province: Document, *, projects: str, summary: str, actor: Actor, now: dt.datetime
 ) -> None:
-    """Let all that a province offers before the closing be its input, until its task says that; nothing is none."""
+    """Store the offers that a province makes before the inputs close as its provisional input.
+
+    An input that the province has submitted through its task takes precedence. Empty `projects` removes the provisional
+    input.
+    """
     cluster = get_cluster(session, province)
-    had = _inputs(session, cluster, ClusterInput.province == province.unit)
-    if any(row.state != InputState.OFFERED for row in had):
+    earlier_inputs = _inputs(session, cluster, ClusterInput.province == province.unit)
+    if any(row.state != InputState.OFFERED for row in earlier_inputs):
         return
-    for row in had:
+    for row in earlier_inputs:
         session.delete(row)
     if projects:
         late = _is_late(session, province, now)
-        sent = _keep_input(
+        cluster_input = _keep_input(
             session, cluster, province, projects=projects, summary=summary, late=late, actor=actor, now=now
         )
-        sent.state = InputState.OFFERED
+        cluster_input.state = InputState.OFFERED
 
 
 def add_addendum(
     session: Session, province: Document, *, projects: str, summary: str, actor: Actor, now: dt.datetime
 ) -> tuple[ClusterInput, dict[str, object] | None]:
-    """Keep what a province offers to a cluster that takes only addenda.
+    """Store a province's offers to a cluster that accepts only addenda.
 
-    Returns it with the variables of the message that opens the cluster's task: None where that task is open already,
-    and settles this too, or where nobody is there any more.
+    Return the input and the variables of the message that opens the cluster's task. The variables are None if that task
+    is already open and will settle this input too, or if the cluster's plan has ended.
     """
     cluster, late = get_cluster(session, province), _is_late(session, province, now)
     opens_task = _opens_task(session, cluster, province)
-    sent = _keep_input(session, cluster, province, projects=projects, summary=summary, late=late, actor=actor, now=now)
-    return sent, {"cluster_input": _told(session, cluster, province, opens_task=True)} if opens_task else None
+    addendum = _keep_input(
+        session, cluster, province, projects=projects, summary=summary, late=late, actor=actor, now=now
+    )
+    return addendum, {"cluster_input": _told(session, cluster, province, opens_task=True)} if opens_task else None
 
 
 def find_cluster(session: Session, province: Document) -> Document | None:
     """Return the plan of a province's cluster in the same cycle."""
-    home = session.get(CycleUnit, (province.cycle_id, province.unit))
-    if home is None or not home.cluster:
+    cycle_unit = session.get(CycleUnit, (province.cycle_id, province.unit))
+    if cycle_unit is None or not cycle_unit.cluster:
         return None
-    return find_document(session, f"{province.plan_key.partition('/')[0]}/{home.cluster}")
+    return find_document(session, f"{province.plan_key.partition('/')[0]}/{cycle_unit.cluster}")
 
 
 def get_cluster(session: Session, province: Document) -> Document:
-    """Return the same; raises PlanNotFound where there is none."""
+    """Return the plan of a province's cluster in the same cycle, or raise `PlanNotFound`."""
     if (cluster := find_cluster(session, province)) is None:
         raise PlanNotFound(f"Expected a cluster for {province.unit} in this cycle, but there is none.")
     return cluster
 
 
 def takes_only_addenda(cluster: Document) -> bool:
-    """Tell whether a cluster has closed its inputs, or its plan has come to its end."""
+    """Return whether a cluster has closed its inputs or its plan has ended."""
     return cluster.inputs_closed_at is not None or cluster.state in FINAL_STATES
 
 
@@ -226,22 +254,29 @@ def _waiting_from(session: Session, cluster: Document, province: str) -> Sequenc
 
 
 def _opens_task(session: Session, cluster: Document, province: Document) -> bool:
-    """Tell whether what a province sends now needs a task of the cluster, which has none for it."""
-    settles = cluster.inputs_closed_at is not None and cluster.state not in FINAL_STATES
-    return settles and not _waiting_from(session, cluster, province.unit)
+    """Return whether an input sent now would be an addendum for which the cluster has no open task."""
+    accepts_addenda = cluster.inputs_closed_at is not None and cluster.state not in FINAL_STATES
+    return accepts_addenda and not _waiting_from(session, cluster, province.unit)
 
 
 def _not_among(typed: str, earlier: Sequence[str]) -> str:
-    """Return the lines of a text that none of some earlier ones has."""
-    known = {"", *(" ".join(line.split()) for one in earlier for line in one.splitlines())}
-    return "\n".join(line for line in typed.splitlines() if " ".join(line.split()) not in known)
+    """Return the lines of a text that occur in none of the earlier texts."""
+    known_lines = {"", *(" ".join(line.split()) for earlier_text in earlier for line in earlier_text.splitlines())}
+    return "\n".join(line for line in typed.splitlines() if " ".join(line.split()) not in known_lines)
 
 
 def _keep_input(
-    session: Session, cluster: Document, province: Document, *, projects: str, summary: str, late: bool, actor: Actor,
+    session: Session,
+    cluster: Document,
+    province: Document,
+    *,
+    projects: str,
+    summary: str,
+    late: bool,
+    actor: Actor,
     now: dt.datetime,
-) -> ClusterInput:  # fmt: skip
-    sent = ClusterInput(
+) -> ClusterInput:
+    cluster_input = ClusterInput(
         document_id=cluster.id,
         province=province.unit,
         projects=projects,
@@ -252,15 +287,18 @@ def _keep_input(
         state=InputState.RECEIVED if cluster.inputs_closed_at is None else InputState.ADDENDUM,
         comment="",
     )
-    session.add(sent)
+    session.add(cluster_input)
     session.flush()
-    if cluster.state in FINAL_STATES:  # nobody is there any more to settle it
-        _settle(session, cluster, [sent], InputState.CARRIED_OVER, now=now)
-    return sent
+    if cluster.state in FINAL_STATES:  # The process has ended, so no task can settle the input.
+        _settle(session, cluster, [cluster_input], InputState.CARRIED_OVER, now=now)
+    return cluster_input
 
 
 def _told(session: Session, cluster: Document, province: Document, *, opens_task: bool) -> dict[str, object]:
-    """Return what the processes learn of an input; by `late` the province's sends the message of an addendum."""
+    """Return the process variables that describe an input.
+
+    If `late` is set, the province's process sends the addendum message.
+    """
     name, key = (
         session.get_one(CycleUnit, (province.cycle_id, province.unit)).name,
         input_key(cluster.plan_key, province.unit),
@@ -274,7 +312,7 @@ def _is_late(session: Session, province: Document, now: dt.datetime) -> bool:
 
 
 def _due_and_done(session: Session, cycle: Cycle, province: Document) -> tuple[dt.datetime | None, dt.datetime | None]:
-    """Return a province's own date, as its task and its page tell it, and when that task was done."""
+    """Return the due date shown on the province's input task and page, and when that task was completed."""
     tasks = select(Step).where(Step.document_id == province.id, Step.due_step == "cluster_inputs")
     task = session.scalar(tasks.order_by(Step.id.desc()).limit(1))
     if task is not None and task.due is not None:
@@ -284,7 +322,7 @@ def _due_and_done(session: Session, cycle: Cycle, province: Document) -> tuple[d
 
 
 def read_cut_off(session: Session, cycle: Cycle, cluster: Document, *, now: dt.datetime) -> dict[str, object]:
-    """Return the cut-off as it stands, and whether it has passed."""
+    """Return the current cut-off date and whether it has passed."""
     due = due_row(session, cycle, "cluster_inputs", cluster.unit)
     if due is None:
         return {"at": now, "passed": True}
@@ -292,7 +330,7 @@ def read_cut_off(session: Session, cycle: Cycle, cluster: Document, *, now: dt.d
 
 
 def close_inputs(session: Session, cycle: Cycle, cluster: Document, *, now: dt.datetime) -> dict[str, object]:
-    """Close the intake of a cluster: what came, and which member provinces are missing, by name."""
+    """Close a cluster's inputs, and return the received inputs and the provinces that sent none."""
     cluster.inputs_closed_at = now
     session.flush()
     for offered in _inputs(session, cluster, ClusterInput.state == InputState.OFFERED):
@@ -311,29 +349,33 @@ def close_inputs(session: Session, cycle: Cycle, cluster: Document, *, now: dt.d
 
 def missing_of(session: Session, cycle: Cycle, cluster: Document) -> list[CycleUnit]:
     """Return the member provinces whose input a cluster does not have."""
-    came = set(session.scalars(select(ClusterInput.province).where(ClusterInput.document_id == cluster.id)))
-    return [unit for unit in _member_units(session, cycle, cluster) if unit.unit not in came]
+    received_from = set(session.scalars(select(ClusterInput.province).where(ClusterInput.document_id == cluster.id)))
+    return [unit for unit in _member_units(session, cycle, cluster) if unit.unit not in received_from]
 
 
 def is_signed(cluster: Document) -> bool:
-    """Tell whether a cluster's edition takes nothing in any more; one that a body has sent back does again."""
+    """Return whether a cluster's edition can no longer accept inputs. A returned edition can again."""
     return cluster.state not in (DocumentState.PLANNED, DocumentState.DRAFTING, DocumentState.RETURNED)
 
 
 def settle_addendum(session: Session, cluster: Document, addendum: object, *, now: dt.datetime) -> None:
-    """Take a late input into this edition, or keep it for an addendum or the next; once it is signed, only that."""
+    """Accept a late input into this edition, or carry it over to an addendum or the next edition.
+
+    Once the edition is signed, the input can only be carried over.
+    """
     session.flush()
-    session.refresh(cluster, with_for_update=True)  # what is being added to the addendum is settled with it
+    # The lock ensures that a concurrent addition to the addendum is settled too.
+    session.refresh(cluster, with_for_update=True)
     values = mapping(addendum)
-    taken = values.get("outcome") == ACCEPT and not is_signed(cluster)
+    is_accepted = values.get("outcome") == ACCEPT and not is_signed(cluster)
     waiting = _waiting_from(session, cluster, text(values, "province"))
     for row in waiting:
         row.comment = text(values, "comment")
-    _settle(session, cluster, waiting, InputState.ACCEPTED if taken else InputState.CARRIED_OVER, now=now)
+    _settle(session, cluster, waiting, InputState.ACCEPTED if is_accepted else InputState.CARRIED_OVER, now=now)
 
 
 def keep_what_came_after(session: Session, cluster: Document, *, now: dt.datetime) -> None:
-    """Keep for later what was to be taken in, but came when the files of the signed edition were sealed already."""
+    """Carry over the accepted inputs that arrived after the signed edition was sealed."""
     number = sent_last(session, cluster)
     sealed_at = get_edition(session, cluster, number).sealed_at if number is not None else None
     if sealed_at is None:
@@ -341,26 +383,27 @@ def keep_what_came_after(session: Session, cluster: Document, *, now: dt.datetim
     after = (ClusterInput.state == InputState.ACCEPTED) & (ClusterInput.received_at > sealed_at)
     missed = _inputs(session, cluster, after)
     for row in missed:
-        row.comment = ""  # it said why it was to be taken in
+        row.comment = ""  # The comment gave the reason for accepting the input.
     _settle(session, cluster, missed, InputState.CARRIED_OVER, now=now)
 
 
 def carry_over_the_rest(session: Session, cluster: Document, *, now: dt.datetime) -> None:
-    """When a plan has come to its end, the inputs that are in no announced edition belong to the next one."""
-    left = ClusterInput.state != InputState.CARRIED_OVER
+    """Carry over to the next plan the inputs of an ended plan that are in no announced edition."""
+    remaining = ClusterInput.state != InputState.CARRIED_OVER
     if cluster.state == DocumentState.ANNOUNCED:
         keep_what_came_after(session, cluster, now=now)
-        left = ClusterInput.state == InputState.ADDENDUM
-    _settle(session, cluster, _inputs(session, cluster, left), InputState.CARRIED_OVER, now=now)
+        remaining = ClusterInput.state == InputState.ADDENDUM
+    _settle(session, cluster, _inputs(session, cluster, remaining), InputState.CARRIED_OVER, now=now)
 
 
-def _inputs(session: Session, cluster: Document, which: ColumnElement[bool]) -> Sequence[ClusterInput]:
-    return session.scalars(select(ClusterInput).where(ClusterInput.document_id == cluster.id, which)).all()
+def _inputs(session: Session, cluster: Document, condition: ColumnElement[bool]) -> Sequence[ClusterInput]:
+    return session.scalars(select(ClusterInput).where(ClusterInput.document_id == cluster.id, condition)).all()
 
 
 def _settle(
     session: Session, cluster: Document, inputs: Sequence[ClusterInput], state: InputState, *, now: dt.datetime
 ) -> None:
+    """Set the state of the inputs and send a notification for each."""
     for row in inputs:
         row.state = state
         tell_input(session, cluster, row, now=now)
@@ -368,5 +411,7 @@ def _settle(
 
 
 def _member_units(session: Session, cycle: Cycle, cluster: Document) -> list[CycleUnit]:
-    home = session.get(CycleUnit, (cycle.id, cluster.unit))
-    return [unit for unit in units_of(session, cycle) if unit.feeds(home)] + external_members(session, cycle, cluster)
+    cluster_unit = session.get(CycleUnit, (cycle.id, cluster.unit))
+    return [unit for unit in units_of(session, cycle) if unit.feeds(cluster_unit)] + external_members(
+        session, cycle, cluster
+    )

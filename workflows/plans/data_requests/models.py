@@ -34,11 +34,11 @@ class DataRequest(Base):
     office: Mapped[Txt]
     plan_key: Mapped[Txt | None] = mapped_column(index=True)
     task_id: Mapped[Txt | None] = mapped_column(index=True)
-    instance_id: Mapped[Txt | None] = mapped_column(index=True)  # of the process for expired values
+    instance_id: Mapped[Txt | None] = mapped_column(index=True)  # Set for a request for expired values.
     measure_ids: Mapped[list[int]] = mapped_column(JSON)
     rows: Mapped[list[AskedRow]] = mapped_column(JSON, deferred=True)
     answers: Mapped[dict[str, str]] = mapped_column(JSON, default=dict, deferred=True)  # `Answer.text` by cell key
-    asked: Mapped[int]  # cells
+    asked: Mapped[int]  # The number of requested cells.
     omitted: Mapped[int]  # cells that exceed the size of a grid
     answered: Mapped[int] = mapped_column(default=0)
     late: Mapped[bool] = mapped_column(default=False)
@@ -48,7 +48,7 @@ class DataRequest(Base):
 
 
 class ExpiryState(Base):
-    """What was done about an expired measure. It applies only while the measure keeps this owner and expiry date."""
+    """The follow-up state of an expired measure, valid only while it keeps this owner and expiry date."""
 
     __tablename__ = "data_expiry_state"
 

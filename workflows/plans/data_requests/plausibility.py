@@ -27,7 +27,7 @@ def unusual_answers(session: Session, rows: Sequence[Row], reply: Reply, changes
     """Return one reason for each unusual cell. `changes` is the preview of the reply's observations."""
     stored = _stored_numbers(session, rows)
     new: _Numbers = defaultdict(dict)
-    by_cell, found = dict(zip(reply.answers, changes.items, strict=True)), {}
+    by_cell, notes = dict(zip(reply.answers, changes.items, strict=True)), {}
     for row in rows:
         history = stored[row.code].values()
         low, high = min(history, default=Decimal()), max(history, default=Decimal())
@@ -37,15 +37,15 @@ def unusual_answers(session: Session, rows: Sequence[Row], reply: Reply, changes
                 continue
             new[row.code][period] = number
             if number < 0 <= low:
-                found[key] = Note(NoteKind.NEGATIVE)
+                notes[key] = Note(NoteKind.NEGATIVE)
             elif change.jump_from is not None:
-                found[key] = Note(NoteKind.JUMP, change.jump_from)
+                notes[key] = Note(NoteKind.JUMP, change.jump_from)
             elif high <= _HUNDRED < number and _PERCENT.search(row.measure.unit or row.measure.name):
-                found[key] = Note(NoteKind.OVER_100)
+                notes[key] = Note(NoteKind.OVER_100)
     for group in _groups(rows):
         for key, note in _exceeded_totals(group, stored, new):
-            found.setdefault(key, note)
-    return {key: found[key] for key in reply.answers if key in found}
+            notes.setdefault(key, note)
+    return {key: notes[key] for key in reply.answers if key in notes}
 
 
 def _stored_numbers(session: Session, rows: Sequence[Row]) -> _Numbers:
@@ -64,20 +64,24 @@ def _groups(rows: Sequence[Row]) -> list[list[Row]]:
     for row in rows:
         if (series := row.series) is None:
             continue
-        where, dimensions = (series.area, series.place, series.within), frozenset(series.dimensions.items())
-        keys: list[tuple[object, ...]] = [("all", row.kind), ("periods", where, dimensions)]
+        location, dimensions = (series.area, series.place, series.within), frozenset(series.dimensions.items())
+        keys: list[tuple[object, ...]] = [("all", row.kind), ("periods", location, dimensions)]
         keys += [("areas", row.kind, area, dimensions) for area in (series.area, series.within) if area]
-        keys += [("dimension", row.kind, where, one[0], dimensions - {one}) for one in series.dimensions.items()]
+        keys += [
+            ("dimension", row.kind, location, dimension[0], dimensions - {dimension})
+            for dimension in series.dimensions.items()
+        ]
         for key in keys:
             groups[row.measure.id, key].append(row)
     return [group for group in groups.values() if len(group) > 1]
 
 
 def _exceeded_totals(group: Sequence[Row], stored: _Numbers, new: _Numbers) -> Iterator[tuple[str, Note]]:
-    """Yield the total's cell where its parts exceed it, or the parts' cells if only they are new."""
+    """Yield a note for each total that its parts exceed: on the total's cell if new, else on the new parts."""
     kinds = {row.kind for row in group}
-    kind = next(one for one in PeriodKind if one in kinds)
+    kind = next(period_kind for period_kind in PeriodKind if period_kind in kinds)
     before = _by_period(group, stored, kind)
+    # Only periods with a total and at least two parts are compared.
     sums = {period: sum(cells.values(), Decimal()) for period, cells in before.items() if len(cells) - 1 > 1}
     total = next((row for row in group if row.kind == kind and _is_total(row, stored[row.code], sums)), None)
     if total is None:
@@ -91,18 +95,25 @@ def _exceeded_totals(group: Sequence[Row], stored: _Numbers, new: _Numbers) -> I
 
 
 def _is_total(row: Row, numbers: Mapping[str, Decimal], sums: Mapping[str, Decimal]) -> bool:
-    """Tell whether the other rows added up to this one in at least half of the periods. `sums` include the row."""
+    """Return whether the other rows add up to this row in at least half of the periods.
+
+    `sums` includes the row itself.
+    """
     if row.series is None or not (row.series.is_total or row.series.area == row.measure.catalogue):
         return False
-    fits = [abs(sums[at] - 2 * number) <= number * _ROUNDING for at, number in numbers.items() if number and at in sums]
-    return 2 * sum(fits) >= len(fits) > 0
+    matches = [
+        abs(sums[period] - 2 * number) <= number * _ROUNDING
+        for period, number in numbers.items()
+        if number and period in sums
+    ]
+    return 2 * sum(matches) >= len(matches) > 0
 
 
 def _by_period(group: Sequence[Row], numbers: _Numbers, kind: str) -> dict[str, dict[str, Decimal]]:
     """Return the numbers by the period of this kind in which they fall, and by cell key."""
-    found: dict[str, dict[str, Decimal]] = defaultdict(dict)
+    numbers_by_period: dict[str, dict[str, Decimal]] = defaultdict(dict)
     for row in group:
         for period, number in numbers[row.code].items():
             outer = period if row.kind == kind else containing(last_day(period, row.kind), kind)
-            found[outer][row.key(period)] = number
-    return found
+            numbers_by_period[outer][row.key(period)] = number
+    return numbers_by_period

@@ -102,6 +102,7 @@ def _close_update(acting: Acting, request: DataRequest) -> None:
 
 
 def _record(session: Session, request: DataRequest, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
+    """Validate the answers of a completed task and record them in the data catalogue."""
     rows, paper = load_grid(session, request), paper_of_task(session, event.task_id)
     reply = _read(rows, event.variables.get(VARIABLE) or {}, day_of(now))
     figures = mapping(event.variables.get(VARIABLE))
@@ -125,9 +126,15 @@ def _record(session: Session, request: DataRequest, event: engine.events.TaskCom
     if unusual and not confirmed and not expected.jumps:  # recording refuses jumps with their own error
         raise UnconfirmedAnswer(cell=next(iter(unusual)))
     changes = recording.record(
-        session, request.catalogue, observations, origin, now=now, requested=request.measure_ids,
-        actor=engine.Actor(event.actor, event.capacity), confirmed=confirmed,
-    )  # fmt: skip
+        session,
+        request.catalogue,
+        observations,
+        origin,
+        now=now,
+        requested=request.measure_ids,
+        actor=engine.Actor(event.actor, event.capacity),
+        confirmed=confirmed,
+    )
     request.answers = request.answers | _with_notes(reply, changes, unusual)
     request.answered = len(request.answers)
     by_measure: dict[Measure, list[Answer | None]] = defaultdict(list)
@@ -154,8 +161,8 @@ def _read(rows: Sequence[Row], figures: object, today: dt.date) -> Reply:
         raise InvalidAnswer
     texts = {key: str(without_exponent(value)) for key, value in cells.items() if value is not None}
     reply = read_reply(rows, texts, text(figures, "rest"), today)
-    if wrong := [*reply.problems, *(texts.keys() - {key for row in rows for key in row.cells.values()})]:
-        raise InvalidAnswer(cell=wrong[0])
+    if invalid_keys := [*reply.problems, *(texts.keys() - {key for row in rows for key in row.cells.values()})]:
+        raise InvalidAnswer(cell=invalid_keys[0])
     return reply
 
 

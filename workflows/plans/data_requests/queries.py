@@ -27,27 +27,27 @@ def request_of_task(session: Session, task_id: str) -> DataRequest | None:
 
 
 def readable_request(session: Session, request_id: int, access: DataAccess) -> DataRequest | None:
-    """Return a request to someone who reads its catalogue, where its answers are stored too."""
+    """Return a request if the user may read its catalogue, which also stores its answers."""
     request = session.get(DataRequest, request_id) if 0 < request_id < 2**63 else None
     return request if request is not None and access.may_read(request.catalogue) else None
 
 
 def disputed_numbers(session: Session, request: DataRequest) -> dict[tuple[int, str], tuple[Decimal, bool]]:
     """Return, by series and period, the number in use where sources disagree, and whether a choice is pending."""
-    asked = Series.id.in_({row["series"] for row in request.rows} - {None})
+    is_requested = Series.id.in_({row["series"] for row in request.rows} - {None})
     measures = select(Series.measure_id).join(Value, Value.series_id == Series.id).distinct()
     return {
-        (one.series_id, one.period): (Decimal(number), one.is_open)
-        for measure_id in session.scalars(measures.where(asked, Value.kind == VersionKind.ALTERNATIVE)).all()
-        for one in disagreements(session, measure_id)
-        if (number := one.candidates[0].number) is not None
+        (disagreement.series_id, disagreement.period): (Decimal(number), disagreement.is_open)
+        for measure_id in session.scalars(measures.where(is_requested, Value.kind == VersionKind.ALTERNATIVE)).all()
+        for disagreement in disagreements(session, measure_id)
+        if (number := disagreement.candidates[0].number) is not None
     }
 
 
 def requests_of_plan(session: Session, plan_key: str) -> Sequence[tuple[DataRequest, str]]:
     """Return the requests of a plan with the names of their offices."""
     query = _WITH_NAME.where(DataRequest.plan_key == plan_key, DataRequest.task_id.is_not(None))
-    return [(one, name) for one, name in session.execute(query.order_by(Unit.name_order).limit(_MAX_OFFICES))]
+    return [(request, name) for request, name in session.execute(query.order_by(Unit.name_order).limit(_MAX_OFFICES))]
 
 
 def recent_requests(session: Session, catalogue: str, before: int | None) -> Sequence[tuple[DataRequest, str]]:
@@ -55,4 +55,6 @@ def recent_requests(session: Session, catalogue: str, before: int | None) -> Seq
     query = _WITH_NAME.where(DataRequest.catalogue == catalogue, DataRequest.task_id.is_not(None))
     if before is not None:
         query = query.where(DataRequest.id < before)
-    return [(one, name) for one, name in session.execute(query.order_by(DataRequest.id.desc()).limit(PAGE_SIZE + 1))]
+    return [
+        (request, name) for request, name in session.execute(query.order_by(DataRequest.id.desc()).limit(PAGE_SIZE + 1))
+    ]

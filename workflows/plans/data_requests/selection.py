@@ -1,4 +1,4 @@
-"""Which measures a plan requests from which office."""
+"""Selects the measures that a plan requests, and the office that is asked for each."""
 
 from __future__ import annotations
 
@@ -39,27 +39,30 @@ def asked_offices(session: Session, catalogue: str, now: dt.datetime) -> dict[st
 
 
 def suggestions(session: Session, catalogue: str, offices: Collection[str]) -> list[Suggestion]:
-    """Return the measures with last time's choice first. What was left out last time stays out."""
+    """Return the measures that can be requested, starting with those chosen last time.
+
+    A measure that was left out last time is not preselected.
+    """
     earlier = select(DataRequest).where(DataRequest.catalogue == catalogue, DataRequest.plan_key.is_not(None))
     last = session.scalar(earlier.order_by(DataRequest.id.desc()).limit(1))
     requests = session.scalars(earlier.filter_by(plan_key=last.plan_key, created_at=last.created_at)) if last else ()
-    before = {measure: request.office for request in requests for measure in request.measure_ids}
+    previous_offices = {measure: request.office for request in requests for measure in request.measure_ids}
     active = select(Measure).filter_by(catalogue=catalogue, archived_at=None, discontinued=False)
-    found = []
+    suggested = []
     measures = session.scalars(active.order_by(Measure.id).limit(MAX_MEASURES)).all()
-    elsewhere = about_other_areas(session, catalogue, measures)
+    other_area_ids = about_other_areas(session, catalogue, measures)
     for measure in measures:
-        office = next((one for one in (measure.owner, before.get(measure.id, "")) if one in offices), "")
-        was_chosen, is_new = measure.id in before, last is None or measure.created_at > last.created_at
-        is_chosen = bool(office) and (was_chosen or is_new) and measure.id not in elsewhere
-        found.append(Suggestion(measure, office, is_chosen, was_chosen))
-    return sorted(found, key=lambda one: not one.was_chosen)
+        office = next((code for code in (measure.owner, previous_offices.get(measure.id, "")) if code in offices), "")
+        was_chosen, is_new = measure.id in previous_offices, last is None or measure.created_at > last.created_at
+        is_chosen = bool(office) and (was_chosen or is_new) and measure.id not in other_area_ids
+        suggested.append(Suggestion(measure, office, is_chosen, was_chosen))
+    return sorted(suggested, key=lambda suggestion: not suggestion.was_chosen)
 
 
 def default_choice(session: Session, catalogue: str, now: dt.datetime) -> dict[str, str]:
     """Return the value of `VARIABLE` that the form proposes."""
-    found = suggestions(session, catalogue, asked_offices(session, catalogue, now))
-    return {str(one.measure.id): one.office for one in found if one.is_chosen}
+    suggested = suggestions(session, catalogue, asked_offices(session, catalogue, now))
+    return {str(suggestion.measure.id): suggestion.office for suggestion in suggested if suggestion.is_chosen}
 
 
 def requested_names(session: Session, catalogue: str, choice: object) -> list[str]:
@@ -74,11 +77,15 @@ def requested_names(session: Session, catalogue: str, choice: object) -> list[st
 def request_for_plan(session: Session, document: Document, choice: object, now: dt.datetime) -> None:
     """Create one request for each chosen office, or raise `InvalidSelection`."""
     offices = asked_offices(session, document.unit, now)
-    known = {str(one.measure.id): one.measure for one in suggestions(session, document.unit, offices)}
-    if not isinstance(choice, Mapping) or not all(key in known and str(to) in offices for key, to in choice.items()):
+    measures_by_id = {
+        str(suggestion.measure.id): suggestion.measure for suggestion in suggestions(session, document.unit, offices)
+    }
+    if not isinstance(choice, Mapping) or not all(
+        key in measures_by_id and str(office_code) in offices for key, office_code in choice.items()
+    ):
         raise InvalidSelection
     by_office: dict[str, list[Measure]] = defaultdict(list)
-    for key, measure in known.items():
+    for key, measure in measures_by_id.items():
         if key in choice:
             by_office[choice[key]].append(measure)
     for office, measures in by_office.items():

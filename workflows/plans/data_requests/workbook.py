@@ -50,12 +50,12 @@ def read_workbook(content: bytes, keys: Collection[str], names: Mapping[str, str
 
     Raises:
         FileUnreadable: The file is not a spreadsheet.
-        NotTheGrid: It has no row of this request.
+        NotTheGrid: The file has no row of this request.
     """
     loaded, is_grid = Loaded(), False
     names = {code: canonical(name) for code, name in names.items()}
     all_names = set(names.values())
-    found: dict[str, dict[str, str]] = defaultdict(dict)
+    addresses_by_key: dict[str, dict[str, str]] = defaultdict(dict)
     sheets = open_file(content).sheets
     for sheet in sheets:
         unusable = dict.fromkeys(sheet.uncomputed, Skipped.UNCOMPUTED)
@@ -70,18 +70,20 @@ def read_workbook(content: bytes, keys: Collection[str], names: Mapping[str, str
                 reason = unusable.get((row.number, column))
                 if text in {"", NOT_ASKED} and reason is not Skipped.UNCOMPUTED:
                     continue
-                place = (f"{sheet.name}!" if len(sheets) > 1 else "") + f"{letters(column)}{row.number}"
+                address = (f"{sheet.name}!" if len(sheets) > 1 else "") + f"{letters(column)}{row.number}"
                 if is_misplaced or reason or key not in keys:
-                    loaded.skipped[Skipped.MISPLACED if is_misplaced else reason or Skipped.NOT_REQUESTED].append(place)
+                    loaded.skipped[Skipped.MISPLACED if is_misplaced else reason or Skipped.NOT_REQUESTED].append(
+                        address
+                    )
                 else:
-                    found[key][text[: MAX_LENGTH + 1]] = place
+                    addresses_by_key[key][text[: MAX_LENGTH + 1]] = address
     if not is_grid:
         raise NotTheGrid
-    for key, places in found.items():
-        if len(places) == 1:
-            (loaded.cells[key],) = places
+    for key, addresses_by_text in addresses_by_key.items():
+        if len(addresses_by_text) == 1:
+            (loaded.cells[key],) = addresses_by_text
         else:
-            loaded.skipped[Skipped.CONFLICT] += places.values()
+            loaded.skipped[Skipped.CONFLICT] += addresses_by_text.values()
     return loaded
 
 

@@ -20,10 +20,10 @@ ANSWERS_ANNEX: Final = Hook[Callable[[Session, Consultation, Edition], "Sheet"]]
 
 def annexed_to(session: Session, edition: Edition) -> Sequence[Consultation]:
     """Return the published consultations that led to this edition or an earlier one."""
-    came = func.coalesce(Consultation.amended_number, Consultation.edition_number) <= edition.number
-    wanted = (
+    up_to_edition = func.coalesce(Consultation.amended_number, Consultation.edition_number) <= edition.number
+    query = (
         select(Consultation)
         .filter_by(document_id=edition.document_id)
-        .where(came, Consultation.published_at.is_not(None))
+        .where(up_to_edition, Consultation.published_at.is_not(None))
     )
-    return session.scalars(wanted.order_by(Consultation.round)).all()
+    return session.scalars(query.order_by(Consultation.round)).all()

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 
 class AnnualPaper(StrEnum):
-    """The documents, each of which exists in every format."""
+    """The generated documents of an action plan. Each exists in every file format."""
 
     BOOK = "annual-book"
     RANKING = "ranking"
@@ -27,13 +27,13 @@ class AnnualPaper(StrEnum):
     BRIEFS = "briefs"
 
     def label(self, level: str) -> str:
-        """Return its Thai title."""
-        letter = "กจ" if level == Level.CLUSTER else "จ"
+        """Return the Thai title of the document."""
+        form_prefix = "กจ" if level == Level.CLUSTER else "จ"
         return {
             AnnualPaper.BOOK: "แผนปฏิบัติราชการประจำปี",
             AnnualPaper.RANKING: "บัญชีลำดับความสำคัญของโครงการ",
-            AnnualPaper.MINISTRIES: f"บัญชีคำขอถึงกระทรวง ({letter}.3)",
-            AnnualPaper.BRIEFS: f"โครงการแบบย่อ ({letter}.1-1)",
+            AnnualPaper.MINISTRIES: f"บัญชีคำขอถึงกระทรวง ({form_prefix}.3)",
+            AnnualPaper.BRIEFS: f"โครงการแบบย่อ ({form_prefix}.1-1)",
         }[self]
 
 
@@ -62,4 +62,4 @@ class AnnualEdition(Protocol):
 
 
 READ_ANNUAL_EDITION: Final = Hook[Callable[[Session, Document, Edition, bytes], AnnualEdition]]("read annual edition")
-"""Takes an edition of an action plan and its content file."""
+"""Loads an `AnnualEdition` from an edition of an action plan and its content file."""

@@ -1,4 +1,7 @@
-"""The book of an edition: asked for by whoever reads its content, and made by a job that no decision waits for."""
+"""Orders and renders the plan book of an edition.
+
+Anyone who may read the content can request the book. A background job renders it, and no decision waits for that job.
+"""
 
 from __future__ import annotations
 
@@ -40,13 +43,16 @@ if TYPE_CHECKING:
     from engine import ProcessEngine, UnitOfWork
 
 DRAFTS_KEPT: Final = dt.timedelta(days=1)
-"""How long the book of a working copy stays; that of a sealed edition stays for good."""
+"""How long the book of a working copy is kept. The book of a sealed edition is kept permanently."""
 _MOST_EARLIER_BOOKS: Final = 1_000
 _STEPS_BEFORE_SEALING: Final = 3
 
 
 def book_beside(session: Session, file: PlanFile) -> BookPrinting | None:
-    """Return how far the book of a file of content is; one from before its sealing or its annex is none."""
+    """Return the book job of a content file, or None if there is none or its book is outdated.
+
+    A book is outdated if it predates the sealing or an annex, or if it states a recalled signature.
+    """
     book = session.get(BookPrinting, file.id)
     if book is None or book.state != PrintState.READY:
         return book
@@ -56,7 +62,7 @@ def book_beside(session: Session, file: PlanFile) -> BookPrinting | None:
         if signature is None or signature.id != book.signature_id:  # Its cover states a recalled signature.
             return None
     published = (consultation.published_at for consultation in annexed_to(session, edition))
-    lacks_annex = any(at > book.changed_at for at in published if at)
+    lacks_annex = any(published_at > book.changed_at for published_at in published if published_at)
     return None if lacks_annex or book.of_draft != _is_draft(session, file) else book
 
 
@@ -66,7 +72,11 @@ def ask_for_book(uow: UnitOfWork, file: PlanFile) -> None:
 
 
 def can_be_sealed(session: Session, file: PlanFile, actor: Actor, now: dt.datetime) -> bool:
-    """Tell whether the actor drafts the plan, and its book was signed online and is older than the office key."""
+    """Return whether the actor may have the book printed again to add the office seal.
+
+    The actor must be a drafter of the plan, the edition must have been signed online, and the book must be older than
+    the office key.
+    """
     book = session.get(BookPrinting, file.id)
     if book is None or book.state != PrintState.READY or not has_newer_key(session, book.changed_at, now):
         return False
@@ -78,10 +88,11 @@ def can_be_sealed(session: Session, file: PlanFile, actor: Actor, now: dt.dateti
 
 def order_book(session: Session, file: PlanFile, now: dt.datetime, *, again: bool = False) -> None:
     """Order a book. Only `again` replaces one that is being printed, or that a sealed edition already has."""
-    if (file_now := session.get(PlanFile, file.id, with_for_update=True)) is None:  # two who ask at once take turns
+    # The lock serialises concurrent requests.
+    if (locked_file := session.get(PlanFile, file.id, with_for_update=True)) is None:
         return
-    known = None if again else book_beside(session, file_now)
-    if known is not None and (known.is_coming or (known.state == PrintState.READY and not known.of_draft)):
+    existing = None if again else book_beside(session, locked_file)
+    if existing is not None and (existing.is_coming or (existing.state == PrintState.READY and not existing.of_draft)):
         return
     book = session.get(BookPrinting, file.id, with_for_update=True, populate_existing=True)
     if book is not None and book.state == PrintState.READY and not book.of_draft:
@@ -99,21 +110,21 @@ def order_book(session: Session, file: PlanFile, now: dt.datetime, *, again: boo
     if again:
         book.turn += 1  # A runner that is still printing the earlier book loses its lease.
     book.state, book.due_at, book.changed_at, book.attempts, book.made = PrintState.WAITING, now, now, 0, 0
-    book.version, book.troubles, book.of_draft = "", "[]", _is_draft(session, file_now)
+    book.version, book.troubles, book.of_draft = "", "[]", _is_draft(session, locked_file)
     book.content_sha256, book.pdf_sha256, book.docx_sha256, book.pdf, book.docx = "", "", "", b"", b""
     session.add(book)
 
 
-def kept_book(session: Session, file: PlanFile, form: BookFormat) -> bytes | None:
-    """Return a file of the book as it was made; None where there is none.
+def kept_book(session: Session, file: PlanFile, book_format: BookFormat) -> bytes | None:
+    """Return the stored book in one format, or None if no current book is ready.
 
     Raises:
-        SealBroken: It is not what its hash names.
+        SealBroken: The stored file does not match its hash.
     """
     book = book_beside(session, file)
     if book is None or book.state != PrintState.READY:
         return None
-    return book_bytes(book, form)
+    return book_bytes(book, book_format)
 
 
 def earlier_books(session: Session, file: PlanFile) -> Sequence[EarlierBook]:
@@ -122,16 +133,18 @@ def earlier_books(session: Session, file: PlanFile) -> Sequence[EarlierBook]:
     return session.scalars(prints.limit(_MOST_EARLIER_BOOKS)).all()
 
 
-def book_bytes(book: BookPrinting | EarlierBook, form: BookFormat) -> bytes:
+def book_bytes(book: BookPrinting | EarlierBook, book_format: BookFormat) -> bytes:
     """Return a file of a finished print, or raise `SealBroken` if it does not match its hash."""
-    body, sha256 = book.pdf if form is BookFormat.PDF else book.docx, book.hashes[form.suffix]
+    body, sha256 = book.pdf if book_format is BookFormat.PDF else book.docx, book.hashes[book_format.suffix]
     if hashlib.sha256(body).hexdigest() != sha256:
         raise SealBroken(sha256=sha256, damage=Damage.ALTERED)
     return body
 
 
 def book_manuscript(session: Session, file: PlanFile, *, site: str, now: dt.datetime) -> Manuscript:
-    """Return what a book is printed from: first in the version that the edition's forms have, which it repeats.
+    """Return the data from which a book is printed.
+
+    The book repeats the edition's forms, so it first tries the template version in which they were printed.
 
     Raises:
         SealBroken: The content is not what was sealed.
@@ -143,12 +156,14 @@ def book_manuscript(session: Session, file: PlanFile, *, site: str, now: dt.date
     manuscript = replace(manuscript, annex=annex, references=ReferenceNames.of(trees))
     if printing is None or printing.state != PrintState.READY:
         return manuscript
-    own = [style_of(session, session.get_one(Template, int(printing.version)))] if printing.version.isdigit() else []
-    return replace(manuscript, styles=with_chosen_digits(session, edition, [*own, Style()]))
+    form_styles = (
+        [style_of(session, session.get_one(Template, int(printing.version)))] if printing.version.isdigit() else []
+    )
+    return replace(manuscript, styles=with_chosen_digits(session, edition, [*form_styles, Style()]))
 
 
 class Bindery(Press):
-    """Makes the books that are asked for; in a thread of its own, so that forms never wait behind a book."""
+    """Renders the requested books. It runs in its own thread, so that forms never wait for a book."""
 
     table = BookPrinting
 
@@ -170,30 +185,33 @@ class Bindery(Press):
             lines = _cover_lines(statement, is_sealed=sealer is not None)
             manuscript = replace(manuscript, imprint=replace(manuscript.imprint, signature=lines))
         files, style = manuscript.print_book(failed, lambda steps: self._renew(lease, made=steps), files=self._files)
-        made = {form.suffix: body for form, body in files.items()}
+        files_by_suffix = {book_format.suffix: body for book_format, body in files.items()}
         if sealer is not None and statement is not None:
             self._renew(lease, made=_STEPS_BEFORE_SEALING)
-            made["pdf"] = sealer.seal(made["pdf"], statement)
-        hashed = {f"{name}_sha256": body for name, body in (*made.items(), ("content", manuscript.file))}
+            files_by_suffix["pdf"] = sealer.seal(files_by_suffix["pdf"], statement)
+        bodies_by_hash_column = {
+            f"{name}_sha256": body for name, body in (*files_by_suffix.items(), ("content", manuscript.file))
+        }
         self._finish(
             lease,
             state=PrintState.READY,
             of_draft=not manuscript.imprint.code,
             signature_id=signature_id,
             version=style.version,
-            **made,
-            **{name: hashlib.sha256(body).hexdigest() for name, body in hashed.items()},
+            **files_by_suffix,
+            **{name: hashlib.sha256(body).hexdigest() for name, body in bodies_by_hash_column.items()},
         )
 
 
 def presses_of(
     engine: ProcessEngine, *, site: str, files: FileStore, seal: OfficeSeal | None = None
 ) -> tuple[Press, Bindery]:
-    """Return all that prints for a worker."""
+    """Return the renderers of forms and books for a worker."""
     return Press(engine, site=site), Bindery(engine, site=site, files=files, seal=seal)
 
 
 def _signature_of(session: Session, file: PlanFile) -> tuple[int | None, Statement | None]:
+    """Return the id and statement of the edition's online signature, or two Nones if it has none."""
     edition = session.get_one(Edition, file.edition_id)
     signature = online_signature(session, edition)
     if signature is None:

@@ -30,7 +30,10 @@ def order_book_for_decision(session: Session, event: object, now: dt.datetime) -
 
 
 def order_signed_book(session: Session, edition: Edition, now: dt.datetime) -> None:
-    """Print the book with the signature on its cover. Without a key, a book that nobody has ordered can wait."""
+    """Order the book again with the signature on its cover.
+
+    Without an office key, a book that nobody has requested yet is not ordered.
+    """
     if (file := file_of(session, edition)) is None or online_signature(session, edition) is None:
         return
     if session.get(BookPrinting, file.id) is not None or own_certificate(session, now) is not None:

@@ -1,4 +1,4 @@
-"""What the room of papers refuses, and why."""
+"""The errors and warnings of document generation."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ class Trouble(StrEnum):
 
     TEMPLATE = "template"
     IMPORTS = "imports"
-    WORD = "word"  # this one and the next three are of the layout
+    WORD = "word"  # This member and the next three are errors in the layout.
     SHAPE = "shape"
     LACKS = "lacks"
     TOO_OFTEN = "too_often"
@@ -21,7 +21,7 @@ class Trouble(StrEnum):
     MEMORY = "memory"
     SEAL = "seal"
     MACHINE = "machine"
-    CHARACTER = "character"  # this one and the following are warnings about a book that was printed
+    CHARACTER = "character"  # This member and the following ones are warnings about a book that was printed.
     OLD_TEMPLATE = "old_template"
     NOT_ARCHIVAL = "not_archival"
     SMALL_TABLE = "small_table"
@@ -34,7 +34,7 @@ OF_LAYOUT: Final = {
     Trouble.LACKS: "it lacks ",
     Trouble.TOO_OFTEN: "it takes at most ",
 }
-"""The troubles of a layout, each with what leads to the words that are said."""
+"""The layout errors, each with the text that precedes its detail in the message."""
 _WARNINGS: Final = {
     Trouble.CHARACTER: "No font has these characters, so the PDF shows their codes: ",
     Trouble.OLD_TEMPLATE: "The built-in PDF template was used, because this version cannot print rich chapters: ",
@@ -51,9 +51,11 @@ class NotPrinted(DomainError):
 
     def __init__(self, trouble: Trouble, said: str, line: int | None = None) -> None:
         where = f" in line {line} of its {'layout' if trouble in OF_LAYOUT else 'template'}" if line else ""
-        why = f"{where}: {OF_LAYOUT.get(trouble, '')}{said}"
+        explanation = f"{where}: {OF_LAYOUT.get(trouble, '')}{said}"
         message = (
-            _WARNINGS[trouble] + said if trouble in _WARNINGS else f"Expected a form, but printing it failed{why}."
+            _WARNINGS[trouble] + said
+            if trouble in _WARNINGS
+            else f"Expected a form, but printing it failed{explanation}."
         )
         super().__init__(message, trouble=str(trouble), line=line)
         self.trouble, self.said, self.line = trouble, said, line

@@ -27,7 +27,10 @@ LONGEST_SOURCE: Final = 100_000
 
 @dataclass(frozen=True, slots=True)
 class AddFormVersion(ChangeCommand[None]):
-    """Add a version. The fields are those of `Template`. It is compared with the one in force in its first year."""
+    """Adds a version of the forms, with the fields of `Template`.
+
+    The preview compares it with the version that is in force in its first year.
+    """
 
     kind: ClassVar[str] = "form_version"
     covers: ClassVar[tuple[str, ...]] = ("forms",)

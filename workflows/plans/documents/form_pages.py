@@ -1,4 +1,4 @@
-"""The pages of both forms as a layout has them: จ.1 for the plan and for each issue, จ.1-1 for each project."""
+"""Builds the form pages from a layout: จ.1 for the plan and each issue, and จ.1-1 for each project."""
 
 from __future__ import annotations
 
@@ -26,52 +26,61 @@ Issues = Sequence[tuple[Subject, Sequence[Subject]]]
 _UNREAD: Final = "หมายเหตุ: ยอดรวมนี้ไม่รวมจำนวนเงินที่ตัวเลข หน่วยนับ หรือปีไม่ชัดเจน {} รายการ"
 _NO_ISSUE: Final = "ยังไม่ระบุประเด็นการพัฒนา"
 _OPTIONAL: Final = "{แผนงานย่อย}"
-"""A plan need have none, so its line is left out; in other lines a dash shows what lacks."""
+"""Sub-programmes are optional, so an empty line with this field is omitted. Other empty lines show a dash."""
 _ACTIVITY: Final = re.compile(r"^(?=กิจกรรมที่ (\d+):)", re.MULTILINE)
 _ROW_NUMBER: Final = re.compile(r"\d+\.")
 
 
-def by_issue(words: Wording, layout: Layout) -> Issues:
+def by_issue(wording: Wording, layout: Layout) -> Issues:
     """Return each project once, under the first issue that it serves, numbered in the order in which it is printed."""
-    content, number = words.content, words.style.number
+    content, number = wording.content, wording.style.number
     issues = {
-        uid: Subject(words, issue.name, number(issue.number or ""), item=content.items[uid])
+        uid: Subject(wording, issue.name, number(issue.number or ""), item=content.items[uid])
         for uid, issue in numbered_issues(content).items()
     }
-    found: defaultdict[str, list[Subject]] = defaultdict(list)
+    projects_by_issue: defaultdict[str, list[Subject]] = defaultdict(list)
     for project in content.every(Project):
-        first = min(words.served(project, Kind.ISSUE), key=lambda one: isinstance(one, str), default="")
-        key = first if isinstance(first, str) else first.uid
-        issues.setdefault(key, Subject(words, key or _NO_ISSUE))
-        found[key].append(Subject(words, project.body.name, projects=[project], item=project))
-    listed, count = [], 0
+        first_issue = min(
+            wording.served(project, Kind.ISSUE), key=lambda candidate: isinstance(candidate, str), default=""
+        )
+        key = first_issue if isinstance(first_issue, str) else first_issue.uid
+        issues.setdefault(key, Subject(wording, key or _NO_ISSUE))
+        projects_by_issue[key].append(Subject(wording, project.body.name, projects=[project], item=project))
+    groups, count = [], 0
     for key in sorted(issues, key=lambda key: not key):
-        ordered = enumerate(grouped(layout.get(keys.PROJECTS, {}), found[key]), count + 1)
-        projects = [replace(one, number=number(n)) for n, one in ordered]
-        listed.append((replace(issues[key], projects=[one.item for one in projects]), projects))
+        ordered = enumerate(grouped(layout.get(keys.PROJECTS, {}), projects_by_issue[key]), count + 1)
+        projects = [replace(subject, number=number(position)) for position, subject in ordered]
+        groups.append((replace(issues[key], projects=[subject.item for subject in projects]), projects))
         count += len(projects)
-    return listed
+    return groups
 
 
-def summary_of(words: Wording, layout: Layout, issues: Issues) -> Iterator[Sheet]:
-    """Yield the form จ.1; a plan without issues and projects has one empty part, so that there is a page."""
-    content = words.content
+def summary_of(wording: Wording, layout: Layout, issues: Issues) -> Iterator[Sheet]:
+    """Yield the sheets of form จ.1. A plan without issues or projects still gets one empty sheet."""
+    content = wording.content
 
-    def sheet(page: str, name: str, it: Subject, rows: Mapping[str, Sequence[Subject]]) -> Sheet:
-        shown = (table for (table,) in layout[page][keys.TABLE] if rows[table] or table != keys.INDICATORS)
-        return _sheet(layout[page], name, it, [table_of(layout[table], it, rows[table]) for table in shown])
+    def build_page(page: str, name: str, it: Subject, rows: Mapping[str, Sequence[Subject]]) -> Sheet:
+        table_names = (table for (table,) in layout[page][keys.TABLE] if rows[table] or table != keys.INDICATORS)
+        return _sheet(layout[page], name, it, [table_of(layout[table], it, rows[table]) for table in table_names])
 
     if keys.OVERVIEW in layout:
-        whole = Subject(words, projects=[one for issue, _projects in issues for one in issue.projects])
-        measures = _indicators(words, (one for aim in words.targets for one in content.parts(aim.uid, Indicator)))
-        yield sheet(
-            keys.OVERVIEW, "ภาพรวม", whole, {keys.INDICATORS: measures, keys.ISSUES: [one[0] for one in issues]}
+        whole_plan = Subject(wording, projects=[project for issue, _projects in issues for project in issue.projects])
+        indicators = _indicators(
+            wording, (indicator for target in wording.targets for indicator in content.parts(target.uid, Indicator))
+        )
+        yield build_page(
+            keys.OVERVIEW,
+            "ภาพรวม",
+            whole_plan,
+            {keys.INDICATORS: indicators, keys.ISSUES: [group[0] for group in issues]},
         )
     elif not issues:
-        issues = [(Subject(words, _NO_ISSUE), [])]
-    for place, (issue, projects) in enumerate(issues, 1):
-        measures = _indicators(words, content.within(issue.item.uid) if issue.item.uid else [])
-        yield sheet(keys.ISSUE, f"ประเด็น {place}", issue, {keys.INDICATORS: measures, keys.PROJECTS: projects})
+        issues = [(Subject(wording, _NO_ISSUE), [])]
+    for position, (issue, projects) in enumerate(issues, 1):
+        indicators = _indicators(wording, content.within(issue.item.uid) if issue.item.uid else [])
+        yield build_page(
+            keys.ISSUE, f"ประเด็น {position}", issue, {keys.INDICATORS: indicators, keys.PROJECTS: projects}
+        )
 
 
 def brief_of(layout: Layout, project: Subject) -> Sheet:
@@ -83,37 +92,44 @@ def brief_of(layout: Layout, project: Subject) -> Sheet:
 
 
 def _row(topic: str, text: str, project: Subject) -> Row:
-    """Return a row of a brief; activities are numbered below the number of their row."""
-    topic, said, outlined = worded(topic, project), told(text, project), "{กิจกรรม}" in text
+    """Return a row of a project brief. Activities get sub-numbers of the row's number."""
+    topic, cell_text, outlined = worded(topic, project), told(text, project), "{กิจกรรม}" in text
     if outlined and (number := _ROW_NUMBER.match(topic)):
-        said = _ACTIVITY.sub(lambda found: f"{number[0]}{found[1]} ", said)
-    return [Cell(topic, bold=True), Cell(said, places=names_places(text), outlined=outlined)]
+        cell_text = _ACTIVITY.sub(lambda match: f"{number[0]}{match[1]} ", cell_text)
+    return [Cell(topic, bold=True), Cell(cell_text, places=names_places(text), outlined=outlined)]
 
 
-def _indicators(words: Wording, items: Iterable[Item[Body]]) -> list[Subject]:
-    return subjects(words, (one for one in items if isinstance(one.body, Indicator)))
+def _indicators(wording: Wording, items: Iterable[Item[Body]]) -> list[Subject]:
+    return subjects(wording, (part for part in items if isinstance(part.body, Indicator)))
 
 
-def subjects(words: Wording, items: Iterable[Item[Body]]) -> list[Subject]:
-    """Return objects as texts speak of them, numbered from 1."""
-    return [Subject(words, one.body.called, words.style.number(n), item=one) for n, one in enumerate(items, 1)]
+def subjects(wording: Wording, items: Iterable[Item[Body]]) -> list[Subject]:
+    """Wrap content objects as subjects for the fields of a layout, numbered from 1."""
+    return [
+        Subject(wording, part.body.called, wording.style.number(position), item=part)
+        for position, part in enumerate(items, 1)
+    ]
 
 
-def left_out(it: Subject) -> list[str]:
-    """Return the note below a sum that lacks unreadable amounts, if it does."""
-    unread = sum(unread_amounts(it.words.content, one.uid) for one in it.projects)
-    return [_UNREAD.format(it.words.style.number(unread))] if unread else []
+def left_out(subject: Subject) -> list[str]:
+    """Return the note that a total omits unreadable amounts, or an empty list if it omits none."""
+    unread = sum(unread_amounts(subject.words.content, project.uid) for project in subject.projects)
+    return [_UNREAD.format(subject.words.style.number(unread))] if unread else []
 
 
-def _sheet(page: Section, name: str, it: Subject, tables: Sequence[Table]) -> Sheet:
+def _sheet(page: Section, name: str, subject: Subject, tables: Sequence[Table]) -> Sheet:
     wide = page[keys.PAPER][0][0] == keys.WIDE
-    lines = ((label, text, told(text, it)) for label, text in page[keys.LINE])
+    lines = ((label, text, told(text, subject)) for label, text in page[keys.LINE])
     return Sheet(
-        form=worded(page[keys.FORM][0][0], it),
+        form=worded(page[keys.FORM][0][0], subject),
         name=name,
-        title=[line for (title,) in page[keys.TITLE] for line in worded(title, it).split("\n")],
-        lines=[(worded(label, it), said) for label, text, said in lines if said != NOTHING or _OPTIONAL not in text],
-        tables=[one.fitted(wide=wide) for one in tables],
-        notes=[*left_out(it), *(worded(text, it) for (text,) in page[keys.NOTE])],
+        title=[line for (title,) in page[keys.TITLE] for line in worded(title, subject).split("\n")],
+        lines=[
+            (worded(label, subject), filled_text)
+            for label, text, filled_text in lines
+            if filled_text != NOTHING or _OPTIONAL not in text
+        ],
+        tables=[table.fitted(wide=wide) for table in tables],
+        notes=[*left_out(subject), *(worded(text, subject) for (text,) in page[keys.NOTE])],
         wide=wide,
     )

@@ -1,4 +1,4 @@
-"""The tables of the form จ.1, with the columns, groups and totals that a layout gives them."""
+"""Builds the tables of form จ.1 with the columns, groups and totals that a layout defines."""
 
 from __future__ import annotations
 
@@ -23,75 +23,87 @@ class _Column:
 
 
 def grouped(section: Section, rows: Sequence[Subject]) -> list[Subject]:
-    """Return projects in the order in which the groups of a table hold them."""
+    """Return the projects in the order in which they appear in the table's groups."""
 
     def ordered(levels: Sequence[Sequence[str]], members: Sequence[Subject]) -> list[Subject]:
         if not levels:
             return list(members)
-        return [one for alike in _alike(levels[0][0], members).values() for one in ordered(levels[1:], alike)]
+        return [member for group in _alike(levels[0][0], members).values() for member in ordered(levels[1:], group)]
 
     return ordered(section.get(GROUP, ()), rows)
 
 
 def table_of(section: Section, whole: Subject, rows: Sequence[Subject], years: Sequence[int] = ()) -> Table:
-    """Return a table with a row for each subject; `whole` is what they add up to, `years` are else the plan's."""
+    """Return a table with a row for each subject.
+
+    `whole` is the subject of the total rows. `years` defaults to the plan's years.
+    """
     columns = list(_columns(section, whole, years or whole.words.content.frame.years))
-    made = list(_rows(columns, section.get(GROUP, ()), rows, 0))
-    made += [_sums(columns, Cell(worded(text, whole), align="right"), whole) for (text,) in section.get(TOTAL, ())]
-    return Table([one.width for one in columns], _head(columns), made)
+    table_rows = list(_rows(columns, section.get(GROUP, ()), rows, 0))
+    table_rows += [
+        _sums(columns, Cell(worded(text, whole), align="right"), whole) for (text,) in section.get(TOTAL, ())
+    ]
+    return Table([column.width for column in columns], _head(columns), table_rows)
 
 
 def _columns(section: Section, whole: Subject, years: Sequence[int]) -> Iterator[_Column]:
-    """Yield the columns; that of money outside the plan's years only where there is some, so that rows add up."""
-    for place, (heading, width, text) in enumerate(section[COLUMN]):
-        if not place or OUTSIDE not in names(text) or whole.words.has_money_outside:
+    """Yield the columns of a table.
+
+    The column for money outside the plan's years, which makes the rows add up, appears only if there is such money.
+    """
+    for index, (heading, width, text) in enumerate(section[COLUMN]):
+        if not index or OUTSIDE not in names(text) or whole.words.has_money_outside:
             for year in years if is_yearly(heading) else [0]:
-                above, _sign, own = (
+                above, _separator, column_heading = (
                     worded(part.strip(), replace(whole, year=year)) for part in heading.rpartition(">")
                 )
-                yield _Column(above, own, int(width), text, year)
+                yield _Column(above, column_heading, int(width), text, year)
 
 
 def _head(columns: Sequence[_Column]) -> list[Row]:
-    below = [Cell(one.heading) for one in columns if one.above]
-    first: list[Cell] = []
-    for above, alike in groupby(columns, lambda one: one.above):
-        own = [Cell(one.heading, down=2 if below else 1) for one in alike]
-        first += [Cell(above, across=len(own))] if above else own
-    return [first, below] if below else [first]
+    bottom_row = [Cell(column.heading) for column in columns if column.above]
+    top_row: list[Cell] = []
+    for above, group in groupby(columns, lambda column: column.above):
+        headings = [Cell(column.heading, down=2 if bottom_row else 1) for column in group]
+        top_row += [Cell(above, across=len(headings))] if above else headings
+    return [top_row, bottom_row] if bottom_row else [top_row]
 
 
 def _rows(
     columns: Sequence[_Column], levels: Sequence[Sequence[str]], rows: Sequence[Subject], depth: int
 ) -> Iterator[Row]:
+    """Yield the body rows, with a subtotal row above each group from grouping level `depth` downwards."""
     if depth == len(levels):
-        yield from ([_cell(column, one) for column in columns] for one in rows)
+        yield from ([_cell(column, subject) for column in columns] for subject in rows)
         return
-    by, named, others = levels[depth]
-    groups = _alike(by, rows)
+    group_text, named_heading, unnamed_heading = levels[depth]
+    groups = _alike(group_text, rows)
     for number, (name, members) in enumerate(groups.items(), 1):
-        words = members[0].words
-        shown = without_number(name) if "ลำดับ" in names(named) else name
-        group = Subject(words, shown, words.style.number(number), [one.item for one in members])
+        wording = members[0].words
+        group_name = without_number(name) if "ลำดับ" in names(named_heading) else name
+        group = Subject(wording, group_name, wording.style.number(number), [subject.item for subject in members])
         if name or len(groups) > 1:
-            yield _sums(columns, Cell(worded(named if name else others, group), leads=depth + 1), group)
+            yield _sums(
+                columns, Cell(worded(named_heading if name else unnamed_heading, group), leads=depth + 1), group
+            )
         yield from _rows(columns, levels, members, depth + 1)
 
 
-def _alike(by: str, rows: Sequence[Subject]) -> dict[str, list[Subject]]:
-    """Return rows by the first line of what a text says of them; those of which it says nothing come last."""
+def _alike(group_text: str, rows: Sequence[Subject]) -> dict[str, list[Subject]]:
+    """Group rows by the first line of `group_text`, filled in for each row. Rows without a value come last."""
     groups: defaultdict[str, list[Subject]] = defaultdict(list)
-    for one in rows:
-        name = told(by, one).partition("\n")[0]
-        groups["" if name == NOTHING else name].append(one)
+    for subject in rows:
+        name = told(group_text, subject).partition("\n")[0]
+        groups["" if name == NOTHING else name].append(subject)
     return dict(sorted(groups.items(), key=lambda group: not group[0]))
 
 
-def _sums(columns: Sequence[_Column], name: Cell, it: Subject) -> Row:
-    across = next((place for place, one in enumerate(columns) if is_sum(one.text)), len(columns))
-    cells = (_cell(one, it) if is_sum(one.text) else Cell() for one in columns[across:])
-    return [replace(one, bold=True) for one in (replace(name, across=across), *cells)]
+def _sums(columns: Sequence[_Column], label: Cell, subject: Subject) -> Row:
+    """Return a bold row of totals whose label spans the columns before the first sum."""
+    across = next((index for index, column in enumerate(columns) if is_sum(column.text)), len(columns))
+    cells = (_cell(column, subject) if is_sum(column.text) else Cell() for column in columns[across:])
+    return [replace(cell, bold=True) for cell in (replace(label, across=across), *cells)]
 
 
-def _cell(column: _Column, it: Subject) -> Cell:
-    return cell_of(column.text, replace(it, year=column.year) if column.year else it)
+def _cell(column: _Column, subject: Subject) -> Cell:
+    return cell_of(column.text, replace(subject, year=column.year) if column.year else subject)

@@ -1,4 +1,4 @@
-"""Versions of the forms and fonts of offices: which are in force for a plan, and how new ones are tried and kept."""
+"""Finds the form version in force for a plan, and validates and stores new versions and fonts."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ LONGEST_PAGE: Final = 50
 _printable: Final = Cache[Style, dt.date](2)
 _CYCLES: Final = 6
 _TRIED: Final = 2
-"""Versions of the installation that are tried before the one that comes with the product."""
+"""How many of the installation's own versions are tried before the built-in one."""
 _SAMPLE: Final = (
     ("section", None, {"name": "บทตัวอย่าง", "blocks": [{"id": "1", "runs": [{"text": "ข้อความตัวอย่าง"}]}]}),
     ("need", None, {"name": "ปัญหาตัวอย่าง"}),
@@ -55,10 +55,10 @@ _SAMPLE: Final = (
 
 
 def styles_for(session: Session, document: Document, *, at: dt.datetime | None = None) -> list[Style]:
-    """Return the version in force for a plan, now or `at` a moment, then those to fall back on."""
-    fitting = _fitting(document.unit, session.get_one(Cycle, document.cycle_id).fiscal_year)
-    newest = (fitting if at is None else fitting.where(Template.at <= at)).limit(_TRIED)
-    return [*(style_of(session, one) for one in session.scalars(newest).all()), Style()]
+    """Return the version in force for a plan, now or at the time `at`, followed by the fallback versions."""
+    applicable = _fitting(document.unit, session.get_one(Cycle, document.cycle_id).fiscal_year)
+    newest = (applicable if at is None else applicable.where(Template.at <= at)).limit(_TRIED)
+    return [*(style_of(session, template) for template in session.scalars(newest).all()), Style()]
 
 
 def with_chosen_digits(session: Session, edition: Edition, styles: Sequence[Style]) -> Sequence[Style]:
@@ -72,9 +72,9 @@ def with_chosen_digits(session: Session, edition: Edition, styles: Sequence[Styl
 
 
 def style_in_force(session: Session, unit: str, year: int) -> Style:
-    """Return the version in force for a fiscal year, in one unit or, with an empty one, in all."""
-    found = session.scalar(_fitting(unit, year).limit(1))
-    return Style() if found is None else style_of(session, found)
+    """Return the version in force for a fiscal year and unit. An empty `unit` means all units."""
+    template = session.scalar(_fitting(unit, year).limit(1))
+    return Style() if template is None else style_of(session, template)
 
 
 def add_version(session: Session, template: Template, *, actor: Actor, now: dt.datetime) -> None:
@@ -84,30 +84,33 @@ def add_version(session: Session, template: Template, *, actor: Actor, now: dt.d
     session.add(template)
 
 
-def cycles_held(session: Session, some: Sequence[Template]) -> dict[str, list[str]]:
-    """Return by version the names of the newest cycles for which it is in force, in its unit or in all others."""
-    real = select(Cycle).where(Cycle.state != CycleState.REGISTERED)
-    cycles = session.scalars(real.order_by(Cycle.fiscal_year.desc(), Cycle.id.desc()).limit(_CYCLES)).all()
-    held: dict[str, list[str]] = {}
-    for unit in {"", *(one.unit for one in some)}:
+def cycles_held(session: Session, templates: Sequence[Template]) -> dict[str, list[str]]:
+    """Return the names of the recent cycles for which each version is in force.
+
+    A version is in force either for its own unit, or for all units that have no version of their own.
+    """
+    cycle_query = select(Cycle).where(Cycle.state != CycleState.REGISTERED)
+    cycles = session.scalars(cycle_query.order_by(Cycle.fiscal_year.desc(), Cycle.id.desc()).limit(_CYCLES)).all()
+    names_by_version: dict[str, list[str]] = {}
+    for unit in {"", *(template.unit for template in templates)}:
         for cycle in reversed(cycles):
-            found = session.execute(
+            in_force = session.execute(
                 _fitting(unit, cycle.fiscal_year).with_only_columns(Template.id, Template.unit).limit(1)
             ).first()
-            if (found.unit if found else "") == unit:
-                held.setdefault(str(found.id) if found else SHIPPED, []).append(cycle.name)
-    return held
+            if (in_force.unit if in_force else "") == unit:
+                names_by_version.setdefault(str(in_force.id) if in_force else SHIPPED, []).append(cycle.name)
+    return names_by_version
 
 
 def _fitting(unit: str, year: int) -> Select[Template]:
-    """Return the question for the versions of a year, the best first; a unit's own come before those for all."""
-    holds = (Template.from_year <= year, func.coalesce(Template.to_year, year) >= year)
-    best = (Template.unit.desc(), Template.from_year.desc(), Template.id.desc())
-    return select(Template).where(Template.unit.in_(("", unit)), *holds).order_by(*best)
+    """Return a query for a year's versions in order of precedence, with the unit's own versions first."""
+    covers_year = (Template.from_year <= year, func.coalesce(Template.to_year, year) >= year)
+    precedence = (Template.unit.desc(), Template.from_year.desc(), Template.id.desc())
+    return select(Template).where(Template.unit.in_(("", unit)), *covers_year).order_by(*precedence)
 
 
 def style_of(session: Session, template: Template) -> Style:
-    """Return a version with the files that its font had when it was made."""
+    """Return the style of a version, with the font files that existed when the version was created."""
     files = select(Font.body).where(Font.family == template.font, Font.at <= template.at).order_by(Font.sha256)
     return Style(
         version=str(template.id or 0),
@@ -122,10 +125,10 @@ def style_of(session: Session, template: Template) -> Style:
 
 
 def sample_of(style: Style, day: dt.date, *, sealed: bool, form: Format | BookFormat = Format.PDF) -> bytes:
-    """Return a small plan as a version prints it.
+    """Render a small sample plan with a version.
 
     Raises:
-        NotPrinted: Its layout or its template fails.
+        NotPrinted: The version's layout or template fails.
     """
     years = {"first_year": 2028, "last_year": 2032, "fiscal_year": 2028}
     objects = [
@@ -175,10 +178,10 @@ def families(session: Session) -> list[str]:
 
 
 def keep_font(session: Session, body: bytes, family: str, *, now: dt.datetime) -> None:
-    """Keep the file of a font; nothing is printed in it before a version names it.
+    """Store a font file. The font is not used until a version names it.
 
     Raises:
-        FontRefused: There are too many.
+        FontRefused: The installation already has the maximum number of font files.
     """
     sha256 = hashlib.sha256(body).hexdigest()
     if session.get(Font, sha256) is not None:

@@ -1,4 +1,4 @@
-"""From the file of a plan's content to its papers."""
+"""Renders a plan's content file as official forms or as the plan book, and renders official letters."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from workflows.plans.states import Level
 
 
 class Format(StrEnum):
-    """The papers of an edition, in the order in which they are made."""
+    """The generated documents of an edition, in the order in which they are rendered."""
 
     PDF = "pdf"
     DOCX = "docx"
@@ -37,7 +37,7 @@ class Format(StrEnum):
 
     @property
     def suffix(self) -> str:
-        """The kind of its file."""
+        """The file extension."""
         return self.removeprefix("form-")
 
     @property
@@ -54,12 +54,12 @@ class BookFormat(StrEnum):
 
     @property
     def suffix(self) -> str:
-        """The kind of its file."""
+        """The file extension."""
         return self.removeprefix("book-")
 
     @property
     def file_name(self) -> str:
-        """What its file is called."""
+        """The Thai name of the file."""
         return f"เล่มแผน.{self.suffix}"
 
 
@@ -71,20 +71,20 @@ MEDIA_TYPES: Final[Mapping[str, str]] = {
     Format.DOCX: "application/vnd.openxmlformats-officedocument.wordprocessingml.document",
     Format.XLSX: "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
 }
-"""By the suffix of a file."""
+"""The media types by file extension."""
 
 
 def paper_name(level: str, form: Format) -> str:
-    """Return what the file of a paper is called."""
+    """Return the file name of a generated form."""
     short = "กจ" if level == Level.CLUSTER else "จ"
     return f"แบบ {short}.1{f' และ {short}.1-1' if form.has_briefs else ''}.{form.suffix}"
 
 
 def filled(file: bytes, imprint: Imprint, style: Style, *, briefs: bool = True) -> Forms:
-    """Return the forms, filled in from a file of content.
+    """Return the forms, filled in from a content file.
 
     Raises:
-        NotPrinted: The layout has a fault.
+        NotPrinted: The layout is invalid.
     """
     return _filled(_wording(file, imprint, style), imprint, briefs=briefs)
 
@@ -104,19 +104,19 @@ def footer_of(imprint: Imprint, style: Style) -> list[str]:
     return [f"{DRAFT} {edition} · พิมพ์เมื่อ {style.day(imprint.day)}", "ยังแก้ไขได้ ใช้อ้างอิงไม่ได้"]
 
 
-def _filled(words: Wording, imprint: Imprint, *, briefs: bool = True) -> Forms:
-    style, layout = words.style, layout_of(words.style.layout)
-    issues = by_issue(words, layout)
+def _filled(wording: Wording, imprint: Imprint, *, briefs: bool = True) -> Forms:
+    style, layout = wording.style, layout_of(wording.style.layout)
+    issues = by_issue(wording, layout)
     return Forms(
         imprint=imprint,
         foot=footer_of(imprint, style),
-        summary=list(summary_of(words, layout, issues)),
-        briefs=[brief_of(layout, one) for _issue, projects in issues if briefs for one in projects],
+        summary=list(summary_of(wording, layout, issues)),
+        briefs=[brief_of(layout, project) for _issue, projects in issues if briefs for project in projects],
     )
 
 
 def printed(form: Format, file: bytes, imprint: Imprint, style: Style) -> bytes:
-    """Return one paper.
+    """Render the forms of a content file in one format.
 
     Raises:
         NotPrinted: The layout or the template fails, or needs too much time or memory.
@@ -145,13 +145,13 @@ def laid_out(
     annex: Sequence[Sheet] = (),
     references: ReferenceNames | None = None,
 ) -> Book:
-    """Return the plan book of a file of content, whose `images` are given by hash.
+    """Lay out the plan book of a content file. `images` maps hashes to image files.
 
     Raises:
-        NotPrinted: The layout has a fault.
+        NotPrinted: The layout is invalid.
     """
-    words = replace(_wording(file, imprint, style), references=references or ReferenceNames())
-    book = with_annex(book_of(words, layout_of(style.layout), _filled(words, imprint)), annex)
+    wording = replace(_wording(file, imprint, style), references=references or ReferenceNames())
+    book = with_annex(book_of(wording, layout_of(style.layout), _filled(wording, imprint)), annex)
     return replace(book_in_digits(book, style), images=images or {})
 
 
@@ -166,7 +166,9 @@ def printed_book(
     references: ReferenceNames | None = None,
     warn: Warn = lambda _warning: None,
 ) -> BookFiles:
-    """Return both files of the plan book; `done` hears when it is laid out (1) and when the PDF is set (2).
+    """Render the plan book as PDF and Word files.
+
+    `on_progress` is called with 1 after the layout, and with 2 after the PDF is rendered.
 
     Raises:
         NotPrinted: The layout or the template fails, or needs too much time or memory.

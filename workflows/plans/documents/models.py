@@ -1,4 +1,4 @@
-"""The tables of papers (paper_*): versions of the forms, fonts, letterheads, and what is printed and kept."""
+"""The tables for generated documents (`paper_*`): form versions, fonts, letterheads, jobs and output."""
 
 from __future__ import annotations
 
@@ -14,27 +14,29 @@ from workflows.core.jobs.models import LeasedRow
 
 
 class PrintState(StrEnum):
-    """How far the papers of an edition are."""
+    """The rendering state of an edition's generated documents."""
 
     WAITING = "waiting"
     PRINTING = "printing"
     READY = "ready"
     FAILED = "failed"
-    WAIVED = "waived"  # its writers let it go on without them
+    WAIVED = "waived"  # The writers let the plan proceed without the documents.
 
 
 class Template(Base, FromRequest):
-    """A version of the forms that an installation has made; append-only by trigger."""
+    """A custom version of the forms. A trigger makes the table append-only."""
 
     __tablename__ = "paper_template"
 
     id: Mapped[Key]
-    unit: Mapped[Txt]  # empty: for all
-    from_year: Mapped[int]  # the first fiscal year (BE) whose cycles it is for
-    to_year: Mapped[int | None]  # the last one; None: until another version follows
-    layout: Mapped[Txt] = mapped_column(server_default="")  # of all three files; empty: that of the product
-    letters: Mapped[Txt] = mapped_column(server_default="")  # the same of letters and minutes
-    source: Mapped[Txt]  # the template of the PDF; empty: that of the product
+    unit: Mapped[Txt]  # Empty if the version applies to all units.
+    from_year: Mapped[int]  # The first fiscal year (B.E.) to whose cycles the version applies.
+    to_year: Mapped[int | None]  # The last fiscal year. None means until another version follows.
+    # The layout for PDF, Word and Excel. Empty means the built-in layout.
+    layout: Mapped[Txt] = mapped_column(server_default="")
+    # The layout of letters and minutes. Empty means the built-in layout.
+    letters: Mapped[Txt] = mapped_column(server_default="")
+    source: Mapped[Txt]  # The PDF template. Empty means the built-in template.
     digits: Mapped[Txt]
     money: Mapped[Txt]
     font: Mapped[Txt]
@@ -45,7 +47,7 @@ class Template(Base, FromRequest):
 
 
 class Font(Base):
-    """The file of a font that an office has brought; append-only by trigger."""
+    """A font file that an office has uploaded. A trigger makes the table append-only."""
 
     __tablename__ = "paper_font"
 
@@ -56,36 +58,37 @@ class Font(Base):
 
 
 class Job(LeasedRow):
-    """An order to print something of one file of content."""
+    """The base of the jobs that render documents from one content file."""
 
     __abstract__ = True
 
     file_id: Mapped[Ref]
     state: Mapped[Txt]
-    made: Mapped[int]  # papers or steps so far
-    version: Mapped[Txt]  # of the forms
+    made: Mapped[int]  # The number of documents or steps completed so far.
+    version: Mapped[Txt]  # The version of the forms.
     troubles: Mapped[Txt]  # JSON: each version that failed, why, and in which line
 
     @property
     def is_coming(self) -> bool:
-        """Whether it has yet to end."""
+        """Whether the job is waiting or running."""
         return self.state in {PrintState.WAITING, PrintState.PRINTING}
 
 
 class Printing(Job):
-    """The job that makes the papers of one sealed file of content."""
+    """The job that renders the forms of one sealed content file."""
 
     __tablename__ = "paper_printing"
 
     file_id: Mapped[Ref] = mapped_column(ForeignKey("plan_file.id"), primary_key=True, autoincrement=False)
-    code: Mapped[Txt] = mapped_column(index=True)  # the start of the content's hash: the page that checks a paper
-    reason: Mapped[Txt]  # why it goes on without papers, and who has said so
+    # The start of the content hash, which identifies the document's verification page.
+    code: Mapped[Txt] = mapped_column(index=True)
+    reason: Mapped[Txt]  # Why the documents were waived. `actor` and `capacity` record who waived them.
     actor: Mapped[Txt]
     capacity: Mapped[Txt]
 
 
 class BookPrinting(Job):
-    """The job that makes the plan book of a file of content, with what it has made; it goes with a draft's file."""
+    """The job that renders a content file's plan book, with its output. It is deleted with a draft's file."""
 
     __tablename__ = "paper_book"
 
@@ -102,12 +105,12 @@ class BookPrinting(Job):
 
     @property
     def hashes(self) -> dict[str, str]:
-        """Those of its files by their suffixes, once they are made."""
+        """The hashes of the book's files by suffix, or an empty dict until the book is ready."""
         return {"pdf": self.pdf_sha256, "docx": self.docx_sha256} if self.state == PrintState.READY else {}
 
 
 class EarlierBook(Base):
-    """A sealed edition's book that was printed again; append-only by trigger."""
+    """A sealed edition's book that a later print replaced. A trigger makes the table append-only."""
 
     __tablename__ = "paper_earlier_book"
 
@@ -132,13 +135,14 @@ class PublicBook(LeasedRow):
 
     document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), primary_key=True, autoincrement=False)
     stamp: Mapped[Txt]  # the decision, withheld files and data releases for which it was ordered
-    source_sha256: Mapped[Txt] = mapped_column(default="")  # of the masked content, its imprint and its annex
+    # The hash of the masked content, its imprint and its annex.
+    source_sha256: Mapped[Txt] = mapped_column(default="")
     size: Mapped[int] = mapped_column(default=0)  # 0 if the plan has no generated book
     pdf: Mapped[bytes] = mapped_column(LargeBinary, deferred=True, default=b"")
 
 
 class Paper(Base):
-    """A paper beside a sealed edition; append-only by trigger."""
+    """A generated document of a sealed edition. A trigger makes the table append-only."""
 
     __tablename__ = "paper_file"
 
@@ -151,17 +155,18 @@ class Paper(Base):
 
 
 class Letterhead(Base):
-    """What the letters of a unit say of it from a moment on; append-only by trigger."""
+    """A unit's letterhead details, valid from `at`. A trigger makes the table append-only."""
 
     __tablename__ = "paper_letterhead"
 
     id: Mapped[Key]
-    unit: Mapped[Txt] = mapped_column(index=True)  # asked for each letter
+    unit: Mapped[Txt] = mapped_column(index=True)  # Indexed because every letter looks it up.
     address: Mapped[Txt]
-    prefix: Mapped[Txt]  # of the numbers of its letters
-    owner: Mapped[Txt]  # the office that answers for them
+    prefix: Mapped[Txt]  # The prefix of the unit's letter numbers.
+    owner: Mapped[Txt]  # The office that is responsible for the letters.
     contact: Mapped[Txt]
-    signer: Mapped[Txt]  # of those that nobody signs in a task; empty: who heads the unit
+    # The signer of letters that are not signed in a task. Empty means the head of the unit.
+    signer: Mapped[Txt]
     post: Mapped[Txt]
     book_digits: Mapped[Txt | None]  # for plan books and forms; None follows the template
     emblem: Mapped[bytes] = mapped_column(LargeBinary)
@@ -171,26 +176,30 @@ class Letterhead(Base):
 
 
 class KeptLetter(Base):
-    """A letter of a finished task as it was printed; append-only by trigger, and the last print of each stands."""
+    """A printed letter of a completed task.
+
+    A trigger makes the table append-only. The latest print of each letter is the valid one.
+    """
 
     __tablename__ = "paper_letter"
 
     id: Mapped[Key]
-    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), index=True)  # read together
+    # Indexed because a plan's letters are read together.
+    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), index=True)
     task_id: Mapped[Txt]
     kind: Mapped[Txt]
-    mark: Mapped[Txt]  # which completion of the task, and which correction of its decision
+    mark: Mapped[Txt]  # Identifies the completion of the task and the correction of its decision.
     version: Mapped[Txt]
-    letterhead: Mapped[Ref]  # 0: the usual one
+    letterhead: Mapped[Ref]  # 0 means the default letterhead.
     pdf_sha256: Mapped[Txt]
     docx_sha256: Mapped[Txt]
     pdf: Mapped[bytes] = mapped_column(LargeBinary, deferred=True)
     docx: Mapped[bytes] = mapped_column(LargeBinary, deferred=True)
-    actor: Mapped[Txt]  # who has asked for it
+    actor: Mapped[Txt]  # The user who requested the print.
     capacity: Mapped[Txt]
     at: Mapped[Moment]
 
     @property
     def hashes(self) -> dict[str, str]:
-        """Those of its files by their suffixes."""
+        """The hashes of the letter's files, by suffix."""
         return {"pdf": self.pdf_sha256, "docx": self.docx_sha256}

@@ -1,4 +1,4 @@
-"""What tells the public of a plan outside the site: a poster, one page, and the picture beside a link."""
+"""Renders a plan's publicity material: a poster, a one-page summary and a link preview image."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from workflows.plans.documents.rendering.pdf import as_own_page, qr_code
 
 
 class NoticeKind(StrEnum):
-    """The three, by the names of their files."""
+    """The kinds of publicity material. Each value is a file name."""
 
     POSTER = "poster.pdf"
     SUMMARY = "summary.pdf"
@@ -21,7 +21,7 @@ class NoticeKind(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Part:
-    """Two columns under a heading; the first is the narrow one where it holds labels."""
+    """Two columns under a heading. The first column is narrow if it holds labels."""
 
     heading: str
     rows: tuple[tuple[str, str], ...]
@@ -30,7 +30,7 @@ class Part:
 
 @dataclass(frozen=True, slots=True)
 class Notice:
-    """All that one of them says."""
+    """The content of a poster, summary or preview image."""
 
     kind: NoticeKind
     title: str
@@ -42,13 +42,13 @@ class Notice:
 
 
 def printed_notice(notice: Notice, day: dt.date) -> bytes:
-    """Return it as its file, always of one page. `day` is the date in its metadata.
+    """Render a notice as a file of exactly one page. `day` is the date in the file's metadata.
 
     Raises:
         NotPrinted: The typesetter fails.
     """
     kind, _dot, suffix = notice.kind.partition(".")
-    said = {
+    template_data = {
         "kind": kind,
         "title": marked(notice.title, places=True),
         "headline": marked(notice.headline),
@@ -57,8 +57,12 @@ def printed_notice(notice: Notice, day: dt.date) -> bytes:
         "scan": notice.how_to_scan,
         "qr": list(qr_code(notice.address)) if notice.address else None,
         "parts": [
-            (one.heading, one.is_labelled, [marked(" ".join(cell.split())) for row in one.rows for cell in row])
-            for one in notice.parts
+            (
+                section.heading,
+                section.is_labelled,
+                [marked(" ".join(cell.split())) for row in section.rows for cell in row],
+            )
+            for section in notice.parts
         ],
     }
-    return as_own_page(Path(__file__).with_suffix(".typ").read_text("utf-8"), said, suffix, day)
+    return as_own_page(Path(__file__).with_suffix(".typ").read_text("utf-8"), template_data, suffix, day)

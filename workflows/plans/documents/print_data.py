@@ -1,4 +1,4 @@
-"""What a printer needs of an edition, read once, so that no transaction is open while it prints."""
+"""Loads the data for rendering an edition in advance, so that no transaction is open during rendering."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ from workflows.plans.states import EditionState
 
 T = TypeVar("T")
 Failed = Callable[[str, NotPrinted], None]
-"""Hears of a version that has failed."""
+"""Receives a template version that failed, and its error."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,15 +47,15 @@ class Manuscript:
     level: str
     imprint: Imprint
     styles: Sequence[Style]
-    annex: Sequence[Sheet] = ()  # of the book
-    annual: AnnualEdition | None = None  # of an action plan
+    annex: Sequence[Sheet] = ()  # The sheets of the book's annex.
+    annual: AnnualEdition | None = None  # Set only for an action plan.
     references: ReferenceNames | None = None  # for the book's table of links
 
     def print(self, form: Format, failed: Failed = lambda _version, _error: None) -> tuple[bytes, Style]:
-        """Return a paper in the first version that does not fail, and that version.
+        """Render a document with the first version that works, and return the file and that version.
 
         Raises:
-            NotPrinted: All fail.
+            NotPrinted: Every version fails.
         """
         if self.annual:
             return self.print_annual(self.annual, lambda printer: printer.print(stored_as(form), form.suffix), failed)
@@ -64,16 +64,18 @@ class Manuscript:
     def print_annual(
         self,
         annual: AnnualEdition,
-        make: Callable[[PrintsAnnualPapers], T],
+        render: Callable[[PrintsAnnualPapers], T],
         failed: Failed = lambda _version, _error: None,
     ) -> tuple[T, Style]:
-        """Return an action plan's document in the same way."""
-        return in_first_of(self.styles, lambda style: make(annual.printer(self.imprint, style)), failed)
+        """Render an action plan's document, falling back through the versions as `print` does."""
+        return in_first_of(self.styles, lambda style: render(annual.printer(self.imprint, style)), failed)
 
     def print_book(
-        self, failed: Failed, done: Done = lambda _steps: None, *, files: FileStore | None = None
+        self, failed: Failed, on_progress: Done = lambda _steps: None, *, files: FileStore | None = None
     ) -> tuple[BookFiles, Style]:
-        """Return the plan book in the same way. `failed` also receives warnings, which have no version.
+        """Render the plan book, falling back through the versions as `print` does.
+
+        `failed` also receives warnings, with an empty version.
 
         Raises:
             SealBroken: An image is missing from `files`, or has been altered.
@@ -81,22 +83,26 @@ class Manuscript:
         if self.annual:
             return self.print_annual(
                 self.annual,
-                lambda printer: {one: printer.print(AnnualPaper.BOOK, one.suffix) for one in BookFormat},
+                lambda printer: {
+                    book_format: printer.print(AnnualPaper.BOOK, book_format.suffix) for book_format in BookFormat
+                },
                 failed,
             )
-        hashes = {image.sha256 for one in from_file(self.file).every(Section) for image in images(one.body.blocks)}
-        stored = {sha256: image_bytes(files, sha256) for sha256 in hashes} if files else {}
-        make = partial(
+        hashes = {
+            image.sha256 for section in from_file(self.file).every(Section) for image in images(section.body.blocks)
+        }
+        stored_images = {sha256: image_bytes(files, sha256) for sha256 in hashes} if files else {}
+        render = partial(
             printed_book,
             self.file,
             self.imprint,
-            done=done,
+            done=on_progress,
             annex=self.annex,
-            images=stored,
+            images=stored_images,
             references=self.references,
             warn=partial(failed, ""),
         )
-        return in_first_of(self.styles, make, failed)
+        return in_first_of(self.styles, render, failed)
 
 
 def stored_as(form: Format) -> AnnualPaper:
@@ -110,16 +116,16 @@ def file_name(level: str, form: Format, *, annual: bool) -> str:
 
 
 def in_first_of(
-    styles: Sequence[Style], make: Callable[[Style], T], failed: Failed = lambda _version, _error: None
+    styles: Sequence[Style], render: Callable[[Style], T], failed: Failed = lambda _version, _error: None
 ) -> tuple[T, Style]:
-    """Return what is made in the first version that does not fail, and that version.
+    """Call `render` with each version until one works, and return the result and that version.
 
     Raises:
-        NotPrinted: All fail.
+        NotPrinted: Every version fails.
     """
     for style in styles:
         try:
-            return make(style), style
+            return render(style), style
         except NotPrinted as error:
             failed(style.version, error)
             if style is styles[-1]:
@@ -128,10 +134,10 @@ def in_first_of(
 
 
 def manuscript_of(session: Session, file: PlanFile, *, site: str, now: dt.datetime) -> Manuscript:
-    """Return that of a file of content: as it was sealed, or of a draft as it stands.
+    """Load the manuscript of a content file: the sealed content or, for a draft, the working copy.
 
     Raises:
-        SealBroken: It is not what was sealed.
+        SealBroken: The content differs from what was sealed.
     """
     document, edition = session.get_one(Document, file.document_id), session.get_one(Edition, file.edition_id)
     code = "" if edition.state == EditionState.DRAFT else file.sha256[:CODE]

@@ -1,4 +1,7 @@
-"""The papers of sealed editions: ordered with the seal, awaited by decisions, and what is done when they fail."""
+"""Orders the generated documents of an edition when it is sealed, and retries or waives failed ones.
+
+Decisions on the edition wait until the documents are ready or waived.
+"""
 
 from __future__ import annotations
 
@@ -26,14 +29,14 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 CODE: Final = 20
-"""Signs of the content's hash by which a paper is checked: too many to guess."""
+"""The number of content hash characters in a document's verification code, which is too long to guess."""
 SETTLED: Final = frozenset({PrintState.READY, PrintState.WAIVED})
 """The states in which a body may decide."""
 _PRINTED: Final = (Edition.state == EditionState.DRAFT) | (Printing.state != PrintState.WAIVED)
 PRINTINGS: Final[Register[int, Printing]] = mapped_register(select(Printing), Printing.file_id, itemgetter(0))
-"""By the ID of a content file, which has at most one."""
+"""The print jobs by content file ID. A file has at most one."""
 PAPERS: Final[Register[int, Paper]] = mapped_register(select(Paper), Paper.file_id, itemgetter(0))
-"""By the ID of a content file."""
+"""The generated documents by content file ID."""
 _CONTENT_FILES: Final = (
     select(PlanFile.id, PlanFile.sha256, _PRINTED, Document.plan_key)
     .select_from(PlanFile)
@@ -45,34 +48,42 @@ _CONTENT_FILES: Final = (
 
 
 class Orders:
-    """Answers the room of plans (plans.printing.Printer)."""
+    """Implements the `Printer` interface, through which editions order and look up generated documents."""
 
     def order(self, session: Session, file: PlanFile, now: dt.datetime) -> None:
-        """Let the papers of content be made that is being sealed."""
+        """Order the generated documents of a content file that is being sealed."""
         empty = dict.fromkeys(("version", "reason", "actor", "capacity"), "")
         counts = dict.fromkeys(("attempts", "turn", "made"), 0)
         due = {"state": PrintState.WAITING, "due_at": now, "changed_at": now}
         session.add(Printing(file_id=file.id, code=file.sha256[:CODE], troubles="[]", **empty, **counts, **due))
 
     def ensure_ready(self, session: Session, file: PlanFile) -> None:
-        """Refuse a decision while they are still to come; content that was sealed before papers were made has none.
+        """Refuse a decision until the generated documents are ready or waived.
+
+        Content that was sealed before document generation existed has no print job, and passes.
 
         Raises:
-            PapersNotReady: They are.
-            SealBroken: They never will come.
+            PapersNotReady: The documents are neither ready nor waived.
+            SealBroken: The content is damaged, so the documents can never be rendered.
         """
         state = session.scalar(select(Printing.state).where(Printing.file_id == file.id))
         if state is not None and state not in SETTLED:
-            bytes_of(session, file)  # for what is broken nobody shall wait
+            bytes_of(session, file)  # This raises for damaged content, so that nobody waits in vain.
             raise PapersNotReady(state=state)
 
     def listed(self, session: Session, file: PlanFile) -> Sequence[Mapping[str, object]]:
-        """Return those that are made, each with its hash."""
-        papers = papers_of(session, file.id)
-        return [{"role": str(FileRole.FORMS), "name": one.name, "sha256": one.sha256} for one in papers]
+        """Return the role, name and hash of each generated document of a content file."""
+        documents = papers_of(session, file.id)
+        return [
+            {"role": str(FileRole.FORMS), "name": document.name, "sha256": document.sha256} for document in documents
+        ]
 
     def stand_for(self, session: Session, files: Sequence[PlanFile]) -> StandIns:
-        """Return the book for chapters or an action plan's projects, and the forms for projects that get printed."""
+        """Return the roles of the required files that each content file's generated documents replace.
+
+        The book replaces the plan file if there are chapters or, in an action plan, projects. The forms count if there
+        are projects and printing was not waived.
+        """
         rows = session.execute(_CONTENT_FILES, {"files": [file.id for file in files]}).all()
         return {
             file_id: [FileRole.PLAN] * bool(totals.projects if is_action_key(key) else totals.chapters)
@@ -83,16 +94,18 @@ class Orders:
 
 
 def papers_of(session: Session, file_id: int) -> Sequence[Paper]:
-    """Return the papers that were made of a file of content, the PDFs first."""
-    papers = PAPERS.of(session, file_id)
-    return sorted(papers, key=lambda one: (not one.format.endswith("pdf"), one.format != "pdf", one.format))
+    """Return the generated documents of a content file, the PDFs first."""
+    documents = PAPERS.of(session, file_id)
+    return sorted(
+        documents, key=lambda document: (not document.format.endswith("pdf"), document.format != "pdf", document.format)
+    )
 
 
 def ask_again(uow: UnitOfWork, file: PlanFile) -> None:
-    """Let papers that have failed be tried once more; anybody of the plan's unit may.
+    """Queue a failed print job again. Any member of the plan's unit may do this.
 
     Raises:
-        NotAuthorized: The actor is not of it.
+        NotAuthorized: The actor does not belong to the plan's unit.
     """
     unit = uow.session.get_one(Document, file.document_id).unit
     POLICY.check_unit(uow.session, "read_working_copy", uow.actor, uow.now, unit=unit)
@@ -103,11 +116,11 @@ def ask_again(uow: UnitOfWork, file: PlanFile) -> None:
 
 
 def waive(uow: UnitOfWork, file: PlanFile, reason: str) -> None:
-    """Let an edition be decided on without the papers that have failed; its forms then count as missing.
+    """Allow decisions on an edition whose documents failed to render. Its forms then count as missing.
 
     Raises:
         NotAuthorized: The actor does not write the plan.
-        PapersSettled: They have not failed.
+        PapersSettled: The print job has not failed.
         ReasonRequired: There is no reason.
     """
     writers = drafters_of(uow.session.get_one(Document, file.document_id))

@@ -1,4 +1,4 @@
-"""Takes public books offline when words have been removed from their annex of answers."""
+"""Takes public books offline when text has been removed from their annex of answers."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Reading papers: their bytes, and what anybody may learn who has one in hand."""
+"""Queries for generated documents and for the public page that verifies them by their code."""
 
 from __future__ import annotations
 
@@ -33,58 +33,65 @@ _MOST_EDITIONS: Final = 20
 
 @dataclass(frozen=True, slots=True)
 class Checked:
-    """An edition whose papers bear a code; its page names no person."""
+    """An edition that a verification code identifies. Its public page shows no personal names."""
 
     document: Document
     edition: Edition
     verdict: Verdict
-    body: str | None  # that has decided on it last; how is for those who see the plan
-    signature: Decision | None  # or the skip in its place
-    newer: int | None  # an edition that was sent on in its place
-    sha256: str  # of its content
-    totals: Totals | None  # as the paper has them
-    papers: Mapping[str, str]  # their hashes by their names; also those of the book
-    paper_id: int | None = None  # the record of what `body` decided
+    # The body that decided on the edition last. Only users who can see the plan learn the outcome.
+    body: str | None
+    signature: Decision | None  # The signature, or the record that signing was skipped.
+    newer: int | None  # The number of the edition that was submitted in place of this one.
+    sha256: str  # The hash of the content.
+    totals: Totals | None  # The totals as the documents print them.
+    papers: Mapping[str, str]  # The hashes of the generated documents and the book, by file name.
+    paper_id: int | None = None  # The paper record of the decision of `body`.
     earlier_hashes: tuple[tuple[str, str], ...] = ()  # the file names and hashes of replaced books
 
 
 def paper_or_manuscript(
     session: Session, file: PlanFile, form: Format, *, site: str, now: dt.datetime
 ) -> bytes | Manuscript:
-    """Return a paper of a file of content as it was made; where none was, what it can be printed from.
+    """Return a stored generated document or, if there is none, the manuscript to render it from.
 
     Raises:
-        SealBroken: The one or the other is not what its hash names.
+        SealBroken: The document or the content does not match its hash.
     """
-    paper = session.get(Paper, (file.id, str(form)))
-    if paper is None:
+    stored = session.get(Paper, (file.id, str(form)))
+    if stored is None:
         return manuscript_of(session, file, site=site, now=now)
-    if hashlib.sha256(paper.body).hexdigest() != paper.sha256:
-        raise SealBroken(sha256=paper.sha256, damage=Damage.ALTERED)
-    return paper.body
+    if hashlib.sha256(stored.body).hexdigest() != stored.sha256:
+        raise SealBroken(sha256=stored.sha256, damage=Damage.ALTERED)
+    return stored.body
 
 
 def checked(session: Session, code: str) -> list[Checked]:
-    """Return the editions that a code names, the newest first: it begins the hash of their content, or their own."""
+    """Return the editions that a verification code identifies, the newest first.
+
+    The code is a prefix of either the content hash or the edition's own hash.
+    """
     if not re.fullmatch(f"[0-9a-f]{{{CODE},64}}", code):
         return []
     printed = select(PlanFile).join(Printing).order_by(PlanFile.id.desc()).limit(_MOST_EDITIONS)
-    of_content = printed.where(Printing.code == code[:CODE], PlanFile.sha256.startswith(code))
-    begun = Edition.hash.between(code, code.ljust(64, "f"))  # LIKE would not go by the index
-    of_edition = printed.where(PlanFile.edition_id.in_(select(Edition.id).where(begun)))
-    return [_checked(session, file) for file in session.scalars(of_content).all() or session.scalars(of_edition).all()]
+    by_content_hash = printed.where(Printing.code == code[:CODE], PlanFile.sha256.startswith(code))
+    starts_with_code = Edition.hash.between(code, code.ljust(64, "f"))  # LIKE would not use the index.
+    by_edition_hash = printed.where(PlanFile.edition_id.in_(select(Edition.id).where(starts_with_code)))
+    return [
+        _checked(session, file)
+        for file in session.scalars(by_content_hash).all() or session.scalars(by_edition_hash).all()
+    ]
 
 
 def _checked(session: Session, file: PlanFile) -> Checked:
     document, edition = session.get_one(Document, file.document_id), session.get_one(Edition, file.edition_id)
-    on_it = (Decision.document_id == document.id, Decision.edition_number == edition.number, STANDS)
-    considered = select(Decision).where(*on_it, Decision.outcome != Outcome.SKIPPED)
-    last, book = sent_last(session, document), book_beside(session, file)
-    of_book = {form.file_name: book.hashes[form.suffix] for form in BookFormat if book is not None and book.hashes}
+    on_edition = (Decision.document_id == document.id, Decision.edition_number == edition.number, STANDS)
+    decisions = select(Decision).where(*on_edition, Decision.outcome != Outcome.SKIPPED)
+    last_submitted, book = sent_last(session, document), book_beside(session, file)
+    book_hashes = {form.file_name: book.hashes[form.suffix] for form in BookFormat if book is not None and book.hashes}
     earlier = [replaced.hashes for replaced in earlier_books(session, file)]
     if book is None and (outdated := session.get(BookPrinting, file.id)) and not outdated.of_draft:
         earlier.insert(0, outdated.hashes)
-    decided = session.scalar(considered.order_by(Decision.id.desc()).limit(1))
+    last_decision = session.scalar(decisions.order_by(Decision.id.desc()).limit(1))
     if (totals := totals_of(session, file.id, file.sha256)) and document.is_action_plan:
         ranked = ranked_list(from_file(bytes_of(session, file)))
         totals = replace(totals, projects=len(ranked.rows), satang=ranked.total)
@@ -92,12 +99,12 @@ def _checked(session: Session, file: PlanFile) -> Checked:
         document=document,
         edition=edition,
         verdict=verdicts_on(session, document, [edition])[edition.number],
-        body=decided.body if decided else None,
-        paper_id=decided.paper_id if decided else None,
+        body=last_decision.body if last_decision else None,
+        paper_id=last_decision.paper_id if last_decision else None,
         signature=signature_on(session, document, edition.number),
-        newer=None if last == edition.number else last,
+        newer=None if last_submitted == edition.number else last_submitted,
         sha256=file.sha256,
         totals=totals,
-        papers={one.name: one.sha256 for one in papers_of(session, file.id)} | of_book,
+        papers={generated.name: generated.sha256 for generated in papers_of(session, file.id)} | book_hashes,
         earlier_hashes=tuple((form.file_name, hashes[form.suffix]) for hashes in earlier for form in BookFormat),
     )

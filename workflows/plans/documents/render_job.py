@@ -1,4 +1,7 @@
-"""The job that makes papers: it takes an order, prints outside of any transaction, and keeps all papers at once."""
+"""Renders an edition's forms in a background job.
+
+The job renders outside any transaction, and then stores all the documents together.
+"""
 
 from __future__ import annotations
 
@@ -55,12 +58,12 @@ class Press(LeasedRunner):
     @override
     def _fail(self, lease: Lease, error: Exception) -> None:
         if isinstance(error, SealBroken):
-            shown = NotPrinted(Trouble.SEAL, error.code)
+            reported = NotPrinted(Trouble.SEAL, error.code)
         elif isinstance(error, AttemptsExhaustedError):
-            shown = NotPrinted(Trouble.MACHINE, str(error))
+            reported = NotPrinted(Trouble.MACHINE, str(error))
         else:
-            shown = NotPrinted(Trouble.MACHINE, type(error).__name__)
-        self._record_error(lease, "", shown)
+            reported = NotPrinted(Trouble.MACHINE, type(error).__name__)
+        self._record_error(lease, "", reported)
         self._finish(lease, state=PrintState.FAILED)
 
     def _record_error(self, lease: Lease, version: str, error: NotPrinted) -> None:
@@ -74,17 +77,17 @@ class Press(LeasedRunner):
         with self._engine.reading() as read:
             file = read.session.get_one(PlanFile, lease.job_id)
             manuscript = manuscript_of(read.session, file, site=self._site, now=read.now)
-        papers = []
+        documents = []
         for form in Format:
             body, style = self._render(lease.job_id, manuscript, form, failed)
-            manuscript = replace(manuscript, styles=[style])  # all papers are of one version
+            manuscript = replace(manuscript, styles=[style])  # All documents must use the same version.
             name = file_name(manuscript.level, form, annual=bool(manuscript.annual))
             facts = {"name": name, "sha256": hashlib.sha256(body).hexdigest()}
-            papers.append(Paper(file_id=lease.job_id, format=form, size=len(body), body=body, **facts))
-            if len(papers) < len(Format):
-                self._renew(lease, made=len(papers))
-        ready = {"state": PrintState.READY, "made": len(papers), "version": manuscript.styles[0].version}
-        self._finish(lease, lambda uow: uow.session.add_all(papers), **ready)
+            documents.append(Paper(file_id=lease.job_id, format=form, size=len(body), body=body, **facts))
+            if len(documents) < len(Format):
+                self._renew(lease, made=len(documents))
+        ready = {"state": PrintState.READY, "made": len(documents), "version": manuscript.styles[0].version}
+        self._finish(lease, lambda uow: uow.session.add_all(documents), **ready)
 
     def _render(self, _file_id: int, manuscript: Manuscript, form: Format, failed: Failed, /) -> tuple[bytes, Style]:
         return manuscript.print(form, failed)

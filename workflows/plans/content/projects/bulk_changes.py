@@ -83,7 +83,7 @@ class NotApplied(Enum):
 
 @dataclass(frozen=True, slots=True)
 class Preview:
-    """What a change would do."""
+    """The calculated effect of a change that has not been saved yet."""
 
     before: Content
     after: Content
@@ -93,40 +93,50 @@ class Preview:
 
 
 def preview(content: Content, share: Share | None, uids: Collection[str], change: Change) -> Preview:
-    """Calculate a change to those of the projects that exist and, for an office, are its own.
+    """Calculate the effect of a change on the selected projects.
+
+    Projects that do not exist are ignored. An office can change only its own projects.
 
     Raises:
         NotAuthorized: An office tries to reassign projects or to move them between sets.
         ContentRefused: The plan has no such issue or set.
     """
     _check(content, share, change)
-    wanted = set(uids) & share.projects if share else set(uids)
-    projects = [one for one in content.every(Project) if one.uid in wanted]
+    allowed_uids = set(uids) & share.projects if share else set(uids)
+    projects = [project for project in content.every(Project) if project.uid in allowed_uids]
     items, changed = dict(content.items), []
-    for old in projects:
-        project, activities = _changed(old, content.parts(old.uid, Activity), change)
-        new: list[Item[Body]] = [replace(project, body=cast("Project", share.keeping(project))) if share else project]
-        new += activities
-        if any(one != items[one.uid] for one in new):
-            changed.append(old.uid)
-            items.update((one.uid, one) for one in new)
-    after, selected = Content(content.frame, items.values()), [one.uid for one in projects]
-    start = _hash(change, [(one.uid, one.parent, one.revision) for uid in selected for one in content.within(uid)])
-    return Preview(content, after, selected, changed, f"{start}.{_state(after, selected)}")
+    for old_project in projects:
+        project, activities = _changed(old_project, content.parts(old_project.uid, Activity), change)
+        new_objects: list[Item[Body]] = [
+            replace(project, body=cast("Project", share.keeping(project))) if share else project
+        ]
+        new_objects += activities
+        if any(new_object != items[new_object.uid] for new_object in new_objects):
+            changed.append(old_project.uid)
+            items.update((new_object.uid, new_object) for new_object in new_objects)
+    after, selected = Content(content.frame, items.values()), [project.uid for project in projects]
+    start_hash = _hash(
+        change, [(part.uid, part.parent, part.revision) for uid in selected for part in content.within(uid)]
+    )
+    return Preview(content, after, selected, changed, f"{start_hash}.{_state(after, selected)}")
 
 
 def apply(uow: UnitOfWork, plan_key: str, uids: Collection[str], change: Change, token: str) -> Saved | NotApplied:
-    """Apply a change if its projects are still as the preview with this token found them."""
+    """Apply a change if its projects are unchanged since the preview that produced `token`."""
     batch = Batch(uow, plan_key)
-    now = preview(batch.content, batch.share, uids, change)
-    if now.token == token:
-        items = (one for uid in now.changed for one in now.after.within(uid))
-        return batch.write(items, {**_label(change), "projects": len(now.changed)}) or NotApplied.ALREADY_DONE
-    is_done = token.partition(".")[2] == _state(now.before, now.selected)
+    current = preview(batch.content, batch.share, uids, change)
+    if current.token == token:
+        changed_objects = (part for uid in current.changed for part in current.after.within(uid))
+        return (
+            batch.write(changed_objects, {**_label(change), "projects": len(current.changed)})
+            or NotApplied.ALREADY_DONE
+        )
+    is_done = token.partition(".")[2] == _state(current.before, current.selected)
     return NotApplied.ALREADY_DONE if is_done else NotApplied.STALE
 
 
 def _label(change: Change) -> dict[str, object]:
+    """Return the details that identify the change in the change log."""
     match change:
         case Scale(percent, _, year):
             return {"change": "cut" if percent < 0 else "raise", "percent": format_plain(abs(percent)), "year": year}
@@ -153,11 +163,11 @@ def _changed(project: Item[Project], activities: Activities, change: Change) -> 
         case Shift(years):
             first, last = (year and year + years for year in (body.first_year, body.last_year))
             body = replace(_shift_typed(body, years), first_year=first, last_year=last)
-            activities = [replace(one, body=_shifted(one.body, years)) for one in activities]
-        case MoveToIssue(uid) if [one.uid for one in body.links if one.kind is Kind.ISSUE] != [uid]:
-            others = (one for one in body.links if one.kind is not Kind.ISSUE)
-            link = next((one for one in body.links if one.uid == uid), Link(kind=Kind.ISSUE, uid=uid))
-            body = replace(body, links=(*others, link))
+            activities = [replace(activity, body=_shifted(activity.body, years)) for activity in activities]
+        case MoveToIssue(uid) if [link.uid for link in body.links if link.kind is Kind.ISSUE] != [uid]:
+            other_links = (link for link in body.links if link.kind is not Kind.ISSUE)
+            issue_link = next((link for link in body.links if link.uid == uid), Link(kind=Kind.ISSUE, uid=uid))
+            body = replace(body, links=(*other_links, issue_link))
         case MoveToSet(parent):
             project = replace(project, parent=parent)
         case Reassign(office):
@@ -167,25 +177,30 @@ def _changed(project: Item[Project], activities: Activities, change: Change) -> 
 
 def _scaled(activities: Activities, change: Scale) -> Activities:
     factor = 1 + Fraction(change.percent) / 100
-    years = {one.year for one in requested(activities, change.year)}
+    years = {amount.year for amount in requested(activities, change.year)}
     totals = {year: rounded(total_of(activities, year) * factor, change.step) for year in years}
     return with_totals(activities, totals, change.step)
 
 
 def _shifted(activity: Activity, years: int) -> Activity:
-    money = (replace(one, year=one.year + years) if one.stage is Stage.ASKED else one for one in activity.money)
+    money = (
+        replace(amount, year=amount.year + years) if amount.stage is Stage.ASKED else amount
+        for amount in activity.money
+    )
     return replace(_shift_typed(activity, years), money=tuple(money))
 
 
 def _shift_typed(body: B, years: int) -> B:
-    """Move the amounts that are stored as text, because they could not be read."""
-    fields = ((one, one.field.removeprefix("money.")) for one in body.typed)
-    typed = (replace(one, field=f"money.{int(year) + years}") if year.isdecimal() else one for one, year in fields)
+    """Shift the years of the amounts that are stored as text because they could not be parsed."""
+    fields = ((entry, entry.field.removeprefix("money.")) for entry in body.typed)
+    typed = (
+        replace(entry, field=f"money.{int(year) + years}") if year.isdecimal() else entry for entry, year in fields
+    )
     return replace(body, typed=tuple(typed))
 
 
 def _state(content: Content, uids: Sequence[str]) -> str:
-    return _hash([(one.uid, one.parent, one.body) for uid in sorted(uids) for one in content.within(uid)])
+    return _hash([(part.uid, part.parent, part.body) for uid in sorted(uids) for part in content.within(uid)])
 
 
 def _hash(*values: object) -> str:

@@ -35,9 +35,9 @@ class Problem(Enum):
     NOT_AN_AMOUNT = auto()
     NOT_AN_OFFICE = auto()
     CONFLICT = auto()
-    WHICH_ACTIVITY = auto()  # there are several, and none has money in that year
-    SUM_DIFFERS = auto()  # the project and its activities were both edited
-    UNAVAILABLE = auto()  # removed, or not this office's
+    WHICH_ACTIVITY = auto()  # The project has several activities, and none has money in that year.
+    SUM_DIFFERS = auto()  # The project and its activities were both edited, and their sums differ.
+    UNAVAILABLE = auto()  # The row was removed, or this office may not edit the cell.
 
 
 @dataclass(frozen=True, slots=True)
@@ -84,23 +84,23 @@ def save_cells(uow: UnitOfWork, plan_key: str, edits: Sequence[Edit]) -> Saved |
     problems: dict[Edit, Problem] = {}
     by_project: defaultdict[str, list[Edit]] = defaultdict(list)
     for edit in edits:
-        base, value = _read(edit.column, edit.base), _read(edit.column, edit.text)
-        if base == value:
+        base, edited = _read(edit.column, edit.base), _read(edit.column, edit.text)
+        if base == edited:
             continue
         if (project := _project_of(batch, edit)) is None:
             problems[edit] = Problem.UNAVAILABLE
             continue
-        present = _read(edit.column, cells_of(content, content.items[edit.uid]).get(edit.column, ""))
-        if present == base:
+        stored = _read(edit.column, cells_of(content, content.items[edit.uid]).get(edit.column, ""))
+        if stored == base:
             by_project[project].append(edit)
-        elif present != value:
+        elif stored != edited:
             problems[edit] = Problem.CONFLICT
-    around = cache(lambda: Surroundings.of(uow.session, content.frame.unit))
+    get_surroundings = cache(lambda: Surroundings.of(uow.session, content.frame.unit))
     items: list[Item[Body]] = []
-    for uid, own in by_project.items():
+    for uid, project_edits in by_project.items():
         draft = _Draft(cast("Item[Project]", content.items[uid]), content.parts(uid, Activity))
-        for edit in sorted(own, key=lambda one: one.uid in by_project):  # activities first
-            if problem := draft.set_office(edit, around) if edit.column == OFFICE else draft.set_amount(edit):
+        for edit in sorted(project_edits, key=lambda cell_edit: cell_edit.uid in by_project):  # activities first
+            if problem := draft.set_office(edit, get_surroundings) if edit.column == OFFICE else draft.set_amount(edit):
                 problems[edit] = problem
         items += draft.items()
     problems |= dict.fromkeys(_moved(batch, edits), Problem.CONFLICT)
@@ -108,7 +108,7 @@ def save_cells(uow: UnitOfWork, plan_key: str, edits: Sequence[Edit]) -> Saved |
 
 
 def _moved(batch: Batch, edits: Sequence[Edit]) -> Iterator[Edit]:
-    """Yield every year that differs from the plan in the rows that cannot be merged by year."""
+    """Yield the cells that differ from the stored plan, for each row that cannot be merged by year."""
     rows: defaultdict[str, dict[str, Edit]] = defaultdict(dict)
     for edit in edits:
         if edit.column in _YEARS and _project_of(batch, edit):
@@ -116,14 +116,14 @@ def _moved(batch: Batch, edits: Sequence[Edit]) -> Iterator[Edit]:
     for uid, row in rows.items():
         stored = cells_of(batch.content, batch.content.items[uid])
         theirs = {year: _read(year, cell) for year, cell in stored.items() if year in _YEARS}
-        yours = {year: _read(year, one.text) for year, one in row.items()}
-        if years_conflict({year: _read(year, one.base) for year, one in row.items()}, yours, theirs):
+        yours = {year: _read(year, edit.text) for year, edit in row.items()}
+        if years_conflict({year: _read(year, edit.base) for year, edit in row.items()}, yours, theirs):
             differing = (year for year in sorted(yours | theirs) if yours.get(year) != theirs.get(year))
             yield from (row.get(year, Edit(uid, year, "", "")) for year in differing)
 
 
 def _project_of(batch: Batch, edit: Edit) -> str | None:
-    """Return the project of a cell that the actor may edit."""
+    """Return the uid of the cell's project, or None if the actor may not edit the cell."""
     item = batch.content.items.get(edit.uid)
     if item is None:
         return None
@@ -133,6 +133,7 @@ def _project_of(batch: Batch, edit: Edit) -> str | None:
 
 
 def _read(column: str, cell: int | str) -> int | str | None:
+    """Return a cell's amount in satang, its cleaned text if it is no amount, or None if it is empty."""
     if isinstance(cell, int):
         return cell
     text = "\n".join(" ".join(line.split()) for line in clean(cell).splitlines() if line.strip())
@@ -147,21 +148,21 @@ class _Draft:
 
     def __init__(self, project: Item[Project], activities: Activities) -> None:
         self._project, self._body, self._before = project, project.body, activities
-        self._activities = {one.uid: one for one in activities}
+        self._activities = {activity.uid: activity for activity in activities}
         self._edited_years: set[int] = set()
 
     def items(self) -> list[Item[Body]]:
         activities = list(self._activities.values())
         return [replace(self._project, body=with_stated_total(self._body, self._before, activities)), *activities]
 
-    def set_office(self, edit: Edit, around: Callable[[], Surroundings]) -> Problem | None:
+    def set_office(self, edit: Edit, get_surroundings: Callable[[], Surroundings]) -> Problem | None:
         names = dict.fromkeys(str(_read(OFFICE, edit.text) or "").splitlines())
         if any(read_money(name) is not None for name in names):
             return Problem.NOT_AN_OFFICE
-        known = {office_name(one): one for one in leads_of(self._body, self._before)}
-        leads = [known.get(name) or Party(name=name, unit=around().office(name)) for name in names]
+        leads_by_name = {office_name(lead): lead for lead in leads_of(self._body, self._before)}
+        leads = [leads_by_name.get(name) or Party(name=name, unit=get_surroundings().office(name)) for name in names]
         self._body, activities = reassigned(self._body, list(self._activities.values()), leads)
-        self._activities = {one.uid: one for one in activities}
+        self._activities = {activity.uid: activity for activity in activities}
         return None
 
     def set_amount(self, edit: Edit) -> Problem | None:
@@ -176,12 +177,15 @@ class _Draft:
             return Problem.WHICH_ACTIVITY
         amounts, field = requested(targets, year), f"money.{year}"
         if not amounts or len(targets) == 1:  # the new amount replaces any unreadable text
-            targets = [replace(one, body=one.body.keeping(field, "")) for one in targets]
+            targets = [replace(activity, body=activity.body.keeping(field, "")) for activity in targets]
         if not amounts and total is not None:
             targets[:1] = [self._with_year(targets[0] if targets else None, year)]
-        is_whole = not any(satang % SATANG_PER_BAHT for satang in (total or 0, *(one.satang for one in amounts)))
+        is_whole_baht = not any(
+            satang % SATANG_PER_BAHT for satang in (total or 0, *(amount.satang for amount in amounts))
+        )
         self._activities.update(
-            (one.uid, one) for one in with_totals(targets, {year: total}, SATANG_PER_BAHT if is_whole else 1)
+            (activity.uid, activity)
+            for activity in with_totals(targets, {year: total}, SATANG_PER_BAHT if is_whole_baht else 1)
         )
         self._body = self._body.keeping(field, "")
         self._edited_years.add(year)
@@ -190,11 +194,15 @@ class _Draft:
     def _with_year(self, activity: Item[Activity] | None, year: int) -> Item[Activity]:
         """Add an amount of zero with the source and expense category that the activity had before the edits."""
         activity = activity or Item(uid=new_uid(), parent=self._project.uid, body=Activity(name=self._body.name))
-        typed = {one.field: one.text for one in (*self._body.typed, *activity.body.typed)}
+        typed = {entry.field: entry.text for entry in (*self._body.typed, *activity.body.typed)}
         body = activity.body
-        if others := requested([activity, *(one for one in self._before if one.uid == activity.uid)]):
-            new = replace(others[0], year=year, satang=0)
+        if other_amounts := requested(
+            [activity, *(original for original in self._before if original.uid == activity.uid)]
+        ):
+            new_amount = replace(other_amounts[0], year=year, satang=0)
         else:
-            new = Money(year=year, satang=0, source=typed.get("source", ""), expense=typed.get("expense", ""))
+            new_amount = Money(year=year, satang=0, source=typed.get("source", ""), expense=typed.get("expense", ""))
             self._body, body = self._body.keeping("source", ""), body.keeping("source", "").keeping("expense", "")
-        return replace(activity, body=replace(body, money=tuple(sorted((*body.money, new), key=lambda one: one.year))))
+        return replace(
+            activity, body=replace(body, money=tuple(sorted((*body.money, new_amount), key=lambda amount: amount.year)))
+        )

@@ -1,4 +1,4 @@
-"""Coordinates as people type them: latitude, then longitude, in degrees."""
+"""Parses and formats coordinates, which users type as latitude and longitude in degrees."""
 
 from __future__ import annotations
 
@@ -13,22 +13,22 @@ from workflows.plans.content.objects.values import Place
 _DEGREES: Final = r"(-?[0-9]{1,3}(?:\.[0-9]{1,20})?)°? ?"
 _POINT: Final = re.compile(rf"\(?{_DEGREES}N?[ ,;]+{_DEGREES}E?\)?")
 _SOUTH, _NORTH, _WEST, _EAST = 5, 21, 97, 106
-"""Of the country."""
+"""The bounding box of Thailand, in degrees."""
 
 
 def read_point(text: str) -> tuple[Decimal, Decimal] | None:
-    """Return the two numbers of a text; None where it is anything else."""
-    found = _POINT.fullmatch(canonical(text))
-    return (Decimal(found[1]), Decimal(found[2])) if found else None
+    """Parse a latitude and a longitude, or return None if the text is anything else."""
+    match = _POINT.fullmatch(canonical(text))
+    return (Decimal(match[1]), Decimal(match[2])) if match else None
 
 
 def point_words(place: Place) -> str:
-    """Return the coordinates of a place, empty where it has none."""
+    """Return the coordinates of a place as text, or an empty string if it has none."""
     if place.latitude is None or place.longitude is None:
         return ""
     return f"{plain(place.latitude)}, {plain(place.longitude)}"
 
 
 def is_swapped(place: Place) -> bool:
-    """Tell whether coordinates lie in the country only the other way round."""
+    """Return whether the place would lie in Thailand if its latitude and longitude were swapped."""
     return _WEST <= (place.latitude or 0) <= _EAST and _SOUTH <= (place.longitude or 0) <= _NORTH

@@ -30,21 +30,25 @@ def leads_in(*bodies: Project | Activity) -> list[Party]:
 
 def leads_of(project: Project, activities: Activities) -> list[Party]:
     """Return a project's offices in charge, or those of its activities if it names none."""
-    return leads_in(project) or leads_in(*(one.body for one in activities))
+    return leads_in(project) or leads_in(*(activity.body for activity in activities))
 
 
 def reassigned(project: Project, activities: Activities, leads: Sequence[Party]) -> tuple[Project, Activities]:
     """Put other offices in charge of a project, and of the activities that its former offices led."""
-    old, new = set(map(office_key, leads_of(project, activities))), set(map(office_key, leads))
+    old_keys, new_keys = set(map(office_key, leads_of(project, activities))), set(map(office_key, leads))
 
-    def follow(activity: Item[Activity]) -> Item[Activity]:
+    def reassign_activity(activity: Item[Activity]) -> Item[Activity]:
         parties = activity.body.parties
-        kept = tuple(one for one in parties if one.part is not Part.LEADS or office_key(one) not in old - new)
-        if kept != parties:
-            kept = (*leads, *(one for one in kept if office_key(one) not in new))
-        return replace(activity, body=replace(activity.body, parties=kept))
+        new_parties = tuple(
+            party for party in parties if party.part is not Part.LEADS or office_key(party) not in old_keys - new_keys
+        )
+        if new_parties != parties:
+            new_parties = (*leads, *(party for party in new_parties if office_key(party) not in new_keys))
+        return replace(activity, body=replace(activity.body, parties=new_parties))
 
-    if old == new:
+    if old_keys == new_keys:
         return project, activities
-    partners = (one for one in project.parties if one.part is not Part.LEADS and office_key(one) not in new)
-    return replace(project, parties=(*leads, *partners)), [follow(one) for one in activities]
+    partners = (
+        party for party in project.parties if party.part is not Part.LEADS and office_key(party) not in new_keys
+    )
+    return replace(project, parties=(*leads, *partners)), [reassign_activity(activity) for activity in activities]

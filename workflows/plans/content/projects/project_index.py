@@ -1,4 +1,7 @@
-"""The projects of sealed content as rows to search; the files are the truth, and `rebuild` makes the rows anew."""
+"""Maintains the search index of the projects in sealed content.
+
+The content files are the source of truth, and `rebuild` recreates the index from them.
+"""
 
 from __future__ import annotations
 
@@ -16,19 +19,19 @@ from workflows.plans.models import PlanFile
 
 
 def seal_and_index(session: Session, file: PlanFile) -> None:
-    """Seal the content of a draft, and let its projects be found from the same transaction on."""
+    """Seal the content of a draft and index its projects in the same transaction."""
     seal_content(session, file)
     index_once(session, file.sha256)
 
 
 def index_once(session: Session, sha256: str) -> None:
-    """Make the rows of a sealed file that has none."""
+    """Index the projects of a sealed file, unless the file is already indexed."""
     if session.scalar(select(SealedProject.uid).filter_by(sha256=sha256).limit(1)) is None:
         _index(session, sha256)
 
 
 def rebuild(session: Session) -> tuple[int, list[str]]:
-    """Make all rows anew; return how many there are, and the hashes of the files whose seal is broken."""
+    """Rebuild the index, and return the row count and the hashes of the files with a broken seal."""
     session.execute(delete(SealedProject))
     count, broken = 0, []
     for sha256 in session.scalars(select(ContentFile.sha256)).all():
@@ -40,19 +43,29 @@ def rebuild(session: Session) -> tuple[int, list[str]]:
 
 
 def _index(session: Session, sha256: str) -> int:
+    """Insert an index row for each project of a sealed file, and return the number of rows."""
     rows = [
         {
-            "sha256": sha256, "uid": one.uid, "position": one.position, "name": one.name, "leads": one.leads,
-            "places": one.places, "satang": min(one.satang, 2**63 - 1), "words": one.words,
-            "offices": _listed(one.offices), "areas": _listed(area.removeprefix("TH-") for area in one.areas),
-            "points": " ".join(map(",".join, one.points)), "ministries": one.ministries,
+            "sha256": sha256,
+            "uid": summary.uid,
+            "position": summary.position,
+            "name": summary.name,
+            "leads": summary.leads,
+            "places": summary.places,
+            "satang": min(summary.satang, 2**63 - 1),
+            "words": summary.words,
+            "offices": _listed(summary.offices),
+            "areas": _listed(area.removeprefix("TH-") for area in summary.areas),
+            "points": " ".join(map(",".join, summary.points)),
+            "ministries": summary.ministries,
         }
-        for one in summaries(orjson.loads(sealed_bytes(session, sha256))["objects"])
-    ]  # fmt: skip
+        for summary in summaries(orjson.loads(sealed_bytes(session, sha256))["objects"])
+    ]
     if rows:
         session.connection().execute(insert(SealedProject), rows)
     return len(rows)
 
 
 def _listed(codes: Iterable[str]) -> str:
+    """Join codes with a space on both sides of each, so that a substring search can match a whole code."""
     return f" {' '.join(sorted(codes))} "

@@ -20,16 +20,19 @@ def issues_of(content: Content, project: Item[Body]) -> list[Item[Body] | str]:
         links,
     ):
         if issues := [issue for link in candidates if (issue := _issue_behind(content, link))]:
-            return list({one if isinstance(one, str) else one.uid: one for one in issues}.values())
+            return list(
+                {candidate if isinstance(candidate, str) else candidate.uid: candidate for candidate in issues}.values()
+            )
     return []
 
 
 def issue_ids_of(content: Content, project: Item[Body]) -> list[str]:
-    """Return the ids of those of a project's issues that the plan has."""
-    return [one.uid for one in issues_of(content, project) if not isinstance(one, str)]
+    """Return the uids of a project's issues, without the typed names that match no issue of the plan."""
+    return [issue.uid for issue in issues_of(content, project) if not isinstance(issue, str)]
 
 
 def _issue_behind(content: Content, link: Link) -> Item[Body] | str | None:
+    """Return the issue that is or contains the link's target, or the typed name of an unmatched issue."""
     item = content.linked(link)
     if item is None and link.kind is Kind.ISSUE:
         return link.typed

@@ -1,4 +1,7 @@
-"""Finds projects by name, place, office and money in the newest sealed edition that somebody reads of each unit."""
+"""Searches projects by name, place, office and amount.
+
+For each unit, the search covers the newest sealed edition that the user may read.
+"""
 
 from __future__ import annotations
 
@@ -29,7 +32,7 @@ from workflows.plans.states import DocumentState, EditionState, FileRole
 MOST_POINTS: Final = 2_000
 _MOST_WORDS: Final = 8
 _MOST_EDITIONS: Final = 2_000
-"""Two of each plan: those of the whole nation in ten cycles."""
+"""Enough for two editions of every plan in the country over ten cycles."""
 _OF_ITS_UNIT: Final = and_(CycleUnit.cycle_id == Document.cycle_id, CycleUnit.unit == Document.unit)
 _unread: Final = Cache[str, Counter[str]](_MOST_EDITIONS)
 
@@ -45,45 +48,56 @@ class Source:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Wish:
-    """What is sought; what is empty does not narrow."""
+    """The criteria of a project search. An empty field does not restrict the results."""
 
     text: str = ""
     area: str = ""  # the digits of a province, district or tambon
     office: str = ""
+    # The minimum requested amount, in satang.
     least: int | None = None
+    # The maximum requested amount, in satang.
     most: int | None = None
 
 
 @dataclass(frozen=True, slots=True)
 class Tally:
-    """How many projects, and what they ask for."""
+    """A number of projects and the total amount that they request."""
 
     projects: int
     satang: int
-    unread: int = 0  # amounts that `satang` leaves out
+    unread: int = 0  # The number of unreadable amounts, which `satang` omits.
 
 
 @dataclass(frozen=True, slots=True)
 class Searched:
-    """What somebody may search."""
+    """The editions and cycles that a user may search."""
 
-    sources: dict[str, Source]  # one edition of each unit by the hash of its content, so that no project counts twice
-    cycles: list[tuple[str, str]]  # code and name of those in which they read content: the chosen, then the newest
+    # One edition per unit, so that no project counts twice. The key is the content hash.
+    sources: dict[str, Source]
+    # The code and name of each cycle with content that the user may read: the selected cycle first, then the newest.
+    cycles: list[tuple[str, str]]
 
 
-def searched_by(session: Session, sight: Sight, capacity: str, *, cycle: str = "") -> Searched:
-    """Return the newest edition that somebody reads of each unit, in one cycle or among its development plans."""
-    other, its_file = aliased(Edition), aliased(PlanFile)
+def searched_by(session: Session, visibility: Sight, capacity: str, *, cycle: str = "") -> Searched:
+    """Return each unit's newest edition that the user may read.
+
+    The editions come from `cycle`, or from all development plans if no cycle is given.
+    """
+    other_edition, other_file = aliased(Edition), aliased(PlanFile)
     newest = (
-        select(func.max(other.number))
-        .join(its_file, its_file.edition_id == other.id)
-        .where(other.document_id == Document.id, other.state != EditionState.DRAFT, its_file.role == FileRole.CONTENT)
+        select(func.max(other_edition.number))
+        .join(other_file, other_file.edition_id == other_edition.id)
+        .where(
+            other_edition.document_id == Document.id,
+            other_edition.state != EditionState.DRAFT,
+            other_file.role == FileRole.CONTENT,
+        )
     )
-    submitted = newest.where(or_(other.sealed_at.is_(None), other.sealed_at <= Document.submitted_at))
-    # Whoever does not read the newest edition of a plan reads none after the one that was submitted.
-    candidates = [one.correlate(Document).scalar_subquery() for one in (newest, submitted)]
+    submitted = newest.where(or_(other_edition.sealed_at.is_(None), other_edition.sealed_at <= Document.submitted_at))
+    # A user who may not read a plan's newest edition may not read any edition after the submitted one.
+    candidates = [number_query.correlate(Document).scalar_subquery() for number_query in (newest, submitted)]
     consulted = select(func.min(Consultation.edition_number)).where(Consultation.document_id == Document.id)
-    wanted = (
+    query = (
         select(Document, Edition, PlanFile.id, PlanFile.sha256, consulted.scalar_subquery(), Cycle.code, Cycle.name)
         .add_columns(DEVELOPMENT_CYCLE.label("is_development"))
         .select_from(Document)
@@ -91,30 +105,32 @@ def searched_by(session: Session, sight: Sight, capacity: str, *, cycle: str = "
         .join(Cycle, Cycle.id == Document.cycle_id)
         .join(Edition, Edition.document_id == Document.id)
         .join(PlanFile, PlanFile.edition_id == Edition.id)
-        .where(PlanFile.role == FileRole.CONTENT, Edition.number.in_(candidates), sight.of_units())
+        .where(PlanFile.role == FileRole.CONTENT, Edition.number.in_(candidates), visibility.of_units())
         .where(Document.state != DocumentState.SUPERSEDED)
         .order_by(Cycle.code != cycle, Cycle.fiscal_year.desc(), Cycle.id.desc(), Edition.number.desc())
         .limit(_MOST_EDITIONS)
     )
-    found: dict[str, tuple[str, Source]] = {}
+    sources_by_unit: dict[str, tuple[str, Source]] = {}
     cycles: dict[str, str] = {}
-    for document, edition, file_id, sha256, first, code, name, is_development in session.execute(wanted):
-        if reader_of(capacity, document) in READS[Reached(first, document.submitted_at).stage_of(edition)]:
+    for document, edition, file_id, sha256, first_consulted, code, name, is_development in session.execute(query):
+        if reader_of(capacity, document) in READS[Reached(first_consulted, document.submitted_at).stage_of(edition)]:
             cycles[code] = name
             if cycle == code or (not cycle and is_development):
-                found.setdefault(document.unit, (sha256, Source(document, edition.number, file_id)))
-    return Searched(dict(found.values()), list(cycles.items()))
+                sources_by_unit.setdefault(document.unit, (sha256, Source(document, edition.number, file_id)))
+    return Searched(dict(sources_by_unit.values()), list(cycles.items()))
 
 
-def not_indexed(session: Session, among: Mapping[str, Source]) -> list[Source]:
-    """Return the editions that have projects and no rows, until the index is made anew."""
-    has = set(session.scalars(select(SealedProject.sha256).where(SealedProject.sha256.in_(among)).distinct()))
-    totals = {sha256: totals_of(session, among[sha256].file_id, sha256) for sha256 in among.keys() - has}
-    return [among[sha256] for sha256, its in totals.items() if its is None or its.projects]
+def not_indexed(session: Session, sources: Mapping[str, Source]) -> list[Source]:
+    """Return the editions whose projects are missing from the index until it is rebuilt."""
+    indexed_hashes = set(
+        session.scalars(select(SealedProject.sha256).where(SealedProject.sha256.in_(sources)).distinct())
+    )
+    totals = {sha256: totals_of(session, sources[sha256].file_id, sha256) for sha256 in sources.keys() - indexed_hashes}
+    return [sources[sha256] for sha256, file_totals in totals.items() if file_totals is None or file_totals.projects]
 
 
 class Search:
-    """The projects of some editions that fit a wish."""
+    """The projects in the given editions that match a filter."""
 
     def __init__(self, session: Session, among: Mapping[str, Source], wish: Wish) -> None:
         self._session = session
@@ -122,89 +138,107 @@ class Search:
         self._fits = [SealedProject.sha256.in_(among), *_conditions(wish)]
         if wish.office:
             self._fits.append(_of_office(session, among, wish.office))
-        wanted = select(SealedProject.sha256, SealedProject.areas, func.count(), func.sum(SealedProject.satang))
+        group_query = select(SealedProject.sha256, SealedProject.areas, func.count(), func.sum(SealedProject.satang))
         self._groups = session.execute(
-            wanted.where(*self._fits).group_by(SealedProject.sha256, SealedProject.areas)
+            group_query.where(*self._fits).group_by(SealedProject.sha256, SealedProject.areas)
         ).all()
         self._unread = _unread_of(session, among)
         self._left_out: Counter[tuple[str, str]] = Counter()
-        if having := [sha256 for sha256, its in self._unread.items() if its]:
-            named = select(SealedProject.sha256, SealedProject.areas, SealedProject.uid)
-            for sha256, areas, uid in session.execute(named.where(*self._fits, SealedProject.sha256.in_(having))):
+        if affected_hashes := [sha256 for sha256, counts in self._unread.items() if counts]:
+            project_query = select(SealedProject.sha256, SealedProject.areas, SealedProject.uid)
+            for sha256, areas, uid in session.execute(
+                project_query.where(*self._fits, SealedProject.sha256.in_(affected_hashes))
+            ):
                 self._left_out[sha256, areas] += self._unread[sha256][uid]
 
     def unread(self, project: SealedProject) -> int:
-        """Count the amounts of one of them that are no numbers."""
+        """Count the amounts of a project that could not be parsed as numbers."""
         return self._unread[project.sha256][project.uid]
 
     def total(self) -> Tally:
-        """Return what all of them come to."""
+        """Return the number of matching projects and their total amount."""
         count, satang = sum(group[2] for group in self._groups), sum(int(group[3]) for group in self._groups)
         return Tally(count, satang, self._left_out.total())
 
     def page(self, *, skip: int, limit: int) -> Sequence[SealedProject]:
-        """Return some of them, those that ask for most first."""
+        """Return one page of matching projects, with the largest requests first."""
         order = (SealedProject.satang.desc(), SealedProject.sha256, SealedProject.position)
-        wanted = select(SealedProject).where(*self._fits).order_by(*order)
-        return self._session.scalars(wanted.offset(skip).limit(limit)).all()
+        query = select(SealedProject).where(*self._fits).order_by(*order)
+        return self._session.scalars(query.offset(skip).limit(limit)).all()
 
     def by_area(self, province: str = "") -> dict[str, Tally]:
-        """Return them by province, or by district of one, each in all its areas; under "" those that name none."""
+        """Return the totals by province, or by district if a province is given.
+
+        A project counts in each of its areas. Projects without such an area are under the key "".
+        """
         digits = DISTRICT if province else PROVINCE
         counts: Counter[str] = Counter()
         sums: Counter[str] = Counter()
         unread: Counter[str] = Counter()
         for sha256, areas, count, satang in self._groups:
-            named = areas.split() or [self._among[sha256].document.unit.removeprefix("TH-")]
-            within = (one for one in named if one.isdecimal() and len(one) >= digits and one.startswith(province))
-            for area in {one[:digits] for one in within} or {""}:
+            area_codes = areas.split() or [self._among[sha256].document.unit.removeprefix("TH-")]
+            within = (
+                code for code in area_codes if code.isdecimal() and len(code) >= digits and code.startswith(province)
+            )
+            for area in {code[:digits] for code in within} or {""}:
                 counts[area] += count
                 sums[area] += int(satang)
                 unread[area] += self._left_out[sha256, areas]
         return {area: Tally(count, sums[area], unread[area]) for area, count in counts.most_common()}
 
     def points(self) -> list[tuple[str, float, float]]:
-        """Return name, latitude and longitude of places; more than `MOST_POINTS` where some are left out."""
-        wanted = select(SealedProject.name, SealedProject.points).where(*self._fits, SealedProject.points != "")
-        found = self._session.execute(wanted.order_by(SealedProject.satang.desc()).limit(MOST_POINTS + 1))
-        pairs = ((name, point.split(",")) for name, points in found for point in points.split())
+        """Return the name, latitude and longitude for each place of the matching projects.
+
+        If the result is truncated, it has more than `MOST_POINTS` entries.
+        """
+        query = select(SealedProject.name, SealedProject.points).where(*self._fits, SealedProject.points != "")
+        rows = self._session.execute(query.order_by(SealedProject.satang.desc()).limit(MOST_POINTS + 1))
+        pairs = ((name, point.split(",")) for name, points in rows for point in points.split())
         return [(name, float(latitude), float(longitude)) for name, (latitude, longitude) in pairs]
 
 
 def _unread_of(session: Session, hashes: Collection[str]) -> dict[str, Counter[str]]:
-    """Return by project the unreadable amounts of sealed files; each is looked through once, by the database."""
-    found = {sha256: its for sha256 in hashes if (its := _unread.get(sha256)) is not None}
-    if new := {sha256: Counter[str]() for sha256 in hashes if sha256 not in found}:
-        may_have = or_(*(ContentFile.body.contains(sign) for sign in SIGNS_OF_UNREAD))
-        for sha256 in session.scalars(select(ContentFile.sha256).where(ContentFile.sha256.in_(new), may_have)).all():
+    """Count the unreadable amounts of sealed files, by file and project.
+
+    The database selects the files that may contain any. Results are cached, so each file is scanned once.
+    """
+    cached = {sha256: cached_counts for sha256 in hashes if (cached_counts := _unread.get(sha256)) is not None}
+    if uncached := {sha256: Counter[str]() for sha256 in hashes if sha256 not in cached}:
+        has_marker = or_(*(ContentFile.body.contains(marker) for marker in SIGNS_OF_UNREAD))
+        for sha256 in session.scalars(
+            select(ContentFile.sha256).where(ContentFile.sha256.in_(uncached), has_marker)
+        ).all():
             with suppress(SealBroken):
-                new[sha256] = unread_in_file(sealed_bytes(session, sha256))
-        for sha256, counted in new.items():
-            _unread.put(sha256, counted)
-    return found | new
+                uncached[sha256] = unread_in_file(sealed_bytes(session, sha256))
+        for sha256, counts in uncached.items():
+            _unread.put(sha256, counts)
+    return cached | uncached
 
 
-def _of_office(session: Session, among: Mapping[str, Source], office: str) -> ColumnElement[bool]:
+def _of_office(session: Session, sources: Mapping[str, Source], office: str) -> ColumnElement[bool]:
     """Match an office's code, or its name in an edition that was sealed before the register had the office."""
     matches: list[ColumnElement[bool]] = [SealedProject.offices.contains(f" {office} ", autoescape=True)]
-    for sha256, source in among.items():
+    for sha256, source in sources.items():
         if province_of(office) in provinces_around(source.document.unit):
             code_of = cache(Surroundings.of(session, source.document.unit).office)
             texts = session.scalars(select(SealedProject.leads).filter_by(sha256=sha256).distinct())
-            naming = [text for text in texts if text and office in map(code_of, text.split(" · "))]
-            matches.append((SealedProject.sha256 == sha256) & SealedProject.leads.in_(naming))
+            matching_texts = [text for text in texts if text and office in map(code_of, text.split(" · "))]
+            matches.append((SealedProject.sha256 == sha256) & SealedProject.leads.in_(matching_texts))
     return or_(*matches)
 
 
-def _conditions(wish: Wish) -> list[ColumnElement[bool]]:
-    fits = [SealedProject.words.contains(word, autoescape=True) for word in sought_words(wish.text)[:_MOST_WORDS]]
-    if wish.area:
-        there = SealedProject.areas.contains(f" {wish.area}", autoescape=True)
-        its_own = select(PlanFile.sha256).join(Document, Document.id == PlanFile.document_id)
-        its_own = its_own.where(Document.unit == f"TH-{wish.area}", PlanFile.role == FileRole.CONTENT)
-        fits.append(there | ((func.trim(SealedProject.areas) == "") & SealedProject.sha256.in_(its_own)))
-    if wish.least is not None:
-        fits.append(SealedProject.satang >= wish.least)
-    if wish.most is not None:
-        fits.append(SealedProject.satang <= wish.most)
-    return fits
+def _conditions(criteria: Wish) -> list[ColumnElement[bool]]:
+    conditions = [
+        SealedProject.words.contains(word, autoescape=True) for word in sought_words(criteria.text)[:_MOST_WORDS]
+    ]
+    if criteria.area:
+        in_area = SealedProject.areas.contains(f" {criteria.area}", autoescape=True)
+        province_files = select(PlanFile.sha256).join(Document, Document.id == PlanFile.document_id)
+        province_files = province_files.where(Document.unit == f"TH-{criteria.area}", PlanFile.role == FileRole.CONTENT)
+        # A project without areas counts as lying in the province whose plan contains it.
+        conditions.append(in_area | ((func.trim(SealedProject.areas) == "") & SealedProject.sha256.in_(province_files)))
+    if criteria.least is not None:
+        conditions.append(SealedProject.satang >= criteria.least)
+    if criteria.most is not None:
+        conditions.append(SealedProject.satang <= criteria.most)
+    return conditions

@@ -1,4 +1,4 @@
-"""The provinces that a project of a cluster serves: those that it names, and those in which it has a place."""
+"""Finds the provinces that a cluster's project serves, because it names them or has a place in them."""
 
 from __future__ import annotations
 
@@ -13,24 +13,24 @@ from workflows.plans.states import Level
 
 
 def provinces_served(content: Content, uid: str) -> list[str]:
-    """Return their codes; none in the plan of a province."""
+    """Return the codes of the provinces that a project serves. The list is empty in a province's plan."""
     if content.frame.level != Level.CLUSTER:
         return []
-    bodies = [one.body for one in content.within(uid)]
+    bodies = [part.body for part in content.within(uid)]
     named = (code for body in bodies if isinstance(body, Project) for code in body.provinces)
     places = (place for body in bodies if isinstance(body, Project | Activity) for place in body.places)
     return provinces_in((*named, *(place.area for place in places if place.area)))
 
 
 def offered_by(content: Content, uid: str) -> dict[str, str]:
-    """Return the province from which each activity of a project came, where it joins the work of several plans."""
+    """Return the source province of each activity, if the project merges the work of several plans."""
     items = (content.items[uid], *content.parts(uid, Activity))
-    units = {one.uid: one.derived_from.unit if one.derived_from else "" for one in items}
+    units = {part.uid: part.derived_from.unit if part.derived_from else "" for part in items}
     return {part: unit for part, unit in units.items() if unit and part != uid} if len({*units.values()}) > 1 else {}
 
 
 def provinces_in(areas: Iterable[str]) -> list[str]:
-    """Return the codes of the provinces in which some areas lie, or of which they are made."""
+    """Return the codes of the provinces that contain the given areas or are part of them."""
     return sorted({code for area in areas for code in _around(f"TH-{area[:PROVINCE]}" if area.isdecimal() else area)})
 
 

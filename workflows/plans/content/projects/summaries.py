@@ -1,4 +1,4 @@
-"""Each project in one line: what lists, the search and the map need of it."""
+"""Summarises each project with the data that lists, the search and the map need."""
 
 from __future__ import annotations
 
@@ -18,45 +18,49 @@ from workflows.plans.content.objects.values import Kind, Part, Stage
 _Said = Mapping[str, Any]
 _LISTED: Final = (Kind.PROJECT_SET, Kind.PROJECT)
 _OF_A_MINISTRY: Final = re.compile("กระทรวง|กรม|สำนักนายก|function", re.IGNORECASE)
-"""How lists name the money of a ministry or of its departments: "งบกระทรวง/กรม", "กรมชลประทาน", "งบ Function"."""
+"""Matches funding from a ministry or its departments, such as "งบกระทรวง/กรม", "กรมชลประทาน" or "งบ Function"."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Summary:
-    """A project with what its activities add to it."""
+    """The combined data of a project and its activities."""
 
     uid: str
-    position: int  # among the sets and projects of its plan, from 0
+    position: int  # The zero-based index among the plan's sets and projects.
     parent: str | None
     name: str
     leads: str  # the names of the offices in charge
     places: str
-    money: Mapping[int, int]  # asked for, by year
-    offices: frozenset[str]  # codes of the register, also of those that take part
-    areas: frozenset[str]  # of its places, and the provinces that it serves
+    money: Mapping[int, int]  # The requested satang by year.
+    offices: frozenset[str]  # The codes of the offices in the staff register, including participating offices.
+    areas: frozenset[str]  # The codes of the project's places and of the provinces that it serves.
     points: Sequence[tuple[str, str]]  # latitude and longitude
-    words: str  # name, places and offices as they are searched
-    ministries: str  # those among the sources of the money that it asks for, as typed
+    words: str  # The name, places and offices, normalised for searching.
+    ministries: str  # The funding sources of the request that are ministries, as typed.
 
     @property
     def satang(self) -> int:
-        """What it asks for in all years."""
+        """The total amount requested over all years."""
         return sum(self.money.values())
 
 
 def summaries(objects: Sequence[_Said]) -> list[Summary]:
-    """Return the projects among the objects of a canonical file, in their order."""
+    """Summarise the projects among the objects of a canonical file, in file order."""
     activities: defaultdict[str, list[_Said]] = defaultdict(list)
-    for one in objects:
-        if one["kind"] == Kind.ACTIVITY:
-            activities[one["parent"]].append(one["body"])
-    listed = enumerate(one for one in objects if one["kind"] in _LISTED)
-    return [_summary(one, position, activities[one["uid"]]) for position, one in listed if one["kind"] == Kind.PROJECT]
+    for record in objects:
+        if record["kind"] == Kind.ACTIVITY:
+            activities[record["parent"]].append(record["body"])
+    listed = enumerate(record for record in objects if record["kind"] in _LISTED)
+    return [
+        _summary(record, position, activities[record["uid"]])
+        for position, record in listed
+        if record["kind"] == Kind.PROJECT
+    ]
 
 
 def summary_of(content: Content, project: Item[Project]) -> Summary:
-    """Return a project of a working copy; only one of a file knows its position."""
-    activities = [plain(one.body) for one in content.parts(project.uid, Activity)]
+    """Summarise a project of a working copy. The position is 0, because only a file provides it."""
+    activities = [plain(activity.body) for activity in content.parts(project.uid, Activity)]
     return _summary({"uid": project.uid, "parent": project.parent, "body": plain(project.body)}, 0, activities)
 
 
@@ -65,25 +69,33 @@ def _summary(project: _Said, position: int, activities: Sequence[_Said]) -> Summ
     places = [place for body in bodies for place in body.get("places", ())]
     parties = [party for body in bodies for party in body.get("parties", ())]
     money: Counter[int] = Counter()
-    asked = [one for body in activities for one in body.get("money", ()) if one["stage"] == Stage.ASKED]
-    for amount in asked:
+    requested_amounts = [
+        amount for body in activities for amount in body.get("money", ()) if amount["stage"] == Stage.ASKED
+    ]
+    for amount in requested_amounts:
         money[amount["year"]] += amount["satang"]
-    name, areas = project["body"].get("name", ""), frozenset(one["area"] for one in places if one.get("area"))
+    name, areas = project["body"].get("name", ""), frozenset(place["area"] for place in places if place.get("area"))
     areas = areas.union(project["body"].get("provinces", ()))
-    called = _joined(one.get("text") or full_name(one.get("area") or "") for one in places)
+    place_names = _joined(place.get("text") or full_name(place.get("area") or "") for place in places)
     return Summary(
         uid=project["uid"],
         position=position,
         parent=project["parent"],
         name=name,
-        leads=_joined(one.get("name") or one.get("unit", "") for one in parties if one["part"] == Part.LEADS),
-        places=called,
+        leads=_joined(party.get("name") or party.get("unit", "") for party in parties if party["part"] == Part.LEADS),
+        places=place_names,
         money=money,
-        ministries=_joined(filter(_OF_A_MINISTRY.search, dict.fromkeys(one.get("source", "") for one in asked))),
-        offices=frozenset(one["unit"] for one in parties if one.get("unit")),
+        ministries=_joined(
+            filter(_OF_A_MINISTRY.search, dict.fromkeys(amount.get("source", "") for amount in requested_amounts))
+        ),
+        offices=frozenset(party["unit"] for party in parties if party.get("unit")),
         areas=areas,
-        points=[(one["latitude"], one["longitude"]) for one in places if "latitude" in one and "longitude" in one],
-        words=fold(" ".join((name, called, *map(full_name, sorted(areas)), *(one.get("name", "") for one in parties)))),
+        points=[
+            (place["latitude"], place["longitude"]) for place in places if "latitude" in place and "longitude" in place
+        ],
+        words=fold(
+            " ".join((name, place_names, *map(full_name, sorted(areas)), *(party.get("name", "") for party in parties)))
+        ),
     )
 
 

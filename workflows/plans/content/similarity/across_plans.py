@@ -1,4 +1,4 @@
-"""Likely duplicates across plans: for each of some projects, those of others with like works, the nearest first."""
+"""Finds likely duplicates across plans: projects that describe similar work, the nearest first."""
 
 from __future__ import annotations
 
@@ -26,20 +26,20 @@ MOST: Final = 5
 _LOOKED_AT: Final = 12
 _MOST_PLACES: Final = 6
 _ALIKE: Final = 0.55
-"""The share of their triples of letters that the works of two have in common."""
+"""The share of character trigrams that two descriptions of work must have in common."""
 
 
 class Near(IntEnum):
-    """Where like works are done."""
+    """How close to each other two similar projects are."""
 
-    SAME = 0  # the same works in the same place, by the rule of lists
+    SAME = 0  # The same work in the same place, by the duplicate rule for project lists.
     CLOSE = 1  # in one district, or within a kilometre
     ELSEWHERE = 2
 
 
 @dataclass(frozen=True)
 class Sited:
-    """What is compared of a project; `unit` is one in whose area all that are compared lie."""
+    """The fields by which projects are compared. The area of `unit` contains all compared projects."""
 
     unit: str
     uid: str
@@ -50,41 +50,44 @@ class Sited:
 
     @classmethod
     def of(cls, unit: str, project: Summary | SealedProject) -> Sited:
-        """Return that of a working copy, or of a sealed file."""
+        """Extract the compared fields from a project of a working copy or of a sealed file."""
         areas: Iterable[str]
         points: Sequence[Sequence[str]]
         if isinstance(project, Summary):
             areas, points = project.areas, project.points
         else:
-            areas, points = project.areas.split(), [one.split(",") for one in project.points.split()]
-        small = sorted(one for one in areas if one.isdecimal() and len(one) >= DISTRICT)
-        return cls(unit, project.uid, project.name, project.places, small[:_MOST_PLACES], points[:_MOST_PLACES])
+            areas, points = project.areas.split(), [point.split(",") for point in project.points.split()]
+        local_areas = sorted(area for area in areas if area.isdecimal() and len(area) >= DISTRICT)
+        return cls(unit, project.uid, project.name, project.places, local_areas[:_MOST_PLACES], points[:_MOST_PLACES])
 
     @cached_property
     def triples(self) -> set[bytes]:
-        """Those of its works, without village and stretch."""
+        """The trigrams of the project's name, without its village and road section."""
         return _triples(self.name)
 
     @cached_property
     def identity(self) -> Identity:
-        """What tells it from others."""
+        """The features that distinguish this project from others."""
         return identity_of(self.name, self.places, next(iter(self.areas), None), areas_of(self.unit))
 
     @cached_property
     def sites(self) -> list[Place]:
-        """Its areas and its points."""
+        """The project's areas and coordinates as places."""
         points = (
             Place(latitude=Decimal(latitude), longitude=Decimal(longitude)) for latitude, longitude in self.points
         )
-        return [*(Place(area=one) for one in self.areas), *points]
+        return [*(Place(area=area) for area in self.areas), *points]
 
 
-def likely_duplicates(own: Sequence[Sited], others: Sequence[Sited]) -> list[list[tuple[int, Near]]]:
-    """Return for each of the own projects where its likely duplicates stand among the others; none is its own."""
+def likely_duplicates(projects: Sequence[Sited], others: Sequence[Sited]) -> list[list[tuple[int, Near]]]:
+    """Return each project's likely duplicates, as indexes into `others` with their proximity.
+
+    A project is never its own duplicate.
+    """
     bits = [bits_of(one.triples) for one in others]
     sizes, districts = [one.bit_count() for one in bits], [_districts(one) for one in others]
     found = []
-    for project in own:
+    for project in projects:
         its, here = bits_of(project.triples), _districts(project)
         size, shared = its.bit_count(), map(int.bit_count, map(its.__and__, bits))
         alike = [
@@ -98,37 +101,42 @@ def likely_duplicates(own: Sequence[Sited], others: Sequence[Sited]) -> list[lis
 
 
 def like_taken(content: Content, among: Collection[str] | None) -> Iterator[tuple[Item[Project], Item[Project]]]:
-    """Yield a cluster's projects, each with the earlier one most like it, where either came from a province.
+    """Pair a cluster's projects with the most similar earlier project, if either came from a province.
 
-    They are alike as offers are, wherever they lie. What one set gathers is no pair.
+    As for offers, similarity does not depend on location. Projects of the same set are never paired.
     """
     if content.frame.level != Level.CLUSTER:
         return
     projects = content.every(Project)
-    if not any(one.derived_from for one in projects):
+    if not any(project.derived_from for project in projects):
         return
-    lines = tuple((one.body.name, one.parent, one.derived_from is not None) for one in projects)
-    wanted = tuple(at for at, one in enumerate(projects) if among is None or one.uid in among)
-    yield from ((projects[again], projects[first]) for again, first in _most_alike(lines, wanted))
+    project_keys = tuple((project.body.name, project.parent, project.derived_from is not None) for project in projects)
+    indexes = tuple(index for index, project in enumerate(projects) if among is None or project.uid in among)
+    yield from ((projects[later], projects[earlier]) for later, earlier in _most_alike(project_keys, indexes))
 
 
 @lru_cache(maxsize=8)
-def _most_alike(lines: Sequence[tuple[str, str | None, bool]], wanted: Sequence[int]) -> list[tuple[int, int]]:
-    """Return pairs by their places; only a name, a set or an origin that changes has them sought anew."""
-    bits = [_bits(name) for name, _parent, _is_taken in lines]
-    sizes, taken = [one.bit_count() for one in bits], [at for at, line in enumerate(lines) if line[2]]
+def _most_alike(project_keys: Sequence[tuple[str, str | None, bool]], indexes: Sequence[int]) -> list[tuple[int, int]]:
+    """Return pairs of indexes: a project, and the most similar earlier project.
+
+    The result is cached until the name, set or origin of a project changes.
+    """
+    bits = [_bits(name) for name, _parent, _is_taken in project_keys]
+    sizes, taken = [one.bit_count() for one in bits], [at for at, line in enumerate(project_keys) if line[2]]
     found = []
-    for again in wanted:
-        (name, parent, is_taken), its, size = lines[again], bits[again], sizes[again]
+    for again in indexes:
+        (name, parent, is_taken), its, size = project_keys[again], bits[again], sizes[again]
         alike = [
             (-count / (size + sizes[at]), at)
             for at in (range(again) if is_taken else taken[: bisect_left(taken, again)])
             if (count := (its & bits[at]).bit_count())
             and 2 * count >= _ALIKE * (size + sizes[at])
-            and (parent is None or parent != lines[at][1])
+            and (parent is None or parent != project_keys[at][1])
         ]
         near = (at for _share, at in heapq.nsmallest(_LOOKED_AT, alike))
-        if (first := next((at for at in near if _are_alike(_triples(name), _triples(lines[at][0]))), None)) is not None:
+        if (
+            first := next((at for at in near if _are_alike(_triples(name), _triples(project_keys[at][0]))), None)
+        ) is not None:
             found.append((again, first))
     return found
 
@@ -143,18 +151,18 @@ def _bits(name: str) -> int:
     return bits_of(_triples(name))
 
 
-def _are_alike(one: set[bytes], other: set[bytes]) -> bool:
-    return 2 * len(one & other) >= _ALIKE * (len(one) + len(other))
+def _are_alike(trigrams: set[bytes], other_trigrams: set[bytes]) -> bool:
+    return 2 * len(trigrams & other_trigrams) >= _ALIKE * (len(trigrams) + len(other_trigrams))
 
 
 def _districts(project: Sited) -> set[str]:
-    return {one[:DISTRICT] for one in project.areas}
+    return {area[:DISTRICT] for area in project.areas}
 
 
-def _near(one: Sited, other: Sited) -> Near | None:
-    """Return how near two are; None where only their bits were alike."""
-    if not _are_alike(one.triples, other.triples):
+def _near(project: Sited, other: Sited) -> Near | None:
+    """Return how close two projects are, or None if their bitmaps are similar but their trigrams are not."""
+    if not _are_alike(project.triples, other.triples):
         return None
-    if not any(nearness(here, there) for here in one.sites for there in other.sites):
+    if not any(nearness(site, other_site) for site in project.sites for other_site in other.sites):
         return Near.ELSEWHERE
-    return Near.SAME if any(repeats((one.identity, other.identity))) else Near.CLOSE
+    return Near.SAME if any(repeats((project.identity, other.identity))) else Near.CLOSE

@@ -1,4 +1,7 @@
-"""The job that seeks likely duplicates: an order holds all that is compared, and its hash names the result."""
+"""Searches for likely duplicates in a background job.
+
+A request contains all the compared data, and its hash identifies the result.
+"""
 
 from __future__ import annotations
 
@@ -23,13 +26,13 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 _KEPT: Final = 3
-"""Earlier results of a plan: its readers may read different editions of other plans."""
+"""Several results are kept for a plan because its readers may see different editions of other plans."""
 
 
 class Progress(StrEnum):
-    """How far a search is."""
+    """The state of a duplicate search."""
 
-    NEW = "new"  # nobody has ordered it
+    NEW = "new"  # Nobody has requested the search.
     WAITING = "waiting"
     READY = "ready"
     FAILED = "failed"
@@ -37,45 +40,61 @@ class Progress(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Question:
-    """Which projects of a plan are compared with which others."""
+    """A plan's projects and the projects to compare them with, serialised as JSON in `asked`."""
 
     document_id: int
     asked: str
     sha256: str
 
     @classmethod
-    def of(cls, document_id: int, own: Sequence[Sited], others: Sequence[Sited]) -> Question:
-        """Return it; while nothing changes that is compared, it has the same hash."""
-        sides = [[(it.unit, it.uid, it.name, it.places, it.areas, it.points) for it in side] for side in (own, others)]
-        asked = orjson.dumps(sides)
-        return cls(document_id, asked.decode(), hashlib.sha256(asked).hexdigest())
+    def of(cls, document_id: int, projects: Sequence[Sited], others: Sequence[Sited]) -> Question:
+        """Build the query. Its hash changes only when the compared data changes."""
+        sides = [
+            [
+                (project.unit, project.uid, project.name, project.places, project.areas, project.points)
+                for project in side
+            ]
+            for side in (projects, others)
+        ]
+        payload = orjson.dumps(sides)
+        return cls(document_id, payload.decode(), hashlib.sha256(payload).hexdigest())
 
 
 def progress_of(session: Session, document_id: int, sha256: str) -> Progress:
-    """Return how far the search of a hash is."""
-    wanted = select(DuplicateSearch.due_at, DuplicateSearch.found.is_not(None).label("is_found"))
-    its = DuplicateSearch.document_id == document_id, DuplicateSearch.sha256 == sha256
-    row = session.execute(wanted.where(*its)).first()
+    """Return the state of the plan's search that has this hash."""
+    query = select(DuplicateSearch.due_at, DuplicateSearch.found.is_not(None).label("is_found"))
+    conditions = DuplicateSearch.document_id == document_id, DuplicateSearch.sha256 == sha256
+    row = session.execute(query.where(*conditions)).first()
     if row is None:
         return Progress.NEW
     return Progress.WAITING if row.due_at else Progress.READY if row.is_found else Progress.FAILED
 
 
-def found_for(session: Session, question: Question) -> Mapping[str, Sequence[tuple[str, Near]]]:
-    """Return the uids of each project's likely duplicates; until they are found, those of the plan's last search."""
-    wanted = select(DuplicateSearch.found).filter_by(document_id=question.document_id)
-    order = (DuplicateSearch.sha256 != question.sha256, DuplicateSearch.changed_at.desc())
-    found = session.scalar(wanted.where(DuplicateSearch.found.is_not(None)).order_by(*order).limit(1))
-    return {uid: [(other, Near(near)) for other, near in its] for uid, its in orjson.loads(found or "{}").items()}
+def found_for(session: Session, query: Question) -> Mapping[str, Sequence[tuple[str, Near]]]:
+    """Return the uids of each project's likely duplicates, with their proximity.
+
+    Until this search has finished, the result of the plan's last search is returned.
+    """
+    statement = select(DuplicateSearch.found).filter_by(document_id=query.document_id)
+    order = (DuplicateSearch.sha256 != query.sha256, DuplicateSearch.changed_at.desc())
+    result_json = session.scalar(statement.where(DuplicateSearch.found.is_not(None)).order_by(*order).limit(1))
+    return {
+        uid: [(other_uid, Near(proximity)) for other_uid, proximity in duplicates]
+        for uid, duplicates in orjson.loads(result_json or "{}").items()
+    }
 
 
-def order_search(uow: UnitOfWork, question: Question) -> None:
-    """Order it, unless it waits or is answered; the caller knows that the actor reads all that it compares."""
-    uow.session.get(Document, question.document_id, with_for_update=True)  # two who ask at once take turns
-    if progress_of(uow.session, question.document_id, question.sha256) in {Progress.NEW, Progress.FAILED}:
-        said = {"document_id": question.document_id, "sha256": question.sha256}
-        search = uow.session.scalar(select(DuplicateSearch).filter_by(**said)) or DuplicateSearch(**said)
-        search.asked, search.attempts, search.due_at, search.changed_at = question.asked, 0, uow.now, uow.now
+def order_search(uow: UnitOfWork, query: Question) -> None:
+    """Queue a search, unless it is already waiting or has a result.
+
+    The caller must ensure that the actor may read all the compared projects.
+    """
+    # The lock serialises concurrent requests.
+    uow.session.get(Document, query.document_id, with_for_update=True)
+    if progress_of(uow.session, query.document_id, query.sha256) in {Progress.NEW, Progress.FAILED}:
+        search_key = {"document_id": query.document_id, "sha256": query.sha256}
+        search = uow.session.scalar(select(DuplicateSearch).filter_by(**search_key)) or DuplicateSearch(**search_key)
+        search.asked, search.attempts, search.due_at, search.changed_at = query.asked, 0, uow.now, uow.now
         uow.session.add(search)
 
 
@@ -87,14 +106,14 @@ class Seeker(LeasedRunner):
     offline_event = "duplicates_without_database"
 
     def seek_due(self, only: int | None = None) -> int:
-        """Do the searches that are due, or `only` those of one plan; returns how many."""
+        """Run the due searches and return their number. `only` limits them to the plan with that id."""
         return self.run_due() if only is None else self.run_due(DuplicateSearch.document_id == only)
 
     @override
     def _execute(self, lease: Lease) -> None:
         with self._engine.reading() as read:
-            asked = read.session.get_one(DuplicateSearch, lease.job_id).asked
-        self._finish(lease, partial(_delete_older, lease.job_id), asked="", found=_answer(asked))
+            payload = read.session.get_one(DuplicateSearch, lease.job_id).asked
+        self._finish(lease, partial(_delete_older, lease.job_id), asked="", found=_answer(payload))
 
     @override
     def _fail(self, lease: Lease, error: Exception) -> None:
@@ -102,14 +121,20 @@ class Seeker(LeasedRunner):
 
 
 def _delete_older(search_id: int, uow: UnitOfWork) -> None:
-    plan = uow.session.scalar(select(DuplicateSearch.document_id).filter_by(id=search_id))
-    ended = DuplicateSearch.document_id == plan, DuplicateSearch.due_at.is_(None), DuplicateSearch.id != search_id
+    """Delete the plan's other finished searches, except for the newest few."""
+    document_id = uow.session.scalar(select(DuplicateSearch.document_id).filter_by(id=search_id))
+    ended = (
+        DuplicateSearch.document_id == document_id,
+        DuplicateSearch.due_at.is_(None),
+        DuplicateSearch.id != search_id,
+    )
     newest = select(DuplicateSearch.id).where(*ended).order_by(DuplicateSearch.changed_at.desc()).limit(_KEPT)
-    kept = uow.session.scalars(newest).all()
-    uow.session.execute(delete(DuplicateSearch).where(*ended, DuplicateSearch.id.not_in(kept)))
+    newest_ids = uow.session.scalars(newest).all()
+    uow.session.execute(delete(DuplicateSearch).where(*ended, DuplicateSearch.id.not_in(newest_ids)))
 
 
-def _answer(asked: str) -> str:
-    own, others = ([Sited(*one) for one in side] for side in orjson.loads(asked))
+def _answer(payload: str) -> str:
+    """Compare the projects of a serialised query, and return each project's duplicates as JSON."""
+    own, others = ([Sited(*one) for one in side] for side in orjson.loads(payload))
     found = zip(own, likely_duplicates(own, others), strict=True)
     return orjson.dumps({one.uid: [(others[at].uid, near) for at, near in its] for one, its in found}).decode()

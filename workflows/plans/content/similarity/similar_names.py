@@ -1,6 +1,7 @@
-"""Projects whose names resemble one that is being typed: in a working copy, and in the sealed plans that one reads.
+"""Finds projects whose names resemble a name being typed, in a working copy or in sealed plans.
 
-Names are compared by their triples of letters. A number with a bit for each triple finds the few that may be alike.
+Names are compared by their character trigrams. A bitmap of the hashed trigrams first narrows the search to a few
+candidates.
 """
 
 from __future__ import annotations
@@ -27,9 +28,9 @@ MOST: Final = 5
 _LOOKED_AT: Final = 15
 _BITS: Final = 1024
 _LONGEST: Final = 300
-_FEWEST: Final = 4  # triples of what is typed
+_FEWEST: Final = 4  # A shorter typed name is not searched for.
 _ALIKE: Final = 0.6
-"""The share of what is typed that a name has too."""
+"""The share of the typed name's trigrams that a matching name must contain."""
 _MOST_FILES: Final = 200
 _VILLAGE: Final = re.compile(r"(?<![ก-๙])(?:บ้าน|ตำบล|ต\.) ?([ก-๙]+)")
 
@@ -37,73 +38,86 @@ _sealed: Final = Cache[str, tuple[list[str], list[int]]](_MOST_FILES)
 
 
 def in_plan(content: Content, typed: str, *, but: str = "") -> list[Item[Project]]:
-    """Return the projects of a plan that are most alike, without the one whose name it is."""
-    if len(wanted := triples_of(typed)) < _FEWEST:
+    """Return the plan's projects with the most similar names, except the project whose uid is `but`."""
+    if len(trigrams := triples_of(typed)) < _FEWEST:
         return []
     projects = content.every(Project)
-    near = _nearest(wanted, list(content.of_projects(_bits_of_project).values()))
-    return _best(wanted, ((projects[at].body.name, projects[at]) for at in near if projects[at].uid != but))
+    candidates = _nearest(trigrams, list(content.of_projects(_bits_of_project).values()))
+    return _best(
+        trigrams, ((projects[index].body.name, projects[index]) for index in candidates if projects[index].uid != but)
+    )
 
 
-def in_sealed(session: Session, among: Collection[str], typed: str) -> list[SealedProject]:
-    """Return the projects that are most alike in the sealed files of some hashes."""
-    if len(wanted := triples_of(typed)) < _FEWEST:
+def in_sealed(session: Session, hashes: Collection[str], typed: str) -> list[SealedProject]:
+    """Return the projects with the most similar names in the sealed files that have the given hashes."""
+    if len(trigrams := triples_of(typed)) < _FEWEST:
         return []
     files: list[str] = []
     uids: list[str] = []
-    bits: list[int] = []
-    for sha256 in among:
-        its_uids, its_bits = _of_file(session, sha256)
-        files += [sha256] * len(its_uids)
-        uids += its_uids
-        bits += its_bits
-    near = [(files[at], uids[at]) for at in _nearest(wanted, bits)]
-    if not near:
+    bitmaps: list[int] = []
+    for sha256 in hashes:
+        file_uids, file_bitmaps = _of_file(session, sha256)
+        files += [sha256] * len(file_uids)
+        uids += file_uids
+        bitmaps += file_bitmaps
+    candidates = [(files[index], uids[index]) for index in _nearest(trigrams, bitmaps)]
+    if not candidates:
         return []
-    in_files, of_uids = ({pair[side] for pair in near} for side in (0, 1))
+    candidate_hashes, candidate_uids = ({pair[side] for pair in candidates} for side in (0, 1))
     rows = session.scalars(
-        select(SealedProject).where(SealedProject.sha256.in_(in_files), SealedProject.uid.in_(of_uids))
+        select(SealedProject).where(SealedProject.sha256.in_(candidate_hashes), SealedProject.uid.in_(candidate_uids))
     )
-    found = {(one.sha256, one.uid): one for one in rows}
-    return _best(wanted, ((found[key].name, found[key]) for key in near if key in found))
+    projects = {(row.sha256, row.uid): row for row in rows}
+    return _best(trigrams, ((projects[key].name, projects[key]) for key in candidates if key in projects))
 
 
 def may_be_renamed(old: str, new: str) -> bool:
-    """Tell whether the longer of two names has most of the shorter; another number is another village or stretch."""
-    one, other = (Counter(map(int, re.findall(r"\d+", name[:_LONGEST]))) for name in (old, new))
+    """Return whether the longer name contains most of the shorter one, and their numbers agree.
+
+    A different number indicates a different village or road section.
+    """
+    old_numbers, new_numbers = (Counter(map(int, re.findall(r"\d+", name[:_LONGEST]))) for name in (old, new))
     short, long = sorted((triples_of(old), triples_of(new)), key=len)
-    return (one <= other or other <= one) and bool(short) and len(short & long) >= _ALIKE * len(short)
+    return (
+        (old_numbers <= new_numbers or new_numbers <= old_numbers)
+        and bool(short)
+        and len(short & long) >= _ALIKE * len(short)
+    )
 
 
 def name_other_villages(old: str, new: str) -> bool:
-    """Tell whether each of two names has a village or subdistrict that the other lacks."""
-    one, other = (set(_VILLAGE.findall(name[:_LONGEST])) for name in (old, new))
-    return bool(one - other and other - one)
+    """Return whether each of two names has a village or subdistrict that the other lacks."""
+    old_villages, new_villages = (set(_VILLAGE.findall(name[:_LONGEST])) for name in (old, new))
+    return bool(old_villages - new_villages and new_villages - old_villages)
 
 
 def _of_file(session: Session, sha256: str) -> tuple[list[str], list[int]]:
-    """Return the uids and bits of a file's projects, which never change; a file without rows is asked for again."""
-    if (found := _sealed.get(sha256)) is None:
-        wanted = select(SealedProject.uid, SealedProject.name).filter_by(sha256=sha256).order_by(SealedProject.position)
-        rows = session.execute(wanted).all()
-        found = [row.uid for row in rows], [bits_of(triples_of(row.name)) for row in rows]
+    """Return the uids and name bitmaps of a sealed file's projects.
+
+    They never change, so they are cached. A file without index rows is queried again next time.
+    """
+    if (entry := _sealed.get(sha256)) is None:
+        query = select(SealedProject.uid, SealedProject.name).filter_by(sha256=sha256).order_by(SealedProject.position)
+        rows = session.execute(query).all()
+        entry = [row.uid for row in rows], [bits_of(triples_of(row.name)) for row in rows]
         if rows:
-            _sealed.put(sha256, found)
-    return found
+            _sealed.put(sha256, entry)
+    return entry
 
 
-def _nearest(wanted: set[bytes], bits: Sequence[int]) -> list[int]:
-    """Return the places of those that share most bits, of these the shortest names first."""
-    own = bits_of(wanted)
-    least = _ALIKE * own.bit_count()
-    shared = enumerate(map(int.bit_count, map(own.__and__, bits)))
-    near = [(-count, bits[at].bit_count(), at) for at, count in shared if count >= least]
-    return [at for _count, _length, at in heapq.nsmallest(_LOOKED_AT, near)]
+def _nearest(trigrams: set[bytes], bitmaps: Sequence[int]) -> list[int]:
+    """Return the indexes of the bitmaps that share the most bits with the trigrams. Shorter names win ties."""
+    typed_bitmap = bits_of(trigrams)
+    min_shared = _ALIKE * typed_bitmap.bit_count()
+    shared = enumerate(map(int.bit_count, map(typed_bitmap.__and__, bitmaps)))
+    candidates = [(-count, bitmaps[index].bit_count(), index) for index, count in shared if count >= min_shared]
+    return [index for _count, _length, index in heapq.nsmallest(_LOOKED_AT, candidates)]
 
 
-def _best(wanted: set[bytes], named: Iterable[tuple[str, T]]) -> list[T]:
-    shares = [(len(wanted & triples_of(name)) / len(wanted), one) for name, one in named]
-    return [one for share, one in sorted(shares, key=lambda pair: -pair[0]) if share >= _ALIKE][:MOST]
+def _best(trigrams: set[bytes], candidates: Iterable[tuple[str, T]]) -> list[T]:
+    """Return the candidates whose names contain enough of the trigrams, the most similar first."""
+    shares = [(len(trigrams & triples_of(name)) / len(trigrams), project) for name, project in candidates]
+    return [project for share, project in sorted(shares, key=lambda pair: -pair[0]) if share >= _ALIKE][:MOST]
 
 
 def _bits_of_project(_content: Content, project: Item[Project]) -> int:
@@ -111,11 +125,11 @@ def _bits_of_project(_content: Content, project: Item[Project]) -> int:
 
 
 def triples_of(name: str) -> set[bytes]:
-    """Return the triples of letters in the works that a name tells."""
-    works = works_of(name[:_LONGEST]).encode("cp874", "replace")  # a byte a letter
-    return {works[at : at + 3] for at in range(len(works) - 2)}
+    """Return the character trigrams of the part of a project name that describes the work."""
+    works = works_of(name[:_LONGEST]).encode("cp874", "replace")  # This encoding has one byte per character.
+    return {works[start : start + 3] for start in range(len(works) - 2)}
 
 
-def bits_of(triples: set[bytes]) -> int:
-    """Return a number with a bit for each triple."""
-    return sum(1 << bit for bit in {zlib.crc32(one) % _BITS for one in triples})
+def bits_of(trigrams: set[bytes]) -> int:
+    """Return a bitmap in which the hash of each trigram sets one bit."""
+    return sum(1 << bit for bit in {zlib.crc32(trigram) % _BITS for trigram in trigrams})

@@ -1,4 +1,4 @@
-"""Projects that resemble one another, each pair with its likely kind: by works, village, area, point and years."""
+"""Finds pairs of similar projects in a plan and classifies them by work, location and years."""
 
 from __future__ import annotations
 
@@ -21,12 +21,12 @@ from workflows.plans.content.project_reader.duplicates import STRETCH, Identity,
 _NEAR: Final = 0.01  # degrees, about a kilometre
 _MOST_COMPARED: Final = 30
 _PARTICULAR: Final = re.compile(rf"{STRETCH.pattern}|\d+|(?<=.{{8}})(?<!หมู่)(?<!แม่)(?<!พื้น)บ้าน.+$")
-"""What tells one stretch of some works from the next: a number, or the name of a village."""
+"""Matches what distinguishes sections of the same work: a road section, a number or a village name."""
 
 
 @dataclass(frozen=True, slots=True)
 class Pair:
-    """A project, and an earlier one that it resembles."""
+    """A project (`again`), an earlier project that it resembles (`first`), and their likely relation."""
 
     again: Item[Project]
     first: Item[Project]
@@ -34,43 +34,46 @@ class Pair:
 
 
 def pairs_in(content: Content, among: Collection[str] | None = None) -> Iterator[Pair]:
-    """Yield each project that resembles an earlier one, once; those that repeat another come first.
+    """Yield one pair for each project that resembles an earlier one. Repeated projects come first.
 
-    With `among`, they are sought only for the works of these projects.
+    If `among` is given, the search is limited to the kinds of work that those projects describe.
     """
     projects, works_by_uid = content.every(Project), content.of_projects(_works)
     identities = content.of_projects(_identity)
     if among is not None:
-        wanted = {works_by_uid[uid] for uid in among}
-        projects = list(compress(projects, map(wanted.__contains__, works_by_uid.values())))
-        there = {identities[one.uid].where for one in projects}
-        identities = {uid: one for uid, one in identities.items() if one.where in there}
+        selected_works = {works_by_uid[uid] for uid in among}
+        projects = list(compress(projects, map(selected_works.__contains__, works_by_uid.values())))
+        locations = {identities[project.uid].where for project in projects}
+        identities = {uid: identity for uid, identity in identities.items() if identity.where in locations}
     repeated = set()
     for pair in _repeated(content, identities):
         repeated.add(pair.again.uid)
         yield pair
     places, names = content.of_projects(_place), content.of_projects(_name)
-    alike: dict[str, list[tuple[Item[Project], Place]]] = {}
-    namesakes: dict[str, Item[Project]] = {}
+    projects_by_works: dict[str, list[tuple[Item[Project], Place]]] = {}
+    first_by_name: dict[str, Item[Project]] = {}
     for project in projects:
         works, place = works_by_uid[project.uid], places[project.uid]
         if works and project.uid not in repeated:
-            earlier = alike.setdefault(works, [])
-            found = [
-                Pair(project, one, kind) for one, its in earlier[-_MOST_COMPARED:] if (kind := nearness(place, its))
+            earlier = projects_by_works.setdefault(works, [])
+            nearby_pairs = [
+                Pair(project, other, likeness)
+                for other, other_place in earlier[-_MOST_COMPARED:]
+                if (likeness := nearness(place, other_place))
             ]
-            closest = min(found, key=lambda one: one.likely is not Likeness.SERIES, default=None)
-            first = namesakes.setdefault(names[project.uid], project)
+            closest = min(nearby_pairs, key=lambda candidate: candidate.likely is not Likeness.SERIES, default=None)
+            first = first_by_name.setdefault(names[project.uid], project)
             is_apart = identities[project.uid].is_at_other_institution(identities[first.uid])
-            if closest is None and first is not project and not is_apart:  # the very same name, however far away
+            # An identical name matches at any distance.
+            if closest is None and first is not project and not is_apart:
                 closest = Pair(project, first, Likeness.SERIES)
             if closest is not None and (project.parent is None or project.parent != closest.first.parent):
-                yield closest  # what one set gathers is no fragment any more
+                yield closest  # Projects that one set already groups are not reported.
             earlier.append((project, place))
 
 
 def bare_works(name: str) -> str:
-    """Return what a project is called beside what tells one stretch of its works from the next."""
+    """Return the work that a project name describes, without road sections, numbers and village names."""
     return _PARTICULAR.sub("", works_of(name))
 
 
@@ -83,45 +86,52 @@ def _works(_content: Content, project: Item[Project]) -> str:
 
 
 def _repeated(content: Content, identities: Mapping[str, Identity]) -> Iterator[Pair]:
-    """Yield the same works in the same place, by the rule of lists; in other years they are a series."""
+    """Yield the projects with the same work in the same place, by the duplicate rule for project lists.
+
+    Two such projects form a series if they request money in different years.
+    """
     uids = list(identities)
-    for both in repeats(list(identities.values()), lambda at: content.money(uids[at])):
-        first, again = (cast("Item[Project]", content.items[uids[at]]) for at in both)
+    for indexes in repeats(list(identities.values()), lambda index: content.money(uids[index])):
+        first, again = (cast("Item[Project]", content.items[uids[index]]) for index in indexes)
         one, other = ({year for year, satang in content.money(its.uid).items() if satang} for its in (first, again))
         yield Pair(again, first, Likeness.SERIES if one and other and one.isdisjoint(other) else Likeness.SAME)
 
 
 def _identity(content: Content, project: Item[Project]) -> Identity:
     places = project.body.places
-    area = next((one.area for one in places), None)
+    area = next((place.area for place in places), None)
     bodies = (part.body for part in content.within(project.uid))
     parties = (party for body in bodies if isinstance(body, Project | Activity) for party in body.parties)
     office = next((party.name for party in parties if party.part is Part.LEADS), "")
     return identity_of(
-        project.body.name, " ".join(one.text for one in places), area, areas_of(content.frame.unit), office
+        project.body.name, " ".join(place.text for place in places), area, areas_of(content.frame.unit), office
     )
 
 
 @lru_cache(maxsize=4)
 def areas_of(unit: str) -> Areas:
-    """Return those of a province, or of the provinces of a cluster."""
+    """Return the administrative areas of a province, or of all provinces of a cluster."""
     return Areas(unit, provinces_around(unit))
 
 
 def _place(content: Content, project: Item[Project]) -> Place:
-    bodies = (one.body for one in content.within(project.uid))
+    bodies = (part.body for part in content.within(project.uid))
     return next((place for body in bodies if isinstance(body, Project | Activity) for place in body.places), Place())
 
 
-def nearness(one: Place, other: Place) -> Likeness | None:
-    """Return what the same works are in two places: a series in one area, neighbours in one district or close by."""
-    here, there = (place.area if place.area and place.area.isdecimal() else "" for place in (one, other))
-    if here and here == there:
+def nearness(first: Place, second: Place) -> Likeness | None:
+    """Classify two projects with the same work by their places.
+
+    They are a series in the same area, and neighbours in the same district or close to each other. Otherwise the result
+    is None.
+    """
+    first_area, second_area = (place.area if place.area and place.area.isdecimal() else "" for place in (first, second))
+    if first_area and first_area == second_area:
         return Likeness.SERIES
     points = [
         (float(place.latitude), float(place.longitude))
-        for place in (one, other)
+        for place in (first, second)
         if place.latitude is not None and place.longitude is not None
     ]
     is_near = bool(points[1:]) and math.dist(points[0], points[1]) <= _NEAR
-    return Likeness.NEIGHBOURS if is_near or (here and here[:DISTRICT] == there[:DISTRICT]) else None
+    return Likeness.NEIGHBOURS if is_near or (first_area and first_area[:DISTRICT] == second_area[:DISTRICT]) else None

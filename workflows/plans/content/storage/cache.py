@@ -1,4 +1,4 @@
-"""The working copies that a process has read lately: of each, only what has changed since is read again (ADR 16)."""
+"""Caches working copies in each process, and reloads only the objects that have changed (ADR 16)."""
 
 from __future__ import annotations
 
@@ -46,16 +46,18 @@ class _Row(NamedTuple):
     parent: str | None
     position: int
     signs: int
-    mark: int  # of all that its item is made of
+    mark: int  # The hash of all the columns from which `item` is built.
     item: Item[Body]
 
 
 @dataclass(frozen=True, slots=True)
 class _Copy:
-    logged: int  # the last line of the log that it is known to hold
+    logged: int  # The last change log entry that this copy is known to include.
     rows: dict[str, _Row]
     content: Content
-    sums: tuple[int, ...]  # objects, revisions, unseen ones: looking at a part and erasing a name are not logged
+    # The object count, the sum of revisions and the count of unseen objects. They reveal the changes that are not
+    # logged: viewing a part and erasing a name.
+    sums: tuple[int, ...]
     signs: int
 
 
@@ -64,67 +66,75 @@ _turn: Final = threading.Lock()
 
 
 def content_of(session: Session, document: Document) -> Content:
-    """Return the working copy of a plan as it stands; while nothing changes it is the same value."""
+    """Return the current working copy of a plan. The same object is returned until the content changes."""
     session.flush()
     connection, frame = session.connection(), frame_of(session, document)
-    logged, *sums = _STANDING.rows(connection, {"plan": document.id})[0].values()
+    last_change_id, *sums = _STANDING.rows(connection, {"plan": document.id})[0].values()
     with _turn:
         if (copies := _copies.get(connection.engine)) is None:
-            copies = _copies[connection.engine] = Cache[int, _Copy](_MOST_SIGNS, weigh=lambda one: one.signs)
-    known = copies.get(document.id)
-    copy = known if known is not None and known.content.frame == frame and known.logged <= logged else None
-    if copy is not None and copy.logged < logged:
-        copy = _brought_up(session, document, copy, logged)
+            copies = _copies[connection.engine] = Cache[int, _Copy](_MOST_SIGNS, weigh=lambda entry: entry.signs)
+    cached = copies.get(document.id)
+    copy = cached if cached is not None and cached.content.frame == frame and cached.logged <= last_change_id else None
+    if copy is not None and copy.logged < last_change_id:
+        copy = _brought_up(session, document, copy, last_change_id)
     if copy is None or copy.sums != tuple(sums):
         stored = map(Stored._make, connection.execute(STORED, {"plan": document.id}))
-        copy = _copy(frame, logged, _read(stored, known.rows if known is not None else {}), known)
-    if not session.info.get(WRITES):  # what a transaction has written may be rolled back
+        copy = _copy(frame, last_change_id, _read(stored, cached.rows if cached is not None else {}), cached)
+    if not session.info.get(WRITES):  # A writing transaction may roll back, so its copy is not cached.
         copies.put(document.id, copy)
     return copy.content
 
 
-def _brought_up(session: Session, document: Document, known: _Copy, logged: int) -> _Copy | None:
-    """Return a copy with what the log names since; None where that is much."""
-    lines = _SINCE.rows(session.connection(), {"plan": document.id, "after": known.logged})
-    if not 0 < len(lines) < _MOST_CHANGES:
+def _brought_up(session: Session, document: Document, cached: _Copy, last_change_id: int) -> _Copy | None:
+    """Return the cached copy updated with the changes logged since, or None if it needs a full reload."""
+    changes = _SINCE.rows(session.connection(), {"plan": document.id, "after": cached.logged})
+    if not 0 < len(changes) < _MOST_CHANGES:
         return None
-    uids = {line["uid"] for line in lines}
-    found = _read((Stored(**one) for one in _SOME.rows(session.connection(), uids, {"plan": document.id})), known.rows)
-    rows = known.rows | found
-    pairs = [(known.rows[uid], row) for uid, row in found.items() if uid in known.rows]
-    if len(pairs) == len(uids) and all(line["act"] == Act.CHANGED for line in lines):
-        if any(old.parent != new.parent for old, new in pairs):  # it was moved while this is read
+    uids = {change["uid"] for change in changes}
+    reloaded = _read(
+        (Stored(**columns) for columns in _SOME.rows(session.connection(), uids, {"plan": document.id})), cached.rows
+    )
+    rows = cached.rows | reloaded
+    pairs = [(cached.rows[uid], row) for uid, row in reloaded.items() if uid in cached.rows]
+    if len(pairs) == len(uids) and all(change["act"] == Act.CHANGED for change in changes):
+        if any(old.parent != new.parent for old, new in pairs):  # An object was moved during this read.
             return None
-        gone, come = (_sums(side) for side in zip(*pairs, strict=True))
-        sums = tuple(had - less + more for had, less, more in zip(known.sums, gone, come, strict=True))
-        content = known.content.saying({new.uid: new.item for _old, new in pairs})
-        return _Copy(logged, rows, content, sums, known.signs + sum(new.signs - old.signs for old, new in pairs))
-    for uid in uids - found.keys():
+        old_sums, new_sums = (_sums(side) for side in zip(*pairs, strict=True))
+        sums = tuple(
+            total - old_sum + new_sum for total, old_sum, new_sum in zip(cached.sums, old_sums, new_sums, strict=True)
+        )
+        content = cached.content.saying({new.uid: new.item for _old, new in pairs})
+        return _Copy(
+            last_change_id, rows, content, sums, cached.signs + sum(new.signs - old.signs for old, new in pairs)
+        )
+    for uid in uids - reloaded.keys():
         rows.pop(uid, None)
-    parents = func.coalesce(ContentObject.parent, "").in_({row.parent or "" for row in found.values()})
-    beside = select(ContentObject.uid, ContentObject.position).where(_OWN, parents)  # they have made room
-    for uid, position in session.connection().execute(beside, {"plan": document.id}):
+    parents = func.coalesce(ContentObject.parent, "").in_({row.parent or "" for row in reloaded.values()})
+    # Siblings shift to make room for an added or moved object, which is not logged.
+    siblings = select(ContentObject.uid, ContentObject.position).where(_OWN, parents)
+    for uid, position in session.connection().execute(siblings, {"plan": document.id}):
         if uid in rows and rows[uid].position != position:
             rows[uid] = rows[uid]._replace(position=position)
-    return _copy(known.content.frame, logged, rows, known)
+    return _copy(cached.content.frame, last_change_id, rows, cached)
 
 
-def _read(stored: Iterable[Stored], known: Mapping[str, _Row]) -> dict[str, _Row]:
-    found = {}
+def _read(stored: Iterable[Stored], cached_rows: Mapping[str, _Row]) -> dict[str, _Row]:
+    """Parse stored rows, reusing the cached object of each row that is unchanged."""
+    rows = {}
     for row in stored:
-        mark, had = (
+        fingerprint, cached = (
             hash((row.kind, row.parent, row.body, row.derived_from, row.revision, row.unseen)),
-            known.get(row.uid),
+            cached_rows.get(row.uid),
         )
-        item = had.item if had is not None and had.mark == mark else item_of(row)
-        found[row.uid] = _Row(row.uid, row.kind, row.parent, row.position, len(row.body), mark, item)
-    return found
+        item = cached.item if cached is not None and cached.mark == fingerprint else item_of(row)
+        rows[row.uid] = _Row(row.uid, row.kind, row.parent, row.position, len(row.body), fingerprint, item)
+    return rows
 
 
-def _copy(frame: Frame, logged: int, rows: dict[str, _Row], known: _Copy | None) -> _Copy:
+def _copy(frame: Frame, last_change_id: int, rows: dict[str, _Row], previous: _Copy | None) -> _Copy:
     items = (row.item for row in in_order(rows.values()))
-    content = Content(frame, items, after=known.content if known is not None else None)
-    return _Copy(logged, rows, content, _sums(rows.values()), sum(row.signs for row in rows.values()))
+    content = Content(frame, items, after=previous.content if previous is not None else None)
+    return _Copy(last_change_id, rows, content, _sums(rows.values()), sum(row.signs for row in rows.values()))
 
 
 def _sums(rows: Collection[_Row]) -> tuple[int, ...]:

@@ -1,4 +1,4 @@
-"""The log of a working copy as it is read: its lines as values, without the names that were anonymised since."""
+"""Reads the change log of a working copy, and masks the names that have since been anonymised."""
 
 from __future__ import annotations
 
@@ -20,97 +20,110 @@ from workflows.plans.content.storage.chapter_log import is_shortened, text_chang
 from workflows.plans.content.storage.working_copy import BY_LIST, Act
 
 _ERASED: Final = "erased"
-"""The act of a line about no object: in the lines before it, its `old` is read as its `new`."""
+"""The action of an entry without an object. In earlier entries, readers replace its `old` with its `new`."""
 _LABEL: Final = "label"
-"""The act of a line about no object: its `new` describes the bulk change that it ends."""
+"""The action of an entry without an object. Its `new` describes the bulk change that precedes it."""
 _C: Final = ContentChange
 
 
 class Entry(NamedTuple):
-    """A line of the log."""
+    """One entry of the change log."""
 
     id: int
     uid: str
     act: Act
     by_list: bool
-    field: str  # empty: the whole object
+    field: str  # Empty if the entry concerns the whole object.
     old: Any
     new: Any
     at: dt.datetime
-    by: str  # a name; empty for the system
+    by: str  # The author's name, or empty for the system.
 
     @property
     def said(self) -> tuple[Mapping[str, Any], Mapping[str, Any]]:
-        """Its field, or all fields of an object that came or went, before and after."""
+        """The old and new values by field. An added or removed object contributes all its fields."""
         old, new = ({self.field: one} if self.field else (one or {}).get("body", {}) for one in (self.old, self.new))
         return old, new
 
 
-def does(act: Act) -> ColumnElement[bool]:
-    """Return the condition on lines that they tell of an act, by hand or by a list."""
-    return _C.act.in_((str(act), f"{act}{BY_LIST}"))
+def does(action: Act) -> ColumnElement[bool]:
+    """Return an SQL condition for the entries of an action, whether manual or from a list import."""
+    return _C.act.in_((str(action), f"{action}{BY_LIST}"))
 
 
 def act_of(logged: str) -> Act:
-    """Return what the column `act` tells of."""
+    """Return the action that a value of the `act` column records."""
     return Act(logged.removesuffix(BY_LIST))
 
 
 class Log:
-    """That of one plan."""
+    """The change log of one plan."""
 
     def __init__(self, session: Session, document_id: int) -> None:
         self._session, self._own = session, _C.document_id == document_id
         self._document_id = document_id
 
     def latest(self, *only: ColumnElement[bool], most: int | None = None) -> list[Entry]:
-        """Return some of its lines, the latest first."""
-        wanted = select(_C.id, _C.uid, _C.act, _C.field, _C.old, _C.new, _C.at, Person.name)
-        wanted = wanted.outerjoin(Person, Person.id == _C.actor).where(self._own, _C.uid != "", *only)
-        rows = self._session.execute(wanted.order_by(_C.id.desc()).limit(most)).all()
+        """Return up to `most` entries that match the conditions, the latest first."""
+        query = select(_C.id, _C.uid, _C.act, _C.field, _C.old, _C.new, _C.at, Person.name)
+        query = query.outerjoin(Person, Person.id == _C.actor).where(self._own, _C.uid != "", *only)
+        rows = self._session.execute(query.order_by(_C.id.desc()).limit(most)).all()
         entries = [
             Entry(
-                line, uid, act_of(act), act.endswith(BY_LIST), field, self._read(line, old), self._read(line, new), at,
+                line,
+                uid,
+                act_of(act),
+                act.endswith(BY_LIST),
+                field,
+                self._read(line, old),
+                self._read(line, new),
+                at,
                 by or "",
             )
             for line, uid, act, field, old, new, at, by in rows
-        ]  # fmt: skip
+        ]
         return self._restored(entries)
 
     def label(self, line: int, label: Mapping[str, object]) -> None:
-        """Describe the step that has just ended with a line."""
-        last = self._session.get_one(_C, line)
-        same = {name: getattr(last, name) for name in ("document_id", "edition", "actor", "capacity", "at")}
-        self._session.execute(insert(_C).values(**same, uid="", revision=0, act=_LABEL, field="", new=dumps(label)))
+        """Append a description of the bulk change that has just ended. `line` is the id of its last entry."""
+        last_entry = self._session.get_one(_C, line)
+        shared_columns = {
+            name: getattr(last_entry, name) for name in ("document_id", "edition", "actor", "capacity", "at")
+        }
+        self._session.execute(
+            insert(_C).values(**shared_columns, uid="", revision=0, act=_LABEL, field="", new=dumps(label))
+        )
 
     def labels(self, lines: Collection[int]) -> dict[int, Any]:
-        """Return the descriptions that are among some lines."""
-        wanted = select(_C.id, _C.new).where(self._own, _C.id.in_(lines), _C.act == _LABEL)
-        return {line: self._read(line, label) for line, label in self._session.execute(wanted)}
+        """Return the descriptions of bulk changes among the entries whose ids are in `lines`, by entry id."""
+        query = select(_C.id, _C.new).where(self._own, _C.id.in_(lines), _C.act == _LABEL)
+        return {entry_id: self._read(entry_id, label) for entry_id, label in self._session.execute(query)}
 
     def _restored(self, entries: list[Entry]) -> list[Entry]:
         """Fill in the unchanged blocks and rows that the log leaves out."""
-        found = {one.id: one for one in entries}
-        earliest = {one.uid: one.id for one in entries if one.field == "blocks" and is_shortened(one.old)}
-        for uid, first in earliest.items():
-            for line, old, new in text_changes(self._session, self._document_id, uid, self._read):
-                if line in found:
-                    found[line] = found[line]._replace(old=old, new=new)
-                if line == first:
+        entries_by_id = {entry.id: entry for entry in entries}
+        earliest = {entry.uid: entry.id for entry in entries if entry.field == "blocks" and is_shortened(entry.old)}
+        for uid, earliest_id in earliest.items():
+            for entry_id, old, new in text_changes(self._session, self._document_id, uid, self._read):
+                if entry_id in entries_by_id:
+                    entries_by_id[entry_id] = entries_by_id[entry_id]._replace(old=old, new=new)
+                if entry_id == earliest_id:
                     break
-        return list(found.values())
+        return list(entries_by_id.values())
 
-    def _read(self, line: int, logged: str | None) -> Any:
+    def _read(self, entry_id: int, logged: str | None) -> Any:
+        """Parse a logged JSON value, replacing the names that were erased after the entry was written."""
         if logged is None:
             return None
-        for since, name, instead in self._erased:
-            logged = logged.replace(name, instead) if line < since else logged
+        for erasure_id, name, replacement in self._erased:
+            logged = logged.replace(name, replacement) if entry_id < erasure_id else logged
         return orjson.loads(logged)
 
     @cached_property
     def _erased(self) -> list[tuple[int, str, str]]:
-        wanted = select(_C.id, _C.old, _C.new).where(self._own, _C.uid == "", _C.act == _ERASED)
-        return sorted((line, str(old)[1:-1], str(new)[1:-1]) for line, old, new in self._session.execute(wanted))
+        """The entry id, name and replacement of each erasure. The texts are JSON-escaped, without quotes."""
+        query = select(_C.id, _C.old, _C.new).where(self._own, _C.uid == "", _C.act == _ERASED)
+        return sorted((entry_id, str(old)[1:-1], str(new)[1:-1]) for entry_id, old, new in self._session.execute(query))
 
 
 def erased_names(session: Session, document_id: int) -> list[str]:
@@ -120,31 +133,33 @@ def erased_names(session: Session, document_id: int) -> list[str]:
 
 
 def note_erasure(session: Session, name: str, reference: str, *, now: dt.datetime) -> None:
-    """Let the logs that hold a name, which stay as they are, be read without it; working copies have lost it already.
+    """Append an erasure entry to each log that contains a name, so that readers no longer see the name.
 
-    A log is told the reference only where its working copy has that in the name's place, and so tells it anyway.
+    Existing entries are not modified, and the name has already been removed from the working copies. A log gets the
+    reference only if its working copy contains it and so reveals it anyway.
     """
-    wanted = select(_C.document_id, func.max(_C.edition)).where(_read_with(name))
-    logs = session.execute(wanted.group_by(_C.document_id)).all()
-    replaced = _saying(session, reference, [plan for plan, _edition in logs])
-    for plan, edition in logs:
-        line = {"document_id": plan, "edition": edition, "uid": "", "revision": 0, "act": _ERASED, "field": ""}
-        said = {"old": dumps(name), "new": dumps(reference if plan in replaced else NO_NAME)}
-        session.execute(insert(_C).values(**line, **said, actor=SYSTEM.id, capacity=SYSTEM.capacity, at=now))
+    query = select(_C.document_id, func.max(_C.edition)).where(_read_with(name))
+    logs = session.execute(query.group_by(_C.document_id)).all()
+    replaced = _saying(session, reference, [document_id for document_id, _edition in logs])
+    for document_id, edition in logs:
+        entry = {"document_id": document_id, "edition": edition, "uid": "", "revision": 0, "act": _ERASED, "field": ""}
+        replacement = {"old": dumps(name), "new": dumps(reference if document_id in replaced else NO_NAME)}
+        session.execute(insert(_C).values(**entry, **replacement, actor=SYSTEM.id, capacity=SYSTEM.capacity, at=now))
 
 
 def lines_read_with(session: Session, names: Collection[str]) -> int:
-    """Count the lines of all logs in which one of some names is still read."""
+    """Count the entries of all change logs that still show one of the names."""
     return session.scalar(select(func.count(_C.id)).where(or_(false(), *map(_read_with, names)))) or 0
 
 
 def _read_with(name: str) -> ColumnElement[bool]:
-    written, later = dumps(name)[1:-1], aliased(_C)
+    """Return an SQL condition for the entries that contain a name which no later entry erases."""
+    escaped_name, later = dumps(name)[1:-1], aliased(_C)
     erased = (later.document_id == _C.document_id, later.uid == "", later.id > _C.id, later.old == dumps(name))
-    holds = _C.old.contains(written, autoescape=True) | _C.new.contains(written, autoescape=True)
-    return holds & (_C.act != _ERASED) & ~exists().where(*erased)
+    contains_name = _C.old.contains(escaped_name, autoescape=True) | _C.new.contains(escaped_name, autoescape=True)
+    return contains_name & (_C.act != _ERASED) & ~exists().where(*erased)
 
 
-def _saying(session: Session, text: str, plans: Collection[int]) -> set[int]:
-    says = ContentObject.document_id.in_(plans) & ContentObject.body.contains(text, autoescape=True)
-    return set(session.scalars(select(ContentObject.document_id).where(says).distinct()))
+def _saying(session: Session, text: str, document_ids: Collection[int]) -> set[int]:
+    contains_text = ContentObject.document_id.in_(document_ids) & ContentObject.body.contains(text, autoescape=True)
+    return set(session.scalars(select(ContentObject.document_id).where(contains_text).distinct()))

@@ -1,6 +1,6 @@
 """Keeps the log of a chapter with tables small: an unchanged block or row is logged as its id alone.
 
-A reader restores the full text by going back from the present one.
+Readers restore the full values by working backwards from the current chapter.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ def shortened(old: Any, new: Any) -> tuple[Any, Any]:
 
 def is_shortened(parts: Any) -> bool:
     """Return whether logged blocks or rows leave anything out."""
-    return any(isinstance(one, str) or is_shortened(_rows(one)) for one in parts or ())
+    return any(isinstance(part, str) or is_shortened(_rows(part)) for part in parts or ())
 
 
 def text_changes(
@@ -34,41 +34,47 @@ def text_changes(
 ) -> Iterator[tuple[int, Any, Any]]:
     """Yield the id of each change to a chapter's blocks, with their full old and new values, the latest first.
 
-    `read` parses a stored value of the log entry with an id.
+    `read` receives the id of a log entry and one of its stored values, and returns the parsed value.
     """
-    parse = read or (lambda _line, stored: orjson.loads(stored or "null"))
+    parse = read or (lambda _entry_id, stored: orjson.loads(stored or "null"))
     body = session.scalar(select(ContentObject.body).filter_by(document_id=document_id, uid=uid))
     blocks, log = orjson.loads(body or "{}").get("blocks"), ContentChange
-    wanted = select(log.id, log.field, log.old, log.new).filter_by(document_id=document_id, uid=uid)
-    page = wanted = wanted.where(log.field.in_(("", "blocks"))).order_by(log.id.desc()).limit(_PAGE)
+    query = select(log.id, log.field, log.old, log.new).filter_by(document_id=document_id, uid=uid)
+    page = query = query.where(log.field.in_(("", "blocks"))).order_by(log.id.desc()).limit(_PAGE)
     while rows := session.execute(page).all():
-        for line, field, stored_old, stored_new in rows:
-            old = parse(line, stored_old)
+        for entry_id, field, stored_old, stored_new in rows:
+            old = parse(entry_id, stored_old)
             if field:
-                blocks, new = _restore(old, blocks), _restore(parse(line, stored_new), blocks)
-                yield line, blocks, new
+                blocks, new = _restore(old, blocks), _restore(parse(entry_id, stored_new), blocks)
+                yield entry_id, blocks, new
             elif old and "body" in old:  # the chapter was removed
                 blocks = old["body"].get("blocks")
-        page = wanted.where(log.id < rows[-1].id)
+        page = query.where(log.id < rows[-1].id)
 
 
 def _shorten(parts: Any, others: Any) -> list[Any]:
-    known = {one["id"]: one for one in others}
-    return [one["id"] if one == known.get(one["id"]) else _in_rows(_shorten, one, known) for one in parts]
+    """Replace each block or row that is identical in `others` with its id."""
+    others_by_id = {other["id"]: other for other in others}
+    return [
+        part["id"] if part == others_by_id.get(part["id"]) else _in_rows(_shorten, part, others_by_id) for part in parts
+    ]
 
 
 def _restore(parts: Any, later: Any) -> list[Any] | None:
+    """Replace each id with the block or row that has this id in the later version."""
     if parts is None:
         return None
-    known = {one["id"]: one for one in later or ()}
-    restored = (known.get(one) if isinstance(one, str) else _in_rows(_restore, one, known) for one in parts)
-    return [one for one in restored if one]  # a change saved during this read can name a part that is not known yet
+    later_by_id = {part["id"]: part for part in later or ()}
+    restored = (
+        later_by_id.get(part) if isinstance(part, str) else _in_rows(_restore, part, later_by_id) for part in parts
+    )
+    return [part for part in restored if part]  # a change saved during this read can name a part that is not known yet
 
 
-def _in_rows(convert: Callable[[Any, Any], Any], part: Any, known: dict[str, Any]) -> Any:
+def _in_rows(convert: Callable[[Any, Any], Any], part: Any, counterparts: dict[str, Any]) -> Any:
     if "table" not in part:
         return part
-    return part | {"table": part["table"] | {"rows": convert(_rows(part), _rows(known.get(part["id"], {})))}}
+    return part | {"table": part["table"] | {"rows": convert(_rows(part), _rows(counterparts.get(part["id"], {})))}}
 
 
 def _rows(part: Any) -> Any:

@@ -23,38 +23,38 @@ def hashes_in(canonical_json: str) -> frozenset[str]:
 
 def holders_of(session: Session, document_id: int, hashes: Collection[str]) -> defaultdict[str, set[str]]:
     """Return, by hash, the positions that uploaded an image to a plan and the chapters that have held it."""
-    wanted = select(ContentImage.sha256, ContentImage.holder).filter_by(document_id=document_id)
-    found: defaultdict[str, set[str]] = defaultdict(set)
-    for sha256, holder in session.execute(wanted.where(ContentImage.sha256.in_(hashes))):
-        found[sha256].add(holder)
-    return found
+    query = select(ContentImage.sha256, ContentImage.holder).filter_by(document_id=document_id)
+    holders: defaultdict[str, set[str]] = defaultdict(set)
+    for sha256, holder in session.execute(query.where(ContentImage.sha256.in_(hashes))):
+        holders[sha256].add(holder)
+    return holders
 
 
 def record_uses(
-    session: Session, document_id: int, uid: str, hashes: Collection[str], is_own: Callable[[str], bool]
+    session: Session, document_id: int, uid: str, hashes: Collection[str], may_use: Callable[[str], bool]
 ) -> None:
-    """Record images that enter a chapter. `is_own` tells whether the writer may use the images of a holder.
+    """Record images that enter a chapter. `may_use` returns whether the writer may use a holder's images.
 
     Raises:
-        ImageUnavailable: One of them has no such holder in this plan.
+        ImageUnavailable: The plan has no holder of an image from which the writer may take it.
     """
     holders = holders_of(session, document_id, hashes)
     for sha256 in sorted(hashes):
         if uid not in holders[sha256]:
-            if not any(map(is_own, holders[sha256])):
+            if not any(map(may_use, holders[sha256])):
                 raise ImageUnavailable(sha256=sha256, field="blocks")
             session.add(ContentImage(document_id=document_id, sha256=sha256, holder=uid))
     session.flush()
 
 
 def inherit_uses(session: Session, document_id: int, uid: str, hashes: Collection[str]) -> None:
-    """Let a chapter hold the images that it had in the unit's previous plan."""
+    """Record that a chapter uses the images that it had in the unit's previous plan."""
     for sha256 in hashes:
         session.merge(ContentImage(document_id=document_id, sha256=sha256, holder=uid))
     session.flush()
 
 
 def unused_images(session: Session, hashes: Collection[str]) -> frozenset[str]:
-    """Return those hashes that are no image of any plan."""
+    """Return the given hashes that no plan uses as an image."""
     used = select(ContentImage.sha256).where(ContentImage.sha256.in_(hashes))
     return frozenset(hashes).difference(session.scalars(used))

@@ -42,12 +42,12 @@ def add_image(uow: UnitOfWork, store: FileStore, plan_key: str, encoded: Encoded
     Raises:
         NotAuthorized: The actor writes no part of the plan.
         ImageRefused: The plan has reached its upload limit.
-        FileRefused: The file store does not accept it.
+        FileRefused: The file store does not accept the image.
     """
     document, _share = writable_share(uow, plan_key, holds=True)
     key = {"document_id": document.id, "sha256": encoded.sha256, "holder": uow.actor.capacity}
-    others = select(func.sum(ContentImage.size)).filter_by(document_id=document.id)
-    uploaded = uow.session.scalar(others.where(ContentImage.sha256 != encoded.sha256)) or 0
+    size_query = select(func.sum(ContentImage.size)).filter_by(document_id=document.id)
+    uploaded = uow.session.scalar(size_query.where(ContentImage.sha256 != encoded.sha256)) or 0
     if uploaded + len(encoded.data) > MAX_UPLOADED_BYTES:
         raise ImageRefused(reason="quota")
     store.receive(io.BytesIO(encoded.data), also=chosen_kinds(PHOTOGRAPHS)).keep()
@@ -60,7 +60,7 @@ def image_bytes(store: FileStore, sha256: str) -> bytes:
     """Return a stored image. The caller has checked who may read it.
 
     Raises:
-        SealBroken: It is missing or altered.
+        SealBroken: The image is missing or altered.
     """
     try:
         with store.open(sha256) as stored:
@@ -82,11 +82,11 @@ def is_in_working_copy(
 ) -> bool:
     """Return whether a working copy or its history has an image. An office sees only its `parts` and its uploads."""
     holders = holders_of(session, document.id, [sha256])[sha256]
-    return any(parts is None or one in parts or one == actor.capacity for one in holders)
+    return any(parts is None or holder in parts or holder == actor.capacity for holder in holders)
 
 
 def is_in_editions(session: Session, editions: Iterable[tuple[Edition, PlanFile]], sha256: str) -> bool:
-    """Return whether a sealed one of some editions has an image."""
+    """Return whether any sealed edition among `editions` contains an image."""
     files = (file for edition, file in editions if edition.state != EditionState.DRAFT)
     return any(sha256 in sealed_images(session, file.sha256) for file in files)
 
@@ -95,12 +95,12 @@ def damage_with_images(session: Session, store: FileStore | None, content_hash: 
     """Return what is wrong with sealed content or, given a store, with one of its images."""
     if (damage := damage_of_sealed(session, content_hash)) or store is None:
         return damage
-    damaged = (one for one in sorted(sealed_images(session, content_hash)) if not is_intact(store, one))
-    return next((damage_of(store, one) for one in damaged), None)
+    damaged = (sha256 for sha256 in sorted(sealed_images(session, content_hash)) if not is_intact(store, sha256))
+    return next((damage_of(store, sha256) for sha256 in damaged), None)
 
 
 def damaged_among(session: Session, store: FileStore, content_hashes: Collection[str]) -> set[str]:
-    """Return those of many sealed contents that `damage_with_images` would report, with one statement."""
+    """Return the content hashes that `damage_with_images` would report, using a single query."""
     images = {sha256: hashes_in(body) for sha256, body in intact_files(session, content_hashes)}
     intact = {sha256 for sha256, used in images.items() if all(is_intact(store, image) for image in used)}
     return set(content_hashes) - intact
@@ -111,15 +111,15 @@ def verify_images_in(find_store: Callable[[], FileStore | None]) -> None:
     _store_finders.add(find_store)
 
 
-def ensure_images_intact(session: Session, file: PlanFile, written: bytes) -> None:
-    """Check the images of a content file before its edition is sent on or decided on.
+def ensure_images_intact(session: Session, file: PlanFile, content_bytes: bytes) -> None:
+    """Check the images of a content file before its edition is submitted or decided on.
 
     Raises:
         ImageUnavailable: An image of a draft is missing or altered.
-        SealBroken: An image of a sealed edition is.
+        SealBroken: An image of a sealed edition is missing or altered.
     """
     for store in filter(None, (find() for find in _store_finders)):
-        for sha256 in sorted(hashes_in(written.decode())):
+        for sha256 in sorted(hashes_in(content_bytes.decode())):
             if not is_intact(store, sha256):
                 if session.get_one(Edition, file.edition_id).state == EditionState.DRAFT:
                     raise ImageUnavailable(sha256=sha256)

@@ -1,4 +1,4 @@
-"""Tells a cluster of what it is offered, and a province of each answer."""
+"""Notifies a cluster of the offers that it receives, and a province of the answers to its offers."""
 
 from __future__ import annotations
 
@@ -15,32 +15,48 @@ from workflows.plans.editions.lifecycle import drafters_of, find_document
 from workflows.plans.models import Document
 
 
-def source_key(cluster: Document, row: Offer) -> str:
+def source_key(cluster: Document, offer: Offer) -> str:
     """Return the key of the plan from which an offer came."""
-    return f"{cluster.plan_key.partition('/')[0]}/{row.province}"
+    return f"{cluster.plan_key.partition('/')[0]}/{offer.province}"
 
 
-def province_of(session: Session, cluster: Document, row: Offer) -> Document | None:
-    """Return that plan, unless it is written in another installation."""
-    return find_document(session, source_key(cluster, row))
+def province_of(session: Session, cluster: Document, offer: Offer) -> Document | None:
+    """Return the plan from which an offer came, or None if that plan is in another installation."""
+    return find_document(session, source_key(cluster, offer))
 
 
 def tell_of_offers(
-    session: Session, readers: Document, offers: Sequence[Offer], *, now: dt.datetime, is_bare: bool = False,
-    fate: str = "", into_from: str = "",
-) -> None:  # fmt: skip
-    """Tell the writers of a plan how some offers of one sending stand now; `is_bare`: merged without its parts.
+    session: Session,
+    document: Document,
+    offers: Sequence[Offer],
+    *,
+    now: dt.datetime,
+    is_bare: bool = False,
+    fate: str = "",
+    into_from: str = "",
+) -> None:
+    """Notify the writers of a plan of the current state of offers that were sent together.
 
-    A `fate` has befallen the offer since its answer, whose reason is not of that. `into_from` is the province from
-    which the project came into which it is merged.
+    `is_bare` means that the offer was merged without its parts. `fate` is what happened to the offer after it was
+    answered; the answer's reason does not apply to that and is omitted. `into_from` is the source province of the
+    project into which the offer was merged.
     """
-    first, position = offers[0], drafters_of(readers)
+    first, position = offers[0], drafters_of(document)
     facts = {
-        "business_key": readers.plan_key, "group": position, "as": "concerned", "offer": first.id,
-        "count": len(offers), "name": first.name, "province": first.province, "how": fate or first.state,
-        "into": first.into_name, "reason": "" if fate else first.reason, "bare": is_bare, "into_from": into_from,
-    }  # fmt: skip
+        "business_key": document.plan_key,
+        "group": position,
+        "as": "concerned",
+        "offer": first.id,
+        "count": len(offers),
+        "name": first.name,
+        "province": first.province,
+        "how": fate or first.state,
+        "into": first.into_name,
+        "reason": "" if fate else first.reason,
+        "bare": is_bare,
+        "into_from": into_from,
+    }
     key = f"offer:{first.id}:{first.turn}" + (f":{fate}:{now.timestamp()}" if fate else "")
-    people = sorted({one.person for one in holders_of_any(session, [position], now)})
-    notices = [Notice(person_id=one, kind=MessageKind.PLAN_OFFER, key=key, facts=facts) for one in people]
+    people = sorted({holder.person for holder in holders_of_any(session, [position], now)})
+    notices = [Notice(person_id=person_id, kind=MessageKind.PLAN_OFFER, key=key, facts=facts) for person_id in people]
     notify(session, notices, now=now)

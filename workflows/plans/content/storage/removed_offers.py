@@ -1,4 +1,7 @@
-"""Tells a province when what was made of its offer leaves the cluster's plan without an answer, or comes back."""
+"""Notifies a province when its accepted offer is removed from the cluster's plan or restored.
+
+This covers only changes that the cluster makes without answering the offer again.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +23,7 @@ if TYPE_CHECKING:
 
 
 class Fate(StrEnum):
-    """What has become of an offer that went into the plan."""
+    """What happened to an offer after it was included in the plan."""
 
     REMOVED = "removed"
     PARTS_REMOVED = "parts_removed"  # activities that were merged into a project that stays
@@ -34,32 +37,39 @@ class Leaving:
         self._rows: list[ContentObject] = []
 
     def note(self, row: ContentObject) -> None:
-        """Count an object that was added or removed."""
+        """Record an object that was added or removed."""
         if row.kind == Kind.PROJECT or (row.kind == Kind.ACTIVITY and row.derived_from):
             self._rows.append(row)
 
     def forget(self) -> None:
-        """Leave untold what has happened so far: an answer says it."""
+        """Discard the recorded changes, because an answer to the offer already reports them."""
         self._rows.clear()
 
     def tell(self, uow: UnitOfWork, cluster: Document, rows: Mapping[str, ContentObject]) -> None:
-        """Tell each province of its offers; `rows` is the plan as it stands now."""
+        """Notify each province whose offers were affected. `rows` is the current content of the plan."""
         if not self._rows or cluster.level != Level.CLUSTER:
             return
         offers = uow.session.scalars(select(Offer).filter_by(document_id=cluster.id).order_by(Offer.id)).all()
         touched = {row.uid if row.kind == Kind.PROJECT else row.parent for row in self._rows}
-        for held in {(one.province, one.uid): one for one in offers if one.into}.values():
-            if held.into in touched:
-                hashes = {one.sha256 for one in offers if (one.province, one.uid) == (held.province, held.uid)}
-                fate = self._fate(held, hashes, rows)
-                if fate and (province := province_of(uow.session, cluster, held)):
-                    tell_of_offers(uow.session, province, [held], now=uow.now, fate=fate)
+        for offer in {
+            (candidate.province, candidate.uid): candidate for candidate in offers if candidate.into
+        }.values():
+            if offer.into in touched:
+                hashes = {
+                    version.sha256
+                    for version in offers
+                    if (version.province, version.uid) == (offer.province, offer.uid)
+                }
+                fate = self._fate(offer, hashes, rows)
+                if fate and (province := province_of(uow.session, cluster, offer)):
+                    tell_of_offers(uow.session, province, [offer], now=uow.now, fate=fate)
 
-    def _fate(self, held: Offer, hashes: Collection[str], rows: Mapping[str, ContentObject]) -> Fate | None:
-        if any(row.uid == held.into for row in self._rows):
-            return Fate.RESTORED if held.into in rows else Fate.REMOVED
-        parts = [row.uid for row in self._rows if row.parent == held.into and _came_with(row) in hashes]
-        if not parts or _came_with(rows[held.into]) in hashes:  # what was taken is the cluster's own to write
+    def _fate(self, offer: Offer, hashes: Collection[str], rows: Mapping[str, ContentObject]) -> Fate | None:
+        if any(row.uid == offer.into for row in self._rows):
+            return Fate.RESTORED if offer.into in rows else Fate.REMOVED
+        parts = [row.uid for row in self._rows if row.parent == offer.into and _came_with(row) in hashes]
+        # The cluster may freely edit a project that it accepted as a whole.
+        if not parts or _came_with(rows[offer.into]) in hashes:
             return None
         return Fate.RESTORED if all(uid in rows for uid in parts) else Fate.PARTS_REMOVED
 

@@ -1,4 +1,4 @@
-"""Administrators are alarmed of a broken seal: by whoever meets it, and by the worker, which looks once a day."""
+"""Alerts administrators to a broken seal, which a reader or the worker's daily check has detected."""
 
 from __future__ import annotations
 
@@ -27,20 +27,20 @@ _BATCH: Final = 20
 
 
 def tell_administrators(uow: UnitOfWork, file_id: int) -> None:
-    """Tell them of a file of content, once a day."""
+    """Notify the administrators of a damaged content file, at most once a day."""
     file = uow.session.get_one(PlanFile, file_id)
     plan, edition = uow.session.get_one(Document, file.document_id), uow.session.get_one(Edition, file.edition_id)
     facts = {"seal": file.sha256, "edition": edition.number, "business_key": plan.plan_key, "as": "concerned"}
     key = f"seal:{edition.id}:{uow.now:%Y-%m-%d}"
     notices = [
-        Notice(person_id=one, kind=MessageKind.STUCK, key=key, facts={**facts, "group": ADMIN}, urgent=True)
-        for one in sorted(approvers(uow.session, uow.now))
+        Notice(person_id=person_id, kind=MessageKind.STUCK, key=key, facts={**facts, "group": ADMIN}, urgent=True)
+        for person_id in sorted(approvers(uow.session, uow.now))
     ]
     notify(uow.session, notices, now=uow.now)
 
 
 class SealWatch:
-    """Called after every look of the worker; goes through the sealed content of plans at work, a batch a look."""
+    """Checks the sealed content of active plans. The worker calls it after each poll to check one batch."""
 
     def __init__(self, engine: ProcessEngine, store: FileStore | None = None) -> None:
         self._store = store
@@ -49,18 +49,18 @@ class SealWatch:
         self._after = 0
 
     def __call__(self, now: dt.datetime) -> None:
-        """Go on with a round, or begin one when a day has passed or the clock was set back."""
+        """Continue the current round, or start one if a day has passed or the clock was set back."""
         if self._ended is not None and self._ended <= now < self._ended + EVERY:
             return
         try:
             self._after = self._check_batch()
-        except DatabaseUnavailable:  # the worker tells of that; the next look goes on here
+        except DatabaseUnavailable:  # The worker reports the outage. The next poll resumes here.
             return
         self._ended = None if self._after else now
 
     def _check_batch(self) -> int:
-        """Return the last file of a full batch; 0 where the round is over."""
-        wanted = (
+        """Check the next batch, and return the id of its last file, or 0 if the round is complete."""
+        query = (
             select(PlanFile.id, PlanFile.sha256)
             .join(Edition, Edition.id == PlanFile.edition_id)
             .join(Document, Document.id == PlanFile.document_id)
@@ -68,8 +68,8 @@ class SealWatch:
             .where(Edition.state != EditionState.DRAFT, Document.state.not_in(sorted(FINAL_STATES)))
         )
         with self._engine.reading() as read:
-            files = read.session.execute(wanted.order_by(PlanFile.id).limit(_BATCH)).all()
-            broken = [one for one in files if damage_with_images(read.session, self._store, one.sha256) is not None]
+            files = read.session.execute(query.order_by(PlanFile.id).limit(_BATCH)).all()
+            broken = [file for file in files if damage_with_images(read.session, self._store, file.sha256) is not None]
         for file in broken:
             log.error("seal_broken", extra={"sha256": file.sha256})
             with self._engine.unit_of_work() as uow:

@@ -1,4 +1,7 @@
-"""The file of the role `content`: a draft names its hash at every change, and sealing keeps its bytes (ADR 14)."""
+"""Manages an edition's content file, which has the role `content` (ADR 14).
+
+A draft stores only the file's hash, which is updated at every change. Sealing stores the bytes.
+"""
 
 from __future__ import annotations
 
@@ -44,12 +47,12 @@ _FILES_PER_READING: Final = 4  # A page compares a few editions, but an agenda g
 
 
 def has_live_blocks(row: ContentObject) -> bool:
-    """Tell whether a row is a chapter with live blocks, without parsing it."""
+    """Return whether a row is a chapter with live blocks, without parsing it."""
     return row.kind == Kind.SECTION and LIVE_MARK in row.body
 
 
 def draft_file(session: Session, frame: Frame, rows: Sequence[ContentObject], at: dt.datetime | None = None) -> bytes:
-    """Return ordered rows as sealing would keep them, now or at an earlier moment: with their live blocks filled."""
+    """Serialise ordered rows as sealing would, with their live blocks filled as of now or of `at`."""
     filled = LIVE_BLOCK_RESOLVER.get()(session, frame, rows, at) if any(map(has_live_blocks, rows)) else rows
     return as_file(
         frame, filled, ACTION_PLAN_CHECKER.get()(session, frame, rows) if is_action_key(frame.plan) else None
@@ -57,12 +60,12 @@ def draft_file(session: Session, frame: Frame, rows: Sequence[ContentObject], at
 
 
 def file_of(session: Session, edition: Edition) -> PlanFile | None:
-    """Return the file of an edition that is its content; None where it has none."""
+    """Return the content file of an edition, or None if it has none."""
     return next((file for file in files_of(session, edition) if file.role == FileRole.CONTENT), None)
 
 
 def files_of_content(session: Session, editions: Mapping[str, int]) -> dict[str, PlanFile]:
-    """Return the same of one edition each of several plans, by their keys; those without content are missing."""
+    """Return the content file of the given edition of each plan, by plan key, omitting those without one."""
     documents = find_documents(session, sorted(editions))
     plan_ids = [document.id for document in documents.values()]
     all_editions, all_files = EDITIONS.of_each(session, plan_ids), FILES.of_each(session, plan_ids)
@@ -75,7 +78,7 @@ def files_of_content(session: Session, editions: Mapping[str, int]) -> dict[str,
 
 
 def contents_of(session: Session, document: Document) -> list[tuple[Edition, PlanFile]]:
-    """Return the editions of a plan that have content, each with that file, the oldest first."""
+    """Return the editions of a plan that have content, each with its content file, the oldest first."""
     return _with_content(EDITIONS.of(session, document.id), FILES.of(session, document.id))
 
 
@@ -84,15 +87,20 @@ def _with_content(editions: Sequence[Edition], files: Sequence[PlanFile]) -> lis
     return [(edition, contents[edition.id]) for edition in editions if edition.id in contents]
 
 
-def name_in_draft(session: Session, draft: Edition, written: bytes | None, *, actor: Actor, now: dt.datetime) -> None:
-    """Let a draft name its content as it is now, so that its hash changes as it does with any other file."""
+def name_in_draft(
+    session: Session, draft: Edition, content_bytes: bytes | None, *, actor: Actor, now: dt.datetime
+) -> None:
+    """Record the hash of the current content in a draft, so that the draft's own hash changes too.
+
+    If `content_bytes` is None, the draft's content file is removed.
+    """
     file = file_of(session, draft)
-    if written is not None:
+    if content_bytes is not None:
         file = file or PlanFile(
             document_id=draft.document_id, edition_id=draft.id, role=FileRole.CONTENT, name=NAME, media_type=MEDIA_TYPE
         )
         file.uploaded_at, file.uploaded_by, file.capacity, file.copied = now, actor.id, actor.capacity, False
-        file.sha256, file.size = hashlib.sha256(written).hexdigest(), len(written)
+        file.sha256, file.size = hashlib.sha256(content_bytes).hexdigest(), len(content_bytes)
         session.add(file)
     elif file is not None:
         session.delete(file)
@@ -101,25 +109,28 @@ def name_in_draft(session: Session, draft: Edition, written: bytes | None, *, ac
 
 
 def seal_content(session: Session, file: PlanFile) -> None:
-    """Write the working copy as the file of a draft that is being sealed (plans.written.Writer)."""
-    written = _working_file(session, file)
-    file.sha256, file.size = keep_sealed(session, written), len(written)  # a name may have been erased since
+    """Store the working copy as the content file of a draft that is being sealed."""
+    content_bytes = _working_file(session, file)
+    file.sha256, file.size = (
+        keep_sealed(session, content_bytes),
+        len(content_bytes),
+    )  # a name may have been erased since
     session.flush()
 
 
-def keep_sealed(session: Session, written: bytes) -> str:
-    """Keep a canonical file for ever, once; returns its hash."""
-    sha256 = hashlib.sha256(written).hexdigest()
+def keep_sealed(session: Session, content_bytes: bytes) -> str:
+    """Store a canonical file permanently, unless it is already stored, and return its hash."""
+    sha256 = hashlib.sha256(content_bytes).hexdigest()
     if session.scalar(select(ContentFile.sha256).where(ContentFile.sha256 == sha256)) is None:
-        session.add(ContentFile(sha256=sha256, body=written.decode()))
+        session.add(ContentFile(sha256=sha256, body=content_bytes.decode()))
     return sha256
 
 
 def bytes_of(session: Session, file: PlanFile) -> bytes:
-    """Return a file of the role `content`: as it was sealed, or of a draft the working copy as it stands.
+    """Return the bytes of a content file: the sealed bytes or, for a draft, the current working copy.
 
     Raises:
-        SealBroken: What was sealed is gone, or is not what its hash says.
+        SealBroken: The sealed content is missing or does not match its hash.
     """
     if session.get_one(Edition, file.edition_id).state == EditionState.DRAFT:
         return _working_file(session, file)
@@ -127,7 +138,7 @@ def bytes_of(session: Session, file: PlanFile) -> bytes:
 
 
 def damage_of_sealed(session: Session, sha256: str) -> Damage | None:
-    """Return what is wrong with sealed content; None where it is intact."""
+    """Return how sealed content is damaged, or None if it is intact."""
     try:
         sealed_bytes(session, sha256)
     except SealBroken as broken:
@@ -136,7 +147,7 @@ def damage_of_sealed(session: Session, sha256: str) -> Damage | None:
 
 
 def sealed_bytes(session: Session, sha256: str) -> bytes:
-    """Return sealed content by its hash; raises SealBroken where it is gone or another."""
+    """Return sealed content by its hash, or raise `SealBroken` if it is missing or altered."""
     return _checked_files(session).get_or_load(sha256, lambda: _read_sealed(session, sha256))
 
 
@@ -147,21 +158,22 @@ def _checked_files(_session: Session) -> Cache[str, bytes]:
 
 
 def intact_files(session: Session, hashes: Collection[str]) -> Iterator[tuple[str, str]]:
-    """Yield the hash and text of each of these sealed contents that is intact. It holds only a few at a time."""
-    wanted = select(ContentFile.sha256, ContentFile.body).where(ContentFile.sha256.in_(hashes))
-    for sha256, body in session.execute(wanted, execution_options={"yield_per": _FILES_PER_READING}):
+    """Yield the hash and text of each given sealed file that is intact, loading only a few at a time."""
+    query = select(ContentFile.sha256, ContentFile.body).where(ContentFile.sha256.in_(hashes))
+    for sha256, body in session.execute(query, execution_options={"yield_per": _FILES_PER_READING}):
         if hashlib.sha256(body.encode()).hexdigest() == sha256:
             yield sha256, body
 
 
 def _read_sealed(session: Session, sha256: str) -> bytes:
     session.flush()
-    is_sqlite = session.connection().dialect.name == "sqlite"  # it hands out a text's bytes, in a tenth of the time
+    # SQLite can return text as bytes, which takes a tenth of the time.
+    is_sqlite = session.connection().dialect.name == "sqlite"
     body: Any = (_SEALED_BYTES if is_sqlite else _SEALED_TEXT).scalar(session.connection(), {"sha256": sha256})
-    written: bytes | None = body.encode() if isinstance(body, str) else body
-    if written is None or hashlib.sha256(written).hexdigest() != sha256:
-        raise SealBroken(sha256=sha256, damage=Damage.GONE if written is None else Damage.ALTERED)
-    return written
+    content_bytes: bytes | None = body.encode() if isinstance(body, str) else body
+    if content_bytes is None or hashlib.sha256(content_bytes).hexdigest() != sha256:
+        raise SealBroken(sha256=sha256, damage=Damage.GONE if content_bytes is None else Damage.ALTERED)
+    return content_bytes
 
 
 @last_per_reading

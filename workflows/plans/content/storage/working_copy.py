@@ -1,4 +1,4 @@
-"""The working copy of a plan while one command writes it: who may, where an object stands, what goes into the log."""
+"""Edits a plan's working copy in one command: checks permissions, places objects and logs changes."""
 
 from __future__ import annotations
 
@@ -62,13 +62,13 @@ POLICY: Final = Authority(Directory())
 WRITES: Final = "writes_content"
 """Marks a session in which a working copy was opened."""
 BY_LIST: Final = " by list"
-"""Ends the act in the log where an office's list did it."""
+"""The suffix of a logged action that came from importing an office's project list."""
 _STRUCTURE: Final = (Kind.TARGET, Kind.ISSUE, Kind.GUIDELINE, Kind.PROGRAMME, Kind.INDICATOR)
 _REMOVED: Final = "ส่วนนี้ถูกลบออกจากแผน"
 
 
 class Act(StrEnum):
-    """What was done to an object."""
+    """The kind of change that was made to an object."""
 
     ADDED = "added"
     CHANGED = "changed"
@@ -82,17 +82,19 @@ def new_uid() -> str:
 
 
 def uid_of(*facts: object) -> str:
-    """Return the id of an object that the same act, done twice, is to make once."""
+    """Derive an id from the facts, so that repeating an action creates the object only once."""
     return str(uuid.uuid5(uuid.NAMESPACE_OID, repr(facts)))
 
 
 def writable(uow: UnitOfWork, plan_key: str, *, holds: bool = False, actor: Actor | None = None) -> Document:
-    """Return a plan that the actor, or another, may write; `holds` lets others wait until the transaction ends.
+    """Return a plan after checking that `actor`, by default the current actor, may write it.
+
+    With `lock`, other writers wait until the transaction ends.
 
     Raises:
         PlanNotFound: There is no such plan.
-        NotAuthorized: The actor is none of those who write it.
-        PlanClosed: It has come to its end.
+        NotAuthorized: The actor is not one of the plan's writers.
+        PlanClosed: The plan is in a final state.
     """
     document = get_document(uow.session, plan_key)
     actor, secretary = actor or uow.actor, f"{committee_of(document)}@{document.unit}"
@@ -107,29 +109,32 @@ def writable(uow: UnitOfWork, plan_key: str, *, holds: bool = False, actor: Acto
 def writable_share(
     uow: UnitOfWork, plan_key: str, *, holds: bool = False, actor: Actor | None = None
 ) -> tuple[Document, Share | None]:
-    """Return a plan as `writable` does; to an office that has not handed all its parts in, with what it may change."""
+    """Return a plan as `writable` does, but also admit an office that has unsubmitted parts.
+
+    The share describes what that office may change. It is None for the plan's own writers.
+    """
     try:
         return writable(uow, plan_key, holds=holds, actor=actor), None
     except NotAuthorized:
         document = get_document(uow.session, plan_key)
         if holds:
             uow.session.refresh(document, with_for_update=True)
-        given = assigned_parts(uow, document, to=POLICY.positions(uow.session, actor or uow.actor, uow.now))
-        if not (at_work := {uid: one for uid, one in given.items() if one.task is not None}):
-            if given:
+        assigned = assigned_parts(uow, document, to=POLICY.positions(uow.session, actor or uow.actor, uow.now))
+        if not (open_parts := {uid: part for uid, part in assigned.items() if part.task is not None}):
+            if assigned:
                 raise PartHandedIn("Expected a part to write, but all are handed in.", act="write_content") from None
             raise
     ensure_at_work(document)
     rows = rows_of(uow.session, document, ContentObject.kind.not_in((Kind.SECTION, Kind.ACTIVITY)))
     plan = Content(frame_of(uow.session, document), map(item_of, rows))
-    return document, Share.of(uow.session, plan, at_work, given.keys() - at_work.keys())
+    return document, Share.of(uow.session, plan, open_parts, assigned.keys() - open_parts.keys())
 
 
 @contextmanager
 def writing(uow: UnitOfWork, plan_key: str) -> Iterator[WorkingCopy]:
-    """Open the working copy of a plan; raises what `writable` raises.
+    """Open the working copy of a plan for writing. This raises the same errors as `writable`.
 
-    What was changed goes into the draft on leaving, which begins the next edition where the last one is sealed.
+    On exit, the changes are saved to the draft. If the last edition is sealed, that starts a new edition.
     """
     copy = WorkingCopy(uow, writable(uow, plan_key, holds=True))
     yield copy
@@ -138,7 +143,7 @@ def writing(uow: UnitOfWork, plan_key: str) -> Iterator[WorkingCopy]:
 
 @contextmanager
 def writing_parts(uow: UnitOfWork, plan_key: str) -> Iterator[WorkingCopy]:
-    """Open the working copy as `writing` does; for an office, its projects and the parts that it has yet to hand in."""
+    """Open the working copy as `writing` does. An office may edit its projects and unsubmitted parts."""
     document, share = writable_share(uow, plan_key, holds=True)
     copy = WorkingCopy(uow, document, share=share)
     yield copy
@@ -149,7 +154,7 @@ class WorkingCopy:
     """The rows of one plan, which nobody else writes until the transaction ends."""
 
     def __init__(self, uow: UnitOfWork, document: Document, *, share: Share | None = None) -> None:
-        """Read them; with the `share` of an office, whatever is outside of it raises NotAuthorized."""
+        """Load the plan's rows. With an office's `share`, access to anything outside it raises `NotAuthorized`."""
         self.document = document
         self.share = share
         self._only = {*share.parts, *share.projects} if share else None
@@ -157,26 +162,27 @@ class WorkingCopy:
         self._uow = uow
         uow.session.info[WRITES] = True
         uow.session.flush()
-        found = map(Stored._make, uow.session.connection().execute(STORED, {"plan": document.id}).all())
-        self._rows = {row.uid: row for row in in_order(cast("Iterator[ContentObject]", found))}
+        stored_rows = map(Stored._make, uow.session.connection().execute(STORED, {"plan": document.id}).all())
+        self._rows = {row.uid: row for row in in_order(cast("Iterator[ContentObject]", stored_rows))}
         self._parts = by_parent(self._rows.values())
         self._log: list[dict[str, object]] = []
-        self._named: set[str] = set()  # objects that typed links may mean, and that have just got their names
+        # Objects that were just added or renamed, and to which typed links may refer.
+        self._named: set[str] = set()
         self._cuts = Cuts()
         self.leaving = Leaving()
         self.by_list = False
         self.is_structure_locked = BASIS_UID in self._rows and '"source_plan":' in self._rows[BASIS_UID].body
 
     def content(self) -> Content:
-        """Return all of it as it stands."""
+        """Return the whole current content."""
         return Content(self.frame, map(item_of, in_order(self._rows.values())))
 
     def part(self, uid: str) -> Content:
-        """Return one object with all that is below it."""
+        """Return one object with all its descendants."""
         return Content(self.frame, map(item_of, (self._row(uid), *walk(self._parts, uid))))
 
     def find(self, uid: str) -> Item[Body] | None:
-        """Return an object, None where the plan has none with this id."""
+        """Return an object, or None if the plan has no object with this id."""
         return item_of(self._row(uid)) if uid in self._rows else None
 
     def revision(self, uid: str) -> int:
@@ -184,7 +190,7 @@ class WorkingCopy:
         return self._row(uid).revision
 
     def reaches(self, uid: str) -> bool:
-        """Tell whether the plan has an object, and it may be changed here."""
+        """Return whether the plan has an object and the actor may change it."""
         try:
             self._row(uid)
         except (PlanNotFound, NotAuthorized):
@@ -192,11 +198,11 @@ class WorkingCopy:
         return True
 
     def has_parts(self, uid: str | None) -> bool:
-        """Tell whether anything stands below an object, or in the plan."""
+        """Return whether an object has children or, for None, whether the plan has any objects."""
         return bool(self._parts[uid])
 
     def add(self, item: Item[Body], *, before: str | None = None) -> None:
-        """Add an object below its parent: before another of its kind, else as the last."""
+        """Add an object to its parent, either before a sibling of the same kind or at the end."""
         if len(self._rows) >= MOST_OBJECTS:
             raise ContentTooLarge(f"Expected at most {MOST_OBJECTS} objects in a plan, but there would be more.")
         if self.share is not None and self._only is not None and item.body.kind is Kind.PROJECT:
@@ -211,10 +217,14 @@ class WorkingCopy:
         ):
             item = replace(item, body=replace(item.body, request=Request(administration=True)))
         row = ContentObject(
-            document_id=self.document.id, uid=item.uid, kind=str(item.body.kind), revision=1, unseen=item.unseen,
+            document_id=self.document.id,
+            uid=item.uid,
+            kind=str(item.body.kind),
+            revision=1,
+            unseen=item.unseen,
             body=to_json(checked(item.body)).decode(),
             derived_from=dumps(plain(item.derived_from)) if item.derived_from else None,
-        )  # fmt: skip
+        )
         self._ensure_place(row, item.parent, before)
         self._record_images(row, hashes_in(row.body))
         self._place(row, item.parent, before)
@@ -223,25 +233,25 @@ class WorkingCopy:
         self._note(row, Act.ADDED, new=entry_of(row))
 
     def change(self, uid: str, body: Body, *, seen: bool = True) -> None:
-        """Let an object say something else; what it says already changes nothing."""
+        """Replace the body of an object. An identical body changes nothing."""
         row = self._row(uid)
         if body.kind != row.kind:
             raise ContentRefused(f"Expected a {row.kind} for {uid}, but got a {body.kind}.", field="kind")
         if self.share is not None:
             body = self.share.keeping(Item(uid=uid, parent=row.parent, body=body))
-        written = to_json(checked(body)).decode()
-        if written == row.body:
+        body_json = to_json(checked(body)).decode()
+        if body_json == row.body:
             return
-        self._record_images(row, hashes_in(written) - hashes_in(row.body))
-        old, new = orjson.loads(row.body), orjson.loads(written)
+        self._record_images(row, hashes_in(body_json) - hashes_in(row.body))
+        old, new = orjson.loads(row.body), orjson.loads(body_json)
         row = self._to_write(row)
-        row.body, row.revision, row.unseen = written, row.revision + 1, not seen
+        row.body, row.revision, row.unseen = body_json, row.revision + 1, not seen
         for field in sorted(old.keys() | new.keys()):
             if old.get(field) != new.get(field):
                 self._note(row, Act.CHANGED, field=field, old=old.get(field), new=new.get(field))
 
     def move(self, uid: str, parent: str | None, *, before: str | None = None) -> None:
-        """Let an object stand elsewhere with its parts; its revision stays, so that whoever types in it goes on."""
+        """Move an object with its descendants. Its revision is kept, so that open edits remain valid."""
         row = self._row(uid)
         self._ensure_may_leave(row)
         self._ensure_place(row, parent, before)
@@ -254,28 +264,28 @@ class WorkingCopy:
             self._note(row, Act.MOVED, old=old, new=new)
 
     def leaving_with(self, uid: str) -> list[Item[Body]]:
-        """Return the parts that go where an object is removed; raises as removing it would."""
+        """Return the descendants that would be removed with an object. Access is checked as in `remove`."""
         self._ensure_may_leave(self._row(uid))
         return [item_of(row) for row in walk(self._parts, uid)]
 
     def remove(self, uid: str) -> None:
-        """Take an object out with its parts; the log keeps all that they said, and where it stood."""
+        """Remove an object with its descendants. The log keeps their content and the object's position."""
         row = self._row(uid)
         self._ensure_may_leave(row)
-        leaving = [self._to_write(one) for one in (row, *walk(self._parts, uid))]
+        removed_rows = [self._to_write(part) for part in (row, *walk(self._parts, uid))]
         place = {uid: {"before": self._next(row)}}
-        self._parts[row.parent].remove(leaving[0])
-        take_back_parts(self._uow, self.document, {one.uid for one in leaving}, reason=_REMOVED)
-        for gone in leaving:
-            self._note(gone, Act.REMOVED, old={**entry_of(gone), **place.get(gone.uid, {})})
-            self._uow.session.delete(self._rows.pop(gone.uid))
+        self._parts[row.parent].remove(removed_rows[0])
+        take_back_parts(self._uow, self.document, {part.uid for part in removed_rows}, reason=_REMOVED)
+        for removed_row in removed_rows:
+            self._note(removed_row, Act.REMOVED, old={**entry_of(removed_row), **place.get(removed_row.uid, {})})
+            self._uow.session.delete(self._rows.pop(removed_row.uid))
 
     def mark_seen(self, uid: str) -> None:
-        """Say that somebody has looked at an object; that is no change of the content."""
+        """Record that somebody has viewed an object. This does not count as a change to the content."""
         self._to_write(self._row(uid)).unseen = False
 
     def save(self) -> None:
-        """Write rows and log, and tell the draft; where nothing has changed, no edition begins."""
+        """Write the rows and the log, and update the draft. No edition is started if nothing has changed."""
         session, actor, now = self._uow.session, self._uow.actor, self._uow.now
         self._match_named()
         session.flush()
@@ -283,31 +293,36 @@ class WorkingCopy:
             return
         existing = existing_draft(session, self.document)
         draft = existing or working_edition(session, self.document, actor=actor, now=now)
-        who = {"actor": actor.id, "capacity": actor.capacity, "at": now}
-        where = {"document_id": self.document.id, "edition": draft.number}
-        session.connection().execute(insert(ContentChange), [{**one, **where, **who} for one in self._log])
-        written = draft_file(session, self.frame, in_order(self._rows.values())) if self._rows else None
-        name_in_draft(session, draft, written, actor=actor, now=now)
+        author_columns = {"actor": actor.id, "capacity": actor.capacity, "at": now}
+        edition_columns = {"document_id": self.document.id, "edition": draft.number}
+        session.connection().execute(
+            insert(ContentChange), [{**entry, **edition_columns, **author_columns} for entry in self._log]
+        )
+        content_bytes = draft_file(session, self.frame, in_order(self._rows.values())) if self._rows else None
+        name_in_draft(session, draft, content_bytes, actor=actor, now=now)
         self._cuts.tell(self._uow, self.document.id, self.frame, self._rows)
         self.leaving.tell(self._uow, self.document, self._rows)
         if existing is None:
             DRAFT_LISTENER.get()(self._uow, self.document)
 
     def _record_images(self, row: ContentObject, hashes: frozenset[str]) -> None:
-        def is_own(holder: str) -> bool:
+        def may_use(holder: str) -> bool:
             return self.share is None or holder == self._uow.actor.capacity or self.reaches(holder)
 
         if hashes:
-            record_uses(self._uow.session, self.document.id, row.uid, hashes, is_own)
+            record_uses(self._uow.session, self.document.id, row.uid, hashes, may_use)
 
     def _match_named(self) -> None:
-        """Let typed links lead to what was just given their very name; for an office, those of its own projects."""
+        """Resolve the typed links that exactly match the name of a newly added or renamed object.
+
+        For an office, only the links of its own projects are resolved.
+        """
         named = self._named & self._rows.keys()
         if not (keys := {key_of(orjson.loads(self._rows[uid].body).get("name", "")) for uid in named} - {""}):
             return
         rows = (row for row in self._rows.values() if '"typed":"' in row.body)
-        own = (row for row in rows if self._only is None or row.uid in self._only)
-        if waiting := [row.uid for row in own if waits_for(orjson.loads(row.body), keys)]:
+        editable_rows = (row for row in rows if self._only is None or row.uid in self._only)
+        if waiting := [row.uid for row in editable_rows if waits_for(orjson.loads(row.body), keys)]:
             for uid, body in matched_exactly(self.content(), waiting, named):
                 self.change(uid, body, seen=not self._rows[uid].unseen)
 
@@ -318,79 +333,84 @@ class WorkingCopy:
         return self._rows[uid]
 
     def _next(self, row: ContentObject) -> str | None:
-        alike = [one.uid for one in self._parts[row.parent] if one.kind == row.kind]
-        return [*alike, None][alike.index(row.uid) + 1]
+        sibling_uids = [sibling.uid for sibling in self._parts[row.parent] if sibling.kind == row.kind]
+        return [*sibling_uids, None][sibling_uids.index(row.uid) + 1]
 
     def _to_write(self, row: ContentObject) -> ContentObject:
-        """Return a row as an object of the session, which stands in its place from now on."""
-        read: object = row
-        if not isinstance(read, Stored):
+        """Return a row as a writable ORM object, which replaces the read-only tuple in this working copy."""
+        stored: object = row
+        if not isinstance(stored, Stored):
             return row
-        made = ContentObject(document_id=self.document.id, **read._asdict())
-        make_transient_to_detached(made)
-        own, beside = self._uow.session.merge(made, load=False), self._parts[row.parent]
-        self._rows[row.uid] = beside[beside.index(row)] = own
-        return own
+        detached = ContentObject(document_id=self.document.id, **stored._asdict())
+        make_transient_to_detached(detached)
+        attached, siblings = self._uow.session.merge(detached, load=False), self._parts[row.parent]
+        self._rows[row.uid] = siblings[siblings.index(row)] = attached
+        return attached
 
     def _ensure_reach(self, uid: str | None) -> None:
-        passed: set[str] = set()
+        """Raise unless the object or one of its ancestors is in the office's share, if there is a share."""
+        visited: set[str] = set()
         while self._only is not None and uid not in self._only:
             if uid is None or uid not in self._rows:
-                if self.share is not None and passed & self.share.handed_in:
+                if self.share is not None and visited & self.share.handed_in:
                     raise PartHandedIn("Expected a part to write, but this one is handed in.", act="write_content")
                 raise NotAuthorized(
                     "Expected a part that is given to this office, but got another.", act="write_content"
                 )
-            passed.add(uid)
+            visited.add(uid)
             uid = self._rows[uid].parent
 
-    def _ensure_unlocked(self, row: ContentObject, act: Act) -> None:
-        """An action plan keeps its basis, and the structure that it has copied from the development plan."""
-        above = self._rows.get(row.parent or "") if row.kind == Kind.INDICATOR and row.parent else row
-        is_locked = self.is_structure_locked and above is not None and above.kind in _STRUCTURE
-        if is_locked or (row.uid == BASIS_UID and act is Act.REMOVED):
+    def _ensure_unlocked(self, row: ContentObject, action: Act) -> None:
+        """Refuse to remove an action plan's basis or to change the structure copied from the development plan."""
+        owner = self._rows.get(row.parent or "") if row.kind == Kind.INDICATOR and row.parent else row
+        is_locked = self.is_structure_locked and owner is not None and owner.kind in _STRUCTURE
+        if is_locked or (row.uid == BASIS_UID and action is Act.REMOVED):
             raise StructureReadOnly(uid=row.uid)
 
     def _ensure_may_leave(self, row: ContentObject) -> None:
-        """An office's own project may leave its place; what it was given as a part stays."""
+        """Let an office move or remove its own project, but not a part that was assigned to it."""
         if self.share is None or row.uid not in self.share.projects - self.share.parts:
             self._ensure_reach(row.parent)
 
     def _ensure_place(self, row: ContentObject, parent: str | None, before: str | None) -> None:
         if parent is not None or row.kind != Kind.PROJECT or row.uid in self._rows:  # any office may begin a project
             self._ensure_reach(parent)
-        above = Kind(self._row(parent).kind) if parent is not None else None
+        parent_kind = Kind(self._row(parent).kind) if parent is not None else None
         allowed = BODIES[Kind(row.kind)].below
-        if above not in allowed:
+        if parent_kind not in allowed:
             places = " or ".join(kind or "plan" for kind in allowed)
-            raise ContentMisplaced(f"Expected a {row.kind} in a {places}, but got a {above or 'plan'}.", field="parent")
-        if parent in {row.uid, *(one.uid for one in walk(self._parts, row.uid))}:
+            raise ContentMisplaced(
+                f"Expected a {row.kind} in a {places}, but got a {parent_kind or 'plan'}.", field="parent"
+            )
+        if parent in {row.uid, *(descendant.uid for descendant in walk(self._parts, row.uid))}:
             raise ContentMisplaced(f"Expected a place outside of {row.uid}, but got one in it.", field="parent")
         if before is not None and (self._row(before).parent, self._row(before).kind) != (parent, row.kind):
             raise ContentMisplaced(f"Expected a {row.kind} in that place, but {before} is none.", field="before")
 
     def _place(self, row: ContentObject, parent: str | None, before: str | None) -> None:
-        beside = self._parts[parent]
+        siblings = self._parts[parent]
         row.parent = parent
         if before is None:
-            last = next((one.position for one in reversed(beside) if one.kind == row.kind), 0)
+            last = next((sibling.position for sibling in reversed(siblings) if sibling.kind == row.kind), 0)
             row.position = last + 1
-            beside.append(row)
+            siblings.append(row)
             return
-        beside.insert(beside.index(self._rows[before]), row)
-        for position, one in enumerate((one for one in beside if one.kind == row.kind), 1):
+        siblings.insert(siblings.index(self._rows[before]), row)
+        for position, one in enumerate((one for one in siblings if one.kind == row.kind), 1):
             if one.position != position:
                 self._to_write(one).position = position
 
-    def _note(self, row: ContentObject, act: Act, *, field: str = "", old: object = None, new: object = None) -> None:
-        self._ensure_unlocked(row, act)
+    def _note(
+        self, row: ContentObject, action: Act, *, field: str = "", old: object = None, new: object = None
+    ) -> None:
+        self._ensure_unlocked(row, action)
         if field == "blocks":
             old, new = shortened(old, new)
         values = {name: None if value is None else dumps(value) for name, value in (("old", old), ("new", new))}
-        if row.kind in MEANT and (act is Act.ADDED or field == "name"):
+        if row.kind in MEANT and (action is Act.ADDED or field == "name"):
             self._named.add(row.uid)
-        if act in (Act.ADDED, Act.REMOVED):
+        if action in (Act.ADDED, Act.REMOVED):
             self.leaving.note(row)
         self._cuts.note(row, field, old, new)
-        done = f"{act}{BY_LIST}" if self.by_list else str(act)
-        self._log.append({"uid": row.uid, "revision": row.revision, "act": done, "field": field, **values})
+        logged_action = f"{action}{BY_LIST}" if self.by_list else str(action)
+        self._log.append({"uid": row.uid, "revision": row.revision, "act": logged_action, "field": field, **values})

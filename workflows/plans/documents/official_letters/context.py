@@ -1,4 +1,4 @@
-"""A task with one of its letters, and the words that all letters have for bodies, days and what is unknown."""
+"""Defines the context of an official letter, and the shared wording for bodies, dates and blanks."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 BLANK: Final = "." * 20
-"""Stands for what is not known yet, or is written in by hand."""
+"""The placeholder for a value that is not known yet or is filled in by hand."""
 PLAIN: Final = Style(digits=Digits.ARABIC)
 BODIES: Final[Mapping[str, str]] = {
     Body.PROVINCE_COMMITTEE: "คณะกรรมการบริหารงานจังหวัดแบบบูรณาการ",
@@ -36,27 +36,40 @@ BODIES: Final[Mapping[str, str]] = {
     Body.CABINET: "คณะรัฐมนตรี",
 }
 WORDS: Final[Mapping[str, str]] = {
-    Outcome.APPROVE: "เห็นชอบ", Outcome.APPROVE_WITH_OBSERVATIONS: "เห็นชอบโดยมีข้อสังเกต", Outcome.AGREE: "เห็นชอบ",
-    Outcome.AGREE_IN_PRINCIPLE: "เห็นชอบในหลักการ", Outcome.NOTE: "รับทราบ", Outcome.RETURN: "ส่งกลับแก้ไข",
-    Outcome.DEFER: "เลื่อนการพิจารณา", Outcome.REVISE: "ทบทวนแผน", Outcome.NO_CHANGE: "ไม่ทบทวนแผน",
-    Outcome.DISAGREE: "ไม่เห็นชอบ", Outcome.REJECT: "ไม่เห็นชอบ",
-    "accepted": "รับ", "partly": "รับบางส่วน", "declined": "ไม่รับ", "answered": "ชี้แจงแล้ว", "carried": "ยกไปฉบับถัดไป",
-    "passed_on": "ส่งต่อ", "noted": "รับทราบ",
-}  # fmt: skip
+    Outcome.APPROVE: "เห็นชอบ",
+    Outcome.APPROVE_WITH_OBSERVATIONS: "เห็นชอบโดยมีข้อสังเกต",
+    Outcome.AGREE: "เห็นชอบ",
+    Outcome.AGREE_IN_PRINCIPLE: "เห็นชอบในหลักการ",
+    Outcome.NOTE: "รับทราบ",
+    Outcome.RETURN: "ส่งกลับแก้ไข",
+    Outcome.DEFER: "เลื่อนการพิจารณา",
+    Outcome.REVISE: "ทบทวนแผน",
+    Outcome.NO_CHANGE: "ไม่ทบทวนแผน",
+    Outcome.DISAGREE: "ไม่เห็นชอบ",
+    Outcome.REJECT: "ไม่เห็นชอบ",
+    "accepted": "รับ",
+    "partly": "รับบางส่วน",
+    "declined": "ไม่รับ",
+    "answered": "ชี้แจงแล้ว",
+    "carried": "ยกไปฉบับถัดไป",
+    "passed_on": "ส่งต่อ",
+    "noted": "รับทราบ",
+}
 _WEEKDAYS: Final = ("จันทร์", "อังคาร", "พุธ", "พฤหัสบดี", "ศุกร์", "เสาร์", "อาทิตย์")
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Occasion:
-    """A task with one of its letters; of an open task that is a draft, from what is typed so far."""
+    """A task and one of its letters. For an open task, the letter is a draft of the values typed so far."""
 
     kind: LetterKind
     document: Document
     task: Task
     given: Mapping[str, object]
-    by: Actor | None  # who has finished it, or would
+    by: Actor | None  # The user who completed the task or, for a draft, would complete it.
     at: dt.datetime
-    mark: str = ""  # which completion, and which correction of its decision; a draft has none
+    # Identifies the completion of the task and the correction of its decision. Empty for a draft.
+    mark: str = ""
     decision: Decision | None = None
     is_numbered_later: bool = False
 
@@ -67,12 +80,12 @@ class Occasion:
 
     @property
     def is_signed_online(self) -> bool:
-        """Whether its signer completed the task in the system."""
+        """Whether the letter's signer completed the task in the system."""
         return not self.is_draft and self.by is not None and self.task.element_id in {INVITING, *SIGNINGS}
 
     @property
     def takes_seal(self) -> bool:
-        """Whether its PDF gets the office seal."""
+        """Whether the letter's PDF gets the office seal."""
         return self.is_signed_online and self.kind not in ENCLOSURES
 
     @property
@@ -83,24 +96,24 @@ class Occasion:
 
     @property
     def is_draft(self) -> bool:
-        """Whether its task is still open."""
+        """Whether the letter's task is still open."""
         return not self.mark
 
     @property
     def is_national(self) -> bool:
-        """Whether it is the slip of a body above the plan's unit."""
+        """Whether the letter is the resolution slip of a national body."""
         return self.decision is not None and self.decision.body in NATIONAL
 
 
 Found = tuple[Said, Sequence[Said]]
 
 
-def signature_lines(read: UnitOfWork, by: Actor | None, at: dt.datetime) -> tuple[str, str]:
-    """Return the name of somebody and the lines under it."""
-    if by is None:
+def signature_lines(read: UnitOfWork, signer: Actor | None, at: dt.datetime) -> tuple[str, str]:
+    """Return the signer's name and the titles that are printed below it."""
+    if signer is None:
         return BLANK, ""
-    person = called(read.session, [by.id]).get(by.id)
-    return person.at(at) if person else BLANK, "\n".join(posts_of(read.session, by.capacity, at))
+    person = called(read.session, [signer.id]).get(signer.id)
+    return person.at(at) if person else BLANK, "\n".join(posts_of(read.session, signer.capacity, at))
 
 
 def committee_of(document: Document) -> Body:
@@ -108,34 +121,34 @@ def committee_of(document: Document) -> Body:
     return Body.PROVINCE_COMMITTEE if document.level == Level.PROVINCE else Body.CLUSTER_COMMITTEE
 
 
-def edition_of(read: UnitOfWork, it: Occasion) -> int | None:
+def edition_of(read: UnitOfWork, context: Occasion) -> int | None:
     """Return the number of the edition that a letter is about."""
-    if it.decision is not None and it.is_national:
-        return it.decision.edition_number
-    if it.kind in {LetterKind.MINUTES, LetterKind.OPINIONS}:
-        return consultations.consulted_in(read.session, it.task.instance_id)
-    chosen = number(it.given, "edition")
-    if chosen or (it.kind is LetterKind.ANSWERS and it.task.element_id != ANSWERS_POSTPONEMENT):
+    if context.decision is not None and context.is_national:
+        return context.decision.edition_number
+    if context.kind in {LetterKind.MINUTES, LetterKind.OPINIONS}:
+        return consultations.consulted_in(read.session, context.task.instance_id)
+    chosen = number(context.given, "edition")
+    if chosen or (context.kind is LetterKind.ANSWERS and context.task.element_id != ANSWERS_POSTPONEMENT):
         return chosen
-    before = editions_before(read.session, it.task).get(it.document.plan_key)
-    return before or sent_until(read.session, it.document, it.at)
+    task_edition = editions_before(read.session, context.task).get(context.document.plan_key)
+    return task_edition or sent_until(read.session, context.document, context.at)
 
 
-def day_words(one: dt.date | None) -> str:
-    """Return a day, or room to write it."""
-    return PLAIN.day(one) if one else BLANK
+def day_words(day: dt.date | None) -> str:
+    """Return a formatted date, or a blank to fill in by hand."""
+    return PLAIN.day(day) if day else BLANK
 
 
-def time_words(one: dt.time | None) -> str:
-    """Return a time, or room to write it."""
-    return BLANK if one is None else f"{one:%H.%M}"
+def time_words(time_of_day: dt.time | None) -> str:
+    """Return a formatted time, or a blank to fill in by hand."""
+    return BLANK if time_of_day is None else f"{time_of_day:%H.%M}"
 
 
-def weekday_words(on: dt.date | None) -> str:
+def weekday_words(day: dt.date | None) -> str:
     """Return a date with its day of the week."""
-    return f"วัน{_WEEKDAYS[on.weekday()] if on else ''}ที่ {day_words(on)}"
+    return f"วัน{_WEEKDAYS[day.weekday()] if day else ''}ที่ {day_words(day)}"
 
 
-def when_words(on: dt.date | None, hour: dt.time | None) -> str:
-    """Return when a meeting is called for. A missing time is a blank to fill in by hand."""
-    return f"{weekday_words(on)} เวลา {time_words(hour)} น."
+def when_words(day: dt.date | None, start_time: dt.time | None) -> str:
+    """Return the date and time of a meeting. A missing time is a blank to fill in by hand."""
+    return f"{weekday_words(day)} เวลา {time_words(start_time)} น."

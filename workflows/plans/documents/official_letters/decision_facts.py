@@ -1,4 +1,4 @@
-"""What letters say of resolutions: agenda, slip, and the letters that follow from one."""
+"""Collects the facts for letters about resolutions: the agenda, the slip and the follow-up letters."""
 
 from __future__ import annotations
 
@@ -42,133 +42,161 @@ _OF_CABINET: Final = {**WORDS, Outcome.APPROVE: "อนุมัติ", Outcome
 _CENTRE: Final = "เลขาธิการสภาพัฒนาการเศรษฐกิจและสังคมแห่งชาติ"
 
 
-def of_resolution(read: UnitOfWork, it: Occasion) -> Found:
-    """Return what lies before a body, and what it has resolved."""
-    one, hour = it.decision, time_of_day(it.given, "meeting_time")
-    on = one.meeting_date if one is not None else day(it.given, "meeting_date")
-    said: dict[str, str | tuple[str, ...]] = {
-        "ครั้งที่": meeting_number(text(it.given, "meeting_no")) or BLANK,
-        "วันประชุม": day_words(on),
-        "เวลาประชุม": time_words(hour),
-        "วันและเวลา": when_words(on, hour),
-        "สถานที่": text(it.given, "place") or BLANK * 3,
-        "สังกัด": "" if it.is_national else read.session.get_one(Unit, it.document.unit).name_th,
+def of_resolution(read: UnitOfWork, context: Occasion) -> Found:
+    """Return the fields that describe the item before a body, and the body's resolution."""
+    decision, meeting_time = context.decision, time_of_day(context.given, "meeting_time")
+    meeting_date = decision.meeting_date if decision is not None else day(context.given, "meeting_date")
+    fields: dict[str, str | tuple[str, ...]] = {
+        "ครั้งที่": meeting_number(text(context.given, "meeting_no")) or BLANK,
+        "วันประชุม": day_words(meeting_date),
+        "เวลาประชุม": time_words(meeting_time),
+        "วันและเวลา": when_words(meeting_date, meeting_time),
+        "สถานที่": text(context.given, "place") or BLANK * 3,
+        "สังกัด": "" if context.is_national else read.session.get_one(Unit, context.document.unit).name_th,
         "มติ": BLANK,
-        "เหตุผล": text(it.given, "comment"),
-        "ข้อสังเกต": tuple(lines(it.given.get("observations"))),
+        "เหตุผล": text(context.given, "comment"),
+        "ข้อสังเกต": tuple(lines(context.given.get("observations"))),
     }
-    if one is not None:
-        said |= {**_decided(one), "ข้อสังเกต": tuple(points_of(one.remarks)), "เหตุที่แก้ไข": one.correction}
-        said |= {"คณะกรรมการ": BODIES[one.body], "กำหนดแก้ไข": day_words(one.fix_by) if one.fix_by else ""}
-        if one.body == Body.CENTRAL_TEAM:  # it screens without a meeting
-            said |= {"ครั้งที่": "", "วันประชุม": ""}
-    if it.task.element_id == REVIEWING:
-        return {**said, "เรื่อง": f"การพิจารณาทบทวน{it.document.title}"}, ()
-    put = f"{'' if it.is_national else 'ร่าง'}{it.document.title} ฉบับที่ {edition_of(read, it) or BLANK}"
-    return {**said, "เรื่อง": put, "วันรับฟัง": _heard(read, it), **_met_before(read, it)}, ()
-
-
-def _met_before(read: UnitOfWork, it: Occasion) -> dict[str, str]:
-    """Return for an agenda the last meeting in which the committee had the plan, and whether that returned it."""
-    if it.kind is not LetterKind.COMMITTEE_AGENDA:
-        return {}
-    its = (Decision.document_id == it.document.id, Decision.body == committee_of(it.document), STANDS)
-    before = (Decision.subject == Subject.PLAN, Decision.task_id != it.task.id, Decision.at <= it.at)
-    wanted = select(Decision).where(*its, *before, Decision.outcome.in_(WORDS))
-    if (last := read.session.scalar(wanted.order_by(Decision.id.desc()).limit(1))) is None:
-        return {}
-    is_same = last.meeting_no == (
-        it.decision.meeting_no if it.decision else meeting_number(text(it.given, "meeting_no"))
+    if decision is not None:
+        fields |= {**_decided(decision), "ข้อสังเกต": tuple(points_of(decision.remarks)), "เหตุที่แก้ไข": decision.correction}
+        fields |= {
+            "คณะกรรมการ": BODIES[decision.body],
+            "กำหนดแก้ไข": day_words(decision.fix_by) if decision.fix_by else "",
+        }
+        if decision.body == Body.CENTRAL_TEAM:  # The central team screens plans without a meeting.
+            fields |= {"ครั้งที่": "", "วันประชุม": ""}
+    if context.task.element_id == REVIEWING:
+        return {**fields, "เรื่อง": f"การพิจารณาทบทวน{context.document.title}"}, ()
+    agenda_item = (
+        f"{'' if context.is_national else 'ร่าง'}{context.document.title} ฉบับที่ {edition_of(read, context) or BLANK}"
     )
-    said = {"การประชุมครั้งก่อน": "" if is_same else _meeting(last)}
-    if last.outcome == Outcome.RETURN:
-        said |= {"การประชุมที่ส่งกลับ": _meeting(last), "จำนวนข้อสังเกต": str(len(points_of(last.remarks)) or "")}
-    return said
+    return {**fields, "เรื่อง": agenda_item, "วันรับฟัง": _heard(read, context), **_met_before(read, context)}, ()
 
 
-def of_submission(read: UnitOfWork, it: Occasion) -> Found:
-    """Return the committee's resolution, and what went with the plan: its files, and what is printed for it."""
-    session, document, (said, _rows) = read.session, it.document, after_decision(read, it)
-    wanted = edition_of(read, it)
-    edition = find_edition(session, document, wanted) if wanted else None
-    files = [one for one in package_of(session, document, edition).files if one.uploaded_at <= it.at] if edition else []
-    there = {FileRole.PLAN, *roles_among(files, stand_ins(session, files))}
-    if generated_minutes(session, document.id).are_final(document.id, wanted):
-        there.add(FileRole.MINUTES)
-    waived = _went_without(read, it)
-    names = {role: name for role, name in names_in(document).items() if role in there and role not in waived}
-    names[FileRole.PLAN] += f" ฉบับที่ {wanted or BLANK}"
-    if FileRole.MINUTES in names and said["วันรับฟัง"]:
+def _met_before(read: UnitOfWork, context: Occasion) -> dict[str, str]:
+    """Return an agenda's fields about the committee's last meeting on the plan, and any return of the plan."""
+    if context.kind is not LetterKind.COMMITTEE_AGENDA:
+        return {}
+    by_committee = (
+        Decision.document_id == context.document.id,
+        Decision.body == committee_of(context.document),
+        STANDS,
+    )
+    is_earlier = (Decision.subject == Subject.PLAN, Decision.task_id != context.task.id, Decision.at <= context.at)
+    query = select(Decision).where(*by_committee, *is_earlier, Decision.outcome.in_(WORDS))
+    if (last_decision := read.session.scalar(query.order_by(Decision.id.desc()).limit(1))) is None:
+        return {}
+    is_same_meeting = last_decision.meeting_no == (
+        context.decision.meeting_no if context.decision else meeting_number(text(context.given, "meeting_no"))
+    )
+    fields = {"การประชุมครั้งก่อน": "" if is_same_meeting else _meeting(last_decision)}
+    if last_decision.outcome == Outcome.RETURN:
+        fields |= {
+            "การประชุมที่ส่งกลับ": _meeting(last_decision),
+            "จำนวนข้อสังเกต": str(len(points_of(last_decision.remarks)) or ""),
+        }
+    return fields
+
+
+def of_submission(read: UnitOfWork, context: Occasion) -> Found:
+    """Return the fields of a submission letter: the committee's resolution and the list of enclosures."""
+    session, document, (fields, _rows) = read.session, context.document, after_decision(read, context)
+    edition_number = edition_of(read, context)
+    edition = find_edition(session, document, edition_number) if edition_number else None
+    files = (
+        [file for file in package_of(session, document, edition).files if file.uploaded_at <= context.at]
+        if edition
+        else []
+    )
+    present_roles = {FileRole.PLAN, *roles_among(files, stand_ins(session, files))}
+    if generated_minutes(session, document.id).are_final(document.id, edition_number):
+        present_roles.add(FileRole.MINUTES)
+    waived = _went_without(read, context)
+    names = {role: name for role, name in names_in(document).items() if role in present_roles and role not in waived}
+    names[FileRole.PLAN] += f" ฉบับที่ {edition_number or BLANK}"
+    if FileRole.MINUTES in names and fields["วันรับฟัง"]:
         names[FileRole.MINUTES] = "รายงานการประชุมปรึกษาหารือ"
-    enclosed = list(names.values())
-    enclosed += [f"ใบแจ้งมติ {'ก.บ.ก.' if document.level == Level.CLUSTER else 'ก.บ.จ.'}"] * ("มติ" in said)
-    listed = (f"{f'{at}. ' * (len(enclosed) > 1)}{one} จำนวน 1 ชุด" for at, one in enumerate(enclosed, 1))
-    return {**said, "สิ่งที่ส่งมาด้วย": tuple(listed)}, ()
+    enclosures = list(names.values())
+    enclosures += [f"ใบแจ้งมติ {'ก.บ.ก.' if document.level == Level.CLUSTER else 'ก.บ.จ.'}"] * ("มติ" in fields)
+    listed = (f"{f'{at}. ' * (len(enclosures) > 1)}{one} จำนวน 1 ชุด" for at, one in enumerate(enclosures, 1))
+    return {**fields, "สิ่งที่ส่งมาด้วย": tuple(listed)}, ()
 
 
-def _went_without(read: UnitOfWork, it: Occasion) -> list[str]:
+def _went_without(read: UnitOfWork, context: Occasion) -> list[str]:
     """Return the kinds of files that the signature has recorded as missing."""
-    signed = (Sending.document_id == it.document.id, Sending.element_id == it.task.element_id)
-    last = select(Sending.missing).where(*signed, Sending.at <= it.at).order_by(Sending.id.desc()).limit(1)
-    return [] if it.is_draft else (read.session.scalar(last) or "").split(",")
+    signed = (Sending.document_id == context.document.id, Sending.element_id == context.task.element_id)
+    query = select(Sending.missing).where(*signed, Sending.at <= context.at).order_by(Sending.id.desc()).limit(1)
+    return [] if context.is_draft else (read.session.scalar(query) or "").split(",")
 
 
-def after_decision(read: UnitOfWork, it: Occasion) -> Found:
-    """Return what the body has decided that a letter tells of; nothing where that was skipped."""
-    body = Body.CABINET if it.kind is LetterKind.ANNOUNCEMENT else committee_of(it.document)
-    subject = Subject.REVIEW if it.kind is LetterKind.UNCHANGED else Subject.PLAN
-    its = (Decision.document_id == it.document.id, Decision.body == body, Decision.subject == subject)
-    last = read.session.scalar(select(Decision).where(*its, Decision.at <= it.at).order_by(Decision.id.desc()).limit(1))
-    on = day(it.given, "announced_on")
+def after_decision(read: UnitOfWork, context: Occasion) -> Found:
+    """Return the fields of a letter that reports a decision. A skipped decision contributes no fields."""
+    body = Body.CABINET if context.kind is LetterKind.ANNOUNCEMENT else committee_of(context.document)
+    subject = Subject.REVIEW if context.kind is LetterKind.UNCHANGED else Subject.PLAN
+    conditions = (Decision.document_id == context.document.id, Decision.body == body, Decision.subject == subject)
+    decision = read.session.scalar(
+        select(Decision).where(*conditions, Decision.at <= context.at).order_by(Decision.id.desc()).limit(1)
+    )
+    announced_on = day(context.given, "announced_on")
     return {
-        **(_decided(last) if last is not None and last.outcome in WORDS else {}),
-        "วันรับฟัง": _heard(read, it),
-        "วันประกาศ": f"{on.day} {MONTHS[on.month - 1]} พ.ศ. {to_buddhist_year(on.year)}" if on else BLANK,
-        "ลิงก์": text(it.given, "url"),
+        **(_decided(decision) if decision is not None and decision.outcome in WORDS else {}),
+        "วันรับฟัง": _heard(read, context),
+        "วันประกาศ": f"{announced_on.day} {MONTHS[announced_on.month - 1]} พ.ศ. {to_buddhist_year(announced_on.year)}"
+        if announced_on
+        else BLANK,
+        "ลิงก์": text(context.given, "url"),
     }, ()
 
 
-def _decided(one: Decision) -> dict[str, str]:
-    met = {"ครั้งที่": one.meeting_no or BLANK, "วันประชุม": day_words(one.meeting_date)}
-    usual = (_OF_CABINET if one.body == Body.CABINET else WORDS).get(one.outcome, BLANK)
-    return {**met, "มติ": one.word or usual, "เหตุผล": one.comment}
+def _decided(decision: Decision) -> dict[str, str]:
+    meeting_fields = {"ครั้งที่": decision.meeting_no or BLANK, "วันประชุม": day_words(decision.meeting_date)}
+    default_label = (_OF_CABINET if decision.body == Body.CABINET else WORDS).get(decision.outcome, BLANK)
+    return {**meeting_fields, "มติ": decision.word or default_label, "เหตุผล": decision.comment}
 
 
-def _meeting(one: Decision) -> str:
-    number_ = f"ครั้งที่ {one.meeting_no} " if one.meeting_no else ""
-    return f"{number_}เมื่อวันที่ {day_words(one.meeting_date or day_of(one.at))}"
+def _meeting(decision: Decision) -> str:
+    number_prefix = f"ครั้งที่ {decision.meeting_no} " if decision.meeting_no else ""
+    return f"{number_prefix}เมื่อวันที่ {day_words(decision.meeting_date or day_of(decision.at))}"
 
 
-def _cited(one: Decision) -> str:
-    return f"มติ{BODIES.get(one.body, '')} {_meeting(one)}"
+def _cited(decision: Decision) -> str:
+    return f"มติ{BODIES.get(decision.body, '')} {_meeting(decision)}"
 
 
-def _heard(read: UnitOfWork, it: Occasion) -> str:
-    held = select(Consultation.held_on).where(
-        Consultation.document_id == it.document.id, Consultation.held_on.is_not(None), Consultation.closed_at <= it.at
+def _heard(read: UnitOfWork, context: Occasion) -> str:
+    query = select(Consultation.held_on).where(
+        Consultation.document_id == context.document.id,
+        Consultation.held_on.is_not(None),
+        Consultation.closed_at <= context.at,
     )
-    last = read.session.scalar(held.order_by(Consultation.round.desc()).limit(1))
-    return day_words(last) if last else ""
+    held_on = read.session.scalar(query.order_by(Consultation.round.desc()).limit(1))
+    return day_words(held_on) if held_on else ""
 
 
-def of_answers(read: UnitOfWork, it: Occasion) -> Found:
-    """Return each observation with its answer."""
-    given = {number(row, "id"): row for row in rows(it.given.get("remark_answers")) if it.is_draft or text(row, "how")}
-    wanted = select(Observation).where(Observation.id.in_(given), Observation.unit == it.document.unit)
-    remarks = read.session.scalars(wanted.order_by(Observation.id)).all()
-    is_postponed = it.task.element_id == ANSWERS_POSTPONEMENT
-    goes_up = is_postponed or any(one.body in NATIONAL for one in remarks)
-    raised = select(Decision).where(Decision.id.in_({one.decision_id for one in remarks})).order_by(Decision.id)
+def of_answers(read: UnitOfWork, context: Occasion) -> Found:
+    """Return the fields of a letter that answers remarks, and a row for each remark with its answer."""
+    answers = {
+        number(row, "id"): row
+        for row in rows(context.given.get("remark_answers"))
+        if context.is_draft or text(row, "how")
+    }
+    remark_query = select(Observation).where(Observation.id.in_(answers), Observation.unit == context.document.unit)
+    remarks = read.session.scalars(remark_query.order_by(Observation.id)).all()
+    is_postponed = context.task.element_id == ANSWERS_POSTPONEMENT
+    is_for_national_body = is_postponed or any(remark.body in NATIONAL for remark in remarks)
+    decision_query = (
+        select(Decision).where(Decision.id.in_({remark.decision_id for remark in remarks})).order_by(Decision.id)
+    )
     return {
-        "มติที่อ้างถึง": tuple(dict.fromkeys(map(_cited, read.session.scalars(raised)))),
-        "ผู้รับ": _CENTRE if goes_up else f"ประธาน{BODIES[committee_of(it.document)]}",
-        "เหตุผล": text(it.given, "comment") if is_postponed else "",
+        "มติที่อ้างถึง": tuple(dict.fromkeys(map(_cited, read.session.scalars(decision_query)))),
+        "ผู้รับ": _CENTRE if is_for_national_body else f"ประธาน{BODIES[committee_of(context.document)]}",
+        "เหตุผล": text(context.given, "comment") if is_postponed else "",
     }, [
         {
-            "ชื่อ": BODIES.get(one.body, "การรับฟังความคิดเห็น"),
-            "ความเห็น": without_marker(one.text),
-            "ผล": WORDS.get(text(given[one.id], "how"), ""),
-            "คำชี้แจง": text(given[one.id], "proof"),
+            "ชื่อ": BODIES.get(remark.body, "การรับฟังความคิดเห็น"),
+            "ความเห็น": without_marker(remark.text),
+            "ผล": WORDS.get(text(answers[remark.id], "how"), ""),
+            "คำชี้แจง": text(answers[remark.id], "proof"),
         }
-        for one in remarks
+        for remark in remarks
     ]

@@ -1,4 +1,4 @@
-"""The facts of a letter: from what its task was finished with, and from the records as they stood then."""
+"""Collects the facts of a letter from its task's form values and from the records of that time."""
 
 from __future__ import annotations
 
@@ -58,57 +58,61 @@ if TYPE_CHECKING:
 
 _MOST: Final = 5_000
 _NESDC: Final = "สำนักงานสภาพัฒนาการเศรษฐกิจและสังคมแห่งชาติ"
-_MINISTRY: Final = "กระทรวงมหาดไทย"  # it passes circulars on to the provinces under its own numbers
+_MINISTRY: Final = "กระทรวงมหาดไทย"  # This ministry forwards circulars to the provinces under its own numbers.
 _CIRCULARS: Final = frozenset({LetterKind.DATA_REQUEST, LetterKind.INVITATION, LetterKind.INVITED})
 
 
-def facts_of(read: UnitOfWork, it: Occasion, head: Letterhead, site: str) -> Facts:
-    """Return all that a letter may name; its number is that of its day, whichever saved `head` it has."""
-    session, document = read.session, it.document
-    cycle, typed_day = session.get_one(Cycle, document.cycle_id), day(it.given, "document_date")
-    dated, is_open = typed_day or day_of(it.at), it.is_draft and it.task.ended_at is None
-    writer = signature_lines(read, it.by, it.at)
-    signs_here = it.by is not None and it.task.element_id in {INVITING, *SIGNINGS}
-    chief = f"{Body.GOVERNOR if document.level == Level.PROVINCE else Body.CLUSTER_HEAD}@{document.unit}"
-    signer = writer if signs_here else signatory(read, chief, head, it.at)
-    prefix = head.prefix if head.id == 0 else letterhead_of(session, document, it.at).prefix
+def facts_of(read: UnitOfWork, context: Occasion, letterhead: Letterhead, site: str) -> Facts:
+    """Return all the facts that a letter's layout may use.
+
+    The number keeps the prefix that was valid on the letter's date, whichever saved letterhead is passed.
+    """
+    session, document = read.session, context.document
+    cycle, typed_day = session.get_one(Cycle, document.cycle_id), day(context.given, "document_date")
+    dated, is_open = typed_day or day_of(context.at), context.is_draft and context.task.ended_at is None
+    writer = signature_lines(read, context.by, context.at)
+    is_signed_in_task = context.by is not None and context.task.element_id in {INVITING, *SIGNINGS}
+    head_position = f"{Body.GOVERNOR if document.level == Level.PROVINCE else Body.CLUSTER_HEAD}@{document.unit}"
+    signer = writer if is_signed_in_task else signatory(read, head_position, letterhead, context.at)
+    prefix = letterhead.prefix if letterhead.id == 0 else letterhead_of(session, document, context.at).prefix
     circular_date = f" ลงวันที่ {day_words(cycle.circular_date)}" if cycle.circular_date else ""
-    said = {
+    fields = {
         "เจ้าของแผน": session.get_one(Unit, document.unit).name_th,
         "แผน": document.title,
         "ปีงบประมาณ": str(cycle.fiscal_year),
         "คณะกรรมการ": BODIES[committee_of(document)],
-        "เลขที่": number_of(text(it.given, "document_number"), prefix, is_circular=it.kind in _CIRCULARS),
+        "เลขที่": number_of(text(context.given, "document_number"), prefix, is_circular=context.kind in _CIRCULARS),
         "วันที่": day_words(typed_day if is_open else dated),
-        "ส่วนราชการ": head.address,
-        "เจ้าของเรื่อง": head.owner,
-        "ติดต่อ": head.contact,
+        "ส่วนราชการ": letterhead.address,
+        "เจ้าของเรื่อง": letterhead.owner,
+        "ติดต่อ": letterhead.contact,
         **dict(zip(("ผู้ลงนาม", "ตำแหน่ง", "ผู้บันทึก", "ตำแหน่งผู้บันทึก"), (*signer, *writer), strict=True)),
         "หนังสือเวียน": f"{canonical(cycle.circular_number)}{circular_date}" if cycle.circular_number else "",
         "ผู้ออกหนังสือเวียน": (_MINISTRY if (cycle.circular_number or "").startswith("มท") else _NESDC)
         if cycle.circular_number
         else "",
         "ที่อยู่ระบบ": site,
-        **_of_edition(read, it),
+        **_of_edition(read, context),
     }
-    own, listed = _FINDERS[it.kind](read, it)
-    counted = [{"ลำดับ": str(place), **row} for place, row in enumerate(listed, 1)]
-    emblem = b"" if it.is_national else head.emblem
-    is_called = it.kind is LetterKind.COMMITTEE_AGENDA and day(it.given, "meeting_date") is not None
-    is_draft = it.is_draft and not is_called  # an agenda goes out before its meeting
+    kind_fields, rows = _FINDERS[context.kind](read, context)
+    numbered_rows = [{"ลำดับ": str(position), **row} for position, row in enumerate(rows, 1)]
+    emblem = b"" if context.is_national else letterhead.emblem
+    is_scheduled_agenda = context.kind is LetterKind.COMMITTEE_AGENDA and day(context.given, "meeting_date") is not None
+    # An agenda is sent before its meeting, while the task is still open.
+    is_draft = context.is_draft and not is_scheduled_agenda
     return Facts(
-        kind=it.kind,
-        said={**said, **own},
-        rows=counted,
+        kind=context.kind,
+        said={**fields, **kind_fields},
+        rows=numbered_rows,
         day=dated,
         is_draft=is_draft,
         emblem=emblem,
-        signed_on=day_of(it.at) if it.is_signed_online else None,
+        signed_on=day_of(context.at) if context.is_signed_online else None,
     )
 
 
 def printed_number(session: Session, document: Document, kind: LetterKind, typed: str, at: dt.datetime) -> str:
-    """Return what was typed as a letter's number as the letterhead of its day prints it; nothing stays nothing."""
+    """Format a typed letter number with the letterhead that was valid at `at`. Empty text stays empty."""
     return typed and _number_at(session, document, kind, typed, at)
 
 
@@ -117,20 +121,23 @@ def _number_at(session: Session, document: Document, kind: LetterKind, typed: st
 
 
 def number_of(typed: str, prefix: str, *, is_circular: bool) -> str:
-    """Return the number of a letter; a running number alone gets the start that its office has, a circular's one ว."""
+    """Return the full number of a letter.
+
+    A bare running number gets the office's prefix, and a circular's number gets the mark ว exactly once.
+    """
     typed, prefix = canonical(typed), re.sub(r"(?<=\d)(?= ?ว\.?$|$)", "/", canonical(prefix))  # digits must not join
-    running, start = re.sub(r"^ว[. ]*", "", typed), re.sub(r"(?<=/) ?ว\.?$", "", prefix)
+    running, bare_prefix = re.sub(r"^ว[. ]*", "", typed), re.sub(r"(?<=/) ?ว\.?$", "", prefix)
     if running and not running.isdecimal():
         return typed
-    has_mark = running != typed or start != prefix or (is_circular and bool(prefix or typed))
-    return f"{start}{'ว ' * has_mark}{running or BLANK}"
+    has_mark = running != typed or bare_prefix != prefix or (is_circular and bool(prefix or typed))
+    return f"{bare_prefix}{'ว ' * has_mark}{running or BLANK}"
 
 
-def signatory(read: UnitOfWork, position: str, head: Letterhead, at: dt.datetime) -> tuple[str, str]:
+def signatory(read: UnitOfWork, position: str, letterhead: Letterhead, at: dt.datetime) -> tuple[str, str]:
     """Return who signs on paper: the person on the letterhead, or else the holder of a position."""
-    holder = next((one for one in holders_of(read.session, position, at) if one.order is None), None)
-    name = head.signer or (signature_lines(read, holder.actor, at)[0] if holder else BLANK)
-    return name, head.post or position_title(read.session, position)
+    holder = next((candidate for candidate in holders_of(read.session, position, at) if candidate.order is None), None)
+    name = letterhead.signer or (signature_lines(read, holder.actor, at)[0] if holder else BLANK)
+    return name, letterhead.post or position_title(read.session, position)
 
 
 def code_on_letters(session: Session, edition: Edition) -> str:
@@ -140,46 +147,64 @@ def code_on_letters(session: Session, edition: Edition) -> str:
     return (file.sha256 if file is not None and totals is not None and totals.projects else edition.hash)[:CODE]
 
 
-def _of_edition(read: UnitOfWork, it: Occasion) -> Said:
-    wanted = edition_of(read, it)
-    edition = find_edition(read.session, it.document, wanted) if wanted else None
+def _of_edition(read: UnitOfWork, context: Occasion) -> Said:
+    """Return the edition's number and, once it is sealed, its verification code and project totals."""
+    edition_number = edition_of(read, context)
+    edition = find_edition(read.session, context.document, edition_number) if edition_number else None
     if edition is None or edition.state == EditionState.DRAFT:
-        return {"ฉบับที่": str(wanted or BLANK)}
-    said = {"ฉบับที่": str(wanted), "รหัสตรวจสอบ": code_on_letters(read.session, edition)}
+        return {"ฉบับที่": str(edition_number or BLANK)}
+    fields = {"ฉบับที่": str(edition_number), "รหัสตรวจสอบ": code_on_letters(read.session, edition)}
     file = file_of(read.session, edition)
     if file is None or (totals := totals_of(read.session, file.id, file.sha256)) is None or not totals.projects:
-        return said
-    if it.document.is_action_plan:  # requests to ministries and other funders' shares are not part of the request
+        return fields
+    if context.document.is_action_plan:  # requests to ministries and other funders' shares are not part of the request
         ranked = ranked_list(from_file(sealed_bytes(read.session, file.sha256)))
         requested = f"{PLAIN.number(PLAIN.amount(ranked.total))} บาท"
-        return {**said, "จำนวนโครงการ": f"{len(ranked.rows):,}", "งบรวม": requested}
-    unread = f" (ไม่รวมจำนวนเงินที่ตัวเลข หน่วยนับ หรือปีไม่ชัดเจน {totals.unread} รายการ)" if totals.unread else ""
-    money = f"{PLAIN.number(PLAIN.amount(totals.satang))} บาท{unread}"
-    return {**said, "จำนวนโครงการ": f"{totals.projects:,}", "งบรวม": money}
+        return {**fields, "จำนวนโครงการ": f"{len(ranked.rows):,}", "งบรวม": requested}
+    unreadable_note = f" (ไม่รวมจำนวนเงินที่ตัวเลข หน่วยนับ หรือปีไม่ชัดเจน {totals.unread} รายการ)" if totals.unread else ""
+    money = f"{PLAIN.number(PLAIN.amount(totals.satang))} บาท{unreadable_note}"
+    return {**fields, "จำนวนโครงการ": f"{totals.projects:,}", "งบรวม": money}
 
 
-def _data_request(read: UnitOfWork, it: Occasion) -> Found:
-    session, unit = read.session, it.document.unit
-    asks = (Step.document_id == it.document.id, Step.element_id == "return_data", Step.opened_at >= it.at)
-    asked = {} if it.is_draft else {one.task_id: one for one in session.scalars(select(Step).where(*asks).limit(_MOST))}
-    if asked:
-        names = {*position_titles(session, {one.groups for one in asked.values()}).values()}
-        opened = read.history.latest(it.task.instance_id, limit=_MOST, kinds=("task_created",))
-        dues = [one.details.get("due_at") for one in opened if one.details.get("task") in asked]
-        due = day({"due": _moment(dues[-1])}, "due") if dues else None
+def _data_request(read: UnitOfWork, context: Occasion) -> Found:
+    session, unit = read.session, context.document.unit
+    conditions = (
+        Step.document_id == context.document.id,
+        Step.element_id == "return_data",
+        Step.opened_at >= context.at,
+    )
+    steps_by_task = (
+        {}
+        if context.is_draft
+        else {step.task_id: step for step in session.scalars(select(Step).where(*conditions).limit(_MOST))}
+    )
+    if steps_by_task:
+        names = {*position_titles(session, {step.groups for step in steps_by_task.values()}).values()}
+        creation_entries = read.history.latest(context.task.instance_id, limit=_MOST, kinds=("task_created",))
+        due_dates = [
+            entry.details.get("due_at") for entry in creation_entries if entry.details.get("task") in steps_by_task
+        ]
+        due = day({"due": _moment(due_dates[-1])}, "due") if due_dates else None
     else:
-        names = {party.name for party in KnownParties().owing_data(session, unit, it.at)} if it.is_draft else set()
-        row = due_row(session, session.get_one(Cycle, it.document.cycle_id), "data_returns", unit)
+        names = (
+            {party.name for party in KnownParties().owing_data(session, unit, context.at)}
+            if context.is_draft
+            else set()
+        )
+        row = due_row(session, session.get_one(Cycle, context.document.cycle_id), "data_returns", unit)
         due = day_of(row.due) if row is not None else None
     return {
         "วันครบกำหนด": day_words(due),
-        "ข้อมูลที่ขอ": (*lines(it.given.get("questions")), *requested_names(session, unit, it.given.get(VARIABLE))),
+        "ข้อมูลที่ขอ": (
+            *lines(context.given.get("questions")),
+            *requested_names(session, unit, context.given.get(VARIABLE)),
+        ),
         "หน่วยงานที่ขอข้อมูล": tuple(sorted(names, key=name_order)),
     }, ()
 
 
-def _moment(kept: object) -> object:
-    return dt.datetime.fromisoformat(kept) if isinstance(kept, str) else kept
+def _moment(stored: object) -> object:
+    return dt.datetime.fromisoformat(stored) if isinstance(stored, str) else stored
 
 
 _FINDERS: Final[Mapping[LetterKind, Callable[[UnitOfWork, Occasion], Found]]] = {

@@ -1,4 +1,4 @@
-"""What a unit's letters say of it: address, the start of their numbers, who signs, its emblem."""
+"""Manages a unit's letterhead: its address, letter number prefix, signer and emblem."""
 
 from __future__ import annotations
 
@@ -43,29 +43,31 @@ def letterhead_of(session: Session, document: Document, at: dt.datetime) -> Lett
 def unit_letterhead(session: Session, unit: str, at: dt.datetime) -> Letterhead:
     """Return a unit's letterhead at a moment, or else its first one, or else the default."""
     newest_then_first = case((Letterhead.at <= at, -Letterhead.id), else_=Letterhead.id)
-    if found := session.scalar(select(Letterhead).where(Letterhead.unit == unit).order_by(newest_then_first).limit(1)):
-        return found
+    if letterhead := session.scalar(
+        select(Letterhead).where(Letterhead.unit == unit).order_by(newest_then_first).limit(1)
+    ):
+        return letterhead
     return default_letterhead(session, unit)
 
 
 def default_letterhead(session: Session, unit: str) -> Letterhead:
     """Return the letterhead of a unit that has saved none."""
     owner = shared_row(session, Unit, unit)
-    usual = {
+    defaults = {
         "address": f"ศาลากลาง{owner.name_th}" if owner.kind == Level.PROVINCE else owner.name_th,
         "owner": position_title(session, planner_of(unit)),
     }
-    return Letterhead(id=0, emblem=b"", **dict.fromkeys(TEXTS, "") | usual)
+    return Letterhead(id=0, emblem=b"", **dict.fromkeys(TEXTS, "") | defaults)
 
 
 def check_emblem(picture: bytes, day: dt.date) -> None:
-    """Try a picture on a letter.
+    """Validate an emblem by rendering a sample letter with it.
 
     Raises:
-        EmblemRefused: It is no PNG or JPEG that can be printed, or too large.
+        EmblemRefused: The picture is not a printable PNG or JPEG, or is too large.
     """
     pixels = size_of(picture)
-    if len(picture) > LARGEST_EMBLEM or pixels is None or any(one not in _PIXELS for one in pixels):
+    if len(picture) > LARGEST_EMBLEM or pixels is None or any(side not in _PIXELS for side in pixels):
         raise EmblemRefused
     facts = replace(sample_facts(LetterKind.ANNOUNCEMENT, day), emblem=picture)
     try:
@@ -84,14 +86,14 @@ def locked_letterhead(uow: UnitOfWork, document: Document) -> Letterhead:
 def change_letterhead(
     uow: UnitOfWork, document: Document, settings: Mapping[str, str | None], emblem: bytes | None
 ) -> None:
-    """Keep another one for all plans of a unit; without an `emblem` that stays as it is.
+    """Save a new letterhead for all plans of a unit. If `emblem` is None, the current emblem is kept.
 
     Raises:
-        NotAuthorized: The actor does not write its plans.
+        NotAuthorized: The actor is not a writer of the unit's plans.
     """
     POLICY.check_position(uow.session, "change_letterhead", uow.actor, uow.now, position=drafters_of(document))
     before = locked_letterhead(uow, document)
     values = {"book_digits": before.book_digits, **settings, "emblem": before.emblem if emblem is None else emblem}
     if any(getattr(before, name) != value for name, value in values.items()):
-        by = {"actor": uow.actor.id, "capacity": uow.actor.capacity, "at": uow.now}
-        uow.session.add(Letterhead(unit=document.unit, **values, **by))
+        author_columns = {"actor": uow.actor.id, "capacity": uow.actor.capacity, "at": uow.now}
+        uow.session.add(Letterhead(unit=document.unit, **values, **author_columns))

@@ -1,4 +1,4 @@
-"""What the letters of a consultative meeting say: invitation, agenda, minutes, answers to opinions."""
+"""Collects the facts for a consultation's invitation, agenda, minutes and answers to opinions."""
 
 from __future__ import annotations
 
@@ -46,21 +46,23 @@ _ADDRESSED: Final[Mapping[str, str]] = {
 _CHANNELS: Final = {"online": "โดยประชุมผ่านสื่ออิเล็กทรอนิกส์", "hybrid": "และผ่านสื่ออิเล็กทรอนิกส์"}
 
 
-def of_invitation(read: UnitOfWork, it: Occasion) -> Found:
-    """Return when and where a meeting is, and who is called."""
-    planned = it.given
-    if it.task.element_id != MEETING.element_id:
-        planned = called_in(read, it.task.instance_id, until=it.task.id if it.task.completed_by else None).planned
+def of_invitation(read: UnitOfWork, context: Occasion) -> Found:
+    """Return the fields for a meeting's time and place, and a row for each invitee."""
+    planned = context.given
+    if context.task.element_id != MEETING.element_id:
+        planned = called_in(
+            read, context.task.instance_id, until=context.task.id if context.task.completed_by else None
+        ).planned
     invited: dict[str, str] = {}
     for row in rows(planned.get("invitations")):
         invited.setdefault(text(row, "name"), text(row, "sector"))
-    on, hour = day(planned, "meeting_date"), time_of_day(planned, "meeting_time")
+    meeting_date, meeting_time = day(planned, "meeting_date"), time_of_day(planned, "meeting_time")
     is_remote = text(planned, "channel") in _CHANNELS
     *first, last = [words for sector, words in _ADDRESSED.items() if sector in invited.values()] or ["ผู้รับเชิญ"]
     return {
-        "วันประชุม": day_words(on),
-        "เวลาประชุม": time_words(hour),
-        "วันและเวลา": when_words(on, hour),
+        "วันประชุม": day_words(meeting_date),
+        "เวลาประชุม": time_words(meeting_time),
+        "วันและเวลา": when_words(meeting_date, meeting_time),
         "ผู้รับ": " ".join([*first, "และ" * bool(first) + last]),
         "วิธีเข้าร่วม": (text(planned, "joining") or BLANK * 2) if is_remote else "",
         "สถานที่": text(planned, "place") or BLANK,
@@ -69,60 +71,74 @@ def of_invitation(read: UnitOfWork, it: Occasion) -> Found:
     }, [{"ชื่อ": name, "ภาคส่วน": _SECTORS.get(sector, "")} for name, sector in invited.items() if name]
 
 
-def _round(read: UnitOfWork, it: Occasion) -> tuple[Consultation, dict[str, str]]:
-    of_run = select(Consultation).where(Consultation.process_instance_id == int(it.task.instance_id))
-    held = read.session.scalars(of_run.order_by(Consultation.id.desc()).limit(1)).one()
-    met = day(it.given, "held_on") or held.held_on
-    as_planned = met == held.meeting_date and "began_at" not in it.given  # a start time left empty stays empty
-    called = called_in(read, it.task.instance_id).time if as_planned else None
-    return held, {
-        "ครั้งที่": f"{held.round}/{to_buddhist_year(met.year)}" if met else BLANK,
-        "วันประชุม": day_words(met),
-        "เวลาประชุม": time_words(time_of_day(it.given, "began_at") or called),
-        "สถานที่": held.place or BLANK,
-        "วิธีประชุม": _CHANNELS.get(held.channel, ""),
+def _round(read: UnitOfWork, context: Occasion) -> tuple[Consultation, dict[str, str]]:
+    """Return the task's consultation and the fields that describe its meeting."""
+    query = select(Consultation).where(Consultation.process_instance_id == int(context.task.instance_id))
+    consultation = read.session.scalars(query.order_by(Consultation.id.desc()).limit(1)).one()
+    held_on = day(context.given, "held_on") or consultation.held_on
+    as_planned = (
+        held_on == consultation.meeting_date and "began_at" not in context.given
+    )  # a start time left empty stays empty
+    planned_time = called_in(read, context.task.instance_id).time if as_planned else None
+    return consultation, {
+        "ครั้งที่": f"{consultation.round}/{to_buddhist_year(held_on.year)}" if held_on else BLANK,
+        "วันประชุม": day_words(held_on),
+        "เวลาประชุม": time_words(time_of_day(context.given, "began_at") or planned_time),
+        "สถานที่": consultation.place or BLANK,
+        "วิธีประชุม": _CHANNELS.get(consultation.channel, ""),
     }
 
 
-def of_minutes(read: UnitOfWork, it: Occasion) -> Found:
-    """Return who came, and what was said and resolved."""
-    held, said = _round(read, it)
-    invited = {one.id: one.name for one in consultations.invitations_of(read.session, held)}
-    came = [
+def of_minutes(read: UnitOfWork, context: Occasion) -> Found:
+    """Return the fields of the minutes: the attendance, the opinions and the resolution."""
+    consultation, meeting_fields = _round(read, context)
+    invited = {
+        invitation.id: invitation.name for invitation in consultations.invitations_of(read.session, consultation)
+    }
+    attendance = [
         (_attendee(name, row), text(row, "status"))
-        for row in rows(it.given.get("attendance"))
+        for row in rows(context.given.get("attendance"))
         if (name := invited.get(number(row, "id") or 0))
     ]
-    written = (one for one in consultations.opinions_of(read.session, held) if one.channel == consultations.BEFORE)
+    written = (
+        opinion
+        for opinion in consultations.opinions_of(read.session, consultation)
+        if opinion.channel == consultations.BEFORE
+    )
     spoken = (
         (_who(text(row, "speaker"), text(row, "sector")), text(row, "on_what"), text(row, "text"))
-        for row in rows(it.given.get("opinions"))
+        for row in rows(context.given.get("opinions"))
     )
     return {
-        **said,
-        "ผู้มาประชุม": tuple(name for name, how in came if how in {Presence.ATTENDED, Presence.REPRESENTED}),
-        "ผู้ไม่มาประชุม": tuple(name for name, how in came if how == Presence.ABSENT),
-        "ผู้เข้าร่วมประชุม": tuple(filter(None, (text(row, "name") for row in rows(it.given.get("uninvited"))))),
+        **meeting_fields,
+        "ผู้มาประชุม": tuple(
+            name for name, presence in attendance if presence in {Presence.ATTENDED, Presence.REPRESENTED}
+        ),
+        "ผู้ไม่มาประชุม": tuple(name for name, presence in attendance if presence == Presence.ABSENT),
+        "ผู้เข้าร่วมประชุม": tuple(filter(None, (text(row, "name") for row in rows(context.given.get("uninvited"))))),
         "ความเห็นก่อนประชุม": (
-            *(_opinion(_who(one.speaker, one.sector), one.on_what, one.text) for one in written),
-            *_registered_before(read, it, held),
+            *(_opinion(_who(opinion.speaker, opinion.sector), opinion.on_what, opinion.text) for opinion in written),
+            *_registered_before(read, context, consultation),
         ),
         "ความเห็นในที่ประชุม": tuple(_opinion(*one) for one in spoken if one[-1]),
-        "สรุปผล": STAFF.mask(text(it.given, "summary")) or BLANK * 3,
-        "ประธาน": text(it.given, "chair") or BLANK * 3,
-        "มติ": STAFF.mask(text(it.given, "resolution")) or BLANK * 3,
-        "เวลาเลิกประชุม": time_words(time_of_day(it.given, "ended_at")),
+        "สรุปผล": STAFF.mask(text(context.given, "summary")) or BLANK * 3,
+        "ประธาน": text(context.given, "chair") or BLANK * 3,
+        "มติ": STAFF.mask(text(context.given, "resolution")) or BLANK * 3,
+        "เวลาเลิกประชุม": time_words(time_of_day(context.given, "ended_at")),
     }, ()
 
 
-def _registered_before(read: UnitOfWork, occasion: Occasion, consultation: Consultation) -> Iterator[str]:
-    """Count the other opinions that came before the meeting. A file never quotes them, as senders may withdraw them."""
-    counted = select(func.count()).where(Opinion.consultation_id == consultation.id, IS_COUNTED, ~FROM_TASKS)
-    if held_on := day(occasion.given, "held_on") or consultation.held_on or consultation.meeting_date:
-        began_at = moment_of(held_on, time_of_day(occasion.given, "began_at") or dt.time.max)
-        counted = counted.where(Opinion.given_at <= began_at)
-    if count := read.session.scalar(counted):
-        style = styles_for(read.session, occasion.document)[0]
+def _registered_before(read: UnitOfWork, context: Occasion, consultation: Consultation) -> Iterator[str]:
+    """Yield a line with the number of opinions that arrived through other channels before the meeting.
+
+    A generated file never quotes these opinions, because their senders may withdraw them.
+    """
+    count_query = select(func.count()).where(Opinion.consultation_id == consultation.id, IS_COUNTED, ~FROM_TASKS)
+    if held_on := day(context.given, "held_on") or consultation.held_on or consultation.meeting_date:
+        began_at = moment_of(held_on, time_of_day(context.given, "began_at") or dt.time.max)
+        count_query = count_query.where(Opinion.given_at <= began_at)
+    if count := read.session.scalar(count_query):
+        style = styles_for(read.session, context.document)[0]
         yield style.number(f"ความเห็นทางเว็บไซต์และช่องทางอื่น {count:,} ข้อ รายละเอียดตามทะเบียนความเห็น")
 
 
@@ -134,33 +150,43 @@ def _attendee(name: str, row: Mapping[str, object]) -> str:
 
 
 def _who(speaker: str, sector: str) -> str:
-    """Return who gave an opinion; without a name, the sector."""
+    """Return the speaker's name, or the name of the sector if no speaker is named."""
     return unless_dash(speaker) or _SECTORS.get(sector, "")
 
 
-def _opinion(speaker: str, on_what: str, said: str) -> str:
-    who = " ".join(filter(None, (speaker, on_what and f"({on_what})")))
-    return STAFF.mask(f"{who}: {said}" if who else said)
+def _opinion(speaker: str, topic: str, opinion_text: str) -> str:
+    attribution = " ".join(filter(None, (speaker, topic and f"({topic})")))
+    return STAFF.mask(f"{attribution}: {opinion_text}" if attribution else opinion_text)
 
 
-def of_opinions(read: UnitOfWork, it: Occasion) -> Found:
-    """Return each opinion of a task with its answer, and the others by their topics."""
-    held, said = _round(read, it)
-    answers = {number(row, "id"): row for row in rows(it.given.get("answers"))}
+def of_opinions(read: UnitOfWork, context: Occasion) -> Found:
+    """Return the meeting's fields and a row for each opinion with its answer.
 
-    def row(one: Opinion) -> Said:
+    Opinions that were not entered through a task are grouped by topic.
+    """
+    consultation, meeting_fields = _round(read, context)
+    answers = {number(row, "id"): row for row in rows(context.given.get("answers"))}
+
+    def opinion_row(one: Opinion) -> Said:
         answer = answers.get(one.id) or {"disposition": one.disposition, "reason": one.reason}
-        told = {"ผล": WORDS.get(text(answer, "disposition"), ""), "คำชี้แจง": text(answer, "reason")}
-        return {"ชื่อ": _who(one.speaker, one.sector), "ความเห็น": _opinion("", one.on_what, one.text), **told}
+        answer_fields = {"ผล": WORDS.get(text(answer, "disposition"), ""), "คำชี้แจง": text(answer, "reason")}
+        return {"ชื่อ": _who(one.speaker, one.sector), "ความเห็น": _opinion("", one.on_what, one.text), **answer_fields}
 
-    return said, STAFF.mask_all([*map(row, consultations.opinions_of(read.session, held)), *_by_topic(read, held)])
+    return meeting_fields, STAFF.mask_all(
+        [*map(opinion_row, consultations.opinions_of(read.session, consultation)), *_by_topic(read, consultation)]
+    )
 
 
-def _by_topic(read: UnitOfWork, held: Consultation) -> list[Said]:
-    said = (OpinionGroup.topic, Opinion.disposition, Opinion.reason)
-    others = select(*said, func.count()).select_from(Opinion).outerjoin(OpinionGroup).group_by(*said)
-    others = others.where(Opinion.consultation_id == held.id, IS_IN, ~FROM_TASKS).order_by(func.min(Opinion.id))
+def _by_topic(read: UnitOfWork, consultation: Consultation) -> list[Said]:
+    group_columns = (OpinionGroup.topic, Opinion.disposition, Opinion.reason)
+    query = select(*group_columns, func.count()).select_from(Opinion).outerjoin(OpinionGroup).group_by(*group_columns)
+    query = query.where(Opinion.consultation_id == consultation.id, IS_IN, ~FROM_TASKS).order_by(func.min(Opinion.id))
     return [
-        {"ชื่อ": f"ช่องทางอื่น {count:,} ข้อ", "ความเห็น": topic or "", "ผล": WORDS.get(how or "", ""), "คำชี้แจง": why}
-        for topic, how, why, count in read.session.execute(others)
+        {
+            "ชื่อ": f"ช่องทางอื่น {count:,} ข้อ",
+            "ความเห็น": topic or "",
+            "ผล": WORDS.get(disposition or "", ""),
+            "คำชี้แจง": reason,
+        }
+        for topic, disposition, reason, count in read.session.execute(query)
     ]

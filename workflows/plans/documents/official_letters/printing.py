@@ -1,6 +1,7 @@
-"""The letters of a plan's tasks: printed when first asked for, then kept, with their hashes in the audit trail.
+"""Prints the official letters of a plan's tasks on first request, and stores them.
 
-Finishing a task does nothing for them: the audit trail has what it was finished with.
+The hashes of stored letters go into the audit log. Completing a task prints nothing, because the audit log already has
+the values from which a letter is printed later.
 """
 
 from __future__ import annotations
@@ -63,7 +64,7 @@ _NO_RESOLUTIONS: Final = (Outcome.RECALLED, Outcome.SKIPPED, Outcome.OBJECT, Out
 
 @dataclass(frozen=True, slots=True)
 class LetterOrder:
-    """What a printer needs of a letter, read once, so that no transaction is open while it prints."""
+    """The data for rendering a letter, loaded in advance so that no transaction is open during rendering."""
 
     facts: Facts
     styles: Sequence[Style]
@@ -71,12 +72,12 @@ class LetterOrder:
     statement: Statement | None = None  # only if it was signed online
 
     def print(self, *suffixes: str, sealer: Sealer | None = None) -> tuple[dict[str, bytes], Style]:
-        """Return its files in the first version that does not fail, and that version.
+        """Render the letter with the first version that works, and return the files and that version.
 
         With a `sealer`, the PDF of a letter that was signed online gets the office seal.
 
         Raises:
-            NotPrinted: All fail.
+            NotPrinted: Every version fails.
         """
 
         def render(suffix: str, style: Style) -> bytes:
@@ -89,14 +90,14 @@ class LetterOrder:
 
 
 def letters_in(read: UnitOfWork, document: Document, kind: LetterKind | None = None) -> list[Occasion]:
-    """Return the letters of a plan, or those of a kind, the oldest first; its open tasks have drafts."""
+    """Return the letters of a plan, optionally of one kind, the oldest first. Open tasks give drafts."""
     steps = STEPS if kind is None else SORTS[kind].steps
-    wanted = select(Step.task_id).where(
+    query = select(Step.task_id).where(
         Step.document_id == document.id, Step.element_id.in_(steps), Step.state != StepState.CANCELLED
     )
-    ids = read.session.scalars(wanted.order_by(Step.id).limit(_MOST)).all()
-    tasks, known = read.tasks.named(ids), dict[str, Sequence[HistoryEntry]]()
-    found = (one for task in ids if task in tasks for one in letters_of_task(read, document, tasks[task], known))
+    task_ids = read.session.scalars(query.order_by(Step.id).limit(_MOST)).all()
+    tasks, known = read.tasks.named(task_ids), dict[str, Sequence[HistoryEntry]]()
+    found = (one for task in task_ids if task in tasks for one in letters_of_task(read, document, tasks[task], known))
     own = [one for one in found if kind in {None, one.kind}]
     slips = _slips(read, Decision.document_id == document.id) if kind in {None, LetterKind.RESOLUTION} else []
     for slip in slips:
@@ -105,75 +106,93 @@ def letters_in(read: UnitOfWork, document: Document, kind: LetterKind | None = N
 
 
 def slips_of(read: UnitOfWork, task: Task) -> list[Occasion]:
-    """Return the slips in which a task of the national review has ended, one for each plan."""
+    """Return the resolution slips of a completed national review task, one for each plan."""
     is_finished = task.process_id == REVIEW and task.state is TaskState.COMPLETED
     return _slips(read, Decision.task_id == task.id) if is_finished else []
 
 
-def _slips(read: UnitOfWork, which: ColumnElement[bool]) -> list[Occasion]:
+def _slips(read: UnitOfWork, condition: ColumnElement[bool]) -> list[Occasion]:
     resolved = (
         Decision.body.in_(NATIONAL),
         Decision.outcome.not_in(_NO_RESOLUTIONS),
         Decision.paper_id.is_(None),
         STANDS,
     )
-    wanted = select(Decision, Document).join(Document, Document.id == Decision.document_id).where(which, *resolved)
-    found = read.session.execute(wanted.order_by(Decision.id).limit(_MOST)).all()
-    tasks = read.tasks.named([one.task_id for one, _document in found if one.task_id]) if found else {}
+    query = select(Decision, Document).join(Document, Document.id == Decision.document_id).where(condition, *resolved)
+    decisions = read.session.execute(query.order_by(Decision.id).limit(_MOST)).all()
+    tasks = (
+        read.tasks.named([decision.task_id for decision, _document in decisions if decision.task_id])
+        if decisions
+        else {}
+    )
     return [
         Occasion(
-            kind=LetterKind.RESOLUTION, document=document, task=tasks[one.task_id], given={},
-            by=Actor(one.actor, one.capacity), at=one.at, mark=f".{one.id}", decision=one,
+            kind=LetterKind.RESOLUTION,
+            document=document,
+            task=tasks[decision.task_id],
+            given={},
+            by=Actor(decision.actor, decision.capacity),
+            at=decision.at,
+            mark=f".{decision.id}",
+            decision=decision,
         )
-        for one, document in found
-        if one.task_id in tasks
-    ]  # fmt: skip
+        for decision, document in decisions
+        if decision.task_id in tasks
+    ]
 
 
 def letters_of_task(
-    read: UnitOfWork, document: Document, task: Task, known: dict[str, Sequence[HistoryEntry]] | None = None
+    read: UnitOfWork, document: Document, task: Task, completions: dict[str, Sequence[HistoryEntry]] | None = None
 ) -> Iterator[Occasion]:
-    """Yield those in which a task has ended, or will; `known` keeps the completions of each run."""
+    """Yield the letters of a completed task, or the drafts of an open one.
+
+    `completions` caches the audit entries of completed tasks by process instance.
+    """
     kinds = kinds_at(task.process_id, task.element_id)
     if task.ended_at is None:
         if kinds != [LetterKind.ANSWERS] or _is_to_answer(read.session, document, task):
             yield from (
-                Occasion(kind=one, document=document, task=task, given={}, by=None, at=read.now) for one in kinds
+                Occasion(kind=kind, document=document, task=task, given={}, by=None, at=read.now) for kind in kinds
             )
         return
     if not kinds or task.state is not TaskState.COMPLETED or task.element_id == MEETING.element_id:
         return
-    known = {} if known is None else known
-    if task.instance_id not in known:
-        known[task.instance_id] = numbered_completions(read, task.instance_id, RECORDED_FROM_PAPER)
-    own = (one for one in known[task.instance_id] if one.details.get("task") == task.id)
-    line, before = next(own, None), next(own, None)
-    if line is None or not _ends_in_letter(task, kinds[0], line.details):
+    completions = {} if completions is None else completions
+    if task.instance_id not in completions:
+        completions[task.instance_id] = numbered_completions(read, task.instance_id, RECORDED_FROM_PAPER)
+    task_entries = (entry for entry in completions[task.instance_id] if entry.details.get("task") == task.id)
+    completion, previous_entry = next(task_entries, None), next(task_entries, None)
+    if completion is None or not _ends_in_letter(task, kinds[0], completion.details):
         return
-    given, by = mapping(line.details.get("variables")), Actor(line.actor, line.capacity)
-    mark = str(line.details.get(NUMBERED_IN, line.seq))  # A new number replaces the stored copy.
-    done = Occasion(
+    form_values, actor = mapping(completion.details.get("variables")), Actor(completion.actor, completion.capacity)
+    mark = str(completion.details.get(NUMBERED_IN, completion.seq))  # A new number replaces the stored copy.
+    letter = Occasion(
         kind=kinds[0],
         document=document,
         task=task,
-        given=given,
-        by=by,
-        at=line.at,
+        given=form_values,
+        by=actor,
+        at=completion.at,
         mark=mark,
-        is_numbered_later=NUMBERED_IN in line.details,
+        is_numbered_later=NUMBERED_IN in completion.details,
     )
-    if before is not None and before.kind == RECORDED_FROM_PAPER:  # the scan is the letter
-        is_wet = mapping(before.details.get("paper")).get("kind") == PaperKind.WET_SIGNATURE
-        done, kinds = replace(done, by=None), [kind for kind in kinds if is_wet and kind in ENCLOSURES]
+    # The uploaded scan is the letter.
+    if previous_entry is not None and previous_entry.kind == RECORDED_FROM_PAPER:
+        is_wet_signature = mapping(previous_entry.details.get("paper")).get("kind") == PaperKind.WET_SIGNATURE
+        letter, kinds = replace(letter, by=None), [kind for kind in kinds if is_wet_signature and kind in ENCLOSURES]
     if LetterKind.RESOLUTION in kinds:
-        last = select(Decision).where(Decision.task_id == task.id).order_by(Decision.id.desc()).limit(1)
-        if (one := read.session.scalar(last)) is not None:
-            if one.outcome == Outcome.RECALLED:
+        decision_query = select(Decision).where(Decision.task_id == task.id).order_by(Decision.id.desc()).limit(1)
+        if (decision := read.session.scalar(decision_query)) is not None:
+            if decision.outcome == Outcome.RECALLED:
                 return
-            done = replace(
-                done, decision=one, by=Actor(one.actor, one.capacity), at=one.at, mark=f"{line.seq}.{one.id}"
+            letter = replace(
+                letter,
+                decision=decision,
+                by=Actor(decision.actor, decision.capacity),
+                at=decision.at,
+                mark=f"{completion.seq}.{decision.id}",
             )
-    yield from (replace(done, kind=kind) for kind in kinds)
+    yield from (replace(letter, kind=kind) for kind in kinds)
 
 
 def _is_to_answer(session: Session, document: Document, task: Task) -> bool:
@@ -181,43 +200,50 @@ def _is_to_answer(session: Session, document: Document, task: Task) -> bool:
 
 
 def _ends_in_letter(task: Task, kind: LetterKind, details: Mapping[str, object]) -> bool:
-    given = mapping(details.get("variables"))
+    """Return whether a completed task has a letter. A returned plan or an empty answer has none."""
+    form_values = mapping(details.get("variables"))
     if task.element_id in {INVITING, SIGNING}:
-        return Outcome.RETURN not in {details.get("outcome"), given.get("outcome")}
-    is_answered = any(text(row, "how") for row in rows(given.get("remark_answers")))
+        return Outcome.RETURN not in {details.get("outcome"), form_values.get("outcome")}
+    is_answered = any(text(row, "how") for row in rows(form_values.get("remark_answers")))
     return kind is not LetterKind.ANSWERS or is_answered or task.element_id == ANSWERS_POSTPONEMENT
 
 
-def reads_letter(reader: Reader, it: Occasion) -> bool:
-    """Tell whether somebody who sees a plan reads one of its letters; drafts are its unit's own."""
-    if reader is Reader.OWN or it.is_draft:
+def reads_letter(reader: Reader, context: Occasion) -> bool:
+    """Return whether a reader of a plan may read one of its letters. Only the plan's unit may read drafts."""
+    if reader is Reader.OWN or context.is_draft:
         return reader is Reader.OWN
-    audience, handed_in = SORTS[it.kind].audience, it.document.submitted_at
+    audience, submitted_at = SORTS[context.kind].audience, context.document.submitted_at
     if reader is Reader.WATCHER or audience is Audience.ALL:
         return True
-    has_gone_up = audience is Audience.ABOVE or it.is_national or it.task.element_id == ANSWERS_POSTPONEMENT
-    return reader is Reader.REVIEWER and (has_gone_up or (handed_in is not None and it.at <= handed_in))
+    is_for_reviewers = (
+        audience is Audience.ABOVE or context.is_national or context.task.element_id == ANSWERS_POSTPONEMENT
+    )
+    return reader is Reader.REVIEWER and (is_for_reviewers or (submitted_at is not None and context.at <= submitted_at))
 
 
-def order_of(read: UnitOfWork, it: Occasion, *, anew: bool = False, site: str = "") -> LetterOrder:
-    """Return what a letter is printed from: in the version and letterhead of its day, or `anew` of today."""
-    at = read.now if anew else it.at
-    head = letterhead_of(read.session, it.document, at)
-    styles = styles_for(read.session, it.document, at=at)
-    return LetterOrder(facts_of(read, it, head, site), styles, head.id, _statement(read, it))
+def order_of(read: UnitOfWork, context: Occasion, *, anew: bool = False, site: str = "") -> LetterOrder:
+    """Return the data for rendering a letter, with the version and letterhead of the letter's date.
+
+    With `anew`, the current version and letterhead are used instead.
+    """
+    at = read.now if anew else context.at
+    letterhead = letterhead_of(read.session, context.document, at)
+    styles = styles_for(read.session, context.document, at=at)
+    return LetterOrder(facts_of(read, context, letterhead, site), styles, letterhead.id, _statement(read, context))
 
 
 def resealing_order(read: UnitOfWork, letter: Occasion, *, site: str) -> LetterOrder:
     """Return an order with the wording and the letterhead of the letter's stored copy."""
     session = read.session
-    if (kept := standing(prints_of(session, letter.document), letter)) is None:
+    if (stored := standing(prints_of(session, letter.document), letter)) is None:
         return order_of(read, letter, site=site)
-    head = session.get(Letterhead, kept.letterhead) or default_letterhead(session, letter.document.unit)
-    style = style_of(session, session.get_one(Template, int(kept.version))) if kept.version.isdigit() else Style()
-    return LetterOrder(facts_of(read, letter, head, site), [style], head.id, _statement(read, letter))
+    letterhead = session.get(Letterhead, stored.letterhead) or default_letterhead(session, letter.document.unit)
+    style = style_of(session, session.get_one(Template, int(stored.version))) if stored.version.isdigit() else Style()
+    return LetterOrder(facts_of(read, letter, letterhead, site), [style], letterhead.id, _statement(read, letter))
 
 
 def _statement(read: UnitOfWork, letter: Occasion) -> Statement | None:
+    """Return the statement for the office seal, or None if the letter gets no seal."""
     if letter.by is None or not letter.takes_seal:
         return None
     number = edition_of(read, letter)
@@ -226,69 +252,96 @@ def _statement(read: UnitOfWork, letter: Occasion) -> Statement | None:
     return replace(statement, title=f"{SORTS[letter.kind].name} {statement.title}")
 
 
-def wording_of(read: UnitOfWork, it: Occasion) -> tuple[Said, list[Block]]:
+def wording_of(read: UnitOfWork, context: Occasion) -> tuple[Said, list[Block]]:
     """Return the facts of a letter and its lines as a page shows them, in Arabic digits."""
-    order = order_of(read, it)
-    letter, _style = in_first_of(order.styles, lambda one: letter_of(order.facts, replace(one, digits=Digits.ARABIC)))
-    return order.facts.said, [one for one in letter.blocks if isinstance(one, Block)]
+    order = order_of(read, context)
+    letter, _style = in_first_of(
+        order.styles, lambda style: letter_of(order.facts, replace(style, digits=Digits.ARABIC))
+    )
+    return order.facts.said, [block for block in letter.blocks if isinstance(block, Block)]
 
 
 def prints_of(session: Session, document: Document) -> Sequence[KeptLetter]:
-    """Return all that was kept of a plan's letters, the newest first."""
-    kept = select(KeptLetter).where(KeptLetter.document_id == document.id)
-    return session.scalars(kept.order_by(KeptLetter.id.desc()).limit(_MOST)).all()
+    """Return the stored prints of a plan's letters, the newest first."""
+    query = select(KeptLetter).where(KeptLetter.document_id == document.id)
+    return session.scalars(query.order_by(KeptLetter.id.desc()).limit(_MOST)).all()
 
 
-def standing(prints: Sequence[KeptLetter], it: Occasion) -> KeptLetter | None:
-    """Return which of them is the letter; None until somebody has asked for it."""
-    return next((one for one in prints if (one.task_id, one.kind, one.mark) == (it.task.id, it.kind, it.mark)), None)
+def standing(prints: Sequence[KeptLetter], context: Occasion) -> KeptLetter | None:
+    """Return the current print of a letter, or None if nobody has requested the letter yet."""
+    return next(
+        (
+            stored
+            for stored in prints
+            if (stored.task_id, stored.kind, stored.mark) == (context.task.id, context.kind, context.mark)
+        ),
+        None,
+    )
 
 
 def keep_letter(
-    uow: UnitOfWork, it: Occasion, files: Mapping[str, bytes], made_of: tuple[str, int], *, replaces: int | None
+    uow: UnitOfWork,
+    context: Occasion,
+    files: Mapping[str, bytes],
+    version_and_letterhead: tuple[str, int],
+    *,
+    replaces: int | None,
 ) -> int:
-    """Keep a print with the version and letterhead that it is `made_of`, and return its id, or that of a faster one."""
-    session, run = uow.session, str(it.document.process_instance_id or it.task.instance_id)
-    uow.instances.hold(run)
-    document = session.get_one(Document, it.document.id, with_for_update=True)
-    if (there := standing(prints_of(session, document), it)) is not None and there.id != replaces:
-        return there.id
-    kept = KeptLetter(
-        document_id=document.id, task_id=it.task.id, kind=it.kind, mark=it.mark, version=made_of[0],
-        letterhead=made_of[1], actor=uow.actor.id, capacity=uow.actor.capacity, at=uow.now, **files,
+    """Store a print of a letter and return its id.
+
+    If a concurrent request has already stored a print, the id of that print is returned instead.
+    """
+    session, instance_id = uow.session, str(context.document.process_instance_id or context.task.instance_id)
+    uow.instances.hold(instance_id)
+    document = session.get_one(Document, context.document.id, with_for_update=True)
+    if (existing := standing(prints_of(session, document), context)) is not None and existing.id != replaces:
+        return existing.id
+    stored = KeptLetter(
+        document_id=document.id,
+        task_id=context.task.id,
+        kind=context.kind,
+        mark=context.mark,
+        version=version_and_letterhead[0],
+        letterhead=version_and_letterhead[1],
+        actor=uow.actor.id,
+        capacity=uow.actor.capacity,
+        at=uow.now,
+        **files,
         **{f"{suffix}_sha256": hashlib.sha256(body).hexdigest() for suffix, body in files.items()},
-    )  # fmt: skip
-    session.add(kept)
+    )
+    session.add(stored)
     session.flush()
-    printed = [{"name": file_name(it.kind, suffix), "sha256": sha256} for suffix, sha256 in kept.hashes.items()]
-    said = {
+    printed = [{"name": file_name(context.kind, suffix), "sha256": sha256} for suffix, sha256 in stored.hashes.items()]
+    details = {
         "plan": document.plan_key,
-        "letter": str(it.kind),
-        "of_task": it.task.id,
-        "print": kept.id,
+        "letter": str(context.kind),
+        "of_task": context.task.id,
+        "print": stored.id,
         PRINTED: printed,
     }
-    uow.history.attest(run, LETTER_KEPT, said | ({"replaces": there.id} if there else {}), element_id=None)
-    return kept.id
+    uow.history.attest(
+        instance_id, LETTER_KEPT, details | ({"replaces": existing.id} if existing else {}), element_id=None
+    )
+    return stored.id
 
 
 def file_name(kind: LetterKind, suffix: str) -> str:
-    """Return what the file of a letter is called."""
+    """Return the file name of a letter."""
     return f"{SORTS[kind].name}.{suffix}"
 
 
-def bytes_kept(kept: KeptLetter, suffix: str) -> bytes:
-    """Return a file of a print.
+def bytes_kept(stored: KeptLetter, suffix: str) -> bytes:
+    """Return the PDF or Word file of a stored letter.
 
     Raises:
-        SealBroken: It is not what its hash names.
+        SealBroken: The file does not match its hash.
     """
-    body = kept.pdf if suffix == "pdf" else kept.docx
-    if hashlib.sha256(body).hexdigest() != kept.hashes[suffix]:
-        raise SealBroken(sha256=kept.hashes[suffix], damage=Damage.ALTERED)
+    body = stored.pdf if suffix == "pdf" else stored.docx
+    if hashlib.sha256(body).hexdigest() != stored.hashes[suffix]:
+        raise SealBroken(sha256=stored.hashes[suffix], damage=Damage.ALTERED)
     return body
 
 
 def made_of_today(session: Session, document: Document, now: dt.datetime) -> tuple[str, int]:
-    """Return the version and the letterhead in which a letter would be printed anew."""
+    """Return the version and the letterhead id that a new print of a letter would use."""
     return styles_for(session, document)[0].version, letterhead_of(session, document, now).id

@@ -29,11 +29,12 @@ from workflows.plans.documents.rendering.style import Digits, Style
 from workflows.plans.documents.rendering.text_widths import INSETS, column_widths, fitting_scale, text_width, word_width
 
 _NUMBER: Final = re.compile(r"[-+\u2212(]?\d[\d,.]{0,24}[%)]?|[-–]")
-_LARGEST: Final = 0.9  # of the usual text size
-_HEADROOM: Final = (1.55, 1.4, 1.2, 1)  # for amounts: Word may replace an office's own font with a wider one
+_LARGEST: Final = 0.9  # Relative to the usual text size.
+# Width factors for amounts, because Word may replace an office's own font with a wider one.
+_HEADROOM: Final = (1.55, 1.4, 1.2, 1)
 # The other lengths are points at the usual text size.
 _NARROWEST: Final = 12
-_READABLE: Final = 85  # a column of sentences
+_READABLE: Final = 85  # The width that a column of sentences needs.
 _LONG_LINE: Final = 260
 _LINE_HEIGHT: Final = 17.3
 _UNBROKEN_HEIGHT: Final = 140  # a taller row may break over pages
@@ -45,13 +46,15 @@ _THAI_SCALE: Final = 0.88  # Thai digits are wider than those for which a chart'
 _SVG_TEXT: Final = re.compile(r"(?<=>)[^<>]+(?=</(?:text|tspan)>)")
 
 _SEPARATOR: Final = " | "  # between the cells of a table in content schema 1
-_SHORT: Final = 200  # characters of a paragraph that stays with the table below it
-_FEW: Final = 4  # short paragraphs that do not deserve a portrait page of their own
-_NOTE: Final = ("หมายเหตุ", "ที่มา", "*")  # how a paragraph begins that stays with the table above it
+_SHORT: Final = 200  # A paragraph of up to this many characters stays with the table below it.
+_FEW: Final = 4  # Up to this many short paragraphs do not get a portrait page of their own.
+_NOTE: Final = ("หมายเหตุ", "ที่มา", "*")  # A paragraph that starts like this stays with the table above it.
 _NO_DATA: Final = "(ยังไม่มีข้อมูล)"
 
 
 class _Measured(NamedTuple):
+    """A table cell with the widths of its longest word and its longest line."""
+
     place: Placed
     paragraphs: Sequence[Paragraph]
     word: float
@@ -60,37 +63,50 @@ class _Measured(NamedTuple):
 
 def laid_out_table(table: blocks.Table, *, wide: bool) -> Table:
     """Return a table for a portrait or `wide` page. It turns to landscape if portrait would be hard to read."""
-    cells, count, head = [*map(_measured, placed(table))], len(table.columns), table.header_rows
-    body = [one for one in cells if one.place.row >= head]
-    words = _needs([_NARROWEST] * count, ((one.place, one.word) for one in cells))
-    readable = _needs(words, ((one.place, min(one.line, _READABLE)) for one in body))
-    turns = not wide and fitting_scale(readable, ROOM[False]) < SMALL
-    room = ROOM[wide or turns]
-    scale = min(_LARGEST if fitting_scale(readable, room) >= _LARGEST else SMALL, fitting_scale(words, room))
-    if given := [column.width for column in table.columns if column.width]:
-        shares = [column.width or fmean(given) for column in table.columns]
+    cells, column_count, header_count = [*map(_measured, placed(table))], len(table.columns), table.header_rows
+    body = [measured for measured in cells if measured.place.row >= header_count]
+    word_widths = _needs([_NARROWEST] * column_count, ((measured.place, measured.word) for measured in cells))
+    readable_widths = _needs(word_widths, ((measured.place, min(measured.line, _READABLE)) for measured in body))
+    turns_landscape = not wide and fitting_scale(readable_widths, ROOM[False]) < SMALL
+    page_width = ROOM[wide or turns_landscape]
+    scale = min(
+        _LARGEST if fitting_scale(readable_widths, page_width) >= _LARGEST else SMALL,
+        fitting_scale(word_widths, page_width),
+    )
+    if explicit_widths := [column.width for column in table.columns if column.width]:
+        shares = [column.width or fmean(explicit_widths) for column in table.columns]
     else:
-        shares = _needs(readable, ((one.place, min(one.line, _LONG_LINE)) for one in cells))
-    amounts = [one for one in body if _NUMBER.fullmatch(cell_text(one.place.cell).strip())]
-    choices = (_needs(readable, ((one.place, one.word * factor) for one in amounts)) for factor in _HEADROOM)
+        shares = _needs(readable_widths, ((measured.place, min(measured.line, _LONG_LINE)) for measured in cells))
+    amounts = [measured for measured in body if _NUMBER.fullmatch(cell_text(measured.place.cell).strip())]
+    choices = (
+        _needs(readable_widths, ((measured.place, measured.word * factor) for measured in amounts))
+        for factor in _HEADROOM
+    )
     widths = column_widths(
-        shares, next((one for one in choices if fitting_scale(one, room) >= scale), words), scale, room
+        shares,
+        next((one for one in choices if fitting_scale(one, page_width) >= scale), word_widths),
+        scale,
+        page_width,
     )
 
     rows: list[list[Cell]] = [[] for _row in table.rows]
     heights = [0.0] * len(rows)
-    for one in cells:
-        row, column, _id, cell = one.place
-        inner = max(sum(widths[column : column + cell.colspan]) - INSETS, 1)
-        parts, text = [*_parts(one, inner, scale, wide=wide or turns)], cell_text(cell)
-        height = sum(_height(part, inner / scale) for part in parts)
+    for measured in cells:
+        row, column, _id, cell = measured.place
+        inner_width = max(sum(widths[column : column + cell.colspan]) - INSETS, 1)
+        parts, text = [*_parts(measured, inner_width, scale, wide=wide or turns_landscape)], cell_text(cell)
+        height = sum(_height(part, inner_width / scale) for part in parts)
         heights[row] = max(heights[row], height / cell.rowspan)
-        made = Cell(text, across=cell.colspan, down=cell.rowspan, long=height > _UNBROKEN_HEIGHT, parts=parts)
+        printed_cell = Cell(text, across=cell.colspan, down=cell.rowspan, long=height > _UNBROKEN_HEIGHT, parts=parts)
         is_number = _NUMBER.fullmatch(text.strip()) and column and parts[0].align is Align.LEFT
-        rows[row].append(replace(made, align="right") if is_number else made)
-    reaches_body = any(one.place.row < head < one.place.row + one.place.cell.rowspan for one in cells)
-    repeats = not reaches_body and sum(heights[:head]) <= _REPEATED_HEIGHT
-    return Table(widths, rows[:head], rows[head:], scale, repeats, "automatic" if turns else "")
+        rows[row].append(replace(printed_cell, align="right") if is_number else printed_cell)
+    reaches_body = any(
+        measured.place.row < header_count < measured.place.row + measured.place.cell.rowspan for measured in cells
+    )
+    repeats = not reaches_body and sum(heights[:header_count]) <= _REPEATED_HEIGHT
+    return Table(
+        widths, rows[:header_count], rows[header_count:], scale, repeats, "automatic" if turns_landscape else ""
+    )
 
 
 def _measured(place: Placed) -> _Measured:
@@ -103,61 +119,77 @@ def _measured(place: Placed) -> _Measured:
 
 
 def _needs(minimums: Sequence[float], cells: Iterable[tuple[Placed, float]]) -> list[float]:
-    """Widen columns until each cell has its width. A merged cell spreads what it lacks over its columns."""
-    needs = list(minimums)
-    for place, width in sorted(cells, key=lambda one: one[0].cell.colspan):
+    """Widen columns until each cell has its width. A merged cell spreads its shortfall over its columns."""
+    widths = list(minimums)
+    for place, width in sorted(cells, key=lambda requirement: requirement[0].cell.colspan):
         columns = range(place.column, place.column + place.cell.colspan)
-        lacking = max(width - sum(needs[at] for at in columns), 0)
-        for at in columns:
-            needs[at] += lacking / len(columns)
-    return needs
+        shortfall = max(width - sum(widths[column] for column in columns), 0)
+        for column in columns:
+            widths[column] += shortfall / len(columns)
+    return widths
 
 
-def _parts(cell: _Measured, room: float, scale: float, *, wide: bool) -> Iterator[Paragraph]:
-    for block, one in zip(cell.place.cell.blocks, cell.paragraphs, strict=True):
+def _parts(cell: _Measured, width: float, scale: float, *, wide: bool) -> Iterator[Paragraph]:
+    for block, paragraph in zip(cell.place.cell.blocks, cell.paragraphs, strict=True):
         if block.image:
-            yield replace(picture_of(block, room, wide=wide), stays=False)
+            yield replace(picture_of(block, width, wide=wide), stays=False)
             if block.caption:
                 yield Paragraph([Run(text=block.caption)], role="caption")
             yield from source_of(block)
         else:
-            yield replace(one, indent=one.indent * scale, hanging=one.hanging * scale) if one.marker else one
+            yield (
+                replace(paragraph, indent=paragraph.indent * scale, hanging=paragraph.hanging * scale)
+                if paragraph.marker
+                else paragraph
+            )
 
 
-def _height(part: Paragraph, room: float) -> float:
+def _height(part: Paragraph, width: float) -> float:
     if part.picture:
         return part.picture.height
-    room = max(room - part.indent, _NARROWEST)
-    return _LINE_HEIGHT * sum(math.ceil(text_width(line) / room) or 1 for line in part.text.split("\n"))
+    width = max(width - part.indent, _NARROWEST)
+    return _LINE_HEIGHT * sum(math.ceil(text_width(line) / width) or 1 for line in part.text.split("\n"))
 
 
 def passages_of(blocks: Sequence[Block], style: Style, numbers: Numbers | None = None, uid: str = "") -> list[Passage]:
     """Return the passages of the chapter `uid`, whose captions have the `numbers` of the whole book."""
     captions = (numbers or number_book([(uid, blocks)])).captions
-    blocks, wide = [block_in_digits(one, thai=style.digits is Digits.THAI) for one in _with_typed_tables(blocks)], False
-    made: list[Passage] = []
-    for at, (block, paragraph) in enumerate(zip(blocks, paragraphs_of(blocks), strict=True)):
-        some: list[Passage] = []
+    blocks, wide = (
+        [block_in_digits(block, thai=style.digits is Digits.THAI) for block in _with_typed_tables(blocks)],
+        False,
+    )
+    passages: list[Passage] = []
+    for index, (block, paragraph) in enumerate(zip(blocks, paragraphs_of(blocks), strict=True)):
+        block_passages: list[Passage] = []
         if block.kind is BlockKind.SECTION_BREAK:
             wide = block.landscape
         elif block.kind not in TEXT_KINDS:
-            some = _captioned(block, _caption(captions.get((uid, block.id)), block.caption, style), style, wide=wide)
-            if block.table and block.caption.strip() and not block.live and at and is_unit_line(blocks[at - 1]):
-                unit = cast("Paragraph", made.pop())
-                some.insert(1, replace(unit, role="note", stays=True, landscape=some[0].landscape))
-            elif isinstance(some[0], Table) and made and isinstance(above := made[-1], Paragraph) and not above.role:
-                made[-1] = replace(above, stays=_is_short(above))
+            block_passages = _captioned(
+                block, _caption(captions.get((uid, block.id)), block.caption, style), style, wide=wide
+            )
+            if block.table and block.caption.strip() and not block.live and index and is_unit_line(blocks[index - 1]):
+                unit_line = cast("Paragraph", passages.pop())
+                block_passages.insert(
+                    1, replace(unit_line, role="note", stays=True, landscape=block_passages[0].landscape)
+                )
+            elif (
+                isinstance(block_passages[0], Table)
+                and passages
+                and isinstance(above := passages[-1], Paragraph)
+                and not above.role
+            ):
+                passages[-1] = replace(above, stays=_is_short(above))
         elif (
-            at
-            and blocks[at - 1].table
+            index
+            and blocks[index - 1].table
             and block.kind is BlockKind.PARAGRAPH
             and paragraph.text.lstrip().startswith(_NOTE)
         ):
-            some = [replace(paragraph, role="note", landscape=made[-1].landscape)]
+            block_passages = [replace(paragraph, role="note", landscape=passages[-1].landscape)]
         elif not is_blank(paragraph):
-            some = [paragraph]
-        made += [replace(one, landscape="chosen") for one in some] if wide else some
-    return made
+            block_passages = [paragraph]
+        passages += [replace(passage, landscape="chosen") for passage in block_passages] if wide else block_passages
+    return passages
 
 
 def is_plain(block: Block) -> bool:
@@ -167,29 +199,32 @@ def is_plain(block: Block) -> bool:
 
 
 def without_stranded_lines(passages: Iterable[Passage]) -> list[Passage]:
-    """Move to a landscape page the headings above it, and a few lines that would be alone on the page before it."""
-    made: list[Passage] = []
+    """Move the headings above a landscape passage onto its page.
+
+    A few short lines that would otherwise be alone on the previous page move too.
+    """
+    arranged: list[Passage] = []
     page_start = 0
-    for one in passages:
-        if one.landscape:
-            before = made[page_start:]
-            are_few = len(before) <= _FEW and all(map(_is_short, before))
-            for at in reversed(range(page_start, len(made))):
-                above = made[at]
+    for passage in passages:
+        if passage.landscape:
+            preceding = arranged[page_start:]
+            are_few = len(preceding) <= _FEW and all(map(_is_short, preceding))
+            for index in reversed(range(page_start, len(arranged))):
+                above = arranged[index]
                 if not (isinstance(above, Paragraph) and (are_few or above.level or above.stays)):
                     break
-                if one.landscape == "chosen" and not 0 < above.level <= LISTED:  # the author placed this break
+                if passage.landscape == "chosen" and not 0 < above.level <= LISTED:  # the author placed this break
                     break
-                made[at] = replace(above, landscape="automatic")
-            page_start = len(made) + 1
-        elif isinstance(one, Paragraph) and one.level == 1:
-            page_start = len(made)
-        made.append(one)
-    return made
+                arranged[index] = replace(above, landscape="automatic")
+            page_start = len(arranged) + 1
+        elif isinstance(passage, Paragraph) and passage.level == 1:
+            page_start = len(arranged)
+        arranged.append(passage)
+    return arranged
 
 
-def _is_short(one: Passage) -> bool:
-    return isinstance(one, Paragraph) and not one.picture and len(one.text) <= _SHORT
+def _is_short(passage: Passage) -> bool:
+    return isinstance(passage, Paragraph) and not passage.picture and len(passage.text) <= _SHORT
 
 
 def _caption(caption: Caption | None, title: str, style: Style) -> list[Paragraph]:
@@ -212,18 +247,18 @@ def _captioned(block: Block, caption: Sequence[Paragraph], style: Style, *, wide
         body = Paragraph([Run(text=_NO_DATA)], align=Align.CENTER)
     source = source_of(block)
     parts: list[Passage] = [
-        *(replace(one, stays=True) for one in caption if one.role == "table"),
+        *(replace(paragraph, stays=True) for paragraph in caption if paragraph.role == "table"),
         body,
-        *(replace(one, stays=bool(source)) for one in caption if one.role == "figure"),
-        *(one if isinstance(body, Table) else replace(one, align=Align.CENTER) for one in source),
+        *(replace(paragraph, stays=bool(source)) for paragraph in caption if paragraph.role == "figure"),
+        *(paragraph if isinstance(body, Table) else replace(paragraph, align=Align.CENTER) for paragraph in source),
     ]
-    return [replace(one, landscape=body.landscape, live=of_live(block.id) if block.live else "") for one in parts]
+    return [replace(part, landscape=body.landscape, live=of_live(block.id) if block.live else "") for part in parts]
 
 
 def _with_typed_tables(blocks: Sequence[Block]) -> Iterator[Block]:
     """Join consecutive plain paragraphs with the same number of separators into a table."""
-    for columns, alike in groupby(blocks, lambda one: len(_typed_cells(one))):
-        lines = list(alike)
+    for columns, group in groupby(blocks, lambda block: len(_typed_cells(block))):
+        lines = list(group)
         if columns > 1 and len(lines) > 1:
             yield Block(kind=BlockKind.TABLE, table=table_of([*map(_typed_cells, lines)], header_rows=1))
         else:
@@ -231,6 +266,7 @@ def _with_typed_tables(blocks: Sequence[Block]) -> Iterator[Block]:
 
 
 def _typed_cells(block: Block) -> list[str]:
+    """Split a plain paragraph at its separators, or return an empty list if it is not a typed table row."""
     text = run_text(block)
     is_row = _SEPARATOR in text and block.kind is BlockKind.PARAGRAPH and is_plain(block)
     return [cell.strip() for cell in text.split(_SEPARATOR)] if is_row else []
@@ -239,9 +275,10 @@ def _typed_cells(block: Block) -> list[str]:
 def svg_in_digits(svg: str, style: Style) -> str:
     """Return a chart whose labels have the template's digits."""
     if style.digits is Digits.THAI:
-        svg = _FONT_SIZE.sub(lambda found: f"{float(found[0]) * _THAI_SCALE:g}", svg)
-    return _SVG_TEXT.sub(lambda found: _numbers(found[0], style), svg)
+        svg = _FONT_SIZE.sub(lambda match: f"{float(match[0]) * _THAI_SCALE:g}", svg)
+    return _SVG_TEXT.sub(lambda match: _numbers(match[0], style), svg)
 
 
 def _numbers(text: str, style: Style) -> str:
-    return _ENTITY_OR_TEXT.sub(lambda found: style.text(found[0]) if found[1] else found[0], text)
+    """Convert the digits of an SVG text, except for those inside character entities."""
+    return _ENTITY_OR_TEXT.sub(lambda match: style.text(match[0]) if match[1] else match[0], text)

@@ -13,7 +13,7 @@ from workflows.plans.documents.rendering.style import Digits, Style
 
 
 def book_in_digits(book: Book, style: Style) -> Book:
-    """Return the book with one kind of digits. Its verification code stays as it must be typed."""
+    """Return the book with one kind of digits. The verification code is unchanged, because readers type it."""
     code = book.forms.imprint.code
     return replace(
         book,

@@ -1,4 +1,4 @@
-"""Finds what an author should correct in a book that can be printed nevertheless."""
+"""Finds problems that the author of a book should correct, but that do not prevent printing."""
 
 from __future__ import annotations
 
@@ -18,20 +18,26 @@ _MOST_REPORTED: Final = 20
 
 def warnings_of(book: Book) -> Iterator[NotPrinted]:
     """Yield one warning for each kind of problem, with its places."""
-    for trouble, found in ((Trouble.SMALL_TABLE, _small_tables(book)), (Trouble.MENTION, _doubtful_mentions(book))):
-        if places := list(dict.fromkeys(found)):
-            yield NotPrinted(trouble, "; ".join(places[:_MOST_REPORTED]) + " …" * (len(places) > _MOST_REPORTED))
+    for problem, occurrences in (
+        (Trouble.SMALL_TABLE, _small_tables(book)),
+        (Trouble.MENTION, _doubtful_mentions(book)),
+    ):
+        if places := list(dict.fromkeys(occurrences)):
+            yield NotPrinted(problem, "; ".join(places[:_MOST_REPORTED]) + " …" * (len(places) > _MOST_REPORTED))
 
 
 def _chapters(book: Book) -> Iterator[tuple[str, Sequence[Passage]]]:
     titles = {
-        at: one.text for at, one in enumerate(book.passages) if isinstance(one, Paragraph) and 0 < one.level <= LISTED
+        index: passage.text
+        for index, passage in enumerate(book.passages)
+        if isinstance(passage, Paragraph) and 0 < passage.level <= LISTED
     }
     for start, end in pairwise([*titles, len(book.passages)]):
         yield titles[start], book.passages[start:end]
 
 
 def _small_tables(book: Book) -> Iterator[str]:
+    """Yield the caption, or else the chapter title, of each table whose text is too small."""
     for title, passages in _chapters(book):
         for above, one in pairwise(one for one in passages if isinstance(one, Table) or one.role != "note"):
             if isinstance(one, Table) and one.scale < _SMALLEST:
@@ -39,14 +45,21 @@ def _small_tables(book: Book) -> Iterator[str]:
 
 
 def _labels(passages: Sequence[Passage]) -> set[Label]:
-    captions = (one for one in passages if isinstance(one, Paragraph) and one.role in CAPTION_LABELS)
-    return {found.label for one in captions for found in mentions_in(one.runs[0].text + one.runs[1].text)}
+    captions = (passage for passage in passages if isinstance(passage, Paragraph) and passage.role in CAPTION_LABELS)
+    return {
+        mention.label for caption in captions for mention in mentions_in(caption.runs[0].text + caption.runs[1].text)
+    }
 
 
 def _doubtful_mentions(book: Book) -> Iterator[str]:
-    known = _labels(book.passages)
-    for title, passages in _chapters(book) if known else ():
-        for at, one in enumerate(passages):
-            if isinstance(one, Paragraph) and one.role in {"", "note"} and (mentions := list(mentions_in(one.text))):
-                for found in doubtful(mentions, known, _labels(passages[at + 1 : at + 3])):
-                    yield f"{title}: {one.text[found.start : found.end]}"
+    """Yield the mentions of tables and figures that do not match the captions, with their chapter titles."""
+    book_labels = _labels(book.passages)
+    for title, passages in _chapters(book) if book_labels else ():
+        for index, passage in enumerate(passages):
+            if (
+                isinstance(passage, Paragraph)
+                and passage.role in {"", "note"}
+                and (mentions := list(mentions_in(passage.text)))
+            ):
+                for mention in doubtful(mentions, book_labels, _labels(passages[index + 1 : index + 3])):
+                    yield f"{title}: {passage.text[mention.start : mention.end]}"

@@ -1,4 +1,4 @@
-"""The plan book as a layout has it: the written chapters, the plan's other objects among them, the forms behind."""
+"""Assembles the plan book from a layout: written chapters, generated chapters and the appended forms."""
 
 from __future__ import annotations
 
@@ -29,7 +29,8 @@ from workflows.plans.documents.rendering.passages import Appendix, Book, Passage
 from workflows.plans.documents.rendering.style import Style, shipped_layout
 from workflows.plans.documents.rendering.wording import Wording, target_of
 
-_TYPED_NUMBER: Final = re.compile(r"^\s*บทที่\s*\d+[\s.:]+(?=[^\s\d.:])")  # the layout adds its own
+# The layout adds its own chapter number.
+_TYPED_NUMBER: Final = re.compile(r"^\s*บทที่\s*\d+[\s.:]+(?=[^\s\d.:])")
 _LETTERS: Final = "กข"
 _YEARS_AT_ONCE: Final = (5, 3)
 _ITS_PROJECTS: Final = "ประเด็นการพัฒนานี้มีโครงการ {จำนวนโครงการ} โครงการ\nงบประมาณรวม {งบรวม} {บาท}"
@@ -42,34 +43,35 @@ class _Chapter:
     name: str
     passages: list[Passage]
     parts: list[_Chapter] = field(default_factory=list)
-    has_number: bool = True  # else its name counts it, as that of an issue
+    has_number: bool = True  # False if the name has its own number, as an issue's name does.
+    # The section that the planners wrote. None for a generated chapter.
     written: Item[Section] | None = None
 
 
-def book_of(words: Wording, layout: Layout, forms: Forms) -> Book:
+def book_of(wording: Wording, layout: Layout, forms: Forms) -> Book:
     """Return the book of a plan whose forms are filled in."""
-    page, plan, imprint = layout[keys.BOOK], Subject(words), forms.imprint
-    sections = [(one.uid, one.body.blocks) for one in _sections(words, None)]
-    chapters = _written(words, None, number_book(sections))
-    written = list(_walk(chapters))
-    for part, name, within in _parts_of(words, page):
-        made = _PARTS[part](words, layout)
-        if made.passages or made.parts:
-            made.name, start = worded(name, plan), worded(within, plan)
-            host = next((one for one in written if is_host(one.name, start)), None)
-            (host.parts if host else chapters).append(made)
-    if words.style.sets_rich_books or not words.style.sets_books:  # an older template cannot list captions
+    page, plan, imprint = layout[keys.BOOK], Subject(wording), forms.imprint
+    sections = [(section.uid, section.body.blocks) for section in _sections(wording, None)]
+    chapters = _written(wording, None, number_book(sections))
+    written_chapters = list(_walk(chapters))
+    for part, name, host_name in _parts_of(wording, page):
+        generated = _PARTS[part](wording, layout)
+        if generated.passages or generated.parts:
+            generated.name, host_prefix = worded(name, plan), worded(host_name, plan)
+            host = next((chapter for chapter in written_chapters if is_host(chapter.name, host_prefix)), None)
+            (host.parts if host else chapters).append(generated)
+    if wording.style.sets_rich_books or not wording.style.sets_books:  # an older template cannot list captions
         numbers = count(1)
         for one in (one for one in _walk(chapters) if one.written is None):
-            one.passages = _with_captions(one, numbers, words.style)
+            one.passages = _with_captions(one, numbers, wording.style)
     sheets = {keys.SUMMARY: forms.summary, keys.BRIEFS: forms.briefs}
-    appendices = [(title, sheets[which]) for which, title in page[keys.APPENDIX] if sheets[which]]
+    appendices = [(title, sheets[sheet_kind]) for sheet_kind, title in page[keys.APPENDIX] if sheets[sheet_kind]]
     return Book(
         forms=forms,
-        title=words.style.number(imprint.title),
+        title=wording.style.number(imprint.title),
         cover=[
             *(line for (text,) in page[keys.COVER] for line in worded(text, plan).split("\n")),
-            words.style.number(f"ฉบับที่ {imprint.edition}"),
+            wording.style.number(f"ฉบับที่ {imprint.edition}"),
             *([f"รหัสตรวจสอบ {imprint.code}"] if imprint.code else []),
             *imprint.signature,
         ],
@@ -77,15 +79,15 @@ def book_of(words: Wording, layout: Layout, forms: Forms) -> Book:
         passages=without_stranded_lines(_passages(chapters, page, plan, ())),
         is_plain=all(is_plain(block) for _uid, blocks in sections for block in blocks),
         appendices=[
-            Appendix(worded(title, Subject(words, number=letter)), some)
-            for letter, (title, some) in zip(_LETTERS, appendices, strict=False)
+            Appendix(worded(title, Subject(wording, number=letter)), appendix_sheets)
+            for letter, (title, appendix_sheets) in zip(_LETTERS, appendices, strict=False)
         ],
     )
 
 
-def is_host(chapter_name: str, start: str) -> bool:
-    """Tell whether a written chapter takes a generated part, which the layout places by the start of a name."""
-    return bool(start) and _TYPED_NUMBER.sub("", chapter_name).strip().startswith(start)
+def is_host(chapter_name: str, prefix: str) -> bool:
+    """Return whether a written chapter receives the generated part that the layout places by name prefix."""
+    return bool(prefix) and _TYPED_NUMBER.sub("", chapter_name).strip().startswith(prefix)
 
 
 def with_annex(book: Book, answers: Sequence[Sheet]) -> Book:
@@ -94,67 +96,72 @@ def with_annex(book: Book, answers: Sequence[Sheet]) -> Book:
     return replace(book, appendices=[*book.appendices, annex]) if answers else book
 
 
-def _parts_of(words: Wording, page: keys.Section) -> list[Sequence[str]]:
-    """A layout that does not place the table of links still gets it, if the plan has a chapter for it."""
+def _parts_of(wording: Wording, page: keys.Section) -> list[Sequence[str]]:
+    """Return the layout's generated parts, plus the table of links if the plan has a chapter for it."""
     parts = list(page[keys.PART])
-    if links_chapter(words.content) and all(part[0] != keys.BOOK_LINKS for part in parts):
+    if links_chapter(wording.content) and all(part[0] != keys.BOOK_LINKS for part in parts):
         parts += [part for part in layout_of(shipped_layout())[keys.BOOK][keys.PART] if part[0] == keys.BOOK_LINKS]
     return parts
 
 
-def _sections(words: Wording, parent: str | None) -> Iterator[Item[Section]]:
-    for one in words.content.parts(parent, Section):
-        yield one
-        yield from _sections(words, one.uid)
+def _sections(wording: Wording, parent: str | None) -> Iterator[Item[Section]]:
+    for section in wording.content.parts(parent, Section):
+        yield section
+        yield from _sections(wording, section.uid)
 
 
-def _written(words: Wording, parent: str | None, numbers: Numbers) -> list[_Chapter]:
+def _written(wording: Wording, parent: str | None, numbers: Numbers) -> list[_Chapter]:
     return [
         _Chapter(
-            _TYPED_NUMBER.sub("", one.body.name),
-            passages_of(one.body.blocks, words.style, numbers, one.uid),
-            _written(words, one.uid, numbers),
-            written=one,
+            _TYPED_NUMBER.sub("", section.body.name),
+            passages_of(section.body.blocks, wording.style, numbers, section.uid),
+            _written(wording, section.uid, numbers),
+            written=section,
         )
-        for one in words.content.parts(parent, Section)
+        for section in wording.content.parts(parent, Section)
     ]
 
 
 def _walk(chapters: Sequence[_Chapter]) -> Iterator[_Chapter]:
-    for one in chapters:
-        yield one
-        yield from _walk(one.parts)
+    for chapter in chapters:
+        yield chapter
+        yield from _walk(chapter.parts)
 
 
 def _with_captions(chapter: _Chapter, numbers: Iterator[int], style: Style) -> list[Passage]:
     """Caption the tables of a generated chapter. A heading directly above a table becomes part of its caption."""
-    made: list[Passage] = []
+    passages: list[Passage] = []
     title = chapter.name
-    for one in chapter.passages:
-        if isinstance(one, Table):
-            if made and isinstance(above := made[-1], Paragraph) and above.level:
+    for passage in chapter.passages:
+        if isinstance(passage, Table):
+            if passages and isinstance(above := passages[-1], Paragraph) and above.level:
                 title = f"{above.text}: {chapter.name}"
-                made.pop()
+                passages.pop()
             texts = (f"{CAPTION_LABELS['summary']} ", style.number(next(numbers)), " " + " ".join(title.split()))
-            made.append(Paragraph([Run(text=text) for text in texts], role="summary", stays=True))
-        made.append(one)
-    return made
+            passages.append(Paragraph([Run(text=text) for text in texts], role="summary", stays=True))
+        passages.append(passage)
+    return passages
 
 
 def _passages(
-    chapters: Sequence[_Chapter], page: keys.Section, plan: Subject, above: Sequence[int]
+    chapters: Sequence[_Chapter], page: keys.Section, plan: Subject, parent_path: Sequence[int]
 ) -> Iterator[Passage]:
-    for place, one in enumerate(chapters, 1):
-        path = (*above, place)
-        it = Subject(plan.words, one.name, plan.words.style.number(".".join(map(str, path))) * one.has_number)
-        # The marks identify the text as it is printed, so its digits are converted here.
-        title = plan.words.style.text(f"{it.number} {it.name}" if above else worded(page[keys.CHAPTER][0][0], it))
-        yield replace(
-            heading(title, len(path)), mark=printed(one.written, title).mark if one.written else bookmarks.PART
+    """Yield the numbered heading and the passages of each chapter and its subchapters."""
+    for position, chapter in enumerate(chapters, 1):
+        path = (*parent_path, position)
+        subject = Subject(
+            plan.words, chapter.name, plan.words.style.number(".".join(map(str, path))) * chapter.has_number
         )
-        yield from one.passages
-        yield from _passages(one.parts, page, plan, path)
-        if not one.passages and not one.parts:
+        # The bookmarks identify the title as it is printed, so its digits are converted here.
+        title = plan.words.style.text(
+            f"{subject.number} {subject.name}" if parent_path else worded(page[keys.CHAPTER][0][0], subject)
+        )
+        yield replace(
+            heading(title, len(path)), mark=printed(chapter.written, title).mark if chapter.written else bookmarks.PART
+        )
+        yield from chapter.passages
+        yield from _passages(chapter.parts, page, plan, path)
+        if not chapter.passages and not chapter.parts:
             notes = (plan.words.style.text(worded(text, plan)) for (text,) in page[keys.EMPTY])
             yield from (Paragraph([Run(text=note)], mark=bookmarks.of_line(note)) for note in notes if note.strip())
 
@@ -163,88 +170,106 @@ def _plain(texts: Iterable[str]) -> list[Passage]:
     return [Paragraph([Run(text=text)]) for text in texts if text.strip()]
 
 
-def _needs(words: Wording, layout: Layout) -> _Chapter:
-    rows = subjects(words, words.content.every(Need))
-    table = table_of(layout[keys.BOOK_NEEDS], Subject(words), rows).fitted(wide=False)
+def _needs(wording: Wording, layout: Layout) -> _Chapter:
+    rows = subjects(wording, wording.content.every(Need))
+    table = table_of(layout[keys.BOOK_NEEDS], Subject(wording), rows).fitted(wide=False)
     return _Chapter("", [table] if rows else [])
 
 
-def _links(words: Wording, layout: Layout) -> _Chapter:
-    links = [(item, link) for item in linked_items(words.content) for link in item.body.alignments]
+def _links(wording: Wording, layout: Layout) -> _Chapter:
+    links = [(item, link) for item in linked_items(wording.content) for link in item.body.alignments]
     rows = [
-        Subject(words, " ".join(label_of(words.content, item).split()), words.style.number(row), item=item, link=link)
+        Subject(
+            wording, " ".join(label_of(wording.content, item).split()), wording.style.number(row), item=item, link=link
+        )
         for row, (item, link) in enumerate(links, 1)
     ]
-    table = table_of(layout[keys.BOOK_LINKS], Subject(words), rows).fitted(wide=False)
+    table = table_of(layout[keys.BOOK_LINKS], Subject(wording), rows).fitted(wide=False)
     return _Chapter("", [table] if rows else [])
 
 
-def _targets(words: Wording, layout: Layout) -> _Chapter:
-    return _each(layout, layout[keys.BOOK_TARGETS], subjects(words, words.content.every(Target)))
+def _targets(wording: Wording, layout: Layout) -> _Chapter:
+    return _each(layout, layout[keys.BOOK_TARGETS], subjects(wording, wording.content.every(Target)))
 
 
-def _issues(words: Wording, layout: Layout) -> _Chapter:
-    """Return the issues of the plan, and by name the projects that serve none of them, so that all add up."""
-    issues = by_issue(words, layout)
-    made = _each(layout, layout[keys.BOOK_ISSUES], [one for one, _projects in issues if one.item.uid])
-    others = [project for one, projects in issues if not one.item.uid for project in projects]
-    if made.parts and others:
-        rest = Subject(words, projects=[one.item for one in others])
-        names = numbered([[Run(text=one.name)] for one in others], words.style)
+def _issues(wording: Wording, layout: Layout) -> _Chapter:
+    """Return the chapter of issues. It also lists the projects without an issue, so that the totals add up."""
+    issues = by_issue(wording, layout)
+    chapter = _each(layout, layout[keys.BOOK_ISSUES], [issue for issue, _projects in issues if issue.item.uid])
+    others = [project for issue, projects in issues if not issue.item.uid for project in projects]
+    if chapter.parts and others:
+        rest = Subject(wording, projects=[project.item for project in others])
+        names = numbered([[Run(text=project.name)] for project in others], wording.style)
         total = _plain([told(_OTHER_PROJECTS, rest).replace("\n", " "), *left_out(rest)])
-        made.parts.append(_Chapter(_WITHOUT_ISSUE, [*total, *names], has_number=False))
-    return made
+        chapter.parts.append(_Chapter(_WITHOUT_ISSUE, [*total, *names], has_number=False))
+    return chapter
 
 
-def _each(layout: Layout, section: keys.Section, some: Sequence[Subject]) -> _Chapter:
-    """Return a part for each object, with its lines, its lists, the indicators below it, and how many projects."""
+def _each(layout: Layout, section: keys.Section, subchapter_subjects: Sequence[Subject]) -> _Chapter:
+    """Return a chapter in which each subject has a subchapter of texts, indicators and project totals."""
     parts = []
-    for it in some:
-        made: list[Passage] = []
+    for subject in subchapter_subjects:
+        passages: list[Passage] = []
         for key in (keys.LINE, keys.LIST):
             for label, text in section[key]:
-                if (said := told(text, it)) != NOTHING:
-                    lines = said.split("\n")
-                    made += [heading(worded(label, it))] if label else []
-                    listed = numbered([[Run(text=without_number(line))] for line in lines], it.words.style)
-                    made += listed if key == keys.LIST else _plain(lines)
-        made += _measured(it.words, layout, it.words.content.within(it.item.uid))
-        if it.projects:
-            made += [heading(keys.PROJECTS), *_plain([told(_ITS_PROJECTS, it).replace("\n", " "), *left_out(it)])]
-        parts.append(_Chapter(worded(section[keys.TITLE][0][0], it), made, has_number=False))
+                if (filled_text := told(text, subject)) != NOTHING:
+                    lines = filled_text.split("\n")
+                    passages += [heading(worded(label, subject))] if label else []
+                    list_paragraphs = numbered(
+                        [[Run(text=without_number(line))] for line in lines], subject.words.style
+                    )
+                    passages += list_paragraphs if key == keys.LIST else _plain(lines)
+        passages += _measured(subject.words, layout, subject.words.content.within(subject.item.uid))
+        if subject.projects:
+            passages += [
+                heading(keys.PROJECTS),
+                *_plain([told(_ITS_PROJECTS, subject).replace("\n", " "), *left_out(subject)]),
+            ]
+        parts.append(_Chapter(worded(section[keys.TITLE][0][0], subject), passages, has_number=False))
     return _Chapter("", [], parts)
 
 
-def _data(words: Wording, layout: Layout) -> _Chapter:
-    return _Chapter("", list(_measured(words, layout, words.content.parts(None, Indicator))))
+def _data(wording: Wording, layout: Layout) -> _Chapter:
+    return _Chapter("", list(_measured(wording, layout, wording.content.parts(None, Indicator))))
 
 
-def _measured(words: Wording, layout: Layout, items: Sequence[Item[Body]]) -> Iterator[Passage]:
-    """Yield the targets of indicators, then what was measured; one that was only measured stands only there.
+def _measured(wording: Wording, layout: Layout, items: Sequence[Item[Body]]) -> Iterator[Passage]:
+    """Yield the tables of the indicators' targets, followed by the tables of their actual values.
 
-    Data for development need no targets. Those that have none come first and without years, unless what was
-    measured says all of them.
+    An indicator that has only actual values appears only in the latter. Development data needs no targets. Such
+    indicators come first, in a table without years, unless their actual values already show everything about them.
     """
-    bare, aimed, measured, past, years = [], [], [], set[int](), words.content.frame.years
+    without_targets, with_targets, with_actuals, all_actual_years, years = (
+        [],
+        [],
+        [],
+        set[int](),
+        wording.content.frame.years,
+    )
     for one in items:
         if isinstance(body := one.body, Indicator):
-            past |= (own := {value.year for value in body.values if value.actual is not None})
-            if own:
-                measured.append(one)
+            all_actual_years |= (actual_years := {value.year for value in body.values if value.actual is not None})
+            if actual_years:
+                with_actuals.append(one)
             has_target = any(target_of(body, year) is not None for year in years)
-            if has_target or (one.parent is not None and (not own or body.baseline)):
-                aimed.append(one)
-            elif not own or not _has_measured_baseline(body):
-                bare.append(one)
-    if bare:
+            if has_target or (one.parent is not None and (not actual_years or body.baseline)):
+                with_targets.append(one)
+            elif not actual_years or not _has_measured_baseline(body):
+                without_targets.append(one)
+    if without_targets:
         first, *others = layout[keys.BOOK_INDICATORS][keys.COLUMN]
-        columns = {keys.COLUMN: [first, *(one for one in others if not is_yearly(one[0]))]}
-        yield table_of(columns, Subject(words), subjects(words, bare)).fitted(wide=False)
-    for name, some, its_years in ((keys.BOOK_INDICATORS, aimed, years), (keys.BOOK_RESULTS, measured, sorted(past))):
-        if some:
-            yield from (heading(worded(title, Subject(words))) for (title,) in layout[name][keys.TITLE])
-            yield from _by_years(layout[name], subjects(words, some), its_years)
-    yield from (Paragraph([Run(text=text)], role="source") for one in items if (text := _baseline_source(one.body)))
+        columns = {keys.COLUMN: [first, *(column for column in others if not is_yearly(column[0]))]}
+        yield table_of(columns, Subject(wording), subjects(wording, without_targets)).fitted(wide=False)
+    for name, indicators, table_years in (
+        (keys.BOOK_INDICATORS, with_targets, years),
+        (keys.BOOK_RESULTS, with_actuals, sorted(all_actual_years)),
+    ):
+        if indicators:
+            yield from (heading(worded(title, Subject(wording))) for (title,) in layout[name][keys.TITLE])
+            yield from _by_years(layout[name], subjects(wording, indicators), table_years)
+    yield from (
+        Paragraph([Run(text=text)], role="source") for indicator in items if (text := _baseline_source(indicator.body))
+    )
 
 
 def _baseline_source(body: Body) -> str:
@@ -255,31 +280,45 @@ def _baseline_source(body: Body) -> str:
 
 
 def _has_measured_baseline(body: Indicator) -> bool:
-    """Tell whether its baseline, if any, is one of the values that were measured."""
-    base = body.baseline
-    return base is None or any((one.year, one.actual) == (base.year, base.value) for one in body.values)
+    """Return whether an indicator has no baseline, or a baseline that is one of its actual values."""
+    baseline = body.baseline
+    return baseline is None or any(
+        (yearly.year, yearly.actual) == (baseline.year, baseline.value) for yearly in body.values
+    )
 
 
 def _by_years(section: keys.Section, rows: Sequence[Subject], years: Sequence[int]) -> list[Table]:
-    """Return a table, or one for each few years where their figures would be set too small."""
+    """Return a table for each group of years, with smaller groups if the text would be too small."""
     tables: list[Table] = []
-    for most in _YEARS_AT_ONCE:
-        parts = (years[first : first + most] for first in range(0, len(years), most))
-        tables = [table_of(section, Subject(rows[0].words), rows, some).fitted(wide=False) for some in parts]
+    for max_years in _YEARS_AT_ONCE:
+        year_groups = (years[first : first + max_years] for first in range(0, len(years), max_years))
+        tables = [
+            table_of(section, Subject(rows[0].words), rows, year_group).fitted(wide=False) for year_group in year_groups
+        ]
         if all(table.scale >= SMALL for table in tables):
             break
     return tables
 
 
-def _projects(words: Wording, layout: Layout) -> _Chapter:
-    """Return the projects in the order of the plan's sets, each with the number of its brief; then sets without any."""
-    rows = [one for _issue, projects in by_issue(words, layout) for one in projects]
-    rows.sort(key=lambda one: words.content.places.get(one.item.parent or "", 0))
-    whole = Subject(words, projects=[one.item for one in rows])
+def _projects(wording: Wording, layout: Layout) -> _Chapter:
+    """Return the chapter that lists the projects by set, with the numbers of their briefs.
+
+    Sets without projects are named at the end.
+    """
+    rows = [project for _issue, projects in by_issue(wording, layout) for project in projects]
+    rows.sort(key=lambda project: wording.content.places.get(project.item.parent or "", 0))
+    whole = Subject(wording, projects=[project.item for project in rows])
     table = table_of(layout[keys.BOOK_PROJECTS], whole, rows).fitted(wide=False)
-    taken, notes = {one.item.parent for one in rows}, [worded(text, whole) for (text,) in layout[keys.BOOK][keys.EMPTY]]
-    empty = (" ".join([one.body.name, *notes]) for one in words.content.every(ProjectSet) if one.uid not in taken)
-    return _Chapter("", [*([table] if rows else []), *_plain((*left_out(whole), *empty))])
+    used_set_uids, notes = (
+        {project.item.parent for project in rows},
+        [worded(text, whole) for (text,) in layout[keys.BOOK][keys.EMPTY]],
+    )
+    empty_set_lines = (
+        " ".join([project_set.body.name, *notes])
+        for project_set in wording.content.every(ProjectSet)
+        if project_set.uid not in used_set_uids
+    )
+    return _Chapter("", [*([table] if rows else []), *_plain((*left_out(whole), *empty_set_lines))])
 
 
 _PARTS: Final[Mapping[str, Callable[[Wording, Layout], _Chapter]]] = {

@@ -18,7 +18,8 @@ from workflows.plans.documents.rendering.text_widths import text_width
 _FIRST_LINE: Final = 28.35  # a centimetre, in points
 _LABEL_GAP: Final = 4
 _DEEPEST_INDENT: Final = 280
-_TALLEST: Final = {True: 350, False: 580}  # by landscape; this leaves space for a heading, a caption and a source
+# By whether the page is landscape. These heights leave space for a heading, a caption and a source.
+_TALLEST: Final = {True: 350, False: 580}
 _POINTS_PER_PIXEL: Final = 0.62  # gives the labels of a chart about the size of table text
 _VIEW_BOX: Final = re.compile(r'viewBox="0 0 ([\d.]+) ([\d.]+)"')
 
@@ -53,16 +54,19 @@ def is_blank(paragraph: Paragraph) -> bool:
     return not any(run.text.strip() or run.footnote for run in paragraph.runs)
 
 
-def picture_of(block: Block, room: float, *, wide: bool) -> Paragraph:
-    """Return a block's image or chart at a size that fits the room and the height of a page."""
+def picture_of(block: Block, available_width: float, *, wide: bool) -> Paragraph:
+    """Return a block's image or chart, scaled to fit the available width and the page height."""
     if image := block.image:
         picture = Picture(image.pixel_width, image.pixel_height, image.alt, sha256=image.sha256)
-        width = room * image.width / 100
+        width = available_width * image.width / 100
     else:
         chart = from_json(block.chart)
         svg = standalone_svg(chart)
-        across, down = map(float, _VIEW_BOX.findall(svg)[0])
-        picture, width = Picture(across, down, chart.title, svg=svg), min(room, across * _POINTS_PER_PIXEL)
+        svg_width, svg_height = map(float, _VIEW_BOX.findall(svg)[0])
+        picture, width = (
+            Picture(svg_width, svg_height, chart.title, svg=svg),
+            min(available_width, svg_width * _POINTS_PER_PIXEL),
+        )
     scale = min(width / picture.width, _TALLEST[wide] / picture.height)
     picture = replace(picture, width=picture.width * scale, height=picture.height * scale)
     return Paragraph((), picture=picture, stays=bool(block.caption or block.source))

@@ -1,4 +1,4 @@
-"""The plan book as a Word file: headings have Word's styles, and the contents are a field that Word can renew."""
+"""Writes the plan book as a Word file, with Word's heading styles and an updatable table of contents."""
 
 from __future__ import annotations
 
@@ -17,20 +17,22 @@ from workflows.plans.documents.rendering.pdf import as_pngs
 from workflows.plans.documents.rendering.style import Style
 from workflows.plans.documents.rendering.word import ALIGNED, LINE, paragraph, run, spacing
 
-_STEP: Final = 567  # a centimetre, by which lines are set in
+_STEP: Final = 567  # One centimetre, in twips.
 _ACCENT: Final = "1F3864"
 _TAB: Final = "<w:r><w:tab/></w:r>"
 _HEADINGS: Final = ((1.375, 0, 240), (1.125, 240, 60), (1, 160, 0), (1, 120, 0))
-"""By level: the size as a share of the usual one, the room above and below."""
+"""For each heading level: the size relative to the body text, the space above and the space below."""
 
 
 def as_word_book(book: Book, style: Style, pages: Sequence[int]) -> bytes:
-    """Return a book. Its entries have the `pages` of the PDF until a reader updates the fields in Word.
+    """Return a book as a Word file.
+
+    The table of contents shows the PDF's page numbers (`pages`) until a reader updates the fields in Word.
 
     Raises:
-        NotPrinted: Its charts could not be drawn.
+        NotPrinted: The book's charts could not be drawn.
     """
-    charts = [one.svg for one in book.pictures() if one.svg]
+    charts = [picture.svg for picture in book.pictures() if picture.svg]
     text = WordText(style, {**book.images, **dict(zip(charts, as_pngs(charts), strict=True))})
     body = "".join(_Writer(book, style, text).body(pages))
     return word.packed(body, book.forms, style, book=text.parts(book_styles(word.size_of(style))))
@@ -44,20 +46,21 @@ class _Writer:
         entries = book.entries
         self._own_ids = count(len(entries))  # the bookmarks of the entries have the first IDs
         self._entry_ids = {
-            role: iter([at for at, one in enumerate(entries) if one.role == role]) for role in ("", *CAPTION_LISTS)
+            role: iter([index for index, entry in enumerate(entries) if entry.role == role])
+            for role in ("", *CAPTION_LISTS)
         }
         self._sections, self._wide, self._is_automatic = count(), False, False
 
     def body(self, pages: Sequence[int]) -> Iterator[str]:
         yield from self._cover()
         yield from self._lists(pages)
-        for wide, alike in groupby(self._book.passages, lambda one: bool(one.landscape)):
-            passages = list(alike)
+        for wide, same_orientation in groupby(self._book.passages, lambda passage: bool(passage.landscape)):
+            passages = list(same_orientation)
             if wide != self._wide:
                 yield self._end_section()
-            self._wide, self._is_automatic = wide, all(one.landscape == "automatic" for one in passages)
-            for live, some in groupby(passages, lambda one: one.live):
-                yield from self._passages(some, live)
+            self._wide, self._is_automatic = wide, all(passage.landscape == "automatic" for passage in passages)
+            for live, group in groupby(passages, lambda passage: passage.live):
+                yield from self._passages(group, live)
         for appendix in self._book.appendices:
             yield self._end_section()
             title = Paragraph([Run(text=appendix.title)], level=1, mark=PART)
@@ -68,68 +71,72 @@ class _Writer:
         yield self._end_section(is_last=True)
 
     def _end_section(self, *, is_last: bool = False) -> str:
-        wide, looks = self._wide, '<w:pStyle w:val="AutoLandscape"/>' * self._is_automatic
+        wide, properties = self._wide, '<w:pStyle w:val="AutoLandscape"/>' * self._is_automatic
         self._wide = self._is_automatic = False
         return word.section_end(
-            self._style, wide=wide, has_cover=not next(self._sections), is_last=is_last, looks=looks
+            self._style, wide=wide, has_cover=not next(self._sections), is_last=is_last, looks=properties
         )
 
     def _cover(self) -> Iterator[str]:
         title = self._book.title
         yield paragraph(self._marked(run(title, 0), of_line(title)), '<w:pStyle w:val="CoverTitle"/>')
-        for at, line in enumerate(self._book.cover):
-            runs = run(line, round(self._size * (1.125 if at else 1.5)), bold=not at)
+        for index, line in enumerate(self._book.cover):
+            runs = run(line, round(self._size * (1.125 if index else 1.5)), bold=not index)
             yield paragraph(self._marked(runs, of_line(line)), spacing(1.5) + ALIGNED["center"])
 
     def _lists(self, pages: Sequence[int]) -> Iterator[str]:
-        numbered = enumerate(map(self._style.number, pages))
+        """Yield the table of contents and the lists of captions."""
+        page_numbers = enumerate(map(self._style.number, pages))
         lists = [(self._book.contents, rf'\o "1-{LISTED}"', self._book.headings)] + [
             (title, rf'\c "{CAPTION_LABELS[role]}"', captions)
             for role, title in CAPTION_LISTS.items()
             if (captions := self._book.captions(role))
         ]
-        for place, (title, switch, entries) in enumerate(lists):
-            follows = '<w:pageBreakBefore w:val="0"/><w:spacing w:before="480"/>' * (place > 1)
-            yield paragraph(run(title, 0), f'<w:pStyle w:val="TOCHeading"/>{follows}')
-            for entry, (mark, page) in zip(entries, islice(numbered, len(entries)), strict=True):
-                number = field_start(rf"PAGEREF {_name(mark)} \h") + run(page, 0) + FIELD_END
-                line = f'<w:hyperlink w:anchor="{_name(mark)}">{run(entry.text, 0)}{_TAB}{number}</w:hyperlink>'
+        for index, (title, switch, entries) in enumerate(lists):
+            same_page = '<w:pageBreakBefore w:val="0"/><w:spacing w:before="480"/>' * (index > 1)
+            yield paragraph(run(title, 0), f'<w:pStyle w:val="TOCHeading"/>{same_page}')
+            for entry, (entry_index, page) in zip(entries, islice(page_numbers, len(entries)), strict=True):
+                number = field_start(rf"PAGEREF {_name(entry_index)} \h") + run(page, 0) + FIELD_END
+                line = f'<w:hyperlink w:anchor="{_name(entry_index)}">{run(entry.text, 0)}{_TAB}{number}</w:hyperlink>'
                 start = field_start(rf"TOC {switch} \h \z") * (entry is entries[0])
                 name = f"TOC{entry.level}" if entry.level else "TableofFigures"
                 yield paragraph(start + line + FIELD_END * (entry is entries[-1]), f'<w:pStyle w:val="{name}"/>')
 
     def _passages(self, passages: Iterable[Passage], live: str) -> Iterator[str]:
         start, end = self._own_bookmark(live)
-        for one in passages:
-            if isinstance(one, Table):
+        for passage in passages:
+            if isinstance(passage, Table):
                 yield paragraph(start, "<w:keepNext/>" + spacing(0.2))
-                yield from word.tabled(one, word.room_of(wide=self._wide), int(self._size * one.scale), self._text.cell)
+                yield from word.tabled(
+                    passage, word.room_of(wide=self._wide), int(self._size * passage.scale), self._text.cell
+                )
                 yield paragraph("", spacing(0.2))
             else:
-                yield self._paragraph(one, before=start)
+                yield self._paragraph(passage, before=start)
             start = ""
         if end:
             yield paragraph(end, spacing(0.05))
 
-    def _paragraph(self, one: Paragraph, looks: str = "", before: str = "") -> str:
-        runs = self._marked(self._text.runs(one), one.mark)
-        if 0 < one.level <= LISTED or one.role in CAPTION_LISTS:
-            number = next(self._entry_ids[one.role])
+    def _paragraph(self, passage: Paragraph, properties: str = "", before: str = "") -> str:
+        runs = self._marked(self._text.runs(passage), passage.mark)
+        if 0 < passage.level <= LISTED or passage.role in CAPTION_LISTS:
+            number = next(self._entry_ids[passage.role])
             runs = runs.join(_bookmark(number, _name(number)))
-        return paragraph(before + runs, self._text.properties(one) + looks)
+        return paragraph(before + runs, self._text.properties(passage) + properties)
 
     def _marked(self, runs: str, mark: str) -> str:
         return runs.join(self._own_bookmark(mark))
 
     def _own_bookmark(self, mark: str) -> tuple[str, str]:
+        """Return the start and end tags of a bookmark for a mark, or two empty strings if there is no mark."""
         if not mark:
             return "", ""
         number = next(self._own_ids)
         return _bookmark(number, bookmark_name(mark, number))
 
 
-def _name(mark: int) -> str:
-    return f"_Toc{mark + 1:09}"
+def _name(entry_index: int) -> str:
+    return f"_Toc{entry_index + 1:09}"
 
 
 def _bookmark(number: int, name: str) -> tuple[str, str]:
@@ -139,56 +146,69 @@ def _bookmark(number: int, name: str) -> tuple[str, str]:
 def book_styles(size: int) -> str:
     """Return Word's style definitions for text of this size."""
 
-    def style(name: str, looks: str, share: float = 1, *, bold: bool = False, colour: str = "auto") -> str:
+    def style(name: str, properties: str, share: float = 1, *, bold: bool = False, colour: str = "auto") -> str:
         key = name.title().replace("Toc", "TOC").replace(" Of ", "of").replace(" ", "")
         return (
             f'<w:style w:type="paragraph" w:styleId="{key}"><w:name w:val="{name}"/><w:basedOn w:val="Normal"/>'
-            f'<w:qFormat/><w:pPr>{looks}</w:pPr><w:rPr>{word.letters(0, bold=bold)}<w:color w:val="{colour}"/>'
+            f'<w:qFormat/><w:pPr>{properties}</w:pPr><w:rPr>{word.letters(0, bold=bold)}<w:color w:val="{colour}"/>'
             f"{word.letters(round(size * share))}</w:rPr></w:style>"
         )
 
-    def character_style(name: str, looks: str) -> str:
+    def character_style(name: str, properties: str) -> str:
         return (
             f'<w:style w:type="character" w:styleId="{name.title().replace(" ", "")}"><w:name w:val="{name}"/>'
-            f"<w:rPr>{looks}</w:rPr></w:style>"
+            f"<w:rPr>{properties}</w:rPr></w:style>"
         )
 
-    def rules(space: int, eighths: int, *sides: str) -> str:
-        lines = (f'<w:{one} w:val="single" w:sz="{eighths}" w:space="{space}" w:color="{_ACCENT}"/>' for one in sides)
+    def borders(space: int, eighths: int, *sides: str) -> str:
+        lines = (f'<w:{side} w:val="single" w:sz="{eighths}" w:space="{space}" w:color="{_ACCENT}"/>' for side in sides)
         return f"<w:pBdr>{''.join(lines)}</w:pBdr>"
 
     def heading(name: str, level: int, outline: str = "") -> str:
         share, above, below = _HEADINGS[min(level, len(_HEADINGS)) - 1]
-        begins, centred = (
-            ("<w:pageBreakBefore/>" + rules(4, 8, "bottom"), ALIGNED["center"]) if level == 1 else ("", "")
+        chapter_start, centred = (
+            ("<w:pageBreakBefore/>" + borders(4, 8, "bottom"), ALIGNED["center"]) if level == 1 else ("", "")
         )
-        room = f'<w:spacing w:before="{above}" w:after="{below}" w:line="{round(LINE * share)}" w:lineRule="exact"/>'
+        heading_spacing = (
+            f'<w:spacing w:before="{above}" w:after="{below}" w:line="{round(LINE * share)}" w:lineRule="exact"/>'
+        )
         indent = f'<w:ind w:left="{max(level - LISTED - 1, 0) * _STEP // 2}"/>'
-        looks = f"<w:keepNext/><w:keepLines/>{begins}{room}{indent}{centred}{outline}"
-        return style(name, looks, share, bold=True, colour=_ACCENT if level <= LISTED else "auto")
+        properties = f"<w:keepNext/><w:keepLines/>{chapter_start}{heading_spacing}{indent}{centred}{outline}"
+        return style(name, properties, share, bold=True, colour=_ACCENT if level <= LISTED else "auto")
 
-    tall = f'<w:spacing w:before="3600" w:after="800" w:line="{2 * LINE}" w:lineRule="exact"/>'
-    dots = f'<w:tabs><w:tab w:val="right" w:leader="dot" w:pos="{word.room_of(wide=False)}"/></w:tabs>'
-    return "".join((
-        '<w:style w:type="paragraph" w:default="1" w:styleId="Normal"><w:name w:val="Normal"/></w:style>',
-        style("Body Text", f'<w:widowControl/><w:ind w:firstLine="{_STEP}"/>'),
-        style("List", f'<w:widowControl/><w:ind w:left="{2 * _STEP}" w:hanging="{_STEP}"/>'),
-        style("Cover Title", rules(24, 16, "top", "bottom") + tall + ALIGNED["center"], 2, bold=True, colour=_ACCENT),
-        style("caption", '<w:keepLines/><w:spacing w:before="100"/>', bold=True),
-        style("Source", '<w:spacing w:after="120" w:line="340" w:lineRule="exact"/>', 0.85),
-        style("Figure", f'<w:spacing w:before="120" w:line="240" w:lineRule="auto"/>{ALIGNED["center"]}'),
-        style("Table Text", ""),
-        style("Table Number", ALIGNED["right"]),
-        style("Table Heading", "<w:keepNext/>" + ALIGNED["center"], bold=True),
-        style("Auto Landscape", ""),
-        style("table of figures", dots),
-        style("footnote text", spacing(0.7), 0.8),
-        character_style("footnote reference", '<w:vertAlign w:val="superscript"/>'),
-        character_style("Hyperlink", f'<w:color w:val="{_ACCENT}"/><w:u w:val="single"/>'),
-        heading("TOC Heading", 1),
-        *(heading(f"heading {at + 1}", at + 1, f'<w:outlineLvl w:val="{at}"/>') for at in range(DEEPEST_HEADING)),
-        *(
-            style(f"toc {at + 1}", f'{dots}<w:ind w:left="{at * _STEP}"/>', bold=not at)
-            for at in range(LISTED)
-        ),
-    ))  # fmt: skip
+    cover_spacing = f'<w:spacing w:before="3600" w:after="800" w:line="{2 * LINE}" w:lineRule="exact"/>'
+    dotted_tab = f'<w:tabs><w:tab w:val="right" w:leader="dot" w:pos="{word.room_of(wide=False)}"/></w:tabs>'
+    return "".join(
+        (
+            '<w:style w:type="paragraph" w:default="1" w:styleId="Normal"><w:name w:val="Normal"/></w:style>',
+            style("Body Text", f'<w:widowControl/><w:ind w:firstLine="{_STEP}"/>'),
+            style("List", f'<w:widowControl/><w:ind w:left="{2 * _STEP}" w:hanging="{_STEP}"/>'),
+            style(
+                "Cover Title",
+                borders(24, 16, "top", "bottom") + cover_spacing + ALIGNED["center"],
+                2,
+                bold=True,
+                colour=_ACCENT,
+            ),
+            style("caption", '<w:keepLines/><w:spacing w:before="100"/>', bold=True),
+            style("Source", '<w:spacing w:after="120" w:line="340" w:lineRule="exact"/>', 0.85),
+            style("Figure", f'<w:spacing w:before="120" w:line="240" w:lineRule="auto"/>{ALIGNED["center"]}'),
+            style("Table Text", ""),
+            style("Table Number", ALIGNED["right"]),
+            style("Table Heading", "<w:keepNext/>" + ALIGNED["center"], bold=True),
+            style("Auto Landscape", ""),
+            style("table of figures", dotted_tab),
+            style("footnote text", spacing(0.7), 0.8),
+            character_style("footnote reference", '<w:vertAlign w:val="superscript"/>'),
+            character_style("Hyperlink", f'<w:color w:val="{_ACCENT}"/><w:u w:val="single"/>'),
+            heading("TOC Heading", 1),
+            *(
+                heading(f"heading {depth + 1}", depth + 1, f'<w:outlineLvl w:val="{depth}"/>')
+                for depth in range(DEEPEST_HEADING)
+            ),
+            *(
+                style(f"toc {depth + 1}", f'{dotted_tab}<w:ind w:left="{depth * _STEP}"/>', bold=not depth)
+                for depth in range(LISTED)
+            ),
+        )
+    )

@@ -30,7 +30,7 @@ _FORMATS: Final = {
 _STEP: Final = 480
 
 FIELD_END: Final = '<w:r><w:fldChar w:fldCharType="end"/></w:r>'
-_TWIPS: Final = 20  # in a point
+_TWIPS: Final = 20
 _ROLE_STYLES: Final = dict.fromkeys((*CAPTION_LABELS, "caption"), "Caption") | {"source": "Source"}
 _NOTE_MARK: Final = '<w:r><w:rPr><w:rStyle w:val="FootnoteReference"/></w:rPr>{}</w:r>'
 
@@ -39,7 +39,7 @@ _NOTE_MARK: Final = '<w:r><w:rPr><w:rStyle w:val="FootnoteReference"/></w:rPr>{}
 class _List:
     id: int
     bullet: str = ""
-    numbers: tuple[int, ...] = ()  # of the latest item
+    numbers: tuple[int, ...] = ()  # The numbers of the latest item, one for each level.
     starts: dict[int, int] = field(default_factory=dict)
     formats: dict[int, NumberFormat] = field(default_factory=dict)
     patterns: dict[int, str] = field(default_factory=dict)
@@ -51,7 +51,10 @@ class _List:
         return (
             (*self.numbers[:depth], number) == item.numbers
             and self.patterns.get(depth, item.pattern) == item.pattern
-            and all(self.formats.get(level, one) is one for level, one in enumerate(item.formats))
+            and all(
+                self.formats.get(level, number_format) is number_format
+                for level, number_format in enumerate(item.formats)
+            )
         )
 
     def add(self, item: ListPosition) -> None:
@@ -62,7 +65,7 @@ class _List:
     def level(self, depth: int) -> str:
         kind = "bullet" if self.bullet else _FORMATS[self.formats.get(depth, NumberFormat.DECIMAL)]
         pattern = self.patterns.get(depth, f"%{depth + 1}.")
-        label = self.bullet or re.sub("%([1-9])", lambda found: f"%{min(int(found[1]), depth + 1)}", pattern)
+        label = self.bullet or re.sub("%([1-9])", lambda match: f"%{min(int(match[1]), depth + 1)}", pattern)
         return (
             f'<w:lvl w:ilvl="{depth}"><w:start w:val="{self.starts.get(depth, 1)}"/><w:numFmt w:val="{kind}"/>'
             f'<w:lvlText w:val="{escaped(label)}"/><w:lvlJc w:val="left"/>'
@@ -81,22 +84,25 @@ class WordLists:
     def add(self, item: ListPosition, *, in_cell: bool) -> str:
         """Return the numbering properties of an item's paragraph."""
         if item.numbers:
-            own = self._latest.get(in_cell)
-            if own is None or not own.continues_with(item):
-                own = self._latest[in_cell] = self._new()
-            own.add(item)
+            definition = self._latest.get(in_cell)
+            if definition is None or not definition.continues_with(item):
+                definition = self._latest[in_cell] = self._new()
+            definition.add(item)
         else:
-            own = self._bullets[item.pattern] = self._bullets.get(item.pattern) or self._new(item.pattern)
-        return f'<w:numPr><w:ilvl w:val="{item.depth}"/><w:numId w:val="{own.id}"/></w:numPr>'
+            definition = self._bullets[item.pattern] = self._bullets.get(item.pattern) or self._new(item.pattern)
+        return f'<w:numPr><w:ilvl w:val="{item.depth}"/><w:numId w:val="{definition.id}"/></w:numPr>'
 
     def xml(self) -> str:
         """Return numbering.xml."""
         definitions = "".join(
-            f'<w:abstractNum w:abstractNumId="{one.id}"><w:nsid w:val="{one.id:08X}"/>'
-            f'<w:multiLevelType w:val="multilevel"/>{"".join(map(one.level, LEVELS))}</w:abstractNum>'
-            for one in self._lists
+            f'<w:abstractNum w:abstractNumId="{definition.id}"><w:nsid w:val="{definition.id:08X}"/>'
+            f'<w:multiLevelType w:val="multilevel"/>{"".join(map(definition.level, LEVELS))}</w:abstractNum>'
+            for definition in self._lists
         )
-        uses = "".join(f'<w:num w:numId="{one.id}"><w:abstractNumId w:val="{one.id}"/></w:num>' for one in self._lists)
+        uses = "".join(
+            f'<w:num w:numId="{definition.id}"><w:abstractNumId w:val="{definition.id}"/></w:num>'
+            for definition in self._lists
+        )
         return f"<w:numbering {NAMESPACES}>{definitions}{uses}</w:numbering>"
 
     def _new(self, bullet: str = "") -> _List:
@@ -122,37 +128,45 @@ class WordText:
         self._picture_ids: dict[str, str] = {}
         self._link_ids: dict[str, str] = {}
 
-    def runs(self, one: Paragraph, size: int = 0) -> str:
+    def runs(self, paragraph: Paragraph, size: int = 0) -> str:
         """Return the content of a paragraph."""
-        if one.picture:
-            return self._drawing(one.picture)
-        if one.role in CAPTION_LABELS:
-            label, number, text = (word.run(run.text, size) for run in one.runs)
-            return label + field_start(rf"SEQ {CAPTION_LABELS[one.role]} \* {self._digits}") + number + FIELD_END + text
-        return "".join(self._run(run, size) for run in one.runs)
+        if paragraph.picture:
+            return self._drawing(paragraph.picture)
+        if paragraph.role in CAPTION_LABELS:
+            label, number, text = (word.run(run.text, size) for run in paragraph.runs)
+            return (
+                label
+                + field_start(rf"SEQ {CAPTION_LABELS[paragraph.role]} \* {self._digits}")
+                + number
+                + FIELD_END
+                + text
+            )
+        return "".join(self._run(run, size) for run in paragraph.runs)
 
-    def properties(self, one: Paragraph, cell_style: str = "", spacing: str = "") -> str:
+    def properties(self, paragraph: Paragraph, cell_style: str = "", spacing: str = "") -> str:
         """Return the properties of a paragraph, in the order that the schema requires."""
-        name = _ROLE_STYLES.get(one.role) or cell_style or ("List" if one.marker else "BodyText")
-        if one.picture:
+        name = _ROLE_STYLES.get(paragraph.role) or cell_style or ("List" if paragraph.marker else "BodyText")
+        if paragraph.picture:
             name, spacing = "Figure", ""
-        elif one.level:
-            name = f"Heading{one.level}"
+        elif paragraph.level:
+            name = f"Heading{paragraph.level}"
         numbering = indent = ""
-        if one.position:
-            numbering = self._lists.add(one.position, in_cell=bool(cell_style))
-            indent = f'<w:ind w:left="{round(one.indent * _TWIPS)}" w:hanging="{round(one.hanging * _TWIPS)}"/>'
-        elif name == "BodyText" and one.align in {"center", "right"}:
+        if paragraph.position:
+            numbering = self._lists.add(paragraph.position, in_cell=bool(cell_style))
+            indent = (
+                f'<w:ind w:left="{round(paragraph.indent * _TWIPS)}" w:hanging="{round(paragraph.hanging * _TWIPS)}"/>'
+            )
+        elif name == "BodyText" and paragraph.align in {"center", "right"}:
             indent = '<w:ind w:firstLine="0"/>'
-        align = word.ALIGNED["center" if one.role in {"figure", "caption"} else one.align]
-        return f'<w:pStyle w:val="{name}"/>{"<w:keepNext/>" * one.stays}{numbering}{spacing}{indent}{align}'
+        align = word.ALIGNED["center" if paragraph.role in {"figure", "caption"} else paragraph.align]
+        return f'<w:pStyle w:val="{name}"/>{"<w:keepNext/>" * paragraph.stays}{numbering}{spacing}{indent}{align}'
 
     def cell(self, cell: Cell, size: int, spacing: str, is_header: bool, /) -> str:  # noqa: FBT001 (a callback)
-        """Return the paragraphs of a cell. Styles carry the layout, so that an import can tell it from the content."""
+        """Return the paragraphs of a cell. The layout is in styles, so an import can separate it from the content."""
         name = "TableHeading" if is_header else "TableNumber" if cell.align == "right" else "TableText"
         label = f"<w:rPr>{word.letters(size)}</w:rPr>"
         return "".join(
-            word.paragraph(self.runs(one, size), self.properties(one, name, spacing) + label) for one in cell.parts
+            word.paragraph(self.runs(part, size), self.properties(part, name, spacing) + label) for part in cell.parts
         )
 
     def parts(self, styles: str) -> word.BookParts:
@@ -177,7 +191,7 @@ class WordText:
             self._footnotes.append(f'<w:footnote w:id="{number}">{note}</w:footnote>')
             return _NOTE_MARK.format(f'<w:footnoteReference w:id="{number}"/>')
         shift = "superscript" if run.superscript else "subscript" if run.subscript else ""
-        written = word.formatted_run(
+        run_xml = word.formatted_run(
             run.text,
             '<w:rStyle w:val="Hyperlink"/>' * bool(run.link)
             + word.letters(size, bold=run.bold, italic=run.italic)
@@ -185,9 +199,9 @@ class WordText:
             + f'<w:vertAlign w:val="{shift}"/>' * bool(shift),
         )
         if not run.link:
-            return written
+            return run_xml
         name = self._link_ids.setdefault(encoded_url(run.link), f"hyperlink{len(self._link_ids) + 1}")
-        return f'<w:hyperlink r:id="{name}">{written}</w:hyperlink>'
+        return f'<w:hyperlink r:id="{name}">{run_xml}</w:hyperlink>'
 
     def _drawing(self, picture: Picture) -> str:
         name = self._picture_ids.setdefault(picture.sha256 or picture.svg, f"image{len(self._picture_ids) + 1}")

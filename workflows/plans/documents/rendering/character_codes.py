@@ -14,7 +14,7 @@ _MAPPINGS_PER_BLOCK: Final = 100  # the limit of the CMap format
 
 
 class CharacterCodes:
-    """The codes of one embedded TrueType font. The font file and the codes that Typst gave stay as they are."""
+    """The codes of one embedded TrueType font. The font file and the codes that Typst assigned are unchanged."""
 
     def __init__(self, font: Any) -> None:
         self._to_unicode = font["/ToUnicode"]
@@ -32,7 +32,7 @@ class CharacterCodes:
 
     @staticmethod
     def can_recode(font: Any) -> bool:
-        """Tell whether a font has TrueType outlines. Other kinds have no table from codes to glyphs."""
+        """Return whether a font has TrueType outlines. Other kinds have no table from codes to glyphs."""
         if "/DescendantFonts" not in font or "/ToUnicode" not in font:
             return False
         descendant = font["/DescendantFonts"][0].get_object()

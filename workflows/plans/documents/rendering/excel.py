@@ -1,4 +1,7 @@
-"""The summary as a workbook: a sheet for each of its parts; numbers are numbers, and no text is a formula."""
+"""Writes the summary form as an Excel workbook, with one worksheet for each part.
+
+Numbers are stored as numbers, and text is never interpreted as a formula.
+"""
 
 from __future__ import annotations
 
@@ -19,12 +22,13 @@ if TYPE_CHECKING:
     from openpyxl.worksheet.worksheet import Worksheet
 
 _THAI_DIGITS: Final = "[$-D00041E]"
-_ACROSS: Final = {True: 165, False: 103}  # signs across a page, by whether it lies wide
+_ACROSS: Final = {True: 165, False: 103}  # In characters, by whether the page is landscape.
 _LINE: Final = 19  # points
-_MARKS: Final = re.compile("[\u0e31\u0e34-\u0e3a\u0e47-\u0e4e]")  # above and below the line: they take no room
-_LONGEST_FOOT: Final = 200  # Excel refuses a file whose footer has more than 255 signs
+# Thai marks above and below the line have no width.
+_MARKS: Final = re.compile("[\u0e31\u0e34-\u0e3a\u0e47-\u0e4e]")
+_LONGEST_FOOT: Final = 200  # Excel rejects a file whose footer has more than 255 characters.
 _QR: Final = 68  # pixels
-_LOOSE: Final = 1.2  # lines break between words
+_LOOSE: Final = 1.2  # Lines break between words, so they are not completely full.
 _HIGHEST: Final = 409
 
 
@@ -34,14 +38,14 @@ def as_excel(forms: Forms, style: Style) -> bytes:
 
     book = Workbook()
     book.remove(book.active)
-    looks: dict[object, Any] = {}
+    format_cache: dict[object, Any] = {}
     for sheet in forms.summary:
-        _Page(book.create_sheet(sheet.name), style, looks).fill(sheet, forms)
+        _Page(book.create_sheet(sheet.name), style, format_cache).fill(sheet, forms)
     return workbook_bytes(book)
 
 
 class _Page:
-    """Writes one sheet from top to bottom; its tables share its columns."""
+    """Writes one worksheet from top to bottom. All its tables share one grid of columns."""
 
     def __init__(self, page: Worksheet, style: Style, looks: dict[object, Any]) -> None:
         self._page, self._style, self._row = page, style, 1
@@ -60,8 +64,8 @@ class _Page:
         self._line(Cell(f"({DRAFT}) {sheet.form}" if forms.is_draft else sheet.form, bold=True, align="right"))
         for title in sheet.title:
             self._line(Cell(title, bold=True, align="center"))
-        for label, said in sheet.lines:
-            self._line(Cell(": ".join(filter(None, (label, said))), bold=not said))
+        for label, text in sheet.lines:
+            self._line(Cell(": ".join(filter(None, (label, text))), bold=not text))
         for table in sheet.tables:
             self._table(table)
         self._row += 1
@@ -72,7 +76,7 @@ class _Page:
             page.add_image(_picture(qr_code(forms.imprint.address)), "A1")
 
     def _set_up(self, sheet: Sheet, forms: Forms) -> None:
-        """Let it print on A4, as wide as the page, with its number above and where it comes from below."""
+        """Fit the sheet to the width of A4, with the page number in the header and the imprint in the footer."""
         page, font = self._page, f"{named_font(self._style)},Regular"
         page.page_setup.orientation = "landscape" if sheet.wide else "portrait"
         page.page_setup.paperSize, page.page_setup.fitToHeight, page.sheet_properties.pageSetUpPr.fitToPage = 9, 0, True
@@ -89,51 +93,54 @@ class _Page:
         self._row += 1
 
     def _table(self, table: Table) -> None:
-        lines = _nearest(self._grid, table)
+        edge_indexes = _nearest(self._grid, table)
         for row, column, cell in table.placed():
-            first, end = lines[column], lines[column + cell.across]
+            first, end = edge_indexes[column], edge_indexes[column + cell.across]
             self._write(self._row + 1 + row, first + 1, end - first, cell, framed=True, head=row < len(table.head))
-        self._page.print_title_rows = f"{self._row + 1}:{self._row + len(table.head)}"  # the last table's stay
+        # Only the last table's header repeats on each page.
+        self._page.print_title_rows = f"{self._row + 1}:{self._row + len(table.head)}"
         self._row += 1 + len(table.head) + len(table.rows)
 
     def _write(self, row: int, column: int, across: int, cell: Cell, *, framed: bool, head: bool) -> None:
         page = self._page
-        written = page.cell(row, column)
-        shown = "General"
+        excel_cell = page.cell(row, column)
+        number_format = "General"
         if cell.value is not None:
-            places = len(f"{cell.value:f}".partition(".")[2])
-            shown = (_THAI_DIGITS if self._style.digits is Digits.THAI else "") + f"#,##0.{'0' * places}".rstrip(".")
-        self._dress(written, (shown, "center" if head else cell.align, head or cell.bold, framed, head))
-        set_value(written, cell.text if cell.value is None else cell.value)
+            decimals = len(f"{cell.value:f}".partition(".")[2])
+            number_format = (
+                _THAI_DIGITS if self._style.digits is Digits.THAI else ""
+            ) + f"#,##0.{'0' * decimals}".rstrip(".")
+        self._dress(excel_cell, (number_format, "center" if head else cell.align, head or cell.bold, framed, head))
+        set_value(excel_cell, cell.text if cell.value is None else cell.value)
         if across > 1 or cell.down > 1:
             page.merge_cells(None, row, column, row + cell.down - 1, column + across - 1)
-        room = sum(self._widths[column - 1 : column - 1 + across])
-        lines = sum(ceil(len(_MARKS.sub("", line)) * _LOOSE / room) or 1 for line in cell.text.split("\n"))
-        lines = lines if cell.value is None else 1
-        height = page.row_dimensions[row]
-        height.height = min(max(height.height or 0, _LINE * ceil(lines / cell.down) + 2), _HIGHEST)
+        width = sum(self._widths[column - 1 : column - 1 + across])
+        line_count = sum(ceil(len(_MARKS.sub("", line)) * _LOOSE / width) or 1 for line in cell.text.split("\n"))
+        line_count = line_count if cell.value is None else 1
+        dimensions = page.row_dimensions[row]
+        dimensions.height = min(max(dimensions.height or 0, _LINE * ceil(line_count / cell.down) + 2), _HIGHEST)
 
-    def _dress(self, written: Any, look: tuple[str, str, bool, bool, bool]) -> None:
-        """Give a cell its look; one that was made before is copied, which is ten times as fast."""
+    def _dress(self, excel_cell: Any, cell_format: tuple[str, str, bool, bool, bool]) -> None:
+        """Format a cell. A format that was used before is copied, which is ten times as fast."""
         from openpyxl.styles import Alignment, Border, Font, PatternFill, Side
 
-        if look in self._looks:
-            written._style = copy(self._looks[look])  # noqa: SLF001
+        if cell_format in self._looks:
+            excel_cell._style = copy(self._looks[cell_format])  # noqa: SLF001
             return
-        written.number_format, align, bold, framed, head = look
+        excel_cell.number_format, align, bold, framed, head = cell_format
         font, thin = named_font(self._style), Side(style="thin")
-        written.font = Font(name=font, size=round(points_of(font) * 0.875), bold=bold)
-        fits = {"wrap_text" if look[0] == "General" else "shrink_to_fit": True}
-        written.alignment = Alignment(horizontal=align, vertical="center" if head else "top", **fits)
+        excel_cell.font = Font(name=font, size=round(points_of(font) * 0.875), bold=bold)
+        overflow = {"wrap_text" if cell_format[0] == "General" else "shrink_to_fit": True}
+        excel_cell.alignment = Alignment(horizontal=align, vertical="center" if head else "top", **overflow)
         if framed:
-            written.border = Border(left=thin, right=thin, top=thin, bottom=thin)
+            excel_cell.border = Border(left=thin, right=thin, top=thin, bottom=thin)
         if head:
-            written.fill = PatternFill("solid", fgColor="EBEBEB")
-        self._looks[look] = copy(written._style)  # noqa: SLF001
+            excel_cell.fill = PatternFill("solid", fgColor="EBEBEB")
+        self._looks[cell_format] = copy(excel_cell._style)  # noqa: SLF001
 
 
 def _grid(tables: Sequence[Table]) -> list[float]:
-    """Return the edges of a sheet's columns, from 0 to 1: its last table's, and those that the others need besides."""
+    """Return a sheet's column edges, from 0 to 1: the last table's, plus any that other tables need."""
     grid = [0.0, 1.0]
     for table in reversed(tables):
         if table is tables[-1] or len(set(_nearest(grid, table))) <= len(table.widths):
@@ -146,11 +153,15 @@ def _edges(table: Table) -> list[float]:
 
 
 def _nearest(grid: Sequence[float], table: Table) -> list[int]:
-    return [min((abs(line - edge), place) for place, line in enumerate(grid))[1] for edge in _edges(table)]
+    """Return the index of the nearest grid line for each column edge of a table."""
+    return [min((abs(line - edge), index) for index, line in enumerate(grid))[1] for edge in _edges(table)]
 
 
 def _picture(png: bytes) -> Any:
-    """Return a QR code for a sheet; openpyxl's own pictures need Pillow, only to learn their size and kind."""
+    """Return a QR code image for a sheet.
+
+    This bypasses openpyxl's constructor, which needs Pillow only to detect the size and format.
+    """
     from openpyxl.drawing.image import Image
 
     picture: Any = Image.__new__(Image)

@@ -1,4 +1,4 @@
-"""The fields that a layout may name in braces, and how a text with them is filled in."""
+"""Defines the fields that a layout may use in braces, and fills them into texts."""
 
 from __future__ import annotations
 
@@ -25,12 +25,15 @@ _NO_LINK: Final = Alignment(tree="", node="")
 
 @dataclass(frozen=True, slots=True)
 class Subject:
-    """What a text speaks of: the plan, an issue, a group, a project or an indicator, maybe in one year."""
+    """The source of field values: the plan, an issue, a group, a project or an indicator.
+
+    A subject can be limited to one year. `words` supplies the plan's content and its formatting.
+    """
 
     words: Wording
     name: str = ""
     number: str = ""
-    projects: Sequence[Item[Project]] = ()  # whose money is summed
+    projects: Sequence[Item[Project]] = ()  # The projects whose amounts are summed.
     item: Item[Any] = _NO_ITEM
     year: int = 0
     link: Alignment = _NO_LINK
@@ -39,19 +42,25 @@ class Subject:
 Fields = dict[str, Callable[[Subject], str | Decimal | None]]
 
 
-def _money(it: Subject, counts: Callable[[int], bool]) -> Decimal | None:
-    amounts = [satang for one in it.projects for year, satang in it.words.asked(one.uid).items() if counts(year)]
-    return it.words.style.amount(sum(amounts)) if amounts else None
+def _money(subject: Subject, includes_year: Callable[[int], bool]) -> Decimal | None:
+    amounts = [
+        satang
+        for project in subject.projects
+        for year, satang in subject.words.asked(project.uid).items()
+        if includes_year(year)
+    ]
+    return subject.words.style.amount(sum(amounts)) if amounts else None
 
 
 def _served(kind: Kind) -> Callable[[Subject], str]:
-    return lambda it: joined(map(name_of, it.words.served(it.item, kind)))
+    """Return a field that lists the objects of a kind that a project serves."""
+    return lambda subject: joined(map(name_of, subject.words.served(subject.item, kind)))
 
 
 def _issues(subject: Subject) -> str:
-    words = subject.words
-    labels = (label_of(words.content, issue) for issue in words.served(subject.item, Kind.ISSUE))
-    return joined(re.sub(r"^\d+(?=\. )", lambda found: words.style.number(found[0]), label) for label in labels)
+    wording = subject.words
+    labels = (label_of(wording.content, issue) for issue in wording.served(subject.item, Kind.ISSUE))
+    return joined(re.sub(r"^\d+(?=\. )", lambda match: wording.style.number(match[0]), label) for label in labels)
 
 
 def _linked_goal(subject: Subject) -> str:
@@ -60,80 +69,88 @@ def _linked_goal(subject: Subject) -> str:
 
 
 def _below(kind: type[Body]) -> Callable[[Subject], str]:
-    return lambda it: joined(" ".join(one.body.name.split()) for one in it.words.content.parts(it.item.uid, kind))
+    return lambda subject: joined(
+        " ".join(child.body.name.split()) for child in subject.words.content.parts(subject.item.uid, kind)
+    )
 
 
 PLAN: Final[Fields] = {
-    "จ": lambda it: it.words.letter,
-    "จังหวัด": lambda it: it.words.area,
-    "เจ้าของแผน": lambda it: it.words.unit,
-    "ช่วงปี": lambda it: it.words.span,
-    "ปีงบประมาณ": lambda it: it.words.style.year(it.words.content.frame.fiscal_year),
-    "ฉบับแผนชาติ": lambda it: it.words.national_plan,
-    "บาท": lambda it: it.words.style.money_word,
-    "เป้าหมาย": lambda it: joined(map(name_of, it.words.targets)),
+    "จ": lambda subject: subject.words.letter,
+    "จังหวัด": lambda subject: subject.words.area,
+    "เจ้าของแผน": lambda subject: subject.words.unit,
+    "ช่วงปี": lambda subject: subject.words.span,
+    "ปีงบประมาณ": lambda subject: subject.words.style.year(subject.words.content.frame.fiscal_year),
+    "ฉบับแผนชาติ": lambda subject: subject.words.national_plan,
+    "บาท": lambda subject: subject.words.style.money_word,
+    "เป้าหมาย": lambda subject: joined(map(name_of, subject.words.targets)),
 }
-HEADING: Final[Fields] = PLAN | {"ปี": lambda it: it.words.style.year(it.year)}
+HEADING: Final[Fields] = PLAN | {"ปี": lambda subject: subject.words.style.year(subject.year)}
 OUTSIDE: Final = "งบนอกช่วงแผน"
 SUMS: Final[Fields] = {
-    "จำนวนโครงการ": lambda it: Decimal(len(it.projects)),
-    "งบรวม": lambda it: _money(it, lambda _year: True),
-    OUTSIDE: lambda it: _money(it, lambda year: year not in it.words.content.frame.years),
+    "จำนวนโครงการ": lambda subject: Decimal(len(subject.projects)),
+    "งบรวม": lambda subject: _money(subject, lambda _year: True),
+    OUTSIDE: lambda subject: _money(subject, lambda year: year not in subject.words.content.frame.years),
 }
-MONEY_OF_YEAR: Final[Fields] = {"งบรายปี": lambda it: _money(it, lambda year: year == it.year)}
+MONEY_OF_YEAR: Final[Fields] = {"งบรายปี": lambda subject: _money(subject, lambda year: year == subject.year)}
 FIGURES_OF_YEAR: Final[Fields] = {
-    "ค่าเป้าหมายรายปี": lambda it: target_of(it.item.body, it.year),
-    "ผลรายปี": lambda it: next((one.actual for one in it.item.body.values if one.year == it.year), None),
+    "ค่าเป้าหมายรายปี": lambda subject: target_of(subject.item.body, subject.year),
+    "ผลรายปี": lambda subject: next(
+        (yearly.actual for yearly in subject.item.body.values if yearly.year == subject.year), None
+    ),
 }
-NAMED: Final[Fields] = PLAN | {"ลำดับ": lambda it: it.number, "ชื่อ": lambda it: it.name}
+NAMED: Final[Fields] = PLAN | {"ลำดับ": lambda subject: subject.number, "ชื่อ": lambda subject: subject.name}
 GROUP: Final[Fields] = NAMED | SUMS
-ISSUE: Final[Fields] = GROUP | {"ที่": lambda it: it.number and f"ที่ {it.number}"}
+ISSUE: Final[Fields] = GROUP | {"ที่": lambda subject: subject.number and f"ที่ {subject.number}"}
 INDICATOR: Final[Fields] = NAMED | {
-    "หน่วยวัด": lambda it: it.item.body.unit,
-    "ค่าฐาน": lambda it: it.words.baseline(it.item.body),
-    "ค่าเป้าหมายสิ้นแผน": lambda it: target_of(it.item.body, it.words.content.frame.last_year),
-    "สูตร": lambda it: it.item.body.formula,
-    "แหล่งข้อมูล": lambda it: it.item.body.source,
-    "ผู้รับผิดชอบ": lambda it: it.item.body.owner and it.item.body.owner.name,
+    "หน่วยวัด": lambda subject: subject.item.body.unit,
+    "ค่าฐาน": lambda subject: subject.words.baseline(subject.item.body),
+    "ค่าเป้าหมายสิ้นแผน": lambda subject: target_of(subject.item.body, subject.words.content.frame.last_year),
+    "สูตร": lambda subject: subject.item.body.formula,
+    "แหล่งข้อมูล": lambda subject: subject.item.body.source,
+    "ผู้รับผิดชอบ": lambda subject: subject.item.body.owner and subject.item.body.owner.name,
 }
 PROJECT: Final[Fields] = GROUP | {
     "ประเด็น": _issues,
     "แนวทาง": _served(Kind.GUIDELINE),
     "แผนงาน": _served(Kind.PROGRAMME),
-    "แผนงานหลัก": lambda it: joined(main for main, _below in it.words.programmes(it.item)),
-    "แผนงานย่อย": lambda it: joined(below for _main, below in it.words.programmes(it.item)),
-    "เป้าหมายระยะยาว": lambda it: joined(it.words.long_targets(it.item), ", "),
-    "ชุดโครงการ": lambda it: name_of(it.words.content.above(it.item) or ""),
-    "ตัวชี้วัดของประเด็น": lambda it: it.words.measures_of_issues(it.item),
-    "ตัวชี้วัด": lambda it: it.words.measures(it.item),
-    "ยุทธศาสตร์": lambda it: it.words.aligned(it.item, ""),
-    "แผนชาติ": lambda it: it.words.aligned(it.item, "nesd"),
-    "เป้าหมายภาค": lambda it: it.words.aligned(it.item, "region"),
-    "หลักการและเหตุผล": lambda it: it.item.body.reason,
-    "วัตถุประสงค์": lambda it: it.item.body.objectives,
-    "กลุ่มเป้าหมาย": lambda it: it.item.body.target_group,
-    "ผลผลิต": lambda it: it.item.body.output,
-    "ผลลัพธ์": lambda it: it.item.body.outcome,
-    "พื้นที่": lambda it: joined(it.words.places(it.item)),
-    "จังหวัดที่ได้รับประโยชน์": lambda it: joined(map(full_name, provinces_served(it.words.content, it.item.uid)), " "),
-    "กิจกรรม": lambda it: "\n".join(it.words.activities(it.item)),
-    "หน่วยงานหลัก": lambda it: joined(it.words.offices(it.item, Part.LEADS), ", "),
-    "หน่วยงานที่เกี่ยวข้อง": lambda it: joined(it.words.offices(it.item, Part.TAKES_PART), ", "),
-    "ระยะเวลา": lambda it: it.words.period(it.item),
-    "แหล่งงบ": lambda it: joined(it.words.sources(it.item), ", "),
-    "งบประมาณของ": lambda it: it.words.budgets(it.item),
-    "งบแยกปี": lambda it: it.words.by_year(it.item.uid),
-    "รหัส": lambda it: joined(f"{one.scheme} {one.value}" for one in it.item.body.codes),
+    "แผนงานหลัก": lambda subject: joined(main for main, _sub in subject.words.programmes(subject.item)),
+    "แผนงานย่อย": lambda subject: joined(sub for _main, sub in subject.words.programmes(subject.item)),
+    "เป้าหมายระยะยาว": lambda subject: joined(subject.words.long_targets(subject.item), ", "),
+    "ชุดโครงการ": lambda subject: name_of(subject.words.content.above(subject.item) or ""),
+    "ตัวชี้วัดของประเด็น": lambda subject: subject.words.measures_of_issues(subject.item),
+    "ตัวชี้วัด": lambda subject: subject.words.measures(subject.item),
+    "ยุทธศาสตร์": lambda subject: subject.words.aligned(subject.item, ""),
+    "แผนชาติ": lambda subject: subject.words.aligned(subject.item, "nesd"),
+    "เป้าหมายภาค": lambda subject: subject.words.aligned(subject.item, "region"),
+    "หลักการและเหตุผล": lambda subject: subject.item.body.reason,
+    "วัตถุประสงค์": lambda subject: subject.item.body.objectives,
+    "กลุ่มเป้าหมาย": lambda subject: subject.item.body.target_group,
+    "ผลผลิต": lambda subject: subject.item.body.output,
+    "ผลลัพธ์": lambda subject: subject.item.body.outcome,
+    "พื้นที่": lambda subject: joined(subject.words.places(subject.item)),
+    "จังหวัดที่ได้รับประโยชน์": lambda subject: joined(
+        map(full_name, provinces_served(subject.words.content, subject.item.uid)), " "
+    ),
+    "กิจกรรม": lambda subject: "\n".join(subject.words.activities(subject.item)),
+    "หน่วยงานหลัก": lambda subject: joined(subject.words.offices(subject.item, Part.LEADS), ", "),
+    "หน่วยงานที่เกี่ยวข้อง": lambda subject: joined(subject.words.offices(subject.item, Part.TAKES_PART), ", "),
+    "ระยะเวลา": lambda subject: subject.words.period(subject.item),
+    "แหล่งงบ": lambda subject: joined(subject.words.sources(subject.item), ", "),
+    "งบประมาณของ": lambda subject: subject.words.budgets(subject.item),
+    "งบแยกปี": lambda subject: subject.words.by_year(subject.item.uid),
+    "รหัส": lambda subject: joined(f"{code.scheme} {code.value}" for code in subject.item.body.codes),
 }
 NEED: Final[Fields] = NAMED | {
-    "พื้นที่ของปัญหา": lambda it: it.item.body.place and place_of(it.item.body.place),
-    "ความเร่งด่วน": lambda it: it.words.style.number(it.item.body.urgency or ""),
-    "ผู้ที่ดำเนินการได้": lambda it: it.item.body.who_can_act,
+    "พื้นที่ของปัญหา": lambda subject: subject.item.body.place and place_of(subject.item.body.place),
+    "ความเร่งด่วน": lambda subject: subject.words.style.number(subject.item.body.urgency or ""),
+    "ผู้ที่ดำเนินการได้": lambda subject: subject.item.body.who_can_act,
     "ประเด็น": PROJECT["ประเด็น"],
 }
 TARGET: Final[Fields] = NAMED | {
-    "ระยะของเป้าหมาย": lambda it: (
-        it.words.style.number("20 ปี") if it.item.body.horizon is Horizon.TWENTY_YEARS else f"พ.ศ. {it.words.span}"
+    "ระยะของเป้าหมาย": lambda subject: (
+        subject.words.style.number("20 ปี")
+        if subject.item.body.horizon is Horizon.TWENTY_YEARS
+        else f"พ.ศ. {subject.words.span}"
     ),
     "แผนงานของเป้าหมาย": _below(Programme),
 }
@@ -143,15 +160,15 @@ ISSUE_IN_BOOK: Final[Fields] = NAMED | {
     "แนวทางของประเด็น": _below(Guideline),
 }
 LINK: Final[Fields] = NAMED | {
-    "แผนที่เชื่อมโยง": lambda it: it.words.references.title(it.link.tree),
+    "แผนที่เชื่อมโยง": lambda subject: subject.words.references.title(subject.link.tree),
     "เป้าหมายที่เชื่อมโยง": _linked_goal,
-    "ความสอดคล้อง": lambda it: it.link.judgement,
-    "เหตุผลที่เชื่อมโยง": lambda it: it.link.reason,
+    "ความสอดคล้อง": lambda subject: subject.link.judgement,
+    "เหตุผลที่เชื่อมโยง": lambda subject: subject.link.reason,
 }
 _EVERY: Final[Fields] = (
     HEADING | LINK | NEED | TARGET | ISSUE_IN_BOOK | ISSUE | INDICATOR | PROJECT | MONEY_OF_YEAR | FIGURES_OF_YEAR
 )
-_ADDED_UP: Final = frozenset(f"{{{one}}}" for one in SUMS | MONEY_OF_YEAR)
+_ADDED_UP: Final = frozenset(f"{{{name}}}" for name in SUMS | MONEY_OF_YEAR)
 _FIGURES: Final = _ADDED_UP | {"{ค่าฐาน}", "{ค่าเป้าหมายรายปี}", "{ผลรายปี}", "{ค่าเป้าหมายสิ้นแผน}"}
 _CENTRED: Final = frozenset({"{ลำดับ}", "{ความเร่งด่วน}", "{หน่วยวัด}", "{ยุทธศาสตร์}", "{แผนชาติ}", "{เป้าหมายภาค}"})
 
@@ -163,48 +180,56 @@ def names(text: str) -> frozenset[str]:
 
 
 def is_sum(text: str) -> bool:
-    """Tell whether a column with this text is added up in the rows of groups and totals."""
+    """Return whether a column with this text is summed in group and total rows."""
     return text in _ADDED_UP
 
 
 def is_yearly(heading: str) -> bool:
-    """Tell whether a column stands once for each year of the plan."""
+    """Return whether a column is repeated for each year of the plan."""
     return "ปี" in names(heading)
 
 
-def worded(text: str, it: Subject) -> str:
-    """Return a text with its fields filled in; its own numbers get the digits of the form, typed ones stay."""
-    return _filled(text, it)[0]
+def worded(text: str, subject: Subject) -> str:
+    """Fill in the fields of a text.
+
+    The layout's own numbers are converted to the form's digits. Numbers that users typed are unchanged.
+    """
+    return _filled(text, subject)[0]
 
 
 def told(text: str, it: Subject) -> str:
-    """Return it without the lines whose own fields are all empty; a dash where nothing is left."""
+    """Fill in a text, omitting the lines whose fields are all empty. Return a dash if no line remains."""
     lines = (_filled(line, it) for line in text.split("\n"))
     return "\n".join(line for line, says in lines if says) or (text and NOTHING)
 
 
-def cell_of(text: str, it: Subject) -> Cell:
-    """Return the cell of a column; a figure that stands alone stays a number."""
+def cell_of(text: str, subject: Subject) -> Cell:
+    """Return a subject's cell in a column. A cell that consists of one figure keeps its numeric value."""
     if text in _FIGURES:
-        value = _EVERY[text[1:-1]](it)
-        return Cell(_shown(value, it) or NOTHING, value if isinstance(value, Decimal) else None, align="right")
-    return Cell(told(text, it), align="center" if text in _CENTRED else "left", places=names_places(text))
+        value = _EVERY[text[1:-1]](subject)
+        return Cell(_shown(value, subject) or NOTHING, value if isinstance(value, Decimal) else None, align="right")
+    return Cell(told(text, subject), align="center" if text in _CENTRED else "left", places=names_places(text))
 
 
 def names_places(text: str) -> bool:
-    """Tell whether a text may hold names of places."""
+    """Return whether a text has fields that may contain place names."""
     return not names(text).isdisjoint({"ชื่อ", "พื้นที่", "พื้นที่ของปัญหา", "จังหวัดที่ได้รับประโยชน์"})
 
 
-def _filled(text: str, it: Subject) -> tuple[str, bool]:
-    parts, own = FIELD.split(text), []
-    for place, part in enumerate(parts):
-        parts[place] = _shown(_EVERY[part](it), it) if place % 2 else it.words.style.number(part)
-        if place % 2 and part not in PLAN:
-            own.append(parts[place])
+def _filled(text: str, subject: Subject) -> tuple[str, bool]:
+    """Return the filled text and whether it has content.
+
+    If the text has fields other than the plan-wide ones, at least one of those must have a value.
+    """
+    parts, subject_values = FIELD.split(text), []
+    # Splitting puts the field names at the odd indexes.
+    for index, part in enumerate(parts):
+        parts[index] = _shown(_EVERY[part](subject), subject) if index % 2 else subject.words.style.number(part)
+        if index % 2 and part not in PLAN:
+            subject_values.append(parts[index])
     filled = "".join(parts)
-    return filled, any(own) if own else bool(filled)
+    return filled, any(subject_values) if subject_values else bool(filled)
 
 
-def _shown(value: str | Decimal | None, it: Subject) -> str:
-    return it.words.style.number(value) if isinstance(value, Decimal) else (value or "").strip()
+def _shown(value: str | Decimal | None, subject: Subject) -> str:
+    return subject.words.style.number(value) if isinstance(value, Decimal) else (value or "").strip()

@@ -1,4 +1,4 @@
-"""A filled-in form as a plain value: PDF, Word and Excel print the same one."""
+"""Represents filled-in forms as plain values, which the PDF, Word and Excel renderers share."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ DRAFT: Final = "ร่าง"
 NOTHING: Final = "-"
 SMALL: Final = 0.8
 """The size of text in a table of more than two columns, as a share of the usual one."""
-ROOM: Final = {True: 774, False: 482}  # points between the margins, by whether the page lies wide
+ROOM: Final = {True: 774, False: 482}  # The points between the margins, by whether the page is landscape.
 _NARROWED: Final = 0.65  # the share of its width that a column of text keeps when amounts need more
 
 
@@ -24,16 +24,16 @@ class Cell:
     """A cell of a table; it covers `across` columns and `down` rows."""
 
     text: str = ""
-    value: Decimal | None = None  # where the text is one number
+    value: Decimal | None = None  # Set if the text is a single number.
     across: int = 1
     down: int = 1
     bold: bool = False
     align: Literal["left", "center", "right"] = "left"
-    places: bool = False  # it names places, within which no line is broken
-    outlined: bool = False  # its lines that are not set in are headings
-    leads: int = 0  # it names a group of this depth, from 1, and stays with the row below
+    places: bool = False  # Whether the text has place names, which must not break across lines.
+    outlined: bool = False  # Whether the unindented lines are headings.
+    leads: int = 0  # The depth, from 1, of the group that this cell heads. Its row stays with the next row.
     shrink: float = 1  # always 1; offices' own templates read it
-    words: str = ""  # for the PDF: the text with what stays on one line marked (breaks.marked)
+    words: str = ""  # For the PDF: the text with its unbreakable spans marked by the `line_breaks` module.
     long: bool = False  # its row may break over pages
     parts: Sequence[Paragraph] = ()  # in a chapter: the text with its formats, lists and images
 
@@ -43,9 +43,9 @@ Row = Sequence[Cell]
 
 @dataclass(frozen=True, slots=True)
 class Table:
-    """A table whose head stands on each of its pages."""
+    """A table whose header repeats on each page."""
 
-    widths: Sequence[int]  # shares
+    widths: Sequence[int]  # The relative column widths.
     head: Sequence[Row]
     rows: Sequence[Row]
     scale: float = 1  # the size of its text
@@ -58,8 +58,8 @@ class Table:
 
         `slack` multiplies the width that numbers need.
         """
-        scale, room = SMALL if self.widths[2:] else 1, ROOM[wide]
-        available = [(room * one / sum(self.widths) - INSETS) / scale for one in self.widths]
+        scale, page_width = SMALL if self.widths[2:] else 1, ROOM[wide]
+        available = [(page_width * width / sum(self.widths) - INSETS) / scale for width in self.widths]
         numbers, headings = [0.0] * len(available), []
         for row, column, cell in self.placed():
             if cell.value is not None:
@@ -68,25 +68,29 @@ class Table:
                 numbers[column] = max(numbers[column], word_width(cell.text))
             elif row < len(self.head) and cell.across == 1:
                 headings.append((column, cell.text))
-        if all(need <= has for need, has in zip(numbers, available, strict=True)):
+        if all(need <= width for need, width in zip(numbers, available, strict=True)):
             return replace(self, scale=scale)
-        needs = [need or max(has * _NARROWED, text_width("๐๐๐")) for need, has in zip(numbers, available, strict=True)]
+        needs = [
+            need or max(width * _NARROWED, text_width("๐๐๐")) for need, width in zip(numbers, available, strict=True)
+        ]
         for column, text in headings:
             needs[column] = max(needs[column], word_width(text))
-        scale = min(scale, fitting_scale(needs, room))
-        return replace(self, widths=column_widths(self.widths, needs, scale, room), scale=scale)
+        scale = min(scale, fitting_scale(needs, page_width))
+        return replace(self, widths=column_widths(self.widths, needs, scale, page_width), scale=scale)
 
     def placed(self) -> Iterator[tuple[int, int, Cell]]:
-        """Yield each cell with its row and column, from 0; those of the head come first."""
+        """Yield each cell with its zero-based row and column, starting with the header."""
         covered: set[tuple[int, int]] = set()
-        for number, row in enumerate((*self.head, *self.rows)):
+        for row_index, row in enumerate((*self.head, *self.rows)):
             column = 0
             for cell in row:
-                while (number, column) in covered:
+                while (row_index, column) in covered:
                     column += 1
-                for below in range(1, cell.down):
-                    covered.update((number + below, column + beside) for beside in range(cell.across))
-                yield number, column, cell
+                for row_offset in range(1, cell.down):
+                    covered.update(
+                        (row_index + row_offset, column + column_offset) for column_offset in range(cell.across)
+                    )
+                yield row_index, column, cell
                 column += cell.across
 
 
@@ -94,26 +98,27 @@ class Table:
 class Sheet:
     """A form, or a part of one that begins a page."""
 
-    form: str  # แบบ จ.๑
-    name: str  # in the outline of a file, or on its tab
+    form: str  # The form's designation, such as แบบ จ.๑.
+    name: str  # The name in a file's outline, or on a worksheet's tab.
     title: Sequence[str]
     lines: Sequence[tuple[str, str]]
     tables: Sequence[Table]
     notes: Sequence[str]  # below the tables
     wide: bool
-    words: Sequence[str] = ()  # for the PDF: what the lines say, then the notes, as in a cell
+    # For the PDF: the texts of the lines and then the notes, marked like `Cell.words`.
+    words: Sequence[str] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Imprint:
-    """What each page says of where it comes from."""
+    """The details on each page that identify its plan and edition."""
 
     title: str
     unit: str
     edition: int
     day: dt.date
     code: str = ""  # the start of the hash of sealed content; a working copy has none
-    address: str = ""  # of the page that checks it
+    address: str = ""  # The URL of the verification page.
     signature: tuple[str, ...] = ()  # the lines on the cover of a book that was signed online
 
 
@@ -128,10 +133,10 @@ class Forms:
 
     @property
     def is_draft(self) -> bool:
-        """Whether they show a working copy."""
+        """Whether the forms show a working copy."""
         return not self.imprint.code
 
     @property
     def has_qr(self) -> bool:
-        """Whether a page checks them."""
+        """Whether the forms have a verification page for a QR code to link to."""
         return not self.is_draft and bool(self.imprint.address)

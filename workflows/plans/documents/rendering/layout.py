@@ -1,6 +1,7 @@
-"""The layout of the forms, which PDF, Word and Excel all follow: lines of `key = part | part`, read and checked.
+"""Parses and validates the layout of the forms, which the PDF, Word and Excel files all follow.
 
-It is data and runs nothing. `layout.txt` with `book.txt` is the one that comes with the product.
+A layout consists of `key = part | part` lines. It is data and cannot run code. `layout.txt` and `book.txt` together are
+the built-in layout.
 """
 
 from __future__ import annotations
@@ -28,20 +29,23 @@ COVER, CONTENTS, CHAPTER, EMPTY, PART, APPENDIX, LIST = "ปก", "สารบ�
 SUMMARY, BRIEFS = "แบบสรุป", "แบบโครงการ"
 
 IN_ORDER: Final = ""
-"""Under this key, a section has all its lines as they stand, each behind its own key."""
+"""Under this key, a section lists all its lines in source order, each preceded by its own key."""
 
 Section = Mapping[str, Sequence[Sequence[str]]]
-"""The lines of each key in their order, each as its parts."""
+"""Maps each key to its lines in source order. A line is a sequence of parts."""
 Layout = Mapping[str, Section]
 
 CONTROL: Final = re.compile(r"[\x00-\x08\x0b-\x1f\ufffe\uffff]")
 _MOST_FIELDS: Final = 400
-_OFFERED: Final = 3  # words in the place of an unknown one
+_OFFERED: Final = 3  # How many alternatives an error suggests for an unknown word.
 
 
 @dataclass(frozen=True, slots=True)
 class Rule:
-    """What a key takes; a part is a text with the fields of a mapping, one of a tuple's words, or a width."""
+    """The syntax of a layout key, and how often the key may occur.
+
+    In `parts`, a mapping allows a text with those fields, a tuple allows one of its words, and a range allows a width.
+    """
 
     example: str
     parts: Sequence[Mapping[str, object] | tuple[str, ...] | range]
@@ -60,13 +64,13 @@ def _page(known: fields.Fields, *tables: str) -> dict[str, Rule]:
     }
 
 
-def _columns(known: fields.Fields) -> dict[str, Rule]:
-    return {COLUMN: Rule("หัวรวม > หัวคอลัมน์ | 20 | {ชื่อ}", [fields.HEADING, range(1, 1000), known], 1, 16)}
+def _columns(allowed_fields: fields.Fields) -> dict[str, Rule]:
+    return {COLUMN: Rule("หัวรวม > หัวคอลัมน์ | 20 | {ชื่อ}", [fields.HEADING, range(1, 1000), allowed_fields], 1, 16)}
 
 
-def _in_book(known: fields.Fields) -> dict[str, Rule]:
-    lines = Rule("หัวข้อ | ข้อมูล", [known, known], 0, 20)
-    return {TITLE: Rule("{ชื่อ}", [known], 1), LINE: lines, LIST: lines}
+def _in_book(allowed_fields: fields.Fields) -> dict[str, Rule]:
+    lines = Rule("หัวข้อ | ข้อมูล", [allowed_fields, allowed_fields], 0, 20)
+    return {TITLE: Rule("{ชื่อ}", [allowed_fields], 1), LINE: lines, LIST: lines}
 
 
 _TOTAL: Final = Rule("รวมทั้งสิ้น", [fields.PLAN])
@@ -107,46 +111,46 @@ _RULES: Final[Mapping[str, Mapping[str, Rule]]] = {
 
 @lru_cache(maxsize=8)
 def layout_of(source: str) -> Layout:
-    """Return what a layout says; any plan can be printed in one that is returned.
+    """Parse a layout of the forms. Any plan can be printed with a layout that passes.
 
     Raises:
-        NotPrinted: It has a fault, whose line is named.
+        NotPrinted: The layout is invalid. The error names the line.
     """
     return {**sections_of(shipped_book(), _RULES), **sections_of(source, _RULES, (ISSUE, BRIEF))}
 
 
 def sections_of(source: str, rules: Mapping[str, Mapping[str, Rule]], needed: Sequence[str] = ()) -> Layout:
-    """Return the sections of a text, read by the rules of each.
+    """Parse a text into sections, and validate each section against its rules.
 
     Raises:
-        NotPrinted: It has a fault, whose line is named.
+        NotPrinted: The text is invalid. The error names the line.
     """
     layout: dict[str, dict[str, list[Sequence[str]]]] = {}
-    begins: dict[str, int] = {}
-    name, count, number = "", 0, 0
-    for number, line in enumerate(map(str.strip, source.split("\n")), 1):
+    start_lines: dict[str, int] = {}
+    name, field_count, line_number = "", 0, 0
+    for line_number, line in enumerate(map(str.strip, source.split("\n")), 1):
         if not line or line.startswith("#"):
             continue
-        if (count := count + line.count("{")) > _MOST_FIELDS:
-            raise NotPrinted(Trouble.TOO_OFTEN, f"{{…}} × {_MOST_FIELDS}", number)
+        if (field_count := field_count + line.count("{")) > _MOST_FIELDS:
+            raise NotPrinted(Trouble.TOO_OFTEN, f"{{…}} × {_MOST_FIELDS}", line_number)
         if line.startswith("[") or not name:
-            name = _one_of(line, [f"[{one}]" for one in rules], number)[1:-1]
+            name = _one_of(line, [f"[{section_name}]" for section_name in rules], line_number)[1:-1]
             layout.setdefault(name, {key: [] for key in (*rules[name], IN_ORDER)})
-            begins.setdefault(name, number)
+            start_lines.setdefault(name, line_number)
         else:
-            _add(layout[name], rules[name], line, number)
+            _add(layout[name], rules[name], line, line_number)
     for name in (*needed, *(table for section in layout.values() for (table,) in section.get(TABLE, ()))):
         if name not in layout:
-            raise NotPrinted(Trouble.LACKS, f"[{name}]", number)
+            raise NotPrinted(Trouble.LACKS, f"[{name}]", line_number)
     for name, section in layout.items():
         for key, rule in rules[name].items():
             if len(section[key]) < rule.least:
-                raise NotPrinted(Trouble.LACKS, f"{key} = {rule.example}", begins[name])
+                raise NotPrinted(Trouble.LACKS, f"{key} = {rule.example}", start_lines[name])
     return layout
 
 
 def fields_by_section() -> dict[str, list[str]]:
-    """Return the fields that each section may name, besides those of the whole plan, which come first."""
+    """Return the plan-wide fields under the key "", followed by the additional fields of each section."""
     own = {
         f"[{name}]": [one for rule in rules.values() for part in rule.parts if isinstance(part, dict) for one in part]
         for name, rules in _RULES.items()
@@ -155,41 +159,50 @@ def fields_by_section() -> dict[str, list[str]]:
     return {"": list(fields.PLAN), **rest}
 
 
-def _add(section: dict[str, list[Sequence[str]]], rules: Mapping[str, Rule], line: str, number: int) -> None:
-    key, _equals, said = map(str.strip, line.partition("="))
-    rule, parts = rules[_one_of(key, rules, number)], [part.strip().replace("\\n", "\n") for part in said.split("|")]
-    misshapen = NotPrinted(Trouble.SHAPE, f"{key} = {rule.example}", number)
-    if len(parts) != len(rule.parts) or not said or CONTROL.search(said):
-        raise misshapen
+def _add(section: dict[str, list[Sequence[str]]], rules: Mapping[str, Rule], line: str, line_number: int) -> None:
+    """Validate a `key = part | part` line and add it to its section."""
+    key, _equals, text = map(str.strip, line.partition("="))
+    rule, parts = (
+        rules[_one_of(key, rules, line_number)],
+        [part.strip().replace("\\n", "\n") for part in text.split("|")],
+    )
+    syntax_error = NotPrinted(Trouble.SHAPE, f"{key} = {rule.example}", line_number)
+    if len(parts) != len(rule.parts) or not text or CONTROL.search(text):
+        raise syntax_error
     if len(section[key]) == rule.most:
-        raise NotPrinted(Trouble.TOO_OFTEN, f"{key} × {rule.most}", number)
-    for part, takes in zip(parts, rule.parts, strict=True):
-        if isinstance(takes, tuple):
-            _one_of(part, takes, number)
-        elif isinstance(takes, range):
-            if not (re.fullmatch(r"\d{1,4}", part) and int(part) in takes):
-                raise misshapen
+        raise NotPrinted(Trouble.TOO_OFTEN, f"{key} × {rule.most}", line_number)
+    for part, allowed in zip(parts, rule.parts, strict=True):
+        if isinstance(allowed, tuple):
+            _one_of(part, allowed, line_number)
+        elif isinstance(allowed, range):
+            if not (re.fullmatch(r"\d{1,4}", part) and int(part) in allowed):
+                raise syntax_error
         elif {"{", "}"} & set(fields.FIELD.sub("", part)):
-            raise misshapen
+            raise syntax_error
         else:
             for field in fields.FIELD.findall(part):
-                _one_of(f"{{{field}}}", [f"{{{one}}}" for one in takes], number)
+                _one_of(f"{{{field}}}", [f"{{{name}}}" for name in allowed], line_number)
     if key == COLUMN:
-        _check_column(parts, number, is_first=not section[key])
+        _check_column(parts, line_number, is_first=not section[key])
     section[key].append(parts)
     section[IN_ORDER].append([key, *parts])
 
 
-def _check_column(parts: Sequence[str], number: int, *, is_first: bool) -> None:
-    """Refuse the figure of a year where no year is named, and sums where totals and groups have their names."""
-    heading, _width, said = parts
-    if fields.names(said) & (fields.MONEY_OF_YEAR | fields.FIGURES_OF_YEAR).keys() and not fields.is_yearly(heading):
-        raise NotPrinted(Trouble.SHAPE, f"{COLUMN} = พ.ศ. {{ปี}} | 20 | {said}", number)
-    if is_first and fields.is_sum(said):
-        raise NotPrinted(Trouble.LACKS, f"{COLUMN} = ชื่อ | 40 | {{ชื่อ}}", number)
+def _check_column(parts: Sequence[str], line_number: int, *, is_first: bool) -> None:
+    """Refuse a yearly figure under a heading without a year, and a sum in the first column.
+
+    The first column holds the labels of total and group rows.
+    """
+    heading, _width, text = parts
+    if fields.names(text) & (fields.MONEY_OF_YEAR | fields.FIGURES_OF_YEAR).keys() and not fields.is_yearly(heading):
+        raise NotPrinted(Trouble.SHAPE, f"{COLUMN} = พ.ศ. {{ปี}} | 20 | {text}", line_number)
+    if is_first and fields.is_sum(text):
+        raise NotPrinted(Trouble.LACKS, f"{COLUMN} = ชื่อ | 40 | {{ชื่อ}}", line_number)
 
 
-def _one_of(word: str, known: Collection[str], number: int) -> str:
-    if word not in known:
-        raise NotPrinted(Trouble.WORD, ", ".join(get_close_matches(word[:100], list(known), _OFFERED, 0)), number)
+def _one_of(word: str, allowed: Collection[str], line_number: int) -> str:
+    if word not in allowed:
+        raise NotPrinted(
+            Trouble.WORD, ", ".join(get_close_matches(word[:100], list(allowed), _OFFERED, 0)), line_number
+        )
     return word

@@ -1,4 +1,4 @@
-"""Which letters and minutes there are: the steps that end in each, who reads it, and the fields that it may name."""
+"""Defines the kinds of letters and minutes, each with its process steps, readers and fields."""
 
 from __future__ import annotations
 
@@ -11,14 +11,14 @@ from workflows.plans.editions.required_files import COMMITTEE, INVITING, MEETING
 from workflows.plans.rules.steps import ANSWERS_POSTPONEMENT
 
 Said = Mapping[str, str | tuple[str, ...]]
-"""What stands for each field: a text, or the points of a list."""
+"""The value of each field, which is a text or the items of a list."""
 
 PROCESSES: Final = ("provincial-plan", "cluster-plan", "action-plan", MEETING.process_id)
 REVIEWING: Final = "decide_review"
 
 
 class LetterKind(StrEnum):
-    """In the order in which a plan comes to them."""
+    """The kinds of letters, in the order in which a plan needs them."""
 
     DATA_REQUEST = "data-request"
     INVITATION = "invitation"
@@ -41,18 +41,18 @@ ENCLOSURES: Final = (LetterKind.INVITED, LetterKind.AGENDA)
 
 
 class Audience(Enum):
-    """Who reads a letter once its task is finished, beside its own unit, auditors and administrators."""
+    """Who may read a completed task's letter, besides the plan's unit, auditors and administrators."""
 
-    ALL = "all"  # who see the plan
-    ABOVE = "above"  # the region and the nation
-    WITH_THE_PLAN = "with_the_plan"  # the same, once the plan has been handed in since
+    ALL = "all"  # Everyone who can see the plan.
+    ABOVE = "above"  # Regional and national reviewers.
+    WITH_THE_PLAN = "with_the_plan"  # Those reviewers, once the plan has been submitted after the letter.
 
 
 @dataclass(frozen=True, slots=True)
 class Sort:
-    """One kind of letter; each field has what a sample shows in its place."""
+    """The definition of one kind of letter. Its fields hold the values that a sample shows."""
 
-    name: str  # of its section in a layout, and of its file
+    name: str  # The name of the letter's layout section and of its file.
     steps: tuple[str, ...]
     audience: Audience
     fields: Said
@@ -65,7 +65,7 @@ ALWAYS: Final[Said] = {
     "ปีงบประมาณ": "2571",
     "คณะกรรมการ": "คณะกรรมการบริหารงานจังหวัดแบบบูรณาการ",
 }
-"""No line is printed just for these."""
+"""These fields always have a value, so they do not count when deciding whether a line is empty."""
 EVERY: Final[Said] = {
     **ALWAYS,
     "เลขที่": "ตย 0017.2/123",
@@ -85,13 +85,47 @@ EVERY: Final[Said] = {
     "งบรวม": "36,000,000 บาท",
     "ที่อยู่ระบบ": "https://example.go.th",
 }
-NUMBERED: Final = frozenset({
-    "เจ้าของแผน", "แผน", "ปีงบประมาณ", "เลขที่", "วันที่", "ตำแหน่ง", "ตำแหน่งผู้บันทึก", "หนังสือเวียน", "ฉบับที่", "จำนวนโครงการ",
-    "งบรวม", "วันครบกำหนด", "วันประชุม", "เวลาประชุม", "ครั้งที่", "วันรับฟัง", "เรื่อง", "วันประกาศ", "ลำดับ", "วันและเวลา",
-    "ส่วนราชการ", "เจ้าของเรื่อง", "เวลาเลิกประชุม", "สิ่งที่ส่งมาด้วย", "มติที่อ้างถึง", "กำหนดแก้ไข", "สังกัด",
-    "ติดต่อ", "ผู้ลงนาม", "การประชุมครั้งก่อน", "การประชุมที่ส่งกลับ", "จำนวนข้อสังเกต", "วันประชุมเดิม",
-})  # fmt: skip
-"""The fields that get the digits of a version, the letterhead's too; codes and other typed texts stay as they are."""
+NUMBERED: Final = frozenset(
+    {
+        "เจ้าของแผน",
+        "แผน",
+        "ปีงบประมาณ",
+        "เลขที่",
+        "วันที่",
+        "ตำแหน่ง",
+        "ตำแหน่งผู้บันทึก",
+        "หนังสือเวียน",
+        "ฉบับที่",
+        "จำนวนโครงการ",
+        "งบรวม",
+        "วันครบกำหนด",
+        "วันประชุม",
+        "เวลาประชุม",
+        "ครั้งที่",
+        "วันรับฟัง",
+        "เรื่อง",
+        "วันประกาศ",
+        "ลำดับ",
+        "วันและเวลา",
+        "ส่วนราชการ",
+        "เจ้าของเรื่อง",
+        "เวลาเลิกประชุม",
+        "สิ่งที่ส่งมาด้วย",
+        "มติที่อ้างถึง",
+        "กำหนดแก้ไข",
+        "สังกัด",
+        "ติดต่อ",
+        "ผู้ลงนาม",
+        "การประชุมครั้งก่อน",
+        "การประชุมที่ส่งกลับ",
+        "จำนวนข้อสังเกต",
+        "วันประชุมเดิม",
+    }
+)
+"""The fields that are converted to the template's digits, including those of the letterhead.
+
+Codes and other typed texts are unchanged.
+"""
 
 _MET: Final[Said] = {"วันประชุม": "16 มีนาคม 2569", "เวลาประชุม": "09.30", "สถานที่": "ห้องประชุมศาลากลางจังหวัด"}
 _HOW: Final[Said] = {"วิธีประชุม": "และผ่านสื่ออิเล็กทรอนิกส์"}
@@ -179,11 +213,11 @@ SORTS: Final[Mapping[LetterKind, Sort]] = {
     ),
     LetterKind.COMMITTEE_CANCELLATION: Sort("หนังสือแจ้งยกเลิกการประชุมคณะกรรมการ", (), Audience.ABOVE, _NOTICE),
 }
-STEPS: Final = frozenset(step for sort in SORTS.values() for step in sort.steps)
+STEPS: Final = frozenset(step for definition in SORTS.values() for step in definition.steps)
 
 
 def kinds_at(process_id: str, element_id: str) -> list[LetterKind]:
-    """Return the letters that a step can end in, in whichever version of its diagram."""
+    """Return the kinds of letters that a step can produce, in any version of its diagram."""
     if (process_id, element_id) == ("action-plan", "correct"):  # its form has no answers to print
         return []
-    return [kind for kind, sort in SORTS.items() if process_id in PROCESSES and element_id in sort.steps]
+    return [kind for kind, definition in SORTS.items() if process_id in PROCESSES and element_id in definition.steps]

@@ -1,4 +1,4 @@
-"""A letter as a plain value, which PDF and Word both print: the lines of its layout with the facts filled in."""
+"""Fills a letter's layout with its facts, giving a plain value that the PDF and Word renderers share."""
 
 from __future__ import annotations
 
@@ -40,13 +40,23 @@ from workflows.plans.documents.rendering.style import Style, shipped_letters
 from workflows.plans.seals.statement import seal_note
 
 _SHAPES: Final = {
-    "หัวหนังสือ": "head", "ครุฑ": "emblem", "วันที่": "date", TITLE: "title", "หัวข้อ": "heading", "ข้อความ": "text",
-    "ย่อหน้า": "paragraph", LINE: "line", LIST: "item", "ลงชื่อ": "sign", NOTE: "foot", "หน้าใหม่": "page",
-}  # fmt: skip
-"""What each key of the layout is called in the template of the PDF."""
+    "หัวหนังสือ": "head",
+    "ครุฑ": "emblem",
+    "วันที่": "date",
+    TITLE: "title",
+    "หัวข้อ": "heading",
+    "ข้อความ": "text",
+    "ย่อหน้า": "paragraph",
+    LINE: "line",
+    LIST: "item",
+    "ลงชื่อ": "sign",
+    NOTE: "foot",
+    "หน้าใหม่": "page",
+}
+"""Maps each layout key to its name in the PDF template."""
 _LABELLED: Final = frozenset({"head", "line", "item", "sign"})
 _GOES_ON: Final = "+"
-"""Begins a line that continues the one before it: a sentence that is left out alone."""
+"""Starts a line that continues the previous one, so that a sentence can be omitted on its own."""
 _ADDRESS: Final = re.compile(
     r"((?:https?://|www\.|[a-z0-9._%+-]{0,64}@)\S+|[a-z0-9.-]{1,64}\.[a-z]{2,}(?:[/:?]\S*)?)", re.IGNORECASE
 )
@@ -56,7 +66,7 @@ _MOST_COLUMNS: Final = 8
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Facts:
-    """What is known of one letter."""
+    """The data from which one letter is rendered."""
 
     kind: LetterKind
     said: Said
@@ -70,79 +80,86 @@ class Facts:
 
 @dataclass(frozen=True, slots=True)
 class Block:
-    """A line of the layout, filled in; the `label` stands before or above its text."""
+    """A filled-in line of the layout. The `label` is printed before or above the text."""
 
     shape: str
     text: str
     label: str = ""
-    stays: bool = False  # on the page of what follows
+    stays: bool = False  # Whether the block stays on the same page as the next one.
 
 
 @dataclass(frozen=True, slots=True)
 class Letter:
     """A letter, an announcement, an agenda or minutes."""
 
-    forms: Forms  # without sheets
+    forms: Forms  # Carries only the imprint, and has no sheets.
     blocks: Sequence[Block | Table]
     emblem: bytes
 
 
-def _rules(sort: Sort) -> dict[str, Rule]:
-    known = {**EVERY, **sort.fields}
+def _rules(definition: Sort) -> dict[str, Rule]:
+    allowed_fields = {**EVERY, **definition.fields}
     rules = {
-        key: Rule("หัวข้อ | ข้อความ", [known, known], 0, _MOST_LINES)
+        key: Rule("หัวข้อ | ข้อความ", [allowed_fields, allowed_fields], 0, _MOST_LINES)
         if shape in _LABELLED
-        else Rule("ข้อความ", [known], 0, _MOST_LINES)
+        else Rule("ข้อความ", [allowed_fields], 0, _MOST_LINES)
         for key, shape in _SHAPES.items()
     }
-    if sort.columns is not None:
-        rules[COLUMN] = Rule("หัวคอลัมน์ | 20 | {ชื่อ}", [known, range(1, 1000), sort.columns], 0, _MOST_COLUMNS)
+    if definition.columns is not None:
+        rules[COLUMN] = Rule(
+            "หัวคอลัมน์ | 20 | {ชื่อ}", [allowed_fields, range(1, 1000), definition.columns], 0, _MOST_COLUMNS
+        )
     return rules
 
 
-_RULES: Final = {sort.name: _rules(sort) for sort in SORTS.values()}
+_RULES: Final = {definition.name: _rules(definition) for definition in SORTS.values()}
 
 
 @lru_cache(maxsize=8)
 def letters_of(source: str) -> Layout:
-    """Return what a layout of letters says; of those that it says nothing of, what the shipped one does.
+    """Parse a layout of letters. The built-in layout supplies the letters that it does not define.
 
     Raises:
-        NotPrinted: It has a fault, whose line is named.
+        NotPrinted: The layout is invalid. The error names the line.
     """
-    own = {name: section for name, section in sections_of(source, _RULES).items() if section[IN_ORDER]}
-    return {**sections_of(shipped_letters(), _RULES), **own}
+    custom_sections = {name: section for name, section in sections_of(source, _RULES).items() if section[IN_ORDER]}
+    return {**sections_of(shipped_letters(), _RULES), **custom_sections}
 
 
 def fields_by_letter() -> dict[str, list[str]]:
-    """Return the fields of all letters, then the further ones of each."""
-    return {"": list(EVERY), **{f"[{one.name}]": [*one.fields, *(one.columns or ())] for one in SORTS.values()}}
+    """Return the common fields under the key "", followed by the additional fields of each letter."""
+    return {
+        "": list(EVERY),
+        **{f"[{definition.name}]": [*definition.fields, *(definition.columns or ())] for definition in SORTS.values()},
+    }
 
 
 def sample_facts(kind: LetterKind, day: dt.date) -> Facts:
-    """Return invented ones."""
-    sort = SORTS[kind]
-    return Facts(kind=kind, said={**EVERY, **sort.fields}, rows=[sort.columns or {}], day=day, is_draft=True)
+    """Return invented facts for a sample letter."""
+    definition = SORTS[kind]
+    return Facts(
+        kind=kind, said={**EVERY, **definition.fields}, rows=[definition.columns or {}], day=day, is_draft=True
+    )
 
 
 def letter_of(facts: Facts, style: Style) -> Letter:
-    """Return a letter as a version words it.
+    """Build a letter from its facts, in the wording of a template version.
 
     Raises:
-        NotPrinted: The layout has a fault.
+        NotPrinted: The layout is invalid.
     """
     name, blocks = SORTS[facts.kind].name, list[Block | Table]()
     for key, lines in groupby(letters_of(style.letters)[name][IN_ORDER], lambda line: line[0]):
         parts = [line[1:] for line in lines]
         if key != COLUMN:
-            blocks += [block for one in parts for block in _blocks(_SHAPES[key], one, facts.said, style)]
+            blocks += [block for line_parts in parts for block in _blocks(_SHAPES[key], line_parts, facts.said, style)]
         elif facts.rows:
             blocks.append(_table(parts, facts, style))
     if facts.signed_on is not None:
         _add_signature_note(blocks, facts, style.day(facts.signed_on), style)
-    for place, (one, following) in enumerate(pairwise(blocks)):
-        if isinstance(one, Block) and isinstance(following, Block) and following.shape in {"sign", "foot"}:
-            blocks[place] = replace(one, stays=True)  # neither stands alone on a page
+    for index, (current, following) in enumerate(pairwise(blocks)):
+        if isinstance(current, Block) and isinstance(following, Block) and following.shape in {"sign", "foot"}:
+            blocks[index] = replace(current, stays=True)  # A signature or footer must not be alone on a page.
     imprint = Imprint(title=name, unit="", edition=0, day=facts.day, code="" if facts.is_draft else facts.kind)
     return Letter(Forms(imprint=imprint, foot=[""], summary=[], briefs=[]), blocks, facts.emblem)
 
@@ -154,22 +171,26 @@ def _add_signature_note(blocks: list[Block | Table], facts: Facts, day: str, sty
     has_signature = any(isinstance(block, Block) and block.shape == "sign" for block in blocks)
     if not has_signature and facts.kind not in ENCLOSURES:
         blocks.append(Block("sign", ""))
-    for place, block in enumerate(blocks):
+    for index, block in enumerate(blocks):
         if isinstance(block, Block) and block.shape == "sign":
             omitted = [line for line in signer if line not in block.text]
-            blocks[place] = replace(block, text="\n".join([block.text, *omitted, *note]))
+            blocks[index] = replace(block, text="\n".join([block.text, *omitted, *note]))
 
 
-def _blocks(shape: str, parts: Sequence[str], said: Said, style: Style) -> Iterator[Block]:
-    label, text = _filled(parts[0], said, style) if parts[1:] else "", _filled(parts[-1], said, style)
+def _blocks(shape: str, parts: Sequence[str], field_values: Said, style: Style) -> Iterator[Block]:
+    """Yield the blocks that one line of the layout produces."""
+    label, text = _filled(parts[0], field_values, style) if parts[1:] else "", _filled(parts[-1], field_values, style)
     lines = [line for line in text.split("\n") if line.strip()]
     if shape == "item":
-        listed = said.get(parts[-1][1:-1])
+        listed = field_values.get(parts[-1][1:-1])
         points = [*map(_plain, listed)] if isinstance(listed, tuple) else lines
         if points and label:
             yield Block("heading", label)
-        has_own = any(map(has_marker, points))
-        yield from (Block(shape, one, "" if has_own else style.number(f"{at}.")) for at, one in enumerate(points, 1))
+        has_markers = any(map(has_marker, points))
+        yield from (
+            Block(shape, point, "" if has_markers else style.number(f"{position}."))
+            for position, point in enumerate(points, 1)
+        )
     elif shape == "paragraph":
         yield from (Block(shape, line.strip()) for line in lines)
     elif lines or shape in {"head", "emblem", "sign"}:
@@ -185,11 +206,11 @@ def _table(columns: Sequence[Sequence[str]], facts: Facts, style: Style) -> Tabl
     return Table([int(width) for _heading, width, _text in columns], [head], rows).fitted(wide=False)
 
 
-def _filled(text: str, said: Mapping[str, object], style: Style) -> str:
-    """Return a text without the lines whose fields are all empty."""
+def _filled(text: str, field_values: Mapping[str, object], style: Style) -> str:
+    """Fill in the fields of a text, omitting the lines whose fields are all empty."""
 
     def value(name: str) -> str:
-        found = said.get(name, "")
+        found = field_values.get(name, "")
         found = "\n".join(found) if isinstance(found, tuple) else str(found)
         return _plain(_in_digits(found, style) if name in NUMBERED else found)
 
@@ -209,9 +230,9 @@ def _filled(text: str, said: Mapping[str, object], style: Style) -> str:
 
 
 def _in_digits(text: str, style: Style) -> str:
-    """Return a text in the digits of a version, whichever were typed; e-mail and web addresses stay."""
+    """Convert all digits to those of the template, except in email addresses and URLs."""
     parts = enumerate(_ADDRESS.split(text))
-    return "".join(part if at % 2 else style.number(arabic(part)) for at, part in parts)
+    return "".join(part if index % 2 else style.number(arabic(part)) for index, part in parts)
 
 
 def _plain(typed: str) -> str:

@@ -1,4 +1,4 @@
-"""Where the lines of a PDF may break: Typst guesses at Thai words, so it is told what stays together."""
+"""Marks the spans of text that a PDF must keep on one line, because Typst only guesses at Thai words."""
 
 from __future__ import annotations
 
@@ -19,31 +19,37 @@ _COUNTED: Final = rf"(?<![\d,.])\d[\d,.]{{0,20}} (?:(?:ล้าน)?บาท|{
 _INITIALS: Final = rf"(?<!{_THAI})(?:{_THAI}{{1,2}}\.){{2,4}}"  # such as ส.ค.
 _WHOLE: Final = rf"{_PLACE}|{_PHRASE}|{_COUNTED}|พ\.ศ\.(?: \d{{4}}(?:–\d{{4}})?)?|(?:ฉบับ|ครั้ง)ที่ \d+(?:/\d+)?|{_INITIALS}"
 _WITH_PLACES: Final = re.compile(rf"({_WHOLE})|(?:(?!{_WHOLE}){_THAI})+")
-_PROVINCE: Final = re.compile("|".join(one.name_th for one in provinces().values()))
+_PROVINCE: Final = re.compile("|".join(province.name_th for province in provinces().values()))
 _ENDLESS: Final = re.compile(r"[A-Za-z0-9_]{24}(?=[A-Za-z0-9_])|[.…]{12}(?=[.…])")  # such as a hash or a dotted line
 _ABBREVIATION: Final = 3  # letters, as in งปม.
 _FOLLOWS: Final = frozenset("ๆฯ")
 
 
 def marked(text: str, *, places: bool = False) -> str:
-    """Return a text with EDGE before and behind each Thai word; with `places`, each place and year is one."""
-    text = _ENDLESS.sub(lambda found: found[0] + 2 * EDGE, text.replace(EDGE, ""))
+    """Return the text with `EDGE` before and after each Thai word.
+
+    With `places`, each place name and each year counts as one word.
+    """
+    text = _ENDLESS.sub(lambda match: match[0] + 2 * EDGE, text.replace(EDGE, ""))
     return (_WITH_PLACES if places else _STRETCH).sub(_mark, text)
 
 
-def _mark(found: re.Match[str]) -> str:
-    return f"{EDGE}{found[0]}{EDGE}" if found.lastindex or len(found[0]) <= _ABBREVIATION else _in_words(found[0])
+def _mark(match: re.Match[str]) -> str:
+    return f"{EDGE}{match[0]}{EDGE}" if match.lastindex or len(match[0]) <= _ABBREVIATION else _in_words(match[0])
 
 
 @lru_cache(maxsize=10_000)
-def _in_words(stretch: str) -> str:
+def _in_words(thai_text: str) -> str:
+    """Mark each word of a Thai text, keeping province names whole and trailing marks with their word."""
     words: list[str] = []
-    within = {at for name in _PROVINCE.finditer(stretch) for at in range(name.start() + 1, name.end())}
-    at = 0
-    for word in words_of(stretch):
-        if words and (word in _FOLLOWS or at in within):
+    inside_province = {
+        offset for name in _PROVINCE.finditer(thai_text) for offset in range(name.start() + 1, name.end())
+    }
+    offset = 0
+    for word in words_of(thai_text):
+        if words and (word in _FOLLOWS or offset in inside_province):
             words[-1] += word
         else:
             words.append(word)
-        at += len(word)
+        offset += len(word)
     return "".join(f"{EDGE}{word}{EDGE}" for word in words)

@@ -11,7 +11,7 @@ from workflows.core.richtext import numbering
 from workflows.core.richtext.blocks import Align, NumberFormat, Run
 
 CAPTION_LABELS: Final = numbering.CAPTION_LABELS | {"summary": "ตารางสรุปที่"}
-"""The tables that the layout adds are counted apart, so that those of the chapters keep the editor's numbers."""
+"""Generated tables are numbered separately, so that the chapters' tables keep the editor's numbers."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -27,7 +27,7 @@ class Picture:
 
 @dataclass(frozen=True, slots=True)
 class ListPosition:
-    """What Word needs to calculate a list label. A bullet has no numbers."""
+    """The data that Word needs to calculate a list label. A bullet has no numbers."""
 
     depth: int
     pattern: str
@@ -42,12 +42,12 @@ class Paragraph:
     runs: Sequence[Run]
     level: int = 0
     marker: str = ""
-    stays: bool = False  # on the page of what follows
-    mark: str = ""  # by which it is known when the Word file comes back
+    stays: bool = False  # Whether the paragraph stays on the same page as the next passage.
+    mark: str = ""  # The bookmark that identifies the paragraph when an edited Word file is imported.
     align: Align = Align.LEFT
     position: ListPosition | None = None
     indent: float = 0  # points before the text of a list item
-    hanging: float = 0  # how many of them the marker takes
+    hanging: float = 0  # The part of the indent that the marker occupies.
     role: Literal["", "table", "summary", "figure", "caption", "source", "note"] = ""  # see CAPTION_LABELS
     picture: Picture | None = None
     landscape: Literal["", "chosen", "automatic"] = ""
@@ -55,7 +55,7 @@ class Paragraph:
 
     @property
     def text(self) -> str:
-        """Its text without formats and footnotes."""
+        """The paragraph's text without formatting and footnotes."""
         return "".join(run.text for run in self.runs)
 
 

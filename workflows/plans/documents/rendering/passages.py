@@ -1,4 +1,4 @@
-"""What a plan book consists of, as plain values: PDF and Word print the same."""
+"""Represents the plan book as plain values, which the PDF and Word renderers share."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ Passage = Paragraph | Table
 
 @dataclass(frozen=True, slots=True)
 class Appendix:
-    """Forms behind a page with their title."""
+    """An appendix, which consists of a title page followed by forms."""
 
     title: str
     sheets: Sequence[Sheet]
@@ -33,8 +33,8 @@ class Book:
 
     forms: Forms
     title: str
-    cover: Sequence[str]  # below the title
-    contents: str  # what they are called
+    cover: Sequence[str]  # The lines below the title.
+    contents: str  # The heading of the table of contents.
     passages: Sequence[Passage]
     appendices: Sequence[Appendix]
     is_plain: bool = True  # its chapters use nothing beyond content schema 1
@@ -43,26 +43,30 @@ class Book:
     @property
     def entries(self) -> list[Paragraph]:
         """Everything that is listed with a page number: the headings, then the tables, then the figures."""
-        return [*self.headings, *(one for role in CAPTION_LISTS for one in self.captions(role))]
+        return [*self.headings, *(caption for role in CAPTION_LISTS for caption in self.captions(role))]
 
     def captions(self, role: str) -> list[Paragraph]:
         """Return the numbered captions of the tables or of the figures."""
-        return [one for one in self.passages if isinstance(one, Paragraph) and one.role == role]
+        return [passage for passage in self.passages if isinstance(passage, Paragraph) and passage.role == role]
 
     def pictures(self) -> Iterator[Picture]:
         """Yield the images and charts, including those in cells."""
-        for one in self.passages:
-            parts = [part for *_at, cell in one.placed() for part in cell.parts] if isinstance(one, Table) else [one]
+        for passage in self.passages:
+            parts = (
+                [part for *_position, cell in passage.placed() for part in cell.parts]
+                if isinstance(passage, Table)
+                else [passage]
+            )
             yield from (part.picture for part in parts if part.picture)
 
     def texts(self) -> Iterator[tuple[str, str]]:
-        """Yield each printed text after the name of the chapter or form that contains it."""
+        """Yield pairs of a chapter's or form's name and a text that is printed in it."""
         place = self.title
         yield place, " ".join((self.title, *self.cover))
-        for one in self.passages:
-            if isinstance(one, Paragraph) and 0 < one.level <= LISTED:
-                place = one.text
-            yield from ((place, text) for text in _texts(one))
+        for passage in self.passages:
+            if isinstance(passage, Paragraph) and 0 < passage.level <= LISTED:
+                place = passage.text
+            yield from ((place, text) for text in _texts(passage))
         for sheet in (sheet for appendix in self.appendices for sheet in appendix.sheets):
             cells = (text for table in sheet.tables for text in _texts(table))
             texts = (*sheet.title, *(text for _label, text in sheet.lines), *cells, *sheet.notes)
@@ -70,9 +74,11 @@ class Book:
 
     @property
     def headings(self) -> list[Paragraph]:
-        """The headings that the contents list."""
-        own = (one for one in self.passages if isinstance(one, Paragraph) and 0 < one.level <= LISTED)
-        return [*own, *(heading(one.title, 1) for one in self.appendices)]
+        """The headings that the table of contents lists."""
+        chapter_headings = (
+            passage for passage in self.passages if isinstance(passage, Paragraph) and 0 < passage.level <= LISTED
+        )
+        return [*chapter_headings, *(heading(appendix.title, 1) for appendix in self.appendices)]
 
 
 def heading(text: str, level: int = LISTED + 1) -> Paragraph:
@@ -80,10 +86,14 @@ def heading(text: str, level: int = LISTED + 1) -> Paragraph:
     return Paragraph([Run(text=" ".join(text.split()))], min(level, LISTED + 1))
 
 
-def _texts(one: Passage) -> Iterator[str]:
-    if isinstance(one, Table):
-        for _row, _column, cell in one.placed():
+def _texts(passage: Passage) -> Iterator[str]:
+    if isinstance(passage, Table):
+        for _row, _column, cell in passage.placed():
             yield cell.text
             yield from (text for part in cell.parts for text in _texts(part))
     else:
-        yield one.picture.svg if one.picture else one.marker + "".join(run.text + run.footnote for run in one.runs)
+        yield (
+            passage.picture.svg
+            if passage.picture
+            else passage.marker + "".join(run.text + run.footnote for run in passage.runs)
+        )

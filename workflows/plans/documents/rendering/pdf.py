@@ -40,7 +40,10 @@ _PIXELS_PER_POINT: Final = 250 / 72
 _OVERSIZED: Final = 1.5  # a smaller excess is not worth encoding the image again
 
 SECONDS: Final = 30
-"""Of the processor, for every 500 projects and for a book's chapters; by the clock four times as long."""
+"""The CPU time allowed for every 500 projects and for a book's chapters.
+
+The wall-clock limit is four times as long.
+"""
 MEMORY: Final = 2 * 1024**3
 _PROJECTS_AT_ONCE: Final = 500
 _PATIENCE: Final = 4
@@ -50,7 +53,10 @@ _IMPORTS: Final = re.compile(r"""\b(?:import|include)\s*\(?\s*"|"@\w+/""")
 _LINE: Final = re.compile(r"┌─ .*?:(\d+):\d+")
 _LONGEST_SAID: Final = 300
 _PAGES: Final = re.compile(rb"<pdf:Keywords>contents([ 0-9]*)</pdf:Keywords>")
-"""How the template of a book tells them; asking Typst afterwards would set all pages again."""
+"""The book template reports the page numbers of its contents in the PDF keywords.
+
+Querying Typst afterwards would typeset all pages again.
+"""
 _CHARTS: Final = """#set page(width: auto, height: auto, margin: 0pt)
 #for svg in json(bytes(sys.inputs.charts)) { page(image(bytes(svg), format: "svg", width: 17cm)) }"""
 _CHART_PPI: Final = 220
@@ -72,7 +78,7 @@ def as_pdf(forms: Forms, style: Style, content: bytes) -> bytes:
     Raises:
         NotPrinted: The template fails, or needs too much time or memory.
     """
-    sheets = [_with_words(one) for one in (*forms.summary, *forms.briefs)]
+    sheets = [_with_words(sheet) for sheet in (*forms.summary, *forms.briefs)]
     return _set(forms, style, content, {"sheets": sheets}, SECONDS).files[0]
 
 
@@ -84,40 +90,42 @@ def as_pdf_book(
     Raises:
         NotPrinted: The template fails, or needs too much time or memory.
     """
-    said = {
+    book_data = {
         "title": marked(book.title),
         "cover": [*map(marked, book.cover)],
         "contents": book.contents,
         "lists": [(role, title) for role, title in CAPTION_LISTS.items() if book.captions(role)],
         "passages": [*map(_passage, book.passages)],
-        "appendices": [Appendix(marked(one.title), [*map(_with_words, one.sheets)]) for one in book.appendices],
+        "appendices": [
+            Appendix(marked(appendix.title), [*map(_with_words, appendix.sheets)]) for appendix in book.appendices
+        ],
     }
-    is_plain = book.is_plain and not any(one.landscape for one in book.passages)
+    is_plain = book.is_plain and not any(passage.landscape for passage in book.passages)
     if not (style.sets_books if is_plain else style.sets_rich_books):
         if style.sets_books:
             warn(NotPrinted(Trouble.OLD_TEMPLATE, style.version))
         style = replace(style, source=shipped_source())
     images = svg_images(book)
     seconds = 2 * SECONDS + len(images)
-    (made,), missing, not_archival = _set(book.forms, style, content, {"book": said}, seconds, images=images)
-    pages = [int(one) for found in _PAGES.findall(made)[-1:] for one in found.split()]
+    (pdf,), missing, not_archival = _set(book.forms, style, content, {"book": book_data}, seconds, images=images)
+    pages = [int(page) for keywords in _PAGES.findall(pdf)[-1:] for page in keywords.split()]
     if len(pages) != len(book.entries):
         raise NotPrinted(Trouble.TEMPLATE, f"its keywords name {len(pages)} pages of {len(book.entries)}")
     if missing and (places := _places_of(missing, book)):
         warn(NotPrinted(Trouble.CHARACTER, places))
     if not_archival:
         warn(NotPrinted(Trouble.NOT_ARCHIVAL, not_archival[:_LONGEST_SAID]))
-    return made, pages
+    return pdf, pages
 
 
 def _places_of(characters: frozenset[str], book: Book) -> str:
-    found = dict.fromkeys(
-        f"{one} [U+{ord(one):04X}] {place}"
+    occurrences = dict.fromkeys(
+        f"{character} [U+{ord(character):04X}] {place}"
         for place, text in book.texts()
-        for one in sorted(characters.intersection(text))
-        if not one.isspace()
+        for character in sorted(characters.intersection(text))
+        if not character.isspace()
     )
-    return "; ".join(islice(found, _MOST_REPORTED)) + " …" * (len(found) > _MOST_REPORTED)
+    return "; ".join(islice(occurrences, _MOST_REPORTED)) + " …" * (len(occurrences) > _MOST_REPORTED)
 
 
 def as_pdf_letter(letter: Letter, style: Style) -> bytes:
@@ -136,10 +144,10 @@ def as_pdf_letter(letter: Letter, style: Style) -> bytes:
 def letter_blocks(letter: Letter) -> list[Block | Table]:
     """Return a letter's blocks with the word boundaries that the template needs."""
     return [
-        _table_with_words(one)
-        if isinstance(one, Table)
-        else replace(one, text=marked(one.text, places=True), label=marked(one.label))
-        for one in letter.blocks
+        _table_with_words(block)
+        if isinstance(block, Table)
+        else replace(block, text=marked(block.text, places=True), label=marked(block.label))
+        for block in letter.blocks
     ]
 
 
@@ -166,8 +174,9 @@ def _set(
     *,
     images: Mapping[str, bytes] | None = None,
 ) -> _Output:
-    if found := _IMPORTS.search(style.source):
-        line = style.source.count("\n", 0, found.start()) + 1
+    """Render the style's template with the imprint and the given pages. A template may not import files."""
+    if match := _IMPORTS.search(style.source):
+        line = style.source.count("\n", 0, match.start()) + 1
         raise NotPrinted(Trouble.IMPORTS, "a template imports nothing", line)
     data = {
         "title": forms.imprint.title,
@@ -190,15 +199,15 @@ def _set(
     return _made(order, style.font_files, seconds + SECONDS * (len(forms.briefs) // _PROJECTS_AT_ONCE), images)
 
 
-def as_own_page(source: str, said: Mapping[str, object], suffix: str, day: dt.date) -> bytes:
-    """Return a template of the product's own as `pdf` or `png`; the same texts and day give the same bytes.
+def as_own_page(source: str, template_data: Mapping[str, object], suffix: str, day: dt.date) -> bytes:
+    """Render a built-in template as `pdf` or `png`. The same data and day give the same bytes.
 
     Raises:
-        NotPrinted: It fails, or needs too much time or memory.
+        NotPrinted: The template fails, or needs too much time or memory.
     """
     order = {
         "source": source,
-        "inputs": {"said": orjson.dumps(said).decode()},
+        "inputs": {"said": orjson.dumps(template_data).decode()},
         "at": calendar.timegm(day.timetuple()),
         "format": suffix,
     }
@@ -213,26 +222,27 @@ def as_pngs(charts: Sequence[str]) -> list[bytes]:
 
 
 def _made(
-    order: Mapping[str, object], own_fonts: Sequence[bytes], seconds: int, images: Mapping[str, bytes] | None = None
+    order: Mapping[str, object], custom_fonts: Sequence[bytes], seconds: int, images: Mapping[str, bytes] | None = None
 ) -> _Output:
-    fonts = [*own_fonts, *(path.read_bytes() for path in sorted(_HERE.glob("fonts/*.ttf")))]
-    said, made = _typeset(order, fonts, seconds, images)
-    if "error" in said:
-        where = _LINE.search(said["where"])
-        raise NotPrinted(Trouble.TEMPLATE, said["error"][:_LONGEST_SAID], int(where[1]) if where else None)
-    files = [*map(io.BytesIO(made).read, said["sizes"])]
+    """Typeset an order with the given and the bundled fonts, and make the text of any PDFs searchable."""
+    fonts = [*custom_fonts, *(path.read_bytes() for path in sorted(_HERE.glob("fonts/*.ttf")))]
+    report, output = _typeset(order, fonts, seconds, images)
+    if "error" in report:
+        line_match = _LINE.search(report["where"])
+        raise NotPrinted(Trouble.TEMPLATE, report["error"][:_LONGEST_SAID], int(line_match[1]) if line_match else None)
+    files = [*map(io.BytesIO(output).read, report["sizes"])]
     if order.get("format", "pdf") == "pdf":
         from workflows.plans.documents.rendering.searchable_text import with_searchable_text
 
         files = [with_searchable_text(file) for file in files]
-    return _Output(files, frozenset(said["missing"]), said.get("not_archival", ""))
+    return _Output(files, frozenset(report["missing"]), report.get("not_archival", ""))
 
 
 def family_of(font: bytes) -> str:
     """Return the name of the font in a file.
 
     Raises:
-        FontRefused: It holds none.
+        FontRefused: The file contains no font.
     """
     try:
         families: list[str] = _typeset({}, [font], SECONDS)[0]["families"]
@@ -253,11 +263,11 @@ def qr_code(address: str) -> bytes:
     return file.getvalue()
 
 
-def _passage(one: Passage) -> Passage:
-    return _table_with_words(one) if isinstance(one, Table) else _paragraph_with_words(one, places=True)
+def _passage(passage: Passage) -> Passage:
+    return _table_with_words(passage) if isinstance(passage, Table) else _paragraph_with_words(passage, places=True)
 
 
-def _paragraph_with_words(one: Paragraph, *, places: bool = False) -> Paragraph:
+def _paragraph_with_words(paragraph: Paragraph, *, places: bool = False) -> Paragraph:
     runs = [
         replace(
             run,
@@ -265,16 +275,21 @@ def _paragraph_with_words(one: Paragraph, *, places: bool = False) -> Paragraph:
             footnote=marked(run.footnote),
             link=encoded_url(run.link),
         )
-        for run in one.runs
+        for run in paragraph.runs
     ]
-    return replace(one, runs=runs)
+    return replace(paragraph, runs=runs)
 
 
-def _cell_with_words(one: Cell) -> Cell:
-    if one.parts:
-        is_plain = one.parts == [Paragraph((Run(text=one.text),))] and "\t" not in one.text  # quicker to set
-        one = replace(one, parts=() if is_plain else [*map(_paragraph_with_words, one.parts)])
-    return replace(one, words=said) if (said := marked(one.text, places=one.places)) != one.text else one
+def _cell_with_words(cell: Cell) -> Cell:
+    if cell.parts:
+        # Plain text is faster to typeset.
+        is_plain = cell.parts == [Paragraph((Run(text=cell.text),))] and "\t" not in cell.text
+        cell = replace(cell, parts=() if is_plain else [*map(_paragraph_with_words, cell.parts)])
+    return (
+        replace(cell, words=marked_text)
+        if (marked_text := marked(cell.text, places=cell.places)) != cell.text
+        else cell
+    )
 
 
 def _table_with_words(table: Table) -> Table:
@@ -286,7 +301,7 @@ def _table_with_words(table: Table) -> Table:
 
 def _with_words(sheet: Sheet) -> Sheet:
     tables = [*map(_table_with_words, sheet.tables)]
-    return replace(sheet, tables=tables, words=[*map(marked, (*(said for _label, said in sheet.lines), *sheet.notes))])
+    return replace(sheet, tables=tables, words=[*map(marked, (*(text for _label, text in sheet.lines), *sheet.notes))])
 
 
 def _packages() -> str:
@@ -298,6 +313,7 @@ def _packages() -> str:
 def _typeset(
     order: Mapping[str, object], fonts: Sequence[bytes], seconds: int, images: Mapping[str, bytes] | None = None
 ) -> tuple[dict[str, Any], bytes]:
+    """Run the typesetter in a temporary folder, and return its JSON report and the bytes of its files."""
     try:
         with tempfile.TemporaryDirectory(prefix="saanphaen-forms-") as name:
             folder = Path(name)
@@ -308,17 +324,17 @@ def _typeset(
             for sha256, image in (images or {}).items():
                 (folder / "images" / sha256).write_bytes(image)
             (folder / "order.json").write_bytes(orjson.dumps(order))
-            ran = _run_typesetter(folder, seconds)
+            process = _run_typesetter(folder, seconds)
     except OSError as error:
         raise NotPrinted(Trouble.MACHINE, error.strerror or type(error).__name__) from error
-    if b"memory allocation" in ran.stderr or b"MemoryError" in ran.stderr:
+    if b"memory allocation" in process.stderr or b"MemoryError" in process.stderr:
         raise _out_of_memory()
-    if -ran.returncode in {signal.SIGKILL, signal.SIGXCPU}:
+    if -process.returncode in {signal.SIGKILL, signal.SIGXCPU}:
         raise NotPrinted(Trouble.TIME, f"not done after {seconds} s")
-    if ran.returncode:
-        raise NotPrinted(Trouble.MACHINE, f"the typesetter ended with {ran.returncode}")
-    said, _break, made = ran.stdout.partition(b"\n")
-    return orjson.loads(said), made
+    if process.returncode:
+        raise NotPrinted(Trouble.MACHINE, f"the typesetter ended with {process.returncode}")
+    report, _newline, output = process.stdout.partition(b"\n")
+    return orjson.loads(report), output
 
 
 def _run_typesetter(folder: Path, seconds: int) -> subprocess.CompletedProcess[bytes]:
@@ -328,7 +344,8 @@ def _run_typesetter(folder: Path, seconds: int) -> subprocess.CompletedProcess[b
     deadline = time.monotonic() + seconds * _PATIENCE
     with subprocess.Popen(  # noqa: S603 (our own file; what people wrote is in the folder)
         [sys.executable, "-IS", _HERE / "typesetter.py", folder, str(seconds), str(MEMORY), _packages()],
-        env={"RAYON_NUM_THREADS": "1", "MALLOC_ARENA_MAX": "1"},  # and none of the installation's secrets
+        # The typesetter must not inherit the installation's secrets.
+        env={"RAYON_NUM_THREADS": "1", "MALLOC_ARENA_MAX": "1"},
         cwd=folder,
         stdin=subprocess.DEVNULL,
         stdout=subprocess.PIPE,
@@ -339,7 +356,8 @@ def _run_typesetter(folder: Path, seconds: int) -> subprocess.CompletedProcess[b
                 with suppress(subprocess.TimeoutExpired):
                     output, errors = process.communicate(timeout=_POLL_SECONDS)
                     return subprocess.CompletedProcess(process.args, process.returncode, output, errors)
-                with suppress(psutil.Error, OSError):  # it has just ended, or the service may not inspect processes
+                # The process may have just ended, or the service may not be allowed to inspect processes.
+                with suppress(psutil.Error, OSError):
                     if psutil.Process(process.pid).memory_info().rss > MEMORY:
                         raise _out_of_memory()
         finally:
@@ -353,7 +371,7 @@ def _out_of_memory() -> NotPrinted:
 
 def svg_images(book: Book) -> dict[str, bytes]:
     """Return each image inside an SVG file, by hash. Large ones are reduced to print resolution."""
-    widths = {one.sha256: one.width for one in sorted(book.pictures(), key=lambda one: one.width)}
+    widths = {picture.sha256: picture.width for picture in sorted(book.pictures(), key=lambda picture: picture.width)}
     return {sha256: _as_svg(book.images[sha256], width) for sha256, width in widths.items() if sha256}
 
 
