@@ -59,7 +59,8 @@ _ANY_UNSEEN: Final = (
 
 def unseen_parts(read: UnitOfWork, plan_key: str) -> int:
     """Count the objects outside of projects that came from last year's plan, and that nobody has looked at yet."""
-    session, document = read.session, _own(read, plan_key)
+    session = read.session
+    document = _own(read, plan_key)
     if session.scalar(_ANY_UNSEEN, {"plan": document.id}) is None:
         return 0
     return sum(part.unseen for part in content_of(session, document).beside_projects)

@@ -88,7 +88,8 @@ def attach(
         FileRefused: The agency would have too many files, or the quota would be exceeded.
     """
     session.get_one(Document, data_return.document_id, with_for_update=True)
-    file_name, existing_files = clean_name(name, KIND_OF_TYPE[stored.media_type]), files_of(session, data_return)
+    file_name = clean_name(name, KIND_OF_TYPE[stored.media_type])
+    existing_files = files_of(session, data_return)
     if any((file.name, file.sha256) == (file_name, stored.sha256) for file in existing_files):
         return
     if len(existing_files) >= MOST_FILES:

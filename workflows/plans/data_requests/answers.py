@@ -116,9 +116,14 @@ def _number(text: str, unit: str) -> Decimal | None:
     """Read a number in the measure's unit: `13.2 ล้าน` is 13,200,000 คน, but 13.2 ล้านคน."""
     if (number := read_number(text.removesuffix(unit).removeprefix(unit).strip())) is not None:
         return number
-    if not (found := _WITH_UNIT.fullmatch(text)) or (number := read_number(found[1])) is None:
+    match = _WITH_UNIT.fullmatch(text)
+    if not match:
         return None
-    (times, typed_unit), (scale, base) = split_multiplier(found[2]), split_multiplier(unit)
+    number = read_number(match[1])
+    if number is None:
+        return None
+    times, typed_unit = split_multiplier(match[2])
+    scale, base = split_multiplier(unit)
     is_unclear = says_times(base) or _OTHER_SCALE.search(base)
     return None if is_unclear or times == 1 or typed_unit not in {"", base} else number * times / scale
 
@@ -138,7 +143,8 @@ def read_reply(rows: Sequence[Row], cells: Mapping[str, str], rest: str, today: 
     """Read a grid. `rest` answers the empty cells, and "unchanged" repeats the number before it in the row."""
     reply = Reply()
     for row in rows:
-        last, unit = row.last, canonical(row.measure.unit).lower()
+        last = row.last
+        unit = canonical(row.measure.unit).lower()
         for key in row.cells.values():
             if not (typed := cells.get(key, "").strip() or rest.strip()):
                 continue

@@ -118,14 +118,16 @@ def postpone_answered(session: Session, answers: Mapping[Measure, Sequence[Answe
 
 def _state_of(session: Session, measure: Measure) -> ExpiryState:
     state = session.get(ExpiryState, measure.id) or ExpiryState(measure_id=measure.id)
-    state.owner, state.expires_on = measure.owner, measure.expires_on
+    state.owner = measure.owner
+    state.expires_on = measure.expires_on
     session.add(state)
     return state
 
 
 def _update_office(uow: UnitOfWork, catalogue: str, office: str) -> None:
     """Open, update or close an office's task so that it covers the office's expired measures."""
-    session, today = uow.session, day_of(uow.now)
+    session = uow.session
+    today = day_of(uow.now)
     request = _open_request(uow, catalogue, office)
     if request is not None:
         session.execute(delete(ExpiryState).filter_by(request_id=request.id, postponed_until=None))
@@ -142,7 +144,8 @@ def _update_office(uow: UnitOfWork, catalogue: str, office: str) -> None:
     session.flush()
     for measure in measures:
         state = _state_of(session, measure)
-        state.request_id, state.postponed_until = request.id, None
+        state.request_id = request.id
+        state.postponed_until = None
     if request.instance_id is None:
         _start(uow, request, owner_position(session, measures[0]))
 

@@ -73,7 +73,9 @@ def set_measures(session: Session, request: DataRequest, measures: Sequence[Meas
     """Make a request ask for what these measures lack. A grid that is too large keeps totals and recent periods."""
     gaps_by_measure = _wanted_rows(session, request.catalogue, measures, today)
     total = sum(len(gap.row["periods"]) + gap.older for gap in chain(*gaps_by_measure))
-    kept_gap_ids = set(map(id, islice(filter(None, chain(*zip_longest(*gaps_by_measure))), MAX_ROWS)))
+    # Take rows from the measures in turn, so that one large measure cannot fill the grid.
+    interleaved_gaps = filter(None, chain(*zip_longest(*gaps_by_measure)))
+    kept_gap_ids = set(map(id, islice(interleaved_gaps, MAX_ROWS)))
     rows = [gap.row for gap in chain(*gaps_by_measure) if id(gap) in kept_gap_ids]
     width = MAX_PERIODS
     while sum(min(len(row["periods"]), width) for row in rows) > MAX_CELLS:
@@ -82,7 +84,8 @@ def set_measures(session: Session, request: DataRequest, measures: Sequence[Meas
         if older := row["periods"][:-width]:
             row["omitted"] = [row.get("omitted", older)[0], older[-1]]
         row["periods"] = row["periods"][-width:]
-    request.measure_ids, request.rows = [measure.id for measure in measures], rows
+    request.measure_ids = [measure.id for measure in measures]
+    request.rows = rows
     request.asked = sum(len(row["periods"]) for row in rows)
     request.omitted = total - request.asked
 
@@ -90,7 +93,8 @@ def set_measures(session: Session, request: DataRequest, measures: Sequence[Meas
 def load_grid(session: Session, request: DataRequest) -> list[Row]:
     """Return the rows of a request."""
     requested_rows = request.rows
-    ids, periods = {row["series"] for row in requested_rows} - {None}, {row["last"] for row in requested_rows} - {None}
+    ids = {row["series"] for row in requested_rows} - {None}
+    periods = {row["last"] for row in requested_rows} - {None}
     measures = {
         measure.id: measure for measure in session.scalars(select(Measure).where(Measure.id.in_(request.measure_ids)))
     }
@@ -100,13 +104,13 @@ def load_grid(session: Session, request: DataRequest) -> list[Row]:
     last_numbers = {(record.series_id, record.period): record.number for record in session.execute(values)}
     return [
         Row(
-            measures[row["measure"]],
-            series_by_id.get(row["series"] or 0),
-            row["kind"],
-            row["periods"],
-            row["last"],
-            last_numbers.get((row["series"], row["last"])),
-            row.get("omitted", ()),
+            measure=measures[row["measure"]],
+            series=series_by_id.get(row["series"] or 0),
+            kind=row["kind"],
+            periods=row["periods"],
+            last_period=row["last"],
+            last=last_numbers.get((row["series"], row["last"])),
+            omitted=row.get("omitted", ()),
         )
         for row in requested_rows
     ]
@@ -166,8 +170,10 @@ def _rows_of(
     ] or all_series
 
     def find_gap(series_id: int | None, last: str | None, kind: str) -> _Gap:
-        known_periods, interval = filled_periods.get(kind, ()), measure.every if kind == measure.period_kind else None
-        ended, step = shifted(containing(today, kind), kind, -1), interval or usual_gap(known_periods, kind)
+        known_periods = filled_periods.get(kind, ())
+        interval = measure.every if kind == measure.period_kind else None
+        ended = shifted(containing(today, kind), kind, -1)
+        step = interval or usual_gap(known_periods, kind)
         is_guess = len(known_periods) == 1 and not interval and kind not in {PeriodKind.YEAR, PeriodKind.FISCAL_YEAR}
         width = _FIRST_PERIODS if is_guess else MAX_PERIODS
         periods = [last or ended]

@@ -119,7 +119,8 @@ def keep_external_input(
     needs a message only if it is an addendum that needs a new task. If no message is needed, the result is None.
     """
     due = due_row(session, session.get_one(Cycle, cluster.cycle_id), "cluster_inputs", paper.sender)
-    is_closed, key = takes_only_addenda(cluster), input_key(cluster.plan_key, paper.sender)
+    is_closed = takes_only_addenda(cluster)
+    key = input_key(cluster.plan_key, paper.sender)
     is_late = due is not None and paper.dated > as_day(due.due)
     is_addendum = is_closed and (is_late or paper.dated >= adopted_on(session, cluster.unit, paper.entered_at))
     if is_addendum:
@@ -173,9 +174,12 @@ def submit_input(
     Raises:
         PlanNotFound: The province has no cluster in this cycle.
     """
-    cluster, (due, done_at) = get_cluster(session, province), _due_and_done(session, cycle, province)
-    earlier_inputs, values = _inputs(session, cluster, ClusterInput.province == province.unit), mapping(form_values)
-    projects, summary = text(values, "projects"), text(values, "summary")
+    cluster = get_cluster(session, province)
+    due, done_at = _due_and_done(session, cycle, province)
+    earlier_inputs = _inputs(session, cluster, ClusterInput.province == province.unit)
+    values = mapping(form_values)
+    projects = text(values, "projects")
+    summary = text(values, "summary")
     if earlier_inputs and takes_only_addenda(cluster):
         new_projects = _not_among(projects, [row.projects for row in earlier_inputs])
         if not new_projects and not _not_among(summary, [row.summary for row in earlier_inputs]):
@@ -220,7 +224,8 @@ def add_addendum(
     Return the input and the variables of the message that opens the cluster's task. The variables are None if that task
     is already open and will settle this input too, or if the cluster's plan has ended.
     """
-    cluster, late = get_cluster(session, province), _is_late(session, province, now)
+    cluster = get_cluster(session, province)
+    late = _is_late(session, province, now)
     opens_task = _opens_task(session, cluster, province)
     addendum = _keep_input(
         session, cluster, province, projects=projects, summary=summary, late=late, actor=actor, now=now
@@ -299,10 +304,8 @@ def _told(session: Session, cluster: Document, province: Document, *, opens_task
 
     If `late` is set, the province's process sends the addendum message.
     """
-    name, key = (
-        session.get_one(CycleUnit, (province.cycle_id, province.unit)).name,
-        input_key(cluster.plan_key, province.unit),
-    )
+    name = session.get_one(CycleUnit, (province.cycle_id, province.unit)).name
+    key = input_key(cluster.plan_key, province.unit)
     return {"unit": province.unit, "name": name, "late": opens_task, "key": key, "signed": is_signed(cluster)}
 
 

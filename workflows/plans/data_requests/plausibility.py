@@ -27,10 +27,12 @@ def unusual_answers(session: Session, rows: Sequence[Row], reply: Reply, changes
     """Return one reason for each unusual cell. `changes` is the preview of the reply's observations."""
     stored = _stored_numbers(session, rows)
     new: _Numbers = defaultdict(dict)
-    by_cell, notes = dict(zip(reply.answers, changes.items, strict=True)), {}
+    by_cell = dict(zip(reply.answers, changes.items, strict=True))
+    notes: dict[str, Note] = {}
     for row in rows:
         history = stored[row.code].values()
-        low, high = min(history, default=Decimal()), max(history, default=Decimal())
+        low = min(history, default=Decimal())
+        high = max(history, default=Decimal())
         for period, key in row.cells.items():
             change = by_cell.get(key)
             if change is None or change.outcome is Outcome.UNCHANGED or (number := change.observation.number) is None:
@@ -64,7 +66,8 @@ def _groups(rows: Sequence[Row]) -> list[list[Row]]:
     for row in rows:
         if (series := row.series) is None:
             continue
-        location, dimensions = (series.area, series.place, series.within), frozenset(series.dimensions.items())
+        location = (series.area, series.place, series.within)
+        dimensions = frozenset(series.dimensions.items())
         keys: list[tuple[object, ...]] = [("all", row.kind), ("periods", location, dimensions)]
         keys += [("areas", row.kind, area, dimensions) for area in (series.area, series.within) if area]
         keys += [
@@ -87,11 +90,14 @@ def _exceeded_totals(group: Sequence[Row], stored: _Numbers, new: _Numbers) -> I
     if total is None:
         return
     for period, cells in _by_period(group, new, kind).items():
-        parts, key = before[period] | cells, total.key(period)
+        parts = before[period] | cells
+        key = total.key(period)
         whole = parts.pop(key, None)
         added = sum(parts.values(), Decimal())
         if whole is not None and parts and added - whole > abs(whole) * _ROUNDING:
-            yield from ((one, Note(NoteKind.PARTS, added)) for one in ([key] if key in cells else cells))
+            flagged_keys = [key] if key in cells else list(cells)
+            for flagged_key in flagged_keys:
+                yield flagged_key, Note(NoteKind.PARTS, added)
 
 
 def _is_total(row: Row, numbers: Mapping[str, Decimal], sums: Mapping[str, Decimal]) -> bool:

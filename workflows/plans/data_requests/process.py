@@ -103,7 +103,8 @@ def _close_update(acting: Acting, request: DataRequest) -> None:
 
 def _record(session: Session, request: DataRequest, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
     """Validate the answers of a completed task and record them in the data catalogue."""
-    rows, paper = load_grid(session, request), paper_of_task(session, event.task_id)
+    rows = load_grid(session, request)
+    paper = paper_of_task(session, event.task_id)
     reply = _read(rows, event.variables.get(VARIABLE) or {}, day_of(now))
     figures = mapping(event.variables.get(VARIABLE))
     due_on = day_of(event.due_at) if event.due_at else None
@@ -161,7 +162,8 @@ def _read(rows: Sequence[Row], figures: object, today: dt.date) -> Reply:
         raise InvalidAnswer
     texts = {key: str(without_exponent(value)) for key, value in cells.items() if value is not None}
     reply = read_reply(rows, texts, text(figures, "rest"), today)
-    if invalid_keys := [*reply.problems, *(texts.keys() - {key for row in rows for key in row.cells.values()})]:
+    requested_keys = {key for row in rows for key in row.cells.values()}
+    if invalid_keys := [*reply.problems, *(texts.keys() - requested_keys)]:
         raise InvalidAnswer(cell=invalid_keys[0])
     return reply
 

@@ -53,7 +53,8 @@ def suggestions(session: Session, catalogue: str, offices: Collection[str]) -> l
     other_area_ids = about_other_areas(session, catalogue, measures)
     for measure in measures:
         office = next((code for code in (measure.owner, previous_offices.get(measure.id, "")) if code in offices), "")
-        was_chosen, is_new = measure.id in previous_offices, last is None or measure.created_at > last.created_at
+        was_chosen = measure.id in previous_offices
+        is_new = last is None or measure.created_at > last.created_at
         is_chosen = bool(office) and (was_chosen or is_new) and measure.id not in other_area_ids
         suggested.append(Suggestion(measure, office, is_chosen, was_chosen))
     return sorted(suggested, key=lambda suggestion: not suggestion.was_chosen)

@@ -52,7 +52,8 @@ def read_workbook(content: bytes, keys: Collection[str], names: Mapping[str, str
         FileUnreadable: The file is not a spreadsheet.
         NotTheGrid: The file has no row of this request.
     """
-    loaded, is_grid = Loaded(), False
+    loaded = Loaded()
+    is_grid = False
     names = {code: canonical(name) for code, name in names.items()}
     all_names = set(names.values())
     addresses_by_key: dict[str, dict[str, str]] = defaultdict(dict)
@@ -66,15 +67,16 @@ def read_workbook(content: bytes, keys: Collection[str], names: Mapping[str, str
             # Sorting only some columns separates the codes from their names and numbers.
             is_misplaced = code in names and names[code] not in texts and not all_names.isdisjoint(texts)
             for column, period in periods.items():
-                text, key = texts[column] if column < len(texts) else "", f"{code}:{period}"
+                text = texts[column] if column < len(texts) else ""
+                key = f"{code}:{period}"
                 reason = unusable.get((row.number, column))
                 if text in {"", NOT_ASKED} and reason is not Skipped.UNCOMPUTED:
                     continue
                 address = (f"{sheet.name}!" if len(sheets) > 1 else "") + f"{letters(column)}{row.number}"
-                if is_misplaced or reason or key not in keys:
-                    loaded.skipped[Skipped.MISPLACED if is_misplaced else reason or Skipped.NOT_REQUESTED].append(
-                        address
-                    )
+                if is_misplaced:
+                    loaded.skipped[Skipped.MISPLACED].append(address)
+                elif reason or key not in keys:
+                    loaded.skipped[reason or Skipped.NOT_REQUESTED].append(address)
                 else:
                     addresses_by_key[key][text[: MAX_LENGTH + 1]] = address
     if not is_grid:
@@ -90,17 +92,18 @@ def read_workbook(content: bytes, keys: Collection[str], names: Mapping[str, str
 def _rows(sheet: Sheet) -> Iterator[tuple[Row, list[str], dict[int, str]]]:
     """Yield each row with its texts and the periods by column. Sorting may have moved the headings down."""
     texts = [[_text(value) for value in row.values] for row in sheet.rows]
-    headings = [
-        {}
-        if any(map(_CODE.fullmatch, line))
-        else {at: one[1] for at, one in enumerate(map(_PERIOD.search, line)) if one}
-        for line in texts
-    ]
+    headings: list[dict[int, str]] = []
+    for row_texts in texts:
+        if any(map(_CODE.fullmatch, row_texts)):
+            headings.append({})
+        else:
+            matches = map(_PERIOD.search, row_texts)
+            headings.append({column: match[1] for column, match in enumerate(matches) if match})
     periods = next(filter(None, headings), {})
-    for row, line, own in zip(sheet.rows, texts, headings, strict=True):
-        periods = own or periods
-        if periods and not own:
-            yield row, line, periods
+    for row, row_texts, row_headings in zip(sheet.rows, texts, headings, strict=True):
+        periods = row_headings or periods
+        if periods and not row_headings:
+            yield row, row_texts, periods
 
 
 def _text(value: Value) -> str:

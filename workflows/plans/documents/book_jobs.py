@@ -109,9 +109,20 @@ def order_book(session: Session, file: PlanFile, now: dt.datetime, *, again: boo
     book = book or BookPrinting(file_id=file.id, turn=0)
     if again:
         book.turn += 1  # A runner that is still printing the earlier book loses its lease.
-    book.state, book.due_at, book.changed_at, book.attempts, book.made = PrintState.WAITING, now, now, 0, 0
-    book.version, book.troubles, book.of_draft = "", "[]", _is_draft(session, locked_file)
-    book.content_sha256, book.pdf_sha256, book.docx_sha256, book.pdf, book.docx = "", "", "", b"", b""
+    book.state = PrintState.WAITING
+    book.due_at = now
+    book.changed_at = now
+    book.attempts = 0
+    book.made = 0
+    of_draft = _is_draft(session, locked_file)
+    book.version = ""
+    book.troubles = "[]"
+    book.of_draft = of_draft
+    book.content_sha256 = ""
+    book.pdf_sha256 = ""
+    book.docx_sha256 = ""
+    book.pdf = b""
+    book.docx = b""
     session.add(book)
 
 
@@ -135,7 +146,8 @@ def earlier_books(session: Session, file: PlanFile) -> Sequence[EarlierBook]:
 
 def book_bytes(book: BookPrinting | EarlierBook, book_format: BookFormat) -> bytes:
     """Return a file of a finished print, or raise `SealBroken` if it does not match its hash."""
-    body, sha256 = book.pdf if book_format is BookFormat.PDF else book.docx, book.hashes[book_format.suffix]
+    body = book.pdf if book_format is BookFormat.PDF else book.docx
+    sha256 = book.hashes[book_format.suffix]
     if hashlib.sha256(body).hexdigest() != sha256:
         raise SealBroken(sha256=sha256, damage=Damage.ALTERED)
     return body
@@ -149,7 +161,8 @@ def book_manuscript(session: Session, file: PlanFile, *, site: str, now: dt.date
     Raises:
         SealBroken: The content is not what was sealed.
     """
-    manuscript, printing = manuscript_of(session, file, site=site, now=now), session.get(Printing, file.id)
+    manuscript = manuscript_of(session, file, site=site, now=now)
+    printing = session.get(Printing, file.id)
     edition = session.get_one(Edition, file.edition_id)
     annex = [ANSWERS_ANNEX.get()(session, consultation, edition) for consultation in annexed_to(session, edition)]
     trees = trees_of(session, from_file(manuscript.file), sealed_at=edition.sealed_at)

@@ -50,7 +50,8 @@ class NotPrinted(DomainError):
     code = "not_printed"
 
     def __init__(self, trouble: Trouble, said: str, line: int | None = None) -> None:
-        where = f" in line {line} of its {'layout' if trouble in OF_LAYOUT else 'template'}" if line else ""
+        source = "layout" if trouble in OF_LAYOUT else "template"
+        where = f" in line {line} of its {source}" if line else ""
         explanation = f"{where}: {OF_LAYOUT.get(trouble, '')}{said}"
         message = (
             _WARNINGS[trouble] + said
@@ -58,7 +59,9 @@ class NotPrinted(DomainError):
             else f"Expected a form, but printing it failed{explanation}."
         )
         super().__init__(message, trouble=str(trouble), line=line)
-        self.trouble, self.said, self.line = trouble, said, line
+        self.trouble = trouble
+        self.said = said
+        self.line = line
 
 
 class PapersNotReady(DomainError):

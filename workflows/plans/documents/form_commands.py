@@ -104,7 +104,8 @@ def _font(style: Style) -> tuple[Value, ...]:
 
 
 def _changed_lines(name: str, before: str, after: str) -> Iterator[Difference]:
-    old, new = before.splitlines(), after.splitlines()
+    old = before.splitlines()
+    new = after.splitlines()
     for tag, old_start, old_end, start, end in SequenceMatcher(a=old, b=new).get_opcodes():
         if tag != "equal":
             cells = (

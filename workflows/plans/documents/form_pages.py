@@ -33,7 +33,8 @@ _ROW_NUMBER: Final = re.compile(r"\d+\.")
 
 def by_issue(wording: Wording, layout: Layout) -> Issues:
     """Return each project once, under the first issue that it serves, numbered in the order in which it is printed."""
-    content, number = wording.content, wording.style.number
+    content = wording.content
+    number = wording.style.number
     issues = {
         uid: Subject(wording, issue.name, number(issue.number or ""), item=content.items[uid])
         for uid, issue in numbered_issues(content).items()
@@ -46,7 +47,8 @@ def by_issue(wording: Wording, layout: Layout) -> Issues:
         key = first_issue if isinstance(first_issue, str) else first_issue.uid
         issues.setdefault(key, Subject(wording, key or _NO_ISSUE))
         projects_by_issue[key].append(Subject(wording, project.body.name, projects=[project], item=project))
-    groups, count = [], 0
+    groups = []
+    count = 0
     for key in sorted(issues, key=lambda key: not key):
         ordered = enumerate(grouped(layout.get(keys.PROJECTS, {}), projects_by_issue[key]), count + 1)
         projects = [replace(subject, number=number(position)) for position, subject in ordered]
@@ -93,7 +95,9 @@ def brief_of(layout: Layout, project: Subject) -> Sheet:
 
 def _row(topic: str, text: str, project: Subject) -> Row:
     """Return a row of a project brief. Activities get sub-numbers of the row's number."""
-    topic, cell_text, outlined = worded(topic, project), told(text, project), "{กิจกรรม}" in text
+    topic = worded(topic, project)
+    cell_text = told(text, project)
+    outlined = "{กิจกรรม}" in text
     if outlined and (number := _ROW_NUMBER.match(topic)):
         cell_text = _ACTIVITY.sub(lambda match: f"{number[0]}{match[1]} ", cell_text)
     return [Cell(topic, bold=True), Cell(cell_text, places=names_places(text), outlined=outlined)]

@@ -80,7 +80,9 @@ def style_in_force(session: Session, unit: str, year: int) -> Style:
 def add_version(session: Session, template: Template, *, actor: Actor, now: dt.datetime) -> None:
     """Put a new version in force."""
     guard(session, actor, "forms")
-    template.actor, template.capacity, template.at = actor.id, actor.capacity, now
+    template.actor = actor.id
+    template.capacity = actor.capacity
+    template.at = now
     session.add(template)
 
 
@@ -136,7 +138,7 @@ def sample_of(style: Style, day: dt.date, *, sealed: bool, form: Format | BookFo
         for kind, parent, body in _SAMPLE
     ]
     frame = {"plan": "sample", "unit": "sample", "level": "province", **years}
-    code = "0" * sealed
+    code = "0" if sealed else ""
     imprint = Imprint(title="แผนตัวอย่าง", unit="จังหวัดตัวอย่าง", edition=1, day=day, code=code, address=code)
     file = orjson.dumps({"schema": SCHEMA, "frame": frame, "objects": objects})
     return printed(form, file, imprint, style) if isinstance(form, Format) else printed_book(file, imprint, style)[form]

@@ -76,8 +76,9 @@ MEDIA_TYPES: Final[Mapping[str, str]] = {
 
 def paper_name(level: str, form: Format) -> str:
     """Return the file name of a generated form."""
-    short = "กจ" if level == Level.CLUSTER else "จ"
-    return f"แบบ {short}.1{f' และ {short}.1-1' if form.has_briefs else ''}.{form.suffix}"
+    prefix = "กจ" if level == Level.CLUSTER else "จ"
+    briefs = f" และ {prefix}.1-1" if form.has_briefs else ""
+    return f"แบบ {prefix}.1{briefs}.{form.suffix}"
 
 
 def filled(file: bytes, imprint: Imprint, style: Style, *, briefs: bool = True) -> Forms:
@@ -105,7 +106,8 @@ def footer_of(imprint: Imprint, style: Style) -> list[str]:
 
 
 def _filled(wording: Wording, imprint: Imprint, *, briefs: bool = True) -> Forms:
-    style, layout = wording.style, layout_of(wording.style.layout)
+    style = wording.style
+    layout = layout_of(wording.style.layout)
     issues = by_issue(wording, layout)
     return Forms(
         imprint=imprint,
@@ -133,7 +135,8 @@ def printed_letter(suffix: str, facts: Facts, style: Style) -> bytes:
     Raises:
         NotPrinted: The layout or the template fails, or needs too much time or memory.
     """
-    return (as_pdf_letter if suffix == Format.PDF else as_word_letter)(letter_of(facts, style), style)
+    render = as_pdf_letter if suffix == Format.PDF else as_word_letter
+    return render(letter_of(facts, style), style)
 
 
 def laid_out(

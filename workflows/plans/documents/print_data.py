@@ -96,7 +96,7 @@ class Manuscript:
             printed_book,
             self.file,
             self.imprint,
-            done=on_progress,
+            on_progress=on_progress,
             annex=self.annex,
             images=stored_images,
             references=self.references,
@@ -139,7 +139,8 @@ def manuscript_of(session: Session, file: PlanFile, *, site: str, now: dt.dateti
     Raises:
         SealBroken: The content differs from what was sealed.
     """
-    document, edition = session.get_one(Document, file.document_id), session.get_one(Edition, file.edition_id)
+    document = session.get_one(Document, file.document_id)
+    edition = session.get_one(Edition, file.edition_id)
     code = "" if edition.state == EditionState.DRAFT else file.sha256[:CODE]
     unit = session.get(Unit, document.unit)
     imprint = Imprint(
@@ -148,7 +149,7 @@ def manuscript_of(session: Session, file: PlanFile, *, site: str, now: dt.dateti
         edition=edition.number,
         day=day_of(edition.sealed_at or now),
         code=code,
-        address=code and f"{site.rstrip('/')}/check/{code}",
+        address=f"{site.rstrip('/')}/check/{code}" if code else "",
     )
     content = bytes_of(session, file)
     annual = READ_ANNUAL_EDITION.get()(session, document, edition, content) if document.is_action_plan else None

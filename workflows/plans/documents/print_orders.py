@@ -85,12 +85,19 @@ class Orders:
         are projects and printing was not waived.
         """
         rows = session.execute(_CONTENT_FILES, {"files": [file.id for file in files]}).all()
-        return {
-            file_id: [FileRole.PLAN] * bool(totals.projects if is_action_key(key) else totals.chapters)
-            + [FileRole.FORMS] * bool(is_printed and totals.projects)
-            for file_id, sha256, is_printed, key in rows
-            if (totals := totals_of(session, file_id, sha256))
-        }
+        roles_by_file: dict[int, list[FileRole]] = {}
+        for file_id, sha256, is_printed, plan_key in rows:
+            totals = totals_of(session, file_id, sha256)
+            if not totals:
+                continue
+            roles: list[FileRole] = []
+            has_book = bool(totals.projects if is_action_key(plan_key) else totals.chapters)
+            if has_book:
+                roles.append(FileRole.PLAN)
+            if is_printed and totals.projects:
+                roles.append(FileRole.FORMS)
+            roles_by_file[file_id] = roles
+        return roles_by_file
 
 
 def papers_of(session: Session, file_id: int) -> Sequence[Paper]:
@@ -111,7 +118,9 @@ def ask_again(uow: UnitOfWork, file: PlanFile) -> None:
     POLICY.check_unit(uow.session, "read_working_copy", uow.actor, uow.now, unit=unit)
     printing = uow.session.get(Printing, file.id, with_for_update=True)
     if printing is not None and printing.state == PrintState.FAILED:
-        printing.state, printing.due_at, printing.attempts = PrintState.WAITING, uow.now, 0
+        printing.state = PrintState.WAITING
+        printing.due_at = uow.now
+        printing.attempts = 0
         printing.changed_at = uow.now
 
 
@@ -132,5 +141,8 @@ def waive(uow: UnitOfWork, file: PlanFile, reason: str) -> None:
         raise ReasonRequired(
             "Expected a reason why an edition goes on without its forms, but got none.", field="reason"
         )
-    printing.state, printing.reason, printing.changed_at = PrintState.WAIVED, reason.strip(), uow.now
-    printing.actor, printing.capacity = uow.actor.id, uow.actor.capacity
+    printing.state = PrintState.WAIVED
+    printing.reason = reason.strip()
+    printing.changed_at = uow.now
+    printing.actor = uow.actor.id
+    printing.capacity = uow.actor.capacity

@@ -83,10 +83,12 @@ def checked(session: Session, code: str) -> list[Checked]:
 
 
 def _checked(session: Session, file: PlanFile) -> Checked:
-    document, edition = session.get_one(Document, file.document_id), session.get_one(Edition, file.edition_id)
+    document = session.get_one(Document, file.document_id)
+    edition = session.get_one(Edition, file.edition_id)
     on_edition = (Decision.document_id == document.id, Decision.edition_number == edition.number, STANDS)
     decisions = select(Decision).where(*on_edition, Decision.outcome != Outcome.SKIPPED)
-    last_submitted, book = sent_last(session, document), book_beside(session, file)
+    last_submitted = sent_last(session, document)
+    book = book_beside(session, file)
     book_hashes = {form.file_name: book.hashes[form.suffix] for form in BookFormat if book is not None and book.hashes}
     earlier = [replaced.hashes for replaced in earlier_books(session, file)]
     if book is None and (outdated := session.get(BookPrinting, file.id)) and not outdated.of_draft:

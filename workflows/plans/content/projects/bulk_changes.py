@@ -104,7 +104,8 @@ def preview(content: Content, share: Share | None, uids: Collection[str], change
     _check(content, share, change)
     allowed_uids = set(uids) & share.projects if share else set(uids)
     projects = [project for project in content.every(Project) if project.uid in allowed_uids]
-    items, changed = dict(content.items), []
+    items = dict(content.items)
+    changed = []
     for old_project in projects:
         project, activities = _changed(old_project, content.parts(old_project.uid, Activity), change)
         new_objects: list[Item[Body]] = [
@@ -114,7 +115,8 @@ def preview(content: Content, share: Share | None, uids: Collection[str], change
         if any(new_object != items[new_object.uid] for new_object in new_objects):
             changed.append(old_project.uid)
             items.update((new_object.uid, new_object) for new_object in new_objects)
-    after, selected = Content(content.frame, items.values()), [project.uid for project in projects]
+    after = Content(content.frame, items.values())
+    selected = [project.uid for project in projects]
     start_hash = _hash(
         change, [(part.uid, part.parent, part.revision) for uid in selected for part in content.within(uid)]
     )
@@ -159,7 +161,8 @@ def _changed(project: Item[Project], activities: Activities, change: Change) -> 
     match change:
         case Scale():
             scaled = _scaled(activities, change)
-            body, activities = with_stated_total(body, activities, scaled), scaled
+            body = with_stated_total(body, activities, scaled)
+            activities = scaled
         case Shift(years):
             first, last = (year and year + years for year in (body.first_year, body.last_year))
             body = replace(_shift_typed(body, years), first_year=first, last_year=last)

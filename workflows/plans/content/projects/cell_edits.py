@@ -54,10 +54,12 @@ def cells_of(content: Content, item: Item[Body]) -> dict[str, int | str]:
     """Return the filled cells of a project or an activity. A year without an amount shows its unreadable text."""
     is_project = isinstance(item.body, Project)
     activities = content.parts(item.uid, Activity) if is_project else [cast("Item[Activity]", item)]
-    typed = (one for part in (item, *activities) for one in part.body.typed)
-    cells: dict[str, int | str] = {
-        year: " ".join(one.text.split()) for one in typed if (year := one.field.removeprefix("money.")) in _YEARS
-    }
+    typed_entries = (entry for part in (item, *activities) for entry in part.body.typed)
+    cells: dict[str, int | str] = {}
+    for entry in typed_entries:
+        column = entry.field.removeprefix("money.")
+        if column in _YEARS:
+            cells[column] = " ".join(entry.text.split())
     cells.update((str(year), satang) for year, satang in content.money(item.uid).items())
     if isinstance(item.body, Project):
         cells[OFFICE] = "\n".join(map(office_name, leads_of(item.body, activities)))
@@ -84,7 +86,8 @@ def save_cells(uow: UnitOfWork, plan_key: str, edits: Sequence[Edit]) -> Saved |
     problems: dict[Edit, Problem] = {}
     by_project: defaultdict[str, list[Edit]] = defaultdict(list)
     for edit in edits:
-        base, edited = _read(edit.column, edit.base), _read(edit.column, edit.text)
+        base = _read(edit.column, edit.base)
+        edited = _read(edit.column, edit.text)
         if base == edited:
             continue
         if (project := _project_of(batch, edit)) is None:
@@ -100,7 +103,8 @@ def save_cells(uow: UnitOfWork, plan_key: str, edits: Sequence[Edit]) -> Saved |
     for uid, project_edits in by_project.items():
         draft = _Draft(cast("Item[Project]", content.items[uid]), content.parts(uid, Activity))
         for edit in sorted(project_edits, key=lambda cell_edit: cell_edit.uid in by_project):  # activities first
-            if problem := draft.set_office(edit, get_surroundings) if edit.column == OFFICE else draft.set_amount(edit):
+            problem = draft.set_office(edit, get_surroundings) if edit.column == OFFICE else draft.set_amount(edit)
+            if problem:
                 problems[edit] = problem
         items += draft.items()
     problems |= dict.fromkeys(_moved(batch, edits), Problem.CONFLICT)
@@ -147,7 +151,9 @@ class _Draft:
     """A project with its activities while edits are applied to it."""
 
     def __init__(self, project: Item[Project], activities: Activities) -> None:
-        self._project, self._body, self._before = project, project.body, activities
+        self._project = project
+        self._body = project.body
+        self._before = activities
         self._activities = {activity.uid: activity for activity in activities}
         self._edited_years: set[int] = set()
 
@@ -166,7 +172,8 @@ class _Draft:
         return None
 
     def set_amount(self, edit: Edit) -> Problem | None:
-        year, total = _YEARS[edit.column], _read(edit.column, edit.text)
+        year = _YEARS[edit.column]
+        total = _read(edit.column, edit.text)
         if isinstance(total, str):
             return Problem.NOT_AN_AMOUNT
         is_project = edit.uid == self._project.uid
@@ -175,7 +182,8 @@ class _Draft:
             return None if total_of(targets, year) == (total or 0) else Problem.SUM_DIFFERS
         if total and len(targets) > 1 and not total_of(targets, year):
             return Problem.WHICH_ACTIVITY
-        amounts, field = requested(targets, year), f"money.{year}"
+        amounts = requested(targets, year)
+        field = f"money.{year}"
         if not amounts or len(targets) == 1:  # the new amount replaces any unreadable text
             targets = [replace(activity, body=activity.body.keeping(field, "")) for activity in targets]
         if not amounts and total is not None:
@@ -202,7 +210,8 @@ class _Draft:
             new_amount = replace(other_amounts[0], year=year, satang=0)
         else:
             new_amount = Money(year=year, satang=0, source=typed.get("source", ""), expense=typed.get("expense", ""))
-            self._body, body = self._body.keeping("source", ""), body.keeping("source", "").keeping("expense", "")
+            self._body = self._body.keeping("source", "")
+            body = body.keeping("source", "").keeping("expense", "")
         return replace(
             activity, body=replace(body, money=tuple(sorted((*body.money, new_amount), key=lambda amount: amount.year)))
         )

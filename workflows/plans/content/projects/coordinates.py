@@ -12,7 +12,10 @@ from workflows.plans.content.objects.values import Place
 
 _DEGREES: Final = r"(-?[0-9]{1,3}(?:\.[0-9]{1,20})?)°? ?"
 _POINT: Final = re.compile(rf"\(?{_DEGREES}N?[ ,;]+{_DEGREES}E?\)?")
-_SOUTH, _NORTH, _WEST, _EAST = 5, 21, 97, 106
+_SOUTH = 5
+_NORTH = 21
+_WEST = 97
+_EAST = 106
 """The bounding box of Thailand, in degrees."""
 
 

@@ -35,7 +35,8 @@ def leads_of(project: Project, activities: Activities) -> list[Party]:
 
 def reassigned(project: Project, activities: Activities, leads: Sequence[Party]) -> tuple[Project, Activities]:
     """Put other offices in charge of a project, and of the activities that its former offices led."""
-    old_keys, new_keys = set(map(office_key, leads_of(project, activities))), set(map(office_key, leads))
+    old_keys = set(map(office_key, leads_of(project, activities)))
+    new_keys = set(map(office_key, leads))
 
     def reassign_activity(activity: Item[Activity]) -> Item[Activity]:
         parties = activity.body.parties

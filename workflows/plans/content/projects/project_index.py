@@ -33,7 +33,8 @@ def index_once(session: Session, sha256: str) -> None:
 def rebuild(session: Session) -> tuple[int, list[str]]:
     """Rebuild the index, and return the row count and the hashes of the files with a broken seal."""
     session.execute(delete(SealedProject))
-    count, broken = 0, []
+    count = 0
+    broken = []
     for sha256 in session.scalars(select(ContentFile.sha256)).all():
         try:
             count += _index(session, sha256)

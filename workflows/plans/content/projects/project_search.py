@@ -83,7 +83,8 @@ def searched_by(session: Session, visibility: Sight, capacity: str, *, cycle: st
 
     The editions come from `cycle`, or from all development plans if no cycle is given.
     """
-    other_edition, other_file = aliased(Edition), aliased(PlanFile)
+    other_edition = aliased(Edition)
+    other_file = aliased(PlanFile)
     newest = (
         select(func.max(other_edition.number))
         .join(other_file, other_file.edition_id == other_edition.id)
@@ -157,7 +158,8 @@ class Search:
 
     def total(self) -> Tally:
         """Return the number of matching projects and their total amount."""
-        count, satang = sum(group[2] for group in self._groups), sum(int(group[3]) for group in self._groups)
+        count = sum(group[2] for group in self._groups)
+        satang = sum(int(group[3]) for group in self._groups)
         return Tally(count, satang, self._left_out.total())
 
     def page(self, *, skip: int, limit: int) -> Sequence[SealedProject]:

@@ -26,7 +26,9 @@ def offered_by(content: Content, uid: str) -> dict[str, str]:
     """Return the source province of each activity, if the project merges the work of several plans."""
     items = (content.items[uid], *content.parts(uid, Activity))
     units = {part.uid: part.derived_from.unit if part.derived_from else "" for part in items}
-    return {part: unit for part, unit in units.items() if unit and part != uid} if len({*units.values()}) > 1 else {}
+    if len({*units.values()}) <= 1:
+        return {}
+    return {part_uid: unit for part_uid, unit in units.items() if unit and part_uid != uid}
 
 
 def provinces_in(areas: Iterable[str]) -> list[str]:

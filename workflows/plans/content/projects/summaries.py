@@ -74,7 +74,8 @@ def _summary(project: _Said, position: int, activities: Sequence[_Said]) -> Summ
     ]
     for amount in requested_amounts:
         money[amount["year"]] += amount["satang"]
-    name, areas = project["body"].get("name", ""), frozenset(place["area"] for place in places if place.get("area"))
+    name = project["body"].get("name", "")
+    areas = frozenset(place["area"] for place in places if place.get("area"))
     areas = areas.union(project["body"].get("provinces", ()))
     place_names = _joined(place.get("text") or full_name(place.get("area") or "") for place in places)
     return Summary(

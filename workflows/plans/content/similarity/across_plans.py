@@ -54,9 +54,11 @@ class Sited:
         areas: Iterable[str]
         points: Sequence[Sequence[str]]
         if isinstance(project, Summary):
-            areas, points = project.areas, project.points
+            areas = project.areas
+            points = project.points
         else:
-            areas, points = project.areas.split(), [point.split(",") for point in project.points.split()]
+            areas = project.areas.split()
+            points = [point.split(",") for point in project.points.split()]
         local_areas = sorted(area for area in areas if area.isdecimal() and len(area) >= DISTRICT)
         return cls(unit, project.uid, project.name, project.places, local_areas[:_MOST_PLACES], points[:_MOST_PLACES])
 
@@ -84,20 +86,28 @@ def likely_duplicates(projects: Sequence[Sited], others: Sequence[Sited]) -> lis
 
     A project is never its own duplicate.
     """
-    bits = [bits_of(one.triples) for one in others]
-    sizes, districts = [one.bit_count() for one in bits], [_districts(one) for one in others]
-    found = []
+    bitmaps = [bits_of(other.triples) for other in others]
+    sizes = [bitmap.bit_count() for bitmap in bitmaps]
+    districts = [_districts(other) for other in others]
+    duplicates_by_project = []
     for project in projects:
-        its, here = bits_of(project.triples), _districts(project)
-        size, shared = its.bit_count(), map(int.bit_count, map(its.__and__, bits))
-        alike = [
-            (here.isdisjoint(districts[at]), -count / (size + sizes[at]), at)
-            for at, count in enumerate(shared)
-            if count and 2 * count >= _ALIKE * (size + sizes[at]) and others[at].uid != project.uid
+        project_bitmap = bits_of(project.triples)
+        project_districts = _districts(project)
+        size = project_bitmap.bit_count()
+        shared_counts = map(int.bit_count, map(project_bitmap.__and__, bitmaps))
+        # Candidates in the same district sort first, then the most similar ones.
+        candidates = [
+            (project_districts.isdisjoint(districts[index]), -count / (size + sizes[index]), index)
+            for index, count in enumerate(shared_counts)
+            if count and 2 * count >= _ALIKE * (size + sizes[index]) and others[index].uid != project.uid
         ]
-        near = [(at, _near(project, others[at])) for _far, _share, at in heapq.nsmallest(_LOOKED_AT, alike)]
-        found.append(sorted(((at, how) for at, how in near if how is not None), key=lambda one: one[1])[:MOST])
-    return found
+        duplicates: list[tuple[int, Near]] = []
+        for _is_far, _score, index in heapq.nsmallest(_LOOKED_AT, candidates):
+            proximity = _near(project, others[index])
+            if proximity is not None:
+                duplicates.append((index, proximity))
+        duplicates_by_project.append(sorted(duplicates, key=lambda duplicate: duplicate[1])[:MOST])
+    return duplicates_by_project
 
 
 def like_taken(content: Content, among: Collection[str] | None) -> Iterator[tuple[Item[Project], Item[Project]]]:
@@ -121,24 +131,27 @@ def _most_alike(project_keys: Sequence[tuple[str, str | None, bool]], indexes: S
 
     The result is cached until the name, set or origin of a project changes.
     """
-    bits = [_bits(name) for name, _parent, _is_taken in project_keys]
-    sizes, taken = [one.bit_count() for one in bits], [at for at, line in enumerate(project_keys) if line[2]]
-    found = []
-    for again in indexes:
-        (name, parent, is_taken), its, size = project_keys[again], bits[again], sizes[again]
-        alike = [
-            (-count / (size + sizes[at]), at)
-            for at in (range(again) if is_taken else taken[: bisect_left(taken, again)])
-            if (count := (its & bits[at]).bit_count())
-            and 2 * count >= _ALIKE * (size + sizes[at])
-            and (parent is None or parent != project_keys[at][1])
+    bitmaps = [_bits(name) for name, _parent, _is_offered in project_keys]
+    sizes = [bitmap.bit_count() for bitmap in bitmaps]
+    offered_indexes = [index for index, (_name, _parent, is_offered) in enumerate(project_keys) if is_offered]
+    pairs = []
+    for later in indexes:
+        name, parent, is_offered = project_keys[later]
+        bitmap = bitmaps[later]
+        size = sizes[later]
+        earlier_indexes = range(later) if is_offered else offered_indexes[: bisect_left(offered_indexes, later)]
+        candidates = [
+            (-count / (size + sizes[index]), index)
+            for index in earlier_indexes
+            if (count := (bitmap & bitmaps[index]).bit_count())
+            and 2 * count >= _ALIKE * (size + sizes[index])
+            and (parent is None or parent != project_keys[index][1])
         ]
-        near = (at for _share, at in heapq.nsmallest(_LOOKED_AT, alike))
-        if (
-            first := next((at for at in near if _are_alike(_triples(name), _triples(project_keys[at][0]))), None)
-        ) is not None:
-            found.append((again, first))
-    return found
+        for _score, earlier in heapq.nsmallest(_LOOKED_AT, candidates):
+            if _are_alike(_triples(name), _triples(project_keys[earlier][0])):
+                pairs.append((later, earlier))
+                break
+    return pairs
 
 
 @lru_cache(maxsize=512)

@@ -67,7 +67,9 @@ def progress_of(session: Session, document_id: int, sha256: str) -> Progress:
     row = session.execute(query.where(*conditions)).first()
     if row is None:
         return Progress.NEW
-    return Progress.WAITING if row.due_at else Progress.READY if row.is_found else Progress.FAILED
+    if row.due_at:
+        return Progress.WAITING
+    return Progress.READY if row.is_found else Progress.FAILED
 
 
 def found_for(session: Session, query: Question) -> Mapping[str, Sequence[tuple[str, Near]]]:
@@ -94,7 +96,10 @@ def order_search(uow: UnitOfWork, query: Question) -> None:
     if progress_of(uow.session, query.document_id, query.sha256) in {Progress.NEW, Progress.FAILED}:
         search_key = {"document_id": query.document_id, "sha256": query.sha256}
         search = uow.session.scalar(select(DuplicateSearch).filter_by(**search_key)) or DuplicateSearch(**search_key)
-        search.asked, search.attempts, search.due_at, search.changed_at = query.asked, 0, uow.now, uow.now
+        search.asked = query.asked
+        search.attempts = 0
+        search.due_at = uow.now
+        search.changed_at = uow.now
         uow.session.add(search)
 
 
@@ -135,6 +140,9 @@ def _delete_older(search_id: int, uow: UnitOfWork) -> None:
 
 def _answer(payload: str) -> str:
     """Compare the projects of a serialised query, and return each project's duplicates as JSON."""
-    own, others = ([Sited(*one) for one in side] for side in orjson.loads(payload))
-    found = zip(own, likely_duplicates(own, others), strict=True)
-    return orjson.dumps({one.uid: [(others[at].uid, near) for at, near in its] for one, its in found}).decode()
+    projects, others = ([Sited(*fields) for fields in side] for side in orjson.loads(payload))
+    duplicates_by_uid = {
+        project.uid: [(others[index].uid, proximity) for index, proximity in duplicates]
+        for project, duplicates in zip(projects, likely_duplicates(projects, others), strict=True)
+    }
+    return orjson.dumps(duplicates_by_uid).decode()

@@ -63,7 +63,8 @@ def in_sealed(session: Session, hashes: Collection[str], typed: str) -> list[Sea
     candidates = [(files[index], uids[index]) for index in _nearest(trigrams, bitmaps)]
     if not candidates:
         return []
-    candidate_hashes, candidate_uids = ({pair[side] for pair in candidates} for side in (0, 1))
+    candidate_hashes = {file_hash for file_hash, _uid in candidates}
+    candidate_uids = {uid for _file_hash, uid in candidates}
     rows = session.scalars(
         select(SealedProject).where(SealedProject.sha256.in_(candidate_hashes), SealedProject.uid.in_(candidate_uids))
     )

@@ -38,7 +38,8 @@ def pairs_in(content: Content, among: Collection[str] | None = None) -> Iterator
 
     If `among` is given, the search is limited to the kinds of work that those projects describe.
     """
-    projects, works_by_uid = content.every(Project), content.of_projects(_works)
+    projects = content.every(Project)
+    works_by_uid = content.of_projects(_works)
     identities = content.of_projects(_identity)
     if among is not None:
         selected_works = {works_by_uid[uid] for uid in among}
@@ -49,11 +50,13 @@ def pairs_in(content: Content, among: Collection[str] | None = None) -> Iterator
     for pair in _repeated(content, identities):
         repeated.add(pair.again.uid)
         yield pair
-    places, names = content.of_projects(_place), content.of_projects(_name)
+    places = content.of_projects(_place)
+    names = content.of_projects(_name)
     projects_by_works: dict[str, list[tuple[Item[Project], Place]]] = {}
     first_by_name: dict[str, Item[Project]] = {}
     for project in projects:
-        works, place = works_by_uid[project.uid], places[project.uid]
+        works = works_by_uid[project.uid]
+        place = places[project.uid]
         if works and project.uid not in repeated:
             earlier = projects_by_works.setdefault(works, [])
             nearby_pairs = [
@@ -93,8 +96,10 @@ def _repeated(content: Content, identities: Mapping[str, Identity]) -> Iterator[
     uids = list(identities)
     for indexes in repeats(list(identities.values()), lambda index: content.money(uids[index])):
         first, again = (cast("Item[Project]", content.items[uids[index]]) for index in indexes)
-        one, other = ({year for year, satang in content.money(its.uid).items() if satang} for its in (first, again))
-        yield Pair(again, first, Likeness.SERIES if one and other and one.isdisjoint(other) else Likeness.SAME)
+        first_years = {year for year, satang in content.money(first.uid).items() if satang}
+        later_years = {year for year, satang in content.money(again.uid).items() if satang}
+        is_series = first_years and later_years and first_years.isdisjoint(later_years)
+        yield Pair(again, first, Likeness.SERIES if is_series else Likeness.SAME)
 
 
 def _identity(content: Content, project: Item[Project]) -> Identity:

@@ -68,7 +68,8 @@ _turn: Final = threading.Lock()
 def content_of(session: Session, document: Document) -> Content:
     """Return the current working copy of a plan. The same object is returned until the content changes."""
     session.flush()
-    connection, frame = session.connection(), frame_of(session, document)
+    connection = session.connection()
+    frame = frame_of(session, document)
     last_change_id, *sums = _STANDING.rows(connection, {"plan": document.id})[0].values()
     with _turn:
         if (copies := _copies.get(connection.engine)) is None:
@@ -122,10 +123,8 @@ def _read(stored: Iterable[Stored], cached_rows: Mapping[str, _Row]) -> dict[str
     """Parse stored rows, reusing the cached object of each row that is unchanged."""
     rows = {}
     for row in stored:
-        fingerprint, cached = (
-            hash((row.kind, row.parent, row.body, row.derived_from, row.revision, row.unseen)),
-            cached_rows.get(row.uid),
-        )
+        fingerprint = hash((row.kind, row.parent, row.body, row.derived_from, row.revision, row.unseen))
+        cached = cached_rows.get(row.uid)
         item = cached.item if cached is not None and cached.mark == fingerprint else item_of(row)
         rows[row.uid] = _Row(row.uid, row.kind, row.parent, row.position, len(row.body), fingerprint, item)
     return rows

@@ -42,8 +42,9 @@ class Entry(NamedTuple):
     @property
     def said(self) -> tuple[Mapping[str, Any], Mapping[str, Any]]:
         """The old and new values by field. An added or removed object contributes all its fields."""
-        old, new = ({self.field: one} if self.field else (one or {}).get("body", {}) for one in (self.old, self.new))
-        return old, new
+        if self.field:
+            return {self.field: self.old}, {self.field: self.new}
+        return (self.old or {}).get("body", {}), (self.new or {}).get("body", {})
 
 
 def does(action: Act) -> ColumnElement[bool]:
@@ -60,7 +61,8 @@ class Log:
     """The change log of one plan."""
 
     def __init__(self, session: Session, document_id: int) -> None:
-        self._session, self._own = session, _C.document_id == document_id
+        self._session = session
+        self._own = _C.document_id == document_id
         self._document_id = document_id
 
     def latest(self, *only: ColumnElement[bool], most: int | None = None) -> list[Entry]:
@@ -70,17 +72,17 @@ class Log:
         rows = self._session.execute(query.order_by(_C.id.desc()).limit(most)).all()
         entries = [
             Entry(
-                line,
-                uid,
-                act_of(act),
-                act.endswith(BY_LIST),
-                field,
-                self._read(line, old),
-                self._read(line, new),
-                at,
-                by or "",
+                id=entry_id,
+                uid=uid,
+                act=act_of(action),
+                by_list=action.endswith(BY_LIST),
+                field=field,
+                old=self._read(entry_id, old),
+                new=self._read(entry_id, new),
+                at=changed_at,
+                by=author or "",
             )
-            for line, uid, act, field, old, new, at, by in rows
+            for entry_id, uid, action, field, old, new, changed_at, author in rows
         ]
         return self._restored(entries)
 
@@ -154,7 +156,8 @@ def lines_read_with(session: Session, names: Collection[str]) -> int:
 
 def _read_with(name: str) -> ColumnElement[bool]:
     """Return an SQL condition for the entries that contain a name which no later entry erases."""
-    escaped_name, later = dumps(name)[1:-1], aliased(_C)
+    escaped_name = dumps(name)[1:-1]
+    later = aliased(_C)
     erased = (later.document_id == _C.document_id, later.uid == "", later.id > _C.id, later.old == dumps(name))
     contains_name = _C.old.contains(escaped_name, autoescape=True) | _C.new.contains(escaped_name, autoescape=True)
     return contains_name & (_C.act != _ERASED) & ~exists().where(*erased)

@@ -38,14 +38,17 @@ def text_changes(
     """
     parse = read or (lambda _entry_id, stored: orjson.loads(stored or "null"))
     body = session.scalar(select(ContentObject.body).filter_by(document_id=document_id, uid=uid))
-    blocks, log = orjson.loads(body or "{}").get("blocks"), ContentChange
+    blocks = orjson.loads(body or "{}").get("blocks")
+    log = ContentChange
     query = select(log.id, log.field, log.old, log.new).filter_by(document_id=document_id, uid=uid)
     page = query = query.where(log.field.in_(("", "blocks"))).order_by(log.id.desc()).limit(_PAGE)
     while rows := session.execute(page).all():
         for entry_id, field, stored_old, stored_new in rows:
             old = parse(entry_id, stored_old)
             if field:
-                blocks, new = _restore(old, blocks), _restore(parse(entry_id, stored_new), blocks)
+                later_blocks = blocks
+                blocks = _restore(old, later_blocks)
+                new = _restore(parse(entry_id, stored_new), later_blocks)
                 yield entry_id, blocks, new
             elif old and "body" in old:  # the chapter was removed
                 blocks = old["body"].get("blocks")

@@ -41,7 +41,8 @@ def tell_of_offers(
     answered; the answer's reason does not apply to that and is omitted. `into_from` is the source province of the
     project into which the offer was merged.
     """
-    first, position = offers[0], drafters_of(document)
+    first = offers[0]
+    position = drafters_of(document)
     facts = {
         "business_key": document.plan_key,
         "group": position,

@@ -29,7 +29,8 @@ _BATCH: Final = 20
 def tell_administrators(uow: UnitOfWork, file_id: int) -> None:
     """Notify the administrators of a damaged content file, at most once a day."""
     file = uow.session.get_one(PlanFile, file_id)
-    plan, edition = uow.session.get_one(Document, file.document_id), uow.session.get_one(Edition, file.edition_id)
+    plan = uow.session.get_one(Document, file.document_id)
+    edition = uow.session.get_one(Edition, file.edition_id)
     facts = {"seal": file.sha256, "edition": edition.number, "business_key": plan.plan_key, "as": "concerned"}
     key = f"seal:{edition.id}:{uow.now:%Y-%m-%d}"
     notices = [

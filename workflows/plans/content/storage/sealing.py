@@ -54,9 +54,8 @@ def has_live_blocks(row: ContentObject) -> bool:
 def draft_file(session: Session, frame: Frame, rows: Sequence[ContentObject], at: dt.datetime | None = None) -> bytes:
     """Serialise ordered rows as sealing would, with their live blocks filled as of now or of `at`."""
     filled = LIVE_BLOCK_RESOLVER.get()(session, frame, rows, at) if any(map(has_live_blocks, rows)) else rows
-    return as_file(
-        frame, filled, ACTION_PLAN_CHECKER.get()(session, frame, rows) if is_action_key(frame.plan) else None
-    )
+    check_results = ACTION_PLAN_CHECKER.get()(session, frame, rows) if is_action_key(frame.plan) else None
+    return as_file(frame, filled, check_results)
 
 
 def file_of(session: Session, edition: Edition) -> PlanFile | None:
@@ -68,7 +67,8 @@ def files_of_content(session: Session, editions: Mapping[str, int]) -> dict[str,
     """Return the content file of the given edition of each plan, by plan key, omitting those without one."""
     documents = find_documents(session, sorted(editions))
     plan_ids = [document.id for document in documents.values()]
-    all_editions, all_files = EDITIONS.of_each(session, plan_ids), FILES.of_each(session, plan_ids)
+    all_editions = EDITIONS.of_each(session, plan_ids)
+    all_files = FILES.of_each(session, plan_ids)
     return {
         key: file
         for key, document in documents.items()
@@ -99,8 +99,12 @@ def name_in_draft(
         file = file or PlanFile(
             document_id=draft.document_id, edition_id=draft.id, role=FileRole.CONTENT, name=NAME, media_type=MEDIA_TYPE
         )
-        file.uploaded_at, file.uploaded_by, file.capacity, file.copied = now, actor.id, actor.capacity, False
-        file.sha256, file.size = hashlib.sha256(content_bytes).hexdigest(), len(content_bytes)
+        file.uploaded_at = now
+        file.uploaded_by = actor.id
+        file.capacity = actor.capacity
+        file.copied = False
+        file.sha256 = hashlib.sha256(content_bytes).hexdigest()
+        file.size = len(content_bytes)
         session.add(file)
     elif file is not None:
         session.delete(file)
@@ -111,10 +115,9 @@ def name_in_draft(
 def seal_content(session: Session, file: PlanFile) -> None:
     """Store the working copy as the content file of a draft that is being sealed."""
     content_bytes = _working_file(session, file)
-    file.sha256, file.size = (
-        keep_sealed(session, content_bytes),
-        len(content_bytes),
-    )  # a name may have been erased since
+    # The hash is calculated again because a name may have been erased since the last change.
+    file.sha256 = keep_sealed(session, content_bytes)
+    file.size = len(content_bytes)
     session.flush()
 
 

@@ -97,7 +97,8 @@ def writable(uow: UnitOfWork, plan_key: str, *, holds: bool = False, actor: Acto
         PlanClosed: The plan is in a final state.
     """
     document = get_document(uow.session, plan_key)
-    actor, secretary = actor or uow.actor, f"{committee_of(document)}@{document.unit}"
+    actor = actor or uow.actor
+    secretary = f"{committee_of(document)}@{document.unit}"
     if holds:
         uow.session.refresh(document, with_for_update=True)
     if not (is_in_meeting(uow.session, document) and secretary in POLICY.positions(uow.session, actor, uow.now)):
@@ -243,9 +244,12 @@ class WorkingCopy:
         if body_json == row.body:
             return
         self._record_images(row, hashes_in(body_json) - hashes_in(row.body))
-        old, new = orjson.loads(row.body), orjson.loads(body_json)
+        old = orjson.loads(row.body)
+        new = orjson.loads(body_json)
         row = self._to_write(row)
-        row.body, row.revision, row.unseen = body_json, row.revision + 1, not seen
+        row.body = body_json
+        row.revision += 1
+        row.unseen = not seen
         for field in sorted(old.keys() | new.keys()):
             if old.get(field) != new.get(field):
                 self._note(row, Act.CHANGED, field=field, old=old.get(field), new=new.get(field))
@@ -286,7 +290,9 @@ class WorkingCopy:
 
     def save(self) -> None:
         """Write the rows and the log, and update the draft. No edition is started if nothing has changed."""
-        session, actor, now = self._uow.session, self._uow.actor, self._uow.now
+        session = self._uow.session
+        actor = self._uow.actor
+        now = self._uow.now
         self._match_named()
         session.flush()
         if not self._log:
@@ -343,7 +349,8 @@ class WorkingCopy:
             return row
         detached = ContentObject(document_id=self.document.id, **stored._asdict())
         make_transient_to_detached(detached)
-        attached, siblings = self._uow.session.merge(detached, load=False), self._parts[row.parent]
+        attached = self._uow.session.merge(detached, load=False)
+        siblings = self._parts[row.parent]
         self._rows[row.uid] = siblings[siblings.index(row)] = attached
         return attached
 
@@ -396,9 +403,10 @@ class WorkingCopy:
             siblings.append(row)
             return
         siblings.insert(siblings.index(self._rows[before]), row)
-        for position, one in enumerate((one for one in siblings if one.kind == row.kind), 1):
-            if one.position != position:
-                self._to_write(one).position = position
+        same_kind = (sibling for sibling in siblings if sibling.kind == row.kind)
+        for position, sibling in enumerate(same_kind, 1):
+            if sibling.position != position:
+                self._to_write(sibling).position = position
 
     def _note(
         self, row: ContentObject, action: Act, *, field: str = "", old: object = None, new: object = None

@@ -44,7 +44,8 @@ _CENTRE: Final = "เลขาธิการสภาพัฒนาการ�
 
 def of_resolution(read: UnitOfWork, context: Occasion) -> Found:
     """Return the fields that describe the item before a body, and the body's resolution."""
-    decision, meeting_time = context.decision, time_of_day(context.given, "meeting_time")
+    decision = context.decision
+    meeting_time = time_of_day(context.given, "meeting_time")
     meeting_date = decision.meeting_date if decision is not None else day(context.given, "meeting_date")
     fields: dict[str, str | tuple[str, ...]] = {
         "ครั้งที่": meeting_number(text(context.given, "meeting_no")) or BLANK,
@@ -100,7 +101,9 @@ def _met_before(read: UnitOfWork, context: Occasion) -> dict[str, str]:
 
 def of_submission(read: UnitOfWork, context: Occasion) -> Found:
     """Return the fields of a submission letter: the committee's resolution and the list of enclosures."""
-    session, document, (fields, _rows) = read.session, context.document, after_decision(read, context)
+    session = read.session
+    document = context.document
+    fields, _rows = after_decision(read, context)
     edition_number = edition_of(read, context)
     edition = find_edition(session, document, edition_number) if edition_number else None
     files = (
@@ -117,9 +120,13 @@ def of_submission(read: UnitOfWork, context: Occasion) -> Found:
     if FileRole.MINUTES in names and fields["วันรับฟัง"]:
         names[FileRole.MINUTES] = "รายงานการประชุมปรึกษาหารือ"
     enclosures = list(names.values())
-    enclosures += [f"ใบแจ้งมติ {'ก.บ.ก.' if document.level == Level.CLUSTER else 'ก.บ.จ.'}"] * ("มติ" in fields)
-    listed = (f"{f'{at}. ' * (len(enclosures) > 1)}{one} จำนวน 1 ชุด" for at, one in enumerate(enclosures, 1))
-    return {**fields, "สิ่งที่ส่งมาด้วย": tuple(listed)}, ()
+    if "มติ" in fields:
+        committee = "ก.บ.ก." if document.level == Level.CLUSTER else "ก.บ.จ."
+        enclosures.append(f"ใบแจ้งมติ {committee}")
+    enclosure_lines = [f"{enclosure} จำนวน 1 ชุด" for enclosure in enclosures]
+    if len(enclosure_lines) > 1:
+        enclosure_lines = [f"{position}. {line}" for position, line in enumerate(enclosure_lines, 1)]
+    return {**fields, "สิ่งที่ส่งมาด้วย": tuple(enclosure_lines)}, ()
 
 
 def _went_without(read: UnitOfWork, context: Occasion) -> list[str]:

@@ -67,15 +67,21 @@ def facts_of(read: UnitOfWork, context: Occasion, letterhead: Letterhead, site: 
 
     The number keeps the prefix that was valid on the letter's date, whichever saved letterhead is passed.
     """
-    session, document = read.session, context.document
-    cycle, typed_day = session.get_one(Cycle, document.cycle_id), day(context.given, "document_date")
-    dated, is_open = typed_day or day_of(context.at), context.is_draft and context.task.ended_at is None
+    session = read.session
+    document = context.document
+    cycle = session.get_one(Cycle, document.cycle_id)
+    typed_day = day(context.given, "document_date")
+    dated = typed_day or day_of(context.at)
+    is_open = context.is_draft and context.task.ended_at is None
     writer = signature_lines(read, context.by, context.at)
     is_signed_in_task = context.by is not None and context.task.element_id in {INVITING, *SIGNINGS}
     head_position = f"{Body.GOVERNOR if document.level == Level.PROVINCE else Body.CLUSTER_HEAD}@{document.unit}"
     signer = writer if is_signed_in_task else signatory(read, head_position, letterhead, context.at)
     prefix = letterhead.prefix if letterhead.id == 0 else letterhead_of(session, document, context.at).prefix
     circular_date = f" ลงวันที่ {day_words(cycle.circular_date)}" if cycle.circular_date else ""
+    circular_issuer = ""
+    if cycle.circular_number:
+        circular_issuer = _MINISTRY if cycle.circular_number.startswith("มท") else _NESDC
     fields = {
         "เจ้าของแผน": session.get_one(Unit, document.unit).name_th,
         "แผน": document.title,
@@ -86,11 +92,12 @@ def facts_of(read: UnitOfWork, context: Occasion, letterhead: Letterhead, site: 
         "ส่วนราชการ": letterhead.address,
         "เจ้าของเรื่อง": letterhead.owner,
         "ติดต่อ": letterhead.contact,
-        **dict(zip(("ผู้ลงนาม", "ตำแหน่ง", "ผู้บันทึก", "ตำแหน่งผู้บันทึก"), (*signer, *writer), strict=True)),
+        "ผู้ลงนาม": signer[0],
+        "ตำแหน่ง": signer[1],
+        "ผู้บันทึก": writer[0],
+        "ตำแหน่งผู้บันทึก": writer[1],
         "หนังสือเวียน": f"{canonical(cycle.circular_number)}{circular_date}" if cycle.circular_number else "",
-        "ผู้ออกหนังสือเวียน": (_MINISTRY if (cycle.circular_number or "").startswith("มท") else _NESDC)
-        if cycle.circular_number
-        else "",
+        "ผู้ออกหนังสือเวียน": circular_issuer,
         "ที่อยู่ระบบ": site,
         **_of_edition(read, context),
     }
@@ -125,12 +132,16 @@ def number_of(typed: str, prefix: str, *, is_circular: bool) -> str:
 
     A bare running number gets the office's prefix, and a circular's number gets the mark ว exactly once.
     """
-    typed, prefix = canonical(typed), re.sub(r"(?<=\d)(?= ?ว\.?$|$)", "/", canonical(prefix))  # digits must not join
-    running, bare_prefix = re.sub(r"^ว[. ]*", "", typed), re.sub(r"(?<=/) ?ว\.?$", "", prefix)
+    typed = canonical(typed)
+    # A slash separates the last digit of the prefix from the running number.
+    prefix = re.sub(r"(?<=\d)(?= ?ว\.?$|$)", "/", canonical(prefix))
+    running = re.sub(r"^ว[. ]*", "", typed)
+    bare_prefix = re.sub(r"(?<=/) ?ว\.?$", "", prefix)
     if running and not running.isdecimal():
         return typed
     has_mark = running != typed or bare_prefix != prefix or (is_circular and bool(prefix or typed))
-    return f"{bare_prefix}{'ว ' * has_mark}{running or BLANK}"
+    circular_mark = "ว " if has_mark else ""
+    return f"{bare_prefix}{circular_mark}{running or BLANK}"
 
 
 def signatory(read: UnitOfWork, position: str, letterhead: Letterhead, at: dt.datetime) -> tuple[str, str]:
@@ -167,7 +178,8 @@ def _of_edition(read: UnitOfWork, context: Occasion) -> Said:
 
 
 def _data_request(read: UnitOfWork, context: Occasion) -> Found:
-    session, unit = read.session, context.document.unit
+    session = read.session
+    unit = context.document.unit
     conditions = (
         Step.document_id == context.document.id,
         Step.element_id == "return_data",

@@ -56,14 +56,17 @@ def of_invitation(read: UnitOfWork, context: Occasion) -> Found:
     invited: dict[str, str] = {}
     for row in rows(planned.get("invitations")):
         invited.setdefault(text(row, "name"), text(row, "sector"))
-    meeting_date, meeting_time = day(planned, "meeting_date"), time_of_day(planned, "meeting_time")
+    meeting_date = day(planned, "meeting_date")
+    meeting_time = time_of_day(planned, "meeting_time")
     is_remote = text(planned, "channel") in _CHANNELS
-    *first, last = [words for sector, words in _ADDRESSED.items() if sector in invited.values()] or ["ผู้รับเชิญ"]
+    addressees = [title for sector, title in _ADDRESSED.items() if sector in invited.values()] or ["ผู้รับเชิญ"]
+    if len(addressees) > 1:
+        addressees[-1] = "และ" + addressees[-1]
     return {
         "วันประชุม": day_words(meeting_date),
         "เวลาประชุม": time_words(meeting_time),
         "วันและเวลา": when_words(meeting_date, meeting_time),
-        "ผู้รับ": " ".join([*first, "และ" * bool(first) + last]),
+        "ผู้รับ": " ".join(addressees),
         "วิธีเข้าร่วม": (text(planned, "joining") or BLANK * 2) if is_remote else "",
         "สถานที่": text(planned, "place") or BLANK,
         "วิธีประชุม": _CHANNELS.get(text(planned, "channel"), ""),
@@ -120,7 +123,7 @@ def of_minutes(read: UnitOfWork, context: Occasion) -> Found:
             *(_opinion(_who(opinion.speaker, opinion.sector), opinion.on_what, opinion.text) for opinion in written),
             *_registered_before(read, context, consultation),
         ),
-        "ความเห็นในที่ประชุม": tuple(_opinion(*one) for one in spoken if one[-1]),
+        "ความเห็นในที่ประชุม": tuple(_opinion(speaker, topic, comment) for speaker, topic, comment in spoken if comment),
         "สรุปผล": STAFF.mask(text(context.given, "summary")) or BLANK * 3,
         "ประธาน": text(context.given, "chair") or BLANK * 3,
         "มติ": STAFF.mask(text(context.given, "resolution")) or BLANK * 3,

@@ -26,7 +26,8 @@ def number_letter(uow: UnitOfWork, letter: Occasion, number: str, *, previous: s
         LetterNumberRefused: The text is not a letter number.
         LetterNumberChanged: Somebody has changed the number or withdrawn the signature.
     """
-    session, task = uow.session, letter.task
+    session = uow.session
+    task = letter.task
     POLICY.check_position(session, "number_letter", uow.actor, uow.now, position=drafters_of(letter.document))
     if not any(character.isdigit() for character in number) or not number.isprintable():
         raise LetterNumberRefused(field="number")

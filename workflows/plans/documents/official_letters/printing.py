@@ -96,13 +96,18 @@ def letters_in(read: UnitOfWork, document: Document, kind: LetterKind | None = N
         Step.document_id == document.id, Step.element_id.in_(steps), Step.state != StepState.CANCELLED
     )
     task_ids = read.session.scalars(query.order_by(Step.id).limit(_MOST)).all()
-    tasks, known = read.tasks.named(task_ids), dict[str, Sequence[HistoryEntry]]()
-    found = (one for task in task_ids if task in tasks for one in letters_of_task(read, document, tasks[task], known))
-    own = [one for one in found if kind in {None, one.kind}]
+    tasks = read.tasks.named(task_ids)
+    completions: dict[str, Sequence[HistoryEntry]] = {}
+    letters: list[Occasion] = []
+    for task_id in task_ids:
+        if task_id in tasks:
+            task_letters = letters_of_task(read, document, tasks[task_id], completions)
+            letters.extend(letter for letter in task_letters if kind in {None, letter.kind})
     slips = _slips(read, Decision.document_id == document.id) if kind in {None, LetterKind.RESOLUTION} else []
     for slip in slips:
-        own.insert(next((place for place, one in enumerate(own) if one.at > slip.at or one.is_draft), len(own)), slip)
-    return own
+        later_indexes = (index for index, letter in enumerate(letters) if letter.at > slip.at or letter.is_draft)
+        letters.insert(next(later_indexes, len(letters)), slip)
+    return letters
 
 
 def slips_of(read: UnitOfWork, task: Task) -> list[Occasion]:
@@ -161,10 +166,12 @@ def letters_of_task(
     if task.instance_id not in completions:
         completions[task.instance_id] = numbered_completions(read, task.instance_id, RECORDED_FROM_PAPER)
     task_entries = (entry for entry in completions[task.instance_id] if entry.details.get("task") == task.id)
-    completion, previous_entry = next(task_entries, None), next(task_entries, None)
+    completion = next(task_entries, None)
+    previous_entry = next(task_entries, None)
     if completion is None or not _ends_in_letter(task, kinds[0], completion.details):
         return
-    form_values, actor = mapping(completion.details.get("variables")), Actor(completion.actor, completion.capacity)
+    form_values = mapping(completion.details.get("variables"))
+    actor = Actor(completion.actor, completion.capacity)
     mark = str(completion.details.get(NUMBERED_IN, completion.seq))  # A new number replaces the stored copy.
     letter = Occasion(
         kind=kinds[0],
@@ -179,7 +186,8 @@ def letters_of_task(
     # The uploaded scan is the letter.
     if previous_entry is not None and previous_entry.kind == RECORDED_FROM_PAPER:
         is_wet_signature = mapping(previous_entry.details.get("paper")).get("kind") == PaperKind.WET_SIGNATURE
-        letter, kinds = replace(letter, by=None), [kind for kind in kinds if is_wet_signature and kind in ENCLOSURES]
+        letter = replace(letter, by=None)
+        kinds = [kind for kind in kinds if is_wet_signature and kind in ENCLOSURES]
     if LetterKind.RESOLUTION in kinds:
         decision_query = select(Decision).where(Decision.task_id == task.id).order_by(Decision.id.desc()).limit(1)
         if (decision := read.session.scalar(decision_query)) is not None:
@@ -212,7 +220,8 @@ def reads_letter(reader: Reader, context: Occasion) -> bool:
     """Return whether a reader of a plan may read one of its letters. Only the plan's unit may read drafts."""
     if reader is Reader.OWN or context.is_draft:
         return reader is Reader.OWN
-    audience, submitted_at = SORTS[context.kind].audience, context.document.submitted_at
+    audience = SORTS[context.kind].audience
+    submitted_at = context.document.submitted_at
     if reader is Reader.WATCHER or audience is Audience.ALL:
         return True
     is_for_reviewers = (
@@ -291,7 +300,8 @@ def keep_letter(
 
     If a concurrent request has already stored a print, the id of that print is returned instead.
     """
-    session, instance_id = uow.session, str(context.document.process_instance_id or context.task.instance_id)
+    session = uow.session
+    instance_id = str(context.document.process_instance_id or context.task.instance_id)
     uow.instances.hold(instance_id)
     document = session.get_one(Document, context.document.id, with_for_update=True)
     if (existing := standing(prints_of(session, document), context)) is not None and existing.id != replaces:

@@ -63,7 +63,9 @@ class _Measured(NamedTuple):
 
 def laid_out_table(table: blocks.Table, *, wide: bool) -> Table:
     """Return a table for a portrait or `wide` page. It turns to landscape if portrait would be hard to read."""
-    cells, column_count, header_count = [*map(_measured, placed(table))], len(table.columns), table.header_rows
+    cells = [*map(_measured, placed(table))]
+    column_count = len(table.columns)
+    header_count = table.header_rows
     body = [measured for measured in cells if measured.place.row >= header_count]
     word_widths = _needs([_NARROWEST] * column_count, ((measured.place, measured.word) for measured in cells))
     readable_widths = _needs(word_widths, ((measured.place, min(measured.line, _READABLE)) for measured in body))
@@ -82,19 +84,16 @@ def laid_out_table(table: blocks.Table, *, wide: bool) -> Table:
         _needs(readable_widths, ((measured.place, measured.word * factor) for measured in amounts))
         for factor in _HEADROOM
     )
-    widths = column_widths(
-        shares,
-        next((one for one in choices if fitting_scale(one, page_width) >= scale), word_widths),
-        scale,
-        page_width,
-    )
+    minimum_widths = next((choice for choice in choices if fitting_scale(choice, page_width) >= scale), word_widths)
+    widths = column_widths(shares, minimum_widths, scale, page_width)
 
     rows: list[list[Cell]] = [[] for _row in table.rows]
     heights = [0.0] * len(rows)
     for measured in cells:
         row, column, _id, cell = measured.place
         inner_width = max(sum(widths[column : column + cell.colspan]) - INSETS, 1)
-        parts, text = [*_parts(measured, inner_width, scale, wide=wide or turns_landscape)], cell_text(cell)
+        parts = [*_parts(measured, inner_width, scale, wide=wide or turns_landscape)]
+        text = cell_text(cell)
         height = sum(_height(part, inner_width / scale) for part in parts)
         heights[row] = max(heights[row], height / cell.rowspan)
         printed_cell = Cell(text, across=cell.colspan, down=cell.rowspan, long=height > _UNBROKEN_HEIGHT, parts=parts)
@@ -111,11 +110,15 @@ def laid_out_table(table: blocks.Table, *, wide: bool) -> Table:
 
 def _measured(place: Placed) -> _Measured:
     paragraphs = [*paragraphs_of(place.cell.blocks, in_cell=True)]
-    word = line = float(_READABLE * any(block.image for block in place.cell.blocks))
-    for one in paragraphs:
-        extra = one.indent + _NARROWEST * any(run.footnote for run in one.runs)
-        word, line = max(word, extra + word_width(one.text)), max(line, extra + text_width(one.text))
-    return _Measured(place, paragraphs, word, line)
+    has_image = any(block.image for block in place.cell.blocks)
+    longest_word = longest_line = float(_READABLE) if has_image else 0.0
+    for paragraph in paragraphs:
+        extra = paragraph.indent
+        if any(run.footnote for run in paragraph.runs):
+            extra += _NARROWEST
+        longest_word = max(longest_word, extra + word_width(paragraph.text))
+        longest_line = max(longest_line, extra + text_width(paragraph.text))
+    return _Measured(place, paragraphs, longest_word, longest_line)
 
 
 def _needs(minimums: Sequence[float], cells: Iterable[tuple[Placed, float]]) -> list[float]:
@@ -154,10 +157,8 @@ def _height(part: Paragraph, width: float) -> float:
 def passages_of(blocks: Sequence[Block], style: Style, numbers: Numbers | None = None, uid: str = "") -> list[Passage]:
     """Return the passages of the chapter `uid`, whose captions have the `numbers` of the whole book."""
     captions = (numbers or number_book([(uid, blocks)])).captions
-    blocks, wide = (
-        [block_in_digits(block, thai=style.digits is Digits.THAI) for block in _with_typed_tables(blocks)],
-        False,
-    )
+    blocks = [block_in_digits(block, thai=style.digits is Digits.THAI) for block in _with_typed_tables(blocks)]
+    wide = False
     passages: list[Passage] = []
     for index, (block, paragraph) in enumerate(zip(blocks, paragraphs_of(blocks), strict=True)):
         block_passages: list[Passage] = []

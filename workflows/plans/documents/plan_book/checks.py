@@ -23,7 +23,10 @@ def warnings_of(book: Book) -> Iterator[NotPrinted]:
         (Trouble.MENTION, _doubtful_mentions(book)),
     ):
         if places := list(dict.fromkeys(occurrences)):
-            yield NotPrinted(problem, "; ".join(places[:_MOST_REPORTED]) + " …" * (len(places) > _MOST_REPORTED))
+            detail = "; ".join(places[:_MOST_REPORTED])
+            if len(places) > _MOST_REPORTED:
+                detail += " …"
+            yield NotPrinted(problem, detail)
 
 
 def _chapters(book: Book) -> Iterator[tuple[str, Sequence[Passage]]]:
@@ -39,8 +42,9 @@ def _chapters(book: Book) -> Iterator[tuple[str, Sequence[Passage]]]:
 def _small_tables(book: Book) -> Iterator[str]:
     """Yield the caption, or else the chapter title, of each table whose text is too small."""
     for title, passages in _chapters(book):
-        for above, one in pairwise(one for one in passages if isinstance(one, Table) or one.role != "note"):
-            if isinstance(one, Table) and one.scale < _SMALLEST:
+        without_notes = (passage for passage in passages if isinstance(passage, Table) or passage.role != "note")
+        for above, passage in pairwise(without_notes):
+            if isinstance(passage, Table) and passage.scale < _SMALLEST:
                 yield above.text if isinstance(above, Paragraph) and above.role in {"table", "summary"} else title
 
 

@@ -50,20 +50,24 @@ class _Chapter:
 
 def book_of(wording: Wording, layout: Layout, forms: Forms) -> Book:
     """Return the book of a plan whose forms are filled in."""
-    page, plan, imprint = layout[keys.BOOK], Subject(wording), forms.imprint
+    page = layout[keys.BOOK]
+    plan = Subject(wording)
+    imprint = forms.imprint
     sections = [(section.uid, section.body.blocks) for section in _sections(wording, None)]
     chapters = _written(wording, None, number_book(sections))
     written_chapters = list(_walk(chapters))
     for part, name, host_name in _parts_of(wording, page):
         generated = _PARTS[part](wording, layout)
         if generated.passages or generated.parts:
-            generated.name, host_prefix = worded(name, plan), worded(host_name, plan)
+            generated.name = worded(name, plan)
+            host_prefix = worded(host_name, plan)
             host = next((chapter for chapter in written_chapters if is_host(chapter.name, host_prefix)), None)
             (host.parts if host else chapters).append(generated)
     if wording.style.sets_rich_books or not wording.style.sets_books:  # an older template cannot list captions
         numbers = count(1)
-        for one in (one for one in _walk(chapters) if one.written is None):
-            one.passages = _with_captions(one, numbers, wording.style)
+        for chapter in _walk(chapters):
+            if chapter.written is None:
+                chapter.passages = _with_captions(chapter, numbers, wording.style)
     sheets = {keys.SUMMARY: forms.summary, keys.BRIEFS: forms.briefs}
     appendices = [(title, sheets[sheet_kind]) for sheet_kind, title in page[keys.APPENDIX] if sheets[sheet_kind]]
     return Book(
@@ -149,9 +153,8 @@ def _passages(
     """Yield the numbered heading and the passages of each chapter and its subchapters."""
     for position, chapter in enumerate(chapters, 1):
         path = (*parent_path, position)
-        subject = Subject(
-            plan.words, chapter.name, plan.words.style.number(".".join(map(str, path))) * chapter.has_number
-        )
+        number = plan.words.style.number(".".join(map(str, path))) if chapter.has_number else ""
+        subject = Subject(plan.words, chapter.name, number)
         # The bookmarks identify the title as it is printed, so its digits are converted here.
         title = plan.words.style.text(
             f"{subject.number} {subject.name}" if parent_path else worded(page[keys.CHAPTER][0][0], subject)
@@ -214,7 +217,8 @@ def _each(layout: Layout, section: keys.Section, subchapter_subjects: Sequence[S
             for label, text in section[key]:
                 if (filled_text := told(text, subject)) != NOTHING:
                     lines = filled_text.split("\n")
-                    passages += [heading(worded(label, subject))] if label else []
+                    if label:
+                        passages.append(heading(worded(label, subject)))
                     list_paragraphs = numbered(
                         [[Run(text=without_number(line))] for line in lines], subject.words.style
                     )
@@ -239,23 +243,24 @@ def _measured(wording: Wording, layout: Layout, items: Sequence[Item[Body]]) -> 
     An indicator that has only actual values appears only in the latter. Development data needs no targets. Such
     indicators come first, in a table without years, unless their actual values already show everything about them.
     """
-    without_targets, with_targets, with_actuals, all_actual_years, years = (
-        [],
-        [],
-        [],
-        set[int](),
-        wording.content.frame.years,
-    )
-    for one in items:
-        if isinstance(body := one.body, Indicator):
-            all_actual_years |= (actual_years := {value.year for value in body.values if value.actual is not None})
-            if actual_years:
-                with_actuals.append(one)
-            has_target = any(target_of(body, year) is not None for year in years)
-            if has_target or (one.parent is not None and (not actual_years or body.baseline)):
-                with_targets.append(one)
-            elif not actual_years or not _has_measured_baseline(body):
-                without_targets.append(one)
+    without_targets: list[Item[Body]] = []
+    with_targets: list[Item[Body]] = []
+    with_actuals: list[Item[Body]] = []
+    all_actual_years: set[int] = set()
+    years = wording.content.frame.years
+    for indicator in items:
+        body = indicator.body
+        if not isinstance(body, Indicator):
+            continue
+        actual_years = {value.year for value in body.values if value.actual is not None}
+        all_actual_years |= actual_years
+        if actual_years:
+            with_actuals.append(indicator)
+        has_target = any(target_of(body, year) is not None for year in years)
+        if has_target or (indicator.parent is not None and (not actual_years or body.baseline)):
+            with_targets.append(indicator)
+        elif not actual_years or not _has_measured_baseline(body):
+            without_targets.append(indicator)
     if without_targets:
         first, *others = layout[keys.BOOK_INDICATORS][keys.COLUMN]
         columns = {keys.COLUMN: [first, *(column for column in others if not is_yearly(column[0]))]}
@@ -309,10 +314,8 @@ def _projects(wording: Wording, layout: Layout) -> _Chapter:
     rows.sort(key=lambda project: wording.content.places.get(project.item.parent or "", 0))
     whole = Subject(wording, projects=[project.item for project in rows])
     table = table_of(layout[keys.BOOK_PROJECTS], whole, rows).fitted(wide=False)
-    used_set_uids, notes = (
-        {project.item.parent for project in rows},
-        [worded(text, whole) for (text,) in layout[keys.BOOK][keys.EMPTY]],
-    )
+    used_set_uids = {project.item.parent for project in rows}
+    notes = [worded(text, whole) for (text,) in layout[keys.BOOK][keys.EMPTY]]
     empty_set_lines = (
         " ".join([project_set.body.name, *notes])
         for project_set in wording.content.every(ProjectSet)

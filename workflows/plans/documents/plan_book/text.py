@@ -30,7 +30,8 @@ def paragraphs_of(blocks: Sequence[Block], *, in_cell: bool = False) -> Iterator
     formats: tuple[NumberFormat, ...] = ()
     indents: dict[int, float] = {}
     for block, item in zip(blocks, list_items(blocks), strict=True):
-        paragraph, depth = Paragraph(block.runs, align=block.align), block.level
+        paragraph = Paragraph(block.runs, align=block.align)
+        depth = block.level
         if block.kind is BlockKind.HEADING:
             paragraph = replace(paragraph, level=min(LISTED + 1 + depth, DEEPEST_HEADING))
         elif item.label:
@@ -63,10 +64,8 @@ def picture_of(block: Block, available_width: float, *, wide: bool) -> Paragraph
         chart = from_json(block.chart)
         svg = standalone_svg(chart)
         svg_width, svg_height = map(float, _VIEW_BOX.findall(svg)[0])
-        picture, width = (
-            Picture(svg_width, svg_height, chart.title, svg=svg),
-            min(available_width, svg_width * _POINTS_PER_PIXEL),
-        )
+        picture = Picture(svg_width, svg_height, chart.title, svg=svg)
+        width = min(available_width, svg_width * _POINTS_PER_PIXEL)
     scale = min(width / picture.width, _TALLEST[wide] / picture.height)
     picture = replace(picture, width=picture.width * scale, height=picture.height * scale)
     return Paragraph((), picture=picture, stays=bool(block.caption or block.source))

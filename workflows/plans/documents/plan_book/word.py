@@ -42,14 +42,19 @@ class _Writer:
     """Writes the body of one book."""
 
     def __init__(self, book: Book, style: Style, text: WordText) -> None:
-        self._book, self._style, self._text, self._size = book, style, text, word.size_of(style)
+        self._book = book
+        self._style = style
+        self._text = text
+        self._size = word.size_of(style)
         entries = book.entries
         self._own_ids = count(len(entries))  # the bookmarks of the entries have the first IDs
         self._entry_ids = {
             role: iter([index for index, entry in enumerate(entries) if entry.role == role])
             for role in ("", *CAPTION_LISTS)
         }
-        self._sections, self._wide, self._is_automatic = count(), False, False
+        self._sections = count()
+        self._wide = False
+        self._is_automatic = False
 
     def body(self, pages: Sequence[int]) -> Iterator[str]:
         yield from self._cover()
@@ -58,7 +63,8 @@ class _Writer:
             passages = list(same_orientation)
             if wide != self._wide:
                 yield self._end_section()
-            self._wide, self._is_automatic = wide, all(passage.landscape == "automatic" for passage in passages)
+            self._wide = wide
+            self._is_automatic = all(passage.landscape == "automatic" for passage in passages)
             for live, group in groupby(passages, lambda passage: passage.live):
                 yield from self._passages(group, live)
         for appendix in self._book.appendices:
@@ -71,7 +77,8 @@ class _Writer:
         yield self._end_section(is_last=True)
 
     def _end_section(self, *, is_last: bool = False) -> str:
-        wide, properties = self._wide, '<w:pStyle w:val="AutoLandscape"/>' * self._is_automatic
+        wide = self._wide
+        properties = '<w:pStyle w:val="AutoLandscape"/>' if self._is_automatic else ""
         self._wide = self._is_automatic = False
         return word.section_end(
             self._style, wide=wide, has_cover=not next(self._sections), is_last=is_last, looks=properties
@@ -93,14 +100,15 @@ class _Writer:
             if (captions := self._book.captions(role))
         ]
         for index, (title, switch, entries) in enumerate(lists):
-            same_page = '<w:pageBreakBefore w:val="0"/><w:spacing w:before="480"/>' * (index > 1)
+            same_page = '<w:pageBreakBefore w:val="0"/><w:spacing w:before="480"/>' if index > 1 else ""
             yield paragraph(run(title, 0), f'<w:pStyle w:val="TOCHeading"/>{same_page}')
             for entry, (entry_index, page) in zip(entries, islice(page_numbers, len(entries)), strict=True):
                 number = field_start(rf"PAGEREF {_name(entry_index)} \h") + run(page, 0) + FIELD_END
                 line = f'<w:hyperlink w:anchor="{_name(entry_index)}">{run(entry.text, 0)}{_TAB}{number}</w:hyperlink>'
-                start = field_start(rf"TOC {switch} \h \z") * (entry is entries[0])
+                start = field_start(rf"TOC {switch} \h \z") if entry is entries[0] else ""
+                end = FIELD_END if entry is entries[-1] else ""
                 name = f"TOC{entry.level}" if entry.level else "TableofFigures"
-                yield paragraph(start + line + FIELD_END * (entry is entries[-1]), f'<w:pStyle w:val="{name}"/>')
+                yield paragraph(start + line + end, f'<w:pStyle w:val="{name}"/>')
 
     def _passages(self, passages: Iterable[Passage], live: str) -> Iterator[str]:
         start, end = self._own_bookmark(live)
@@ -121,11 +129,13 @@ class _Writer:
         runs = self._marked(self._text.runs(passage), passage.mark)
         if 0 < passage.level <= LISTED or passage.role in CAPTION_LISTS:
             number = next(self._entry_ids[passage.role])
-            runs = runs.join(_bookmark(number, _name(number)))
+            start, end = _bookmark(number, _name(number))
+            runs = start + runs + end
         return paragraph(before + runs, self._text.properties(passage) + properties)
 
     def _marked(self, runs: str, mark: str) -> str:
-        return runs.join(self._own_bookmark(mark))
+        start, end = self._own_bookmark(mark)
+        return start + runs + end
 
     def _own_bookmark(self, mark: str) -> tuple[str, str]:
         """Return the start and end tags of a bookmark for a mark, or two empty strings if there is no mark."""
@@ -166,9 +176,10 @@ def book_styles(size: int) -> str:
 
     def heading(name: str, level: int, outline: str = "") -> str:
         share, above, below = _HEADINGS[min(level, len(_HEADINGS)) - 1]
-        chapter_start, centred = (
-            ("<w:pageBreakBefore/>" + borders(4, 8, "bottom"), ALIGNED["center"]) if level == 1 else ("", "")
-        )
+        chapter_start = centred = ""
+        if level == 1:
+            chapter_start = "<w:pageBreakBefore/>" + borders(4, 8, "bottom")
+            centred = ALIGNED["center"]
         heading_spacing = (
             f'<w:spacing w:before="{above}" w:after="{below}" w:line="{round(LINE * share)}" w:lineRule="exact"/>'
         )

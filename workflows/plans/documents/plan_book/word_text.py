@@ -58,7 +58,8 @@ class _List:
         )
 
     def add(self, item: ListPosition) -> None:
-        self.numbers, self.starts = item.numbers, dict(enumerate(item.numbers)) | self.starts
+        self.numbers = item.numbers
+        self.starts = dict(enumerate(item.numbers)) | self.starts
         self.formats.update(enumerate(item.formats))
         self.patterns[item.depth] = item.pattern
 
@@ -123,7 +124,9 @@ class WordText:
 
     def __init__(self, style: Style, pictures: Mapping[str, bytes]) -> None:
         self._digits = "THAIARABIC" if style.digits is Digits.THAI else "ARABIC"
-        self._pictures, self._drawings, self._lists = pictures, count(1), WordLists()
+        self._pictures = pictures
+        self._drawings = count(1)
+        self._lists = WordLists()
         self._footnotes: list[str] = []
         self._picture_ids: dict[str, str] = {}
         self._link_ids: dict[str, str] = {}
@@ -147,7 +150,8 @@ class WordText:
         """Return the properties of a paragraph, in the order that the schema requires."""
         name = _ROLE_STYLES.get(paragraph.role) or cell_style or ("List" if paragraph.marker else "BodyText")
         if paragraph.picture:
-            name, spacing = "Figure", ""
+            name = "Figure"
+            spacing = ""
         elif paragraph.level:
             name = f"Heading{paragraph.level}"
         numbering = indent = ""
@@ -159,11 +163,17 @@ class WordText:
         elif name == "BodyText" and paragraph.align in {"center", "right"}:
             indent = '<w:ind w:firstLine="0"/>'
         align = word.ALIGNED["center" if paragraph.role in {"figure", "caption"} else paragraph.align]
-        return f'<w:pStyle w:val="{name}"/>{"<w:keepNext/>" * paragraph.stays}{numbering}{spacing}{indent}{align}'
+        keep_next = "<w:keepNext/>" if paragraph.stays else ""
+        return f'<w:pStyle w:val="{name}"/>{keep_next}{numbering}{spacing}{indent}{align}'
 
     def cell(self, cell: Cell, size: int, spacing: str, is_header: bool, /) -> str:  # noqa: FBT001 (a callback)
         """Return the paragraphs of a cell. The layout is in styles, so an import can separate it from the content."""
-        name = "TableHeading" if is_header else "TableNumber" if cell.align == "right" else "TableText"
+        if is_header:
+            name = "TableHeading"
+        elif cell.align == "right":
+            name = "TableNumber"
+        else:
+            name = "TableText"
         label = f"<w:rPr>{word.letters(size)}</w:rPr>"
         return "".join(
             word.paragraph(self.runs(part, size), self.properties(part, name, spacing) + label) for part in cell.parts
@@ -190,14 +200,14 @@ class WordText:
             note = word.paragraph(runs, '<w:pStyle w:val="FootnoteText"/>')
             self._footnotes.append(f'<w:footnote w:id="{number}">{note}</w:footnote>')
             return _NOTE_MARK.format(f'<w:footnoteReference w:id="{number}"/>')
-        shift = "superscript" if run.superscript else "subscript" if run.subscript else ""
-        run_xml = word.formatted_run(
-            run.text,
-            '<w:rStyle w:val="Hyperlink"/>' * bool(run.link)
-            + word.letters(size, bold=run.bold, italic=run.italic)
-            + '<w:u w:val="single"/>' * run.underline
-            + f'<w:vertAlign w:val="{shift}"/>' * bool(shift),
-        )
+        properties = '<w:rStyle w:val="Hyperlink"/>' if run.link else ""
+        properties += word.letters(size, bold=run.bold, italic=run.italic)
+        if run.underline:
+            properties += '<w:u w:val="single"/>'
+        if run.superscript or run.subscript:
+            shift = "superscript" if run.superscript else "subscript"
+            properties += f'<w:vertAlign w:val="{shift}"/>'
+        run_xml = word.formatted_run(run.text, properties)
         if not run.link:
             return run_xml
         name = self._link_ids.setdefault(encoded_url(run.link), f"hyperlink{len(self._link_ids) + 1}")

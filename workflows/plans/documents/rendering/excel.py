@@ -48,7 +48,9 @@ class _Page:
     """Writes one worksheet from top to bottom. All its tables share one grid of columns."""
 
     def __init__(self, page: Worksheet, style: Style, looks: dict[object, Any]) -> None:
-        self._page, self._style, self._row = page, style, 1
+        self._page = page
+        self._style = style
+        self._row = 1
         self._grid: list[float] = []
         self._widths: list[float] = []
         self._looks = looks
@@ -56,7 +58,8 @@ class _Page:
     def fill(self, sheet: Sheet, forms: Forms) -> None:
         from openpyxl.utils import get_column_letter
 
-        page, self._grid = self._page, _grid(sheet.tables)
+        page = self._page
+        self._grid = _grid(sheet.tables)
         self._widths = [_ACROSS[sheet.wide] * (right - left) for left, right in pairwise(self._grid)]
         for column, width in enumerate(self._widths, 1):
             page.column_dimensions[get_column_letter(column)].width = width
@@ -77,12 +80,18 @@ class _Page:
 
     def _set_up(self, sheet: Sheet, forms: Forms) -> None:
         """Fit the sheet to the width of A4, with the page number in the header and the imprint in the footer."""
-        page, font = self._page, f"{named_font(self._style)},Regular"
+        page = self._page
+        font = f"{named_font(self._style)},Regular"
         page.page_setup.orientation = "landscape" if sheet.wide else "portrait"
-        page.page_setup.paperSize, page.page_setup.fitToHeight, page.sheet_properties.pageSetUpPr.fitToPage = 9, 0, True
+        page.page_setup.paperSize = 9  # A4
+        page.page_setup.fitToHeight = 0
+        page.sheet_properties.pageSetUpPr.fitToPage = True
         margins = page.page_margins
         margins.left = margins.right = 0.47 if sheet.wide else 0.79
-        margins.top, margins.bottom, margins.header, margins.footer = 0.7, 0.7, 0.3, 0.3
+        margins.top = 0.7
+        margins.bottom = 0.7
+        margins.header = 0.3
+        margins.footer = 0.3
         page.oddHeader.center.text = f"{DRAFT} - &P" if forms.is_draft else "&P"
         page.oddFooter.left.text = forms.foot[0].replace("&", "+")[: _LONGEST_FOOT - len(font)]
         for part in (page.oddHeader.center, page.oddFooter.left):
@@ -95,7 +104,8 @@ class _Page:
     def _table(self, table: Table) -> None:
         edge_indexes = _nearest(self._grid, table)
         for row, column, cell in table.placed():
-            first, end = edge_indexes[column], edge_indexes[column + cell.across]
+            first = edge_indexes[column]
+            end = edge_indexes[column + cell.across]
             self._write(self._row + 1 + row, first + 1, end - first, cell, framed=True, head=row < len(table.head))
         # Only the last table's header repeats on each page.
         self._page.print_title_rows = f"{self._row + 1}:{self._row + len(table.head)}"
@@ -128,7 +138,8 @@ class _Page:
             excel_cell._style = copy(self._looks[cell_format])  # noqa: SLF001
             return
         excel_cell.number_format, align, bold, framed, head = cell_format
-        font, thin = named_font(self._style), Side(style="thin")
+        font = named_font(self._style)
+        thin = Side(style="thin")
         excel_cell.font = Font(name=font, size=round(points_of(font) * 0.875), bold=bold)
         overflow = {"wrap_text" if cell_format[0] == "General" else "shrink_to_fit": True}
         excel_cell.alignment = Alignment(horizontal=align, vertical="center" if head else "top", **overflow)

@@ -200,7 +200,10 @@ def worded(text: str, subject: Subject) -> str:
 def told(text: str, it: Subject) -> str:
     """Fill in a text, omitting the lines whose fields are all empty. Return a dash if no line remains."""
     lines = (_filled(line, it) for line in text.split("\n"))
-    return "\n".join(line for line, says in lines if says) or (text and NOTHING)
+    filled = "\n".join(line for line, has_content in lines if has_content)
+    if text and not filled:
+        return NOTHING
+    return filled
 
 
 def cell_of(text: str, subject: Subject) -> Cell:
@@ -221,7 +224,8 @@ def _filled(text: str, subject: Subject) -> tuple[str, bool]:
 
     If the text has fields other than the plan-wide ones, at least one of those must have a value.
     """
-    parts, subject_values = FIELD.split(text), []
+    parts = FIELD.split(text)
+    subject_values = []
     # Splitting puts the field names at the odd indexes.
     for index, part in enumerate(parts):
         parts[index] = _shown(_EVERY[part](subject), subject) if index % 2 else subject.words.style.number(part)

@@ -58,9 +58,11 @@ class Table:
 
         `slack` multiplies the width that numbers need.
         """
-        scale, page_width = SMALL if self.widths[2:] else 1, ROOM[wide]
+        scale = SMALL if self.widths[2:] else 1
+        page_width = ROOM[wide]
         available = [(page_width * width / sum(self.widths) - INSETS) / scale for width in self.widths]
-        numbers, headings = [0.0] * len(available), []
+        numbers = [0.0] * len(available)
+        headings = []
         for row, column, cell in self.placed():
             if cell.value is not None:
                 numbers[column] = max(numbers[column], text_width(cell.text) * slack)

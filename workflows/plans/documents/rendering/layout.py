@@ -17,16 +17,41 @@ from workflows.plans.documents.errors import NotPrinted, Trouble
 from workflows.plans.documents.rendering import fields
 from workflows.plans.documents.rendering.style import shipped_book
 
-OVERVIEW, ISSUE, BRIEF = "หน้าภาพรวม", "หน้าประเด็น", "หน้าโครงการ"
-INDICATORS, ISSUES, PROJECTS = "ตัวชี้วัด", "ประเด็น", "โครงการ"
-FORM, PAPER, TITLE, LINE, TABLE, NOTE = "แบบ", "กระดาษ", "หัวเรื่อง", "บรรทัด", "ตาราง", "ท้าย"
-COLUMN, GROUP, TOTAL, HEAD, ROW = "คอลัมน์", "กลุ่ม", "รวม", "หัวตาราง", "แถว"
+OVERVIEW = "หน้าภาพรวม"
+ISSUE = "หน้าประเด็น"
+BRIEF = "หน้าโครงการ"
+INDICATORS = "ตัวชี้วัด"
+ISSUES = "ประเด็น"
+PROJECTS = "โครงการ"
+FORM = "แบบ"
+PAPER = "กระดาษ"
+TITLE = "หัวเรื่อง"
+LINE = "บรรทัด"
+TABLE = "ตาราง"
+NOTE = "ท้าย"
+COLUMN = "คอลัมน์"
+GROUP = "กลุ่ม"
+TOTAL = "รวม"
+HEAD = "หัวตาราง"
+ROW = "แถว"
 WIDE: Final = "แนวนอน"
-BOOK, BOOK_NEEDS, BOOK_TARGETS, BOOK_ISSUES = "เล่มแผน", "ปัญหาในเล่ม", "เป้าหมายในเล่ม", "ประเด็นในเล่ม"
-BOOK_INDICATORS, BOOK_RESULTS, BOOK_PROJECTS = "ตัวชี้วัดในเล่ม", "ผลของตัวชี้วัดในเล่ม", "โครงการในเล่ม"
+BOOK = "เล่มแผน"
+BOOK_NEEDS = "ปัญหาในเล่ม"
+BOOK_TARGETS = "เป้าหมายในเล่ม"
+BOOK_ISSUES = "ประเด็นในเล่ม"
+BOOK_INDICATORS = "ตัวชี้วัดในเล่ม"
+BOOK_RESULTS = "ผลของตัวชี้วัดในเล่ม"
+BOOK_PROJECTS = "โครงการในเล่ม"
 BOOK_LINKS: Final = "ความเชื่อมโยงในเล่ม"
-COVER, CONTENTS, CHAPTER, EMPTY, PART, APPENDIX, LIST = "ปก", "สารบัญ", "บท", "บทว่าง", "ส่วน", "ภาคผนวก", "รายการ"
-SUMMARY, BRIEFS = "แบบสรุป", "แบบโครงการ"
+COVER = "ปก"
+CONTENTS = "สารบัญ"
+CHAPTER = "บท"
+EMPTY = "บทว่าง"
+PART = "ส่วน"
+APPENDIX = "ภาคผนวก"
+LIST = "รายการ"
+SUMMARY = "แบบสรุป"
+BRIEFS = "แบบโครงการ"
 
 IN_ORDER: Final = ""
 """Under this key, a section lists all its lines in source order, each preceded by its own key."""
@@ -127,7 +152,9 @@ def sections_of(source: str, rules: Mapping[str, Mapping[str, Rule]], needed: Se
     """
     layout: dict[str, dict[str, list[Sequence[str]]]] = {}
     start_lines: dict[str, int] = {}
-    name, field_count, line_number = "", 0, 0
+    name = ""
+    field_count = 0
+    line_number = 0
     for line_number, line in enumerate(map(str.strip, source.split("\n")), 1):
         if not line or line.startswith("#"):
             continue
@@ -151,21 +178,19 @@ def sections_of(source: str, rules: Mapping[str, Mapping[str, Rule]], needed: Se
 
 def fields_by_section() -> dict[str, list[str]]:
     """Return the plan-wide fields under the key "", followed by the additional fields of each section."""
-    own = {
-        f"[{name}]": [one for rule in rules.values() for part in rule.parts if isinstance(part, dict) for one in part]
-        for name, rules in _RULES.items()
-    }
-    rest = {name: [one for one in dict.fromkeys(known) if one not in fields.PLAN] for name, known in own.items()}
-    return {"": list(fields.PLAN), **rest}
+    by_section = {"": list(fields.PLAN)}
+    for name, rules in _RULES.items():
+        text_parts = [part for rule in rules.values() for part in rule.parts if isinstance(part, dict)]
+        allowed_fields = dict.fromkeys(field for part in text_parts for field in part)
+        by_section[f"[{name}]"] = [field for field in allowed_fields if field not in fields.PLAN]
+    return by_section
 
 
 def _add(section: dict[str, list[Sequence[str]]], rules: Mapping[str, Rule], line: str, line_number: int) -> None:
     """Validate a `key = part | part` line and add it to its section."""
     key, _equals, text = map(str.strip, line.partition("="))
-    rule, parts = (
-        rules[_one_of(key, rules, line_number)],
-        [part.strip().replace("\\n", "\n") for part in text.split("|")],
-    )
+    rule = rules[_one_of(key, rules, line_number)]
+    parts = [part.strip().replace("\\n", "\n") for part in text.split("|")]
     syntax_error = NotPrinted(Trouble.SHAPE, f"{key} = {rule.example}", line_number)
     if len(parts) != len(rule.parts) or not text or CONTROL.search(text):
         raise syntax_error

@@ -148,7 +148,8 @@ def letter_of(facts: Facts, style: Style) -> Letter:
     Raises:
         NotPrinted: The layout is invalid.
     """
-    name, blocks = SORTS[facts.kind].name, list[Block | Table]()
+    name = SORTS[facts.kind].name
+    blocks = list[Block | Table]()
     for key, lines in groupby(letters_of(style.letters)[name][IN_ORDER], lambda line: line[0]):
         parts = [line[1:] for line in lines]
         if key != COLUMN:
@@ -179,7 +180,8 @@ def _add_signature_note(blocks: list[Block | Table], facts: Facts, day: str, sty
 
 def _blocks(shape: str, parts: Sequence[str], field_values: Said, style: Style) -> Iterator[Block]:
     """Yield the blocks that one line of the layout produces."""
-    label, text = _filled(parts[0], field_values, style) if parts[1:] else "", _filled(parts[-1], field_values, style)
+    label = _filled(parts[0], field_values, style) if parts[1:] else ""
+    text = _filled(parts[-1], field_values, style)
     lines = [line for line in text.split("\n") if line.strip()]
     if shape == "item":
         listed = field_values.get(parts[-1][1:-1])
@@ -209,24 +211,29 @@ def _table(columns: Sequence[Sequence[str]], facts: Facts, style: Style) -> Tabl
 def _filled(text: str, field_values: Mapping[str, object], style: Style) -> str:
     """Fill in the fields of a text, omitting the lines whose fields are all empty."""
 
-    def value(name: str) -> str:
-        found = field_values.get(name, "")
-        found = "\n".join(found) if isinstance(found, tuple) else str(found)
-        return _plain(_in_digits(found, style) if name in NUMBERED else found)
+    def field_text(name: str) -> str:
+        field_value = field_values.get(name, "")
+        joined = "\n".join(field_value) if isinstance(field_value, tuple) else str(field_value)
+        return _plain(_in_digits(joined, style) if name in NUMBERED else joined)
 
-    def whole(line: str) -> str:
-        parts = [value(part) if at % 2 else _in_digits(part, style) for at, part in enumerate(FIELD.split(line))]
+    def fill_line(line: str) -> str:
+        # Splitting puts the field names at the odd indexes.
+        parts = [
+            field_text(part) if index % 2 else _in_digits(part, style) for index, part in enumerate(FIELD.split(line))
+        ]
         # A cluster's name ends in a number, which Thai sets apart from the next word.
         return "".join(
-            one + " " * (one[-1:].isdigit() and after[:1].isalpha()) for one, after in pairwise([*parts, ""])
+            f"{part} " if part[-1:].isdigit() and following[:1].isalpha() else part
+            for part, following in pairwise([*parts, ""])
         )
 
-    own = ((line, names(line) - ALWAYS.keys()) for line in text.split("\n"))
-    kept = (line for line, fields in own if not fields or any(map(value, fields)))
-    joined = (
-        (" " if line.startswith(_GOES_ON) else "\n") + whole(line.removeprefix(_GOES_ON)).strip() for line in kept
-    )
-    return "".join(joined)[1:]
+    filled_lines: list[str] = []
+    for line in text.split("\n"):
+        optional_fields = names(line) - ALWAYS.keys()
+        if not optional_fields or any(map(field_text, optional_fields)):
+            separator = " " if line.startswith(_GOES_ON) else "\n"
+            filled_lines.append(separator + fill_line(line.removeprefix(_GOES_ON)).strip())
+    return "".join(filled_lines)[1:]  # The first line needs no separator.
 
 
 def _in_digits(text: str, style: Style) -> str:

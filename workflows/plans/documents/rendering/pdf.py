@@ -125,7 +125,10 @@ def _places_of(characters: frozenset[str], book: Book) -> str:
         for character in sorted(characters.intersection(text))
         if not character.isspace()
     )
-    return "; ".join(islice(occurrences, _MOST_REPORTED)) + " …" * (len(occurrences) > _MOST_REPORTED)
+    description = "; ".join(islice(occurrences, _MOST_REPORTED))
+    if len(occurrences) > _MOST_REPORTED:
+        description += " …"
+    return description
 
 
 def as_pdf_letter(letter: Letter, style: Style) -> bytes:
@@ -285,18 +288,15 @@ def _cell_with_words(cell: Cell) -> Cell:
         # Plain text is faster to typeset.
         is_plain = cell.parts == [Paragraph((Run(text=cell.text),))] and "\t" not in cell.text
         cell = replace(cell, parts=() if is_plain else [*map(_paragraph_with_words, cell.parts)])
-    return (
-        replace(cell, words=marked_text)
-        if (marked_text := marked(cell.text, places=cell.places)) != cell.text
-        else cell
-    )
+    marked_text = marked(cell.text, places=cell.places)
+    return replace(cell, words=marked_text) if marked_text != cell.text else cell
 
 
 def _table_with_words(table: Table) -> Table:
-    def rows(some: Sequence[Row]) -> list[Row]:
-        return [[*map(_cell_with_words, row)] for row in some]
+    def mark_rows(rows: Sequence[Row]) -> list[Row]:
+        return [[*map(_cell_with_words, row)] for row in rows]
 
-    return replace(table, head=rows(table.head), rows=rows(table.rows))
+    return replace(table, head=mark_rows(table.head), rows=mark_rows(table.rows))
 
 
 def _with_words(sheet: Sheet) -> Sheet:
@@ -379,7 +379,8 @@ def _as_svg(data: bytes, points: float) -> bytes:
     from PIL import Image
 
     with Image.open(io.BytesIO(data), formats=("PNG", "JPEG")) as image:
-        kind, pixels = str(image.format).lower(), max(round(points * _PIXELS_PER_POINT), 1)
+        kind = str(image.format).lower()
+        pixels = max(round(points * _PIXELS_PER_POINT), 1)
         if image.width > pixels * _OVERSIZED:
             smaller = image if kind == "jpeg" else image.convert("RGBA" if image.has_transparency_data else "RGB")
             smaller.thumbnail((pixels, image.height), reducing_gap=1)
