@@ -1,4 +1,4 @@
-"""What the budget area contributes to the engine."""
+"""Declares the budget area's handlers, process bindings, commands and scheduled jobs."""
 
 from __future__ import annotations
 
@@ -47,8 +47,8 @@ if TYPE_CHECKING:
     from engine import Duty
 
 
-def _handlers(lower: HandlerTable, _parties: Parties) -> HandlerTable:
-    return {**with_action_plans(lower), periods.WORK: periods.request_reports}
+def _handlers(base_handlers: HandlerTable, _parties: Parties) -> HandlerTable:
+    return {**with_action_plans(base_handlers), periods.WORK: periods.request_reports}
 
 
 def _scheduled_jobs(_authority: Authority) -> list[Ordered[Duty]]:

@@ -26,9 +26,18 @@ from workflows.plans.documents.reports.layout import PROVISIONAL
 Fields = dict[str, str | int | Decimal | None]
 _NAME: Final = "ชื่อโครงการ"
 _OF_BRIEF: Final = (
-    "ยุทธศาสตร์", "แผนชาติ", "เป้าหมายภาค", "หลักการและเหตุผล", "วัตถุประสงค์", "ตัวชี้วัด", "ผลผลิต", "ผลลัพธ์",
-    "กลุ่มเป้าหมาย", "พื้นที่", "ระยะเวลา",
-)  # fmt: skip
+    "ยุทธศาสตร์",
+    "แผนชาติ",
+    "เป้าหมายภาค",
+    "หลักการและเหตุผล",
+    "วัตถุประสงค์",
+    "ตัวชี้วัด",
+    "ผลผลิต",
+    "ผลลัพธ์",
+    "กลุ่มเป้าหมาย",
+    "พื้นที่",
+    "ระยะเวลา",
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,8 +70,10 @@ def entries_of(session: Session, year: BudgetYear, projects: Sequence[YearProjec
         fields["พื้นที่"] = fields["พื้นที่"] or full_name(project.district)
         entries[project.id] = CopyEntry(fields, [])
     active = select(YearActivity).filter_by(year_id=year.id, state=State.ACTIVE).order_by(YearActivity.position)
-    for one in session.scalars(active.where(YearActivity.project_id.in_(entries))):
-        entries[one.project_id].activities.append({"ชื่อกิจกรรม": one.name, **_amounts(position.activities.get(one.id))})
+    for activity in session.scalars(active.where(YearActivity.project_id.in_(entries))):
+        entries[activity.project_id].activities.append(
+            {"ชื่อกิจกรรม": activity.name, **_amounts(position.activities.get(activity.id))}
+        )
     return list(entries.values())
 
 
@@ -70,7 +81,7 @@ def copy_workbook(entries: Sequence[CopyEntry]) -> bytes:
     """Return an Excel file with a row for each project, and a second worksheet with a row for each activity."""
     tables = {
         "โครงการ": [entry.fields for entry in entries],
-        "กิจกรรม": [{_NAME: entry.fields[_NAME], **one} for entry in entries for one in entry.activities],
+        "กิจกรรม": [{_NAME: entry.fields[_NAME], **activity} for entry in entries for activity in entry.activities],
     }
     sheets = [
         Sheet(name, list(rows[0]) if rows else [_NAME], [list(row.values()) for row in rows])

@@ -1,4 +1,4 @@
-"""Tells the next development plan what became of the previous plan's projects and indicators."""
+"""Provides the results of the previous plan's projects and indicators to the next development plan."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def previous_results(
 
 
 def is_finished_one_off(project: ProjectResult) -> bool:
-    """Tell whether a project is finished and does not recur.
+    """Return whether a project is finished and does not recur.
 
     A project of one year does not recur. Neither does a building, purchase or study that has no stage left to do.
     """
@@ -51,7 +51,7 @@ def is_finished_one_off(project: ProjectResult) -> bool:
 
 
 def is_contracted_one_off(project: ProjectResult, first_year: int) -> bool:
-    """Tell whether a running contract completes a one-off work before a plan that begins in `first_year` (B.E.).
+    """Return whether a running contract completes a one-off project before `first_year` (B.E.).
 
     Most of the budget must be paid or committed, because a small contract does not cover the whole work.
     """

@@ -1,4 +1,4 @@
-"""Words the previous plan's results for the chapter "results so far"."""
+"""Generates the text of the chapter "results so far" from the previous plan's results."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from workflows.plans.content.objects.issue_numbers import without_number
 from workflows.plans.content.objects.values import BlockKind
 from workflows.plans.models import Document
 
-# A plan is always Thai. A test keeps these words equal to those of the pages.
+# A plan is always in Thai. A test checks that these labels equal those of the web pages.
 PART_WORDS: Final = {
     "paid": "เบิกจ่ายแล้ว",
     "committed": "ก่อหนี้แล้ว ยังไม่เบิกจ่าย",
@@ -64,31 +64,33 @@ def result_lines(session: Session, document: Document, today: dt.date) -> list[L
     if (scope := previous_scope(session, document)) is None:
         return []
     figures = figures_of(session, scope, today, latest=True)
-    judged = judgements_by_issue((one for one in notes_of(session, scope) if one.evaluation.concluded_on), figures)
+    judgements = judgements_by_issue(
+        (note for note in notes_of(session, scope) if note.evaluation.concluded_on), figures
+    )
     lessons = list(_used_lessons(session, document))
-    has_values = any(_values(one) for issue in figures.issues for one in _indicators(issue))
-    if not (any(judged.values()) or lessons or figures.money or has_values):
+    has_values = any(_values(indicator) for issue in figures.issues for indicator in _indicators(issue))
+    if not (any(judgements.values()) or lessons or figures.money or has_values):
         return []
     day, public = figures.as_of, public_values(session, scope)  # The public reads the chapter.
     private = {
         (one.key, v.year) for one in figures.indicators for v in one.values if (one.key, v.year, v.actual) not in public
     }
-    unreleased = [str(one.fiscal_year) for one in figures.years if not _is_released(session, one, today)]
+    unreleased = [str(year.fiscal_year) for year in figures.years if not _is_released(session, year, today)]
     amounts = ("planned",) if unreleased else tuple(_AMOUNTS)
     projects = _projects(figures.counts, figures.money, amounts)
     summary = [f"ข้อมูล ณ วันที่ {day.day}/{day.month}/{buddhist_year(day)} {projects}"]
     if unreleased:
         summary.append(f"ยังไม่เผยแพร่ยอดงบประมาณและการเบิกจ่ายล่าสุดของปี พ.ศ. {', '.join(unreleased)}")
     for name, gap in (("budget", "ไม่มีข้อมูลงบประมาณ"), ("paid", "ไม่มีข้อมูลการเบิกจ่าย")):
-        if missing := [str(one.fiscal_year) for one in figures.years if name not in one.money]:
+        if missing := [str(year.fiscal_year) for year in figures.years if name not in year.money]:
             summary.append(f"{gap}ของปี พ.ศ. {', '.join(missing)}")
     lines = [(BlockKind.HEADING, f"ผลการดำเนินงานตามแผน พ.ศ. {scope.first}–{scope.last}")]
-    lines += [(BlockKind.PARAGRAPH, text) for text in (*summary, *_judgements(judged[OVERALL], ""))]
+    lines += [(BlockKind.PARAGRAPH, text) for text in (*summary, *_judgements(judgements[OVERALL], ""))]
     for issue in figures.issues:
         lines.append((BlockKind.PARAGRAPH, f"ประเด็นการพัฒนา: {issue.name or 'ไม่ระบุ'}"))
         lines += [
             (BlockKind.BULLET, text)
-            for text in (*_of_issue(issue, private, amounts), *_judgements(judged[issue.key], issue.name))
+            for text in (*_of_issue(issue, private, amounts), *_judgements(judgements[issue.key], issue.name))
         ]
     if lessons:
         lines += [(BlockKind.PARAGRAPH, "บทเรียนที่นำมาใช้ในแผนนี้"), *((BlockKind.BULLET, text) for text in lessons)]
@@ -96,7 +98,7 @@ def result_lines(session: Session, document: Document, today: dt.date) -> list[L
 
 
 def _is_released(session: Session, year: YearResult, today: dt.date) -> bool:
-    """Tell whether the public can already read all that the ledger says about a year's money."""
+    """Return whether the year's public release shows the same money as the ledger."""
     if year.year_id is None or not any(year.money.get(name) for name in _LEDGER_AMOUNTS):
         return True
     if (release := current_release(session, year.year_id)) is None:
@@ -109,32 +111,35 @@ def _is_released(session: Session, year: YearResult, today: dt.date) -> bool:
 
 
 def _money(snapshot: Snapshot) -> tuple[Breakdown, dict[int, Breakdown]]:
-    return snapshot.outside, {one.id: one.money() for one in snapshot.projects}
+    return snapshot.outside, {project.id: project.money() for project in snapshot.projects}
 
 
 def _judgements(notes: Iterable[Note], issue_name: str) -> Iterator[str]:
-    for one in notes:
-        year = one.evaluation.first_year
-        is_named_above = without_number(one.about_name) in ("", without_number(issue_name))
-        about = "" if one.about == OVERALL or is_named_above else f" ({one.about_name})"
-        origin = f"ผลการประเมินปีงบประมาณ พ.ศ. {year}{about}: " if year == one.evaluation.last_year else ""
-        yield from (origin + one.text).splitlines()
+    for note in notes:
+        year = note.evaluation.first_year
+        is_named_above = without_number(note.about_name) in ("", without_number(issue_name))
+        about = "" if note.about == OVERALL or is_named_above else f" ({note.about_name})"
+        origin = f"ผลการประเมินปีงบประมาณ พ.ศ. {year}{about}: " if year == note.evaluation.last_year else ""
+        yield from (origin + note.text).splitlines()
 
 
 def _used_lessons(session: Session, document: Document) -> Iterator[str]:
-    for one in lessons_for(session, document.plan_key):
-        if one.answer and one.answer.used and not one.is_open and one.lesson.text:
-            use = f" (การนำไปใช้: {one.answer.reason})" if one.answer.reason else ""
-            yield " ".join((one.text + use).split())
+    for offered in lessons_for(session, document.plan_key):
+        if offered.answer and offered.answer.used and not offered.is_open and offered.lesson.text:
+            use = f" (การนำไปใช้: {offered.answer.reason})" if offered.answer.reason else ""
+            yield " ".join((offered.text + use).split())
 
 
 def _indicators(issue: IssueResult) -> list[IndicatorResult]:
-    return [*issue.indicators, *(one for project in issue.projects for one in project.indicators if _values(one))]
+    return [
+        *issue.indicators,
+        *(indicator for project in issue.projects for indicator in project.indicators if _values(indicator)),
+    ]
 
 
 def _of_issue(issue: IssueResult, private: Collection[tuple[str, int]], amounts: Iterable[str]) -> Iterator[str]:
-    for one in _indicators(issue):
-        yield f"{one.name}{f' ({one.unit})' if one.unit else ''}: {_values(one, private) or 'ไม่มีข้อมูลผล'}"
+    for indicator in _indicators(issue):
+        yield f"{indicator.name}{f' ({indicator.unit})' if indicator.unit else ''}: {_values(indicator, private) or 'ไม่มีข้อมูลผล'}"
     yield _projects(issue.counts, issue.money, amounts)
 
 
@@ -151,7 +156,7 @@ def _values(indicator: IndicatorResult, private: Collection[tuple[str, int]] = (
     )
 
 
-def _projects(counts: Mapping[str, int], money: Money, shown: Iterable[str]) -> str:
+def _projects(counts: Mapping[str, int], money: Money, amount_names: Iterable[str]) -> str:
     results = ", ".join(f"{OUTCOME_WORDS[result]} {count:,}" for result, count in counts.items())
-    amounts = (f"{_AMOUNTS[name]} {format_baht(money[name])} บาท" for name in shown if name in money)
+    amounts = (f"{_AMOUNTS[name]} {format_baht(money[name])} บาท" for name in amount_names if name in money)
     return " ".join((f"รวม {sum(counts.values()):,} โครงการ ({results})" if counts else "ไม่มีโครงการ", *amounts))

@@ -1,4 +1,4 @@
-"""A unit's planners write, conclude and reopen its evaluations."""
+"""The commands with which a unit's planners write, conclude and reopen its evaluations."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ def save_lesson(uow: Context, scope: Scope, key: str, about: str, text: str, *, 
 
 
 def lock_note(uow: Context, scope: Scope, key: str, *, is_lesson: bool) -> Note | None:
-    """Wait for the evaluation's other writers, and return a judgement or lesson if it exists."""
+    """Lock the evaluation, and return a judgement or lesson if it exists."""
     evaluation = _writable(uow, scope)
     return uow.session.scalar(select(Note).filter_by(evaluation_id=evaluation.id, is_lesson=is_lesson, key=key))
 
@@ -77,7 +77,7 @@ YEAR_EVALUATION: Final = replace(YEAR, effects={EVALUATE: Effects(completed=_con
 
 
 def store(uow: Context, row: Revised) -> None:
-    """Save a row as the actor's next revision."""
+    """Save a row with the next revision number, and record the actor as its author."""
     row.revision = (row.revision or 0) + 1
     row.recorded_by, row.capacity, row.recorded_at = uow.actor.id, uow.actor.capacity or "", uow.now
     uow.session.add(row)
@@ -92,37 +92,42 @@ def checked(text: str, field: str, *, required: bool) -> str:
     return text
 
 
-def _save(uow: Context, scope: Scope, new: Note, seen: int) -> int:
+def _save(uow: Context, scope: Scope, new_note: Note, seen: int) -> int:
     evaluation = _writable(uow, scope)
     if evaluation.concluded_on:
         raise EvaluationConcluded
-    text = checked(new.text, "text", required=not seen)
-    old = uow.session.scalar(select(Note).filter_by(evaluation_id=evaluation.id, is_lesson=new.is_lesson, key=new.key))
-    if old and (old.text, old.about) == (text, new.about):
-        return old.id
-    if old and old.text and old.revision != seen:
+    text = checked(new_note.text, "text", required=not seen)
+    old_note = uow.session.scalar(
+        select(Note).filter_by(evaluation_id=evaluation.id, is_lesson=new_note.is_lesson, key=new_note.key)
+    )
+    if old_note and (old_note.text, old_note.about) == (text, new_note.about):
+        return old_note.id
+    if old_note and old_note.text and old_note.revision != seen:
         raise EvaluationChanged
-    name = old.about_name if old and old.about == new.about else _subject_name(uow, scope, new)
-    note = old or new
-    note.evaluation_id, note.about, note.about_name, note.text = evaluation.id, new.about, name, text
+    name = old_note.about_name if old_note and old_note.about == new_note.about else _subject_name(uow, scope, new_note)
+    note = old_note or new_note
+    note.evaluation_id, note.about, note.about_name, note.text = evaluation.id, new_note.about, name, text
     store(uow, note)
     return note.id
 
 
 def _subject_name(uow: Context, scope: Scope, note: Note) -> str:
+    """Return the name of the issue, indicator or project that a note is about."""
     if note.about == OVERALL:
         return ""
     figures = figures_of(uow.session, scope, day_of(uow.now))
-    names = {one.key: one.name for one in figures.issues}
+    names = {issue.key: issue.name for issue in figures.issues}
     if note.is_lesson:
-        names |= {one.key: one.name for one in figures.indicators} | {one.key: one.name for one in figures.projects}
+        names |= {indicator.key: indicator.name for indicator in figures.indicators} | {
+            project.key: project.name for project in figures.projects
+        }
     if note.about not in names:
         raise EvaluationChanged
     return names[note.about]
 
 
 def _freeze(uow: Context, scope: Scope, evaluation: Evaluation) -> None:
-    """Replace interim figures, but never final ones."""
+    """Store today's figures, unless the evaluation was already concluded after its period had ended."""
     if evaluation.concluded_on is None or not scope.is_over(evaluation.concluded_on):
         evaluation.figures = dump_payload(figures_of(uow.session, scope, day_of(uow.now), latest=True))
         evaluation.concluded_on = day_of(uow.now)
@@ -137,7 +142,10 @@ def _writable(uow: Context, scope: Scope) -> Evaluation:
 
 
 def _locked(uow: Context, scope: Scope) -> Evaluation:
-    """Return the evaluation. Writers lock its unit, because its own row may not exist yet."""
+    """Return the evaluation, creating it if necessary.
+
+    The lock is taken on the unit's row, because the evaluation's row may not exist yet.
+    """
     uow.session.get_one(Unit, scope.unit, with_for_update={"key_share": True})
     if (evaluation := find_evaluation(uow.session, scope)) is None:
         store(uow, evaluation := Evaluation(unit=scope.unit, first_year=scope.first, last_year=scope.last))

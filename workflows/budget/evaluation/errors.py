@@ -1,4 +1,4 @@
-"""The reasons for which an evaluation refuses a command."""
+"""Errors that the evaluation commands raise."""
 
 from __future__ import annotations
 

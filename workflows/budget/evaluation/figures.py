@@ -21,11 +21,11 @@ OVERALL: Final = "overall"
 NO_ISSUE: Final = "none"
 AMOUNTS: Final = ("planned", "budget", *PARTS, "carried")
 Money: TypeAlias = dict[str, int]
-"""The known ones of `AMOUNTS`. Carried money is also in one of the parts."""
+"""Satang by the names in `AMOUNTS`. Unknown amounts are omitted, and carried money also counts in a part."""
 
 
 class Result(StrEnum):
-    """A coarser form of a project's status, by which its years are combined."""
+    """A coarse form of a project's status, used to combine the statuses of several years."""
 
     FINISHED = "finished"
     FINISHED_LATE = "finished_late"
@@ -54,7 +54,7 @@ RESULT_STATUSES: Final = {
     Result.ADMINISTRATION: ProjectStatus.ADMINISTRATION,
     Result.UNREPORTED: ProjectStatus.UNREPORTED,
 }
-"""The status of a result that no single budget year explains."""
+"""The status to show for a result when no single budget year of the project has that result."""
 OUTCOMES: Final[tuple[str, ...]] = (*ProjectStatus, Result.NOT_DUE, Result.NO_LEDGER)
 """The statuses, and the two reasons why a project of the plan has none."""
 
@@ -76,7 +76,7 @@ class IndicatorResult:
     unit: str
     state: State
     values: list[Measured]
-    removed: bool = False  # by a revision
+    removed: bool = False  # Whether a revision of the plan removed the indicator.
 
     @property
     def is_gap(self) -> bool:
@@ -85,7 +85,7 @@ class IndicatorResult:
 
 
 class Check(NamedTuple):
-    """A check some years after completion. One that is due but not done has no verdict."""
+    """A check of a project some years after its completion. The verdict is empty until the check is done."""
 
     years: int
     on: dt.date
@@ -108,10 +108,10 @@ class ProjectYear:
     checks: list[Check] = field(default_factory=list)
     owner: str = ""
     first_end: dt.date | None = None
-    expected_end: dt.date | None = None  # only while the work goes on
+    expected_end: dt.date | None = None  # Set only while the work is in progress.
     finished_on: dt.date | None = None
     stop_reason: str = ""
-    status: ProjectStatus | None = None  # Older stored figures get it when they are read.
+    status: ProjectStatus | None = None  # Missing in older stored figures, where `read_frozen` fills it in.
 
 
 @dataclass(slots=True)
@@ -125,8 +125,8 @@ class ProjectResult:
     planned_years: list[int] = field(default_factory=list)
     years: list[ProjectYear] = field(default_factory=list)
     indicators: list[IndicatorResult] = field(default_factory=list)
-    removed: bool = False  # by a revision
-    unlisted_years: list[int] = field(default_factory=list)  # planned years whose recorded budget omits it
+    removed: bool = False  # Whether a revision of the plan removed the project.
+    unlisted_years: list[int] = field(default_factory=list)  # Planned years whose budget omits the project.
 
     @property
     def status(self) -> ProjectStatus | None:
@@ -136,28 +136,28 @@ class ProjectResult:
 
     @property
     def outcome(self) -> str:
-        """One of `OUTCOMES`."""
+        """The project's status, or its result if it has no status. The value is one of `OUTCOMES`."""
         return self.status or self.result
 
     @property
     def has_problems(self) -> bool:
         """Whether any report has named an obstacle or a risk."""
-        return any(one.obstacles or one.risks for one in self.years)
+        return any(year.obstacles or year.risks for year in self.years)
 
     @property
     def lacks_spending(self) -> bool:
-        """Whether it has a budget that no spending statement covers."""
+        """Whether the project has a budget that no spending statement covers."""
         return bool(self.money.get("budget")) and "paid" not in self.money
 
     @property
     def checks(self) -> list[Check]:
-        """The later checks of all its years."""
-        return [check for one in self.years for check in one.checks]
+        """The checks after completion, from all of the project's years."""
+        return [check for year in self.years for check in year.checks]
 
 
 @dataclass(slots=True)
 class IssueResult:
-    """A development issue. A project that serves several counts under its first."""
+    """The results of a development issue. A project that serves several issues counts under the first."""
 
     key: str
     name: str
@@ -171,8 +171,8 @@ class IssueResult:
 
     @property
     def money(self) -> Money:
-        """The money of its projects."""
-        return total(one.money for one in self.projects)
+        """The total money of the issue's projects."""
+        return total(project.money for project in self.projects)
 
 
 @dataclass(slots=True)
@@ -188,22 +188,22 @@ class YearResult:
 
 @dataclass(slots=True)
 class Figures:
-    """Everything that is known on one day."""
+    """All figures of an evaluation, as they were known on one day."""
 
     as_of: dt.date
     has_plan: bool
-    years: list[YearResult]  # those that are recorded or have begun
+    years: list[YearResult]  # Only years that are in the ledger or have begun.
     issues: list[IssueResult]
 
     @property
     def projects(self) -> list[ProjectResult]:
         """All projects, by issue."""
-        return [one for issue in self.issues for one in issue.projects]
+        return [project for issue in self.issues for project in issue.projects]
 
     @property
     def indicators(self) -> list[IndicatorResult]:
         """All indicators except those of single projects."""
-        return [one for issue in self.issues for one in issue.indicators]
+        return [indicator for issue in self.issues for indicator in issue.indicators]
 
     @property
     def counts(self) -> dict[str, int]:
@@ -213,11 +213,11 @@ class Figures:
     @property
     def money(self) -> Money:
         """The money of all years."""
-        return total(one.money for one in self.years)
+        return total(year.money for year in self.years)
 
     @property
     def outside_projects(self) -> Money:
-        """The free funds and unmatched lines, with which the issues add up to the years."""
+        """The free funds and unmatched lines, which are the years' total minus the issues' total."""
         assigned = total(issue.money for issue in self.issues)
         rest = {name: satang - assigned.get(name, 0) for name, satang in self.money.items()}
         return rest if any(rest.values()) else {}
@@ -236,12 +236,12 @@ def breakdown_from(money: Money) -> Breakdown:
 
 def total(parts: Iterable[Money]) -> Money:
     """Add up amounts. A sum is unknown only if all its parts are."""
-    found: Counter[str] = Counter()
+    sums: Counter[str] = Counter()
     for part in parts:
-        found.update(part)
-    return {name: found[name] for name in AMOUNTS if name in found}
+        sums.update(part)
+    return {name: sums[name] for name in AMOUNTS if name in sums}
 
 
 def _counts(projects: Iterable[ProjectResult]) -> dict[str, int]:
-    found = Counter(project.outcome for project in projects)
-    return {outcome: found[outcome] for outcome in OUTCOMES if found[outcome]}
+    counts = Counter(project.outcome for project in projects)
+    return {outcome: counts[outcome] for outcome in OUTCOMES if counts[outcome]}

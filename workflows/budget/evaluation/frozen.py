@@ -1,4 +1,7 @@
-"""Reads the figures of a concluded evaluation. Older ones lack statuses, and their parts may not add up."""
+"""Reads the stored figures of a concluded evaluation.
+
+Figures stored by older versions lack statuses, and their parts may not add up to the budget.
+"""
 
 from __future__ import annotations
 
@@ -20,17 +23,20 @@ def read_frozen(session: Session, stored: str) -> Figures:
         money.pop("unreported", None)
         if unreported := breakdown_from(money).unreported:
             money["unreported"] = unreported
-    older = [(project, year) for project in figures.projects for year in project.years if year.status is None]
-    if older:
-        query = select(YearProject).where(YearProject.year_id.in_({year.year_id for _project, year in older}))
+    without_status = [(project, year) for project in figures.projects for year in project.years if year.status is None]
+    if without_status:
+        query = select(YearProject).where(YearProject.year_id.in_({year.year_id for _project, year in without_status}))
         states = {project.id: project.state for project in session.scalars(query)}
-        for project, year in older:
+        for project, year in without_status:
             year.status = _status(year, breakdown_from(project.money), states.get(year.project_id, State.ACTIVE))
     return figures
 
 
 def _status(year: ProjectYear, money: Breakdown, state: str) -> ProjectStatus:
-    """Refine a frozen result by the frozen facts. Today's `state` only tells why a project was dropped."""
+    """Derive a status from the frozen result and money.
+
+    The project's current `state` is used only to decide why it was dropped.
+    """
     if year.result == Result.DROPPED:
         status = decide_status(state, money, None)
         if status.is_running or (year.stop_reason and state == State.ACTIVE):

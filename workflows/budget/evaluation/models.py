@@ -1,4 +1,4 @@
-"""Evaluations, what people write in them, and the next plan's answers to their lessons."""
+"""The tables of evaluations, their judgements and lessons, and the next plan's answers to the lessons."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from workflows.plans.models import Document
 
 
 class Revised(Base):
-    """A row that says who last changed it."""
+    """The base of rows that have a revision number and record who changed them last."""
 
     __abstract__ = True
 
@@ -37,7 +37,7 @@ class Evaluation(Revised):
 
 
 class Note(Revised):
-    """A judgement or a lesson. A removed one has no text."""
+    """A judgement or a lesson. Removing a note empties its text."""
 
     __tablename__ = "evaluation_note"
     __table_args__ = (UniqueConstraint("evaluation_id", "is_lesson", "key"),)

@@ -1,4 +1,4 @@
-"""Passes lessons on to the next development plan, which uses or declines each."""
+"""Offers lessons to the next development plan, whose writers use or decline each lesson."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ class Offered(NamedTuple):
 
     @property
     def text(self) -> str:
-        """The current wording, or the answered one if it can no longer be answered."""
+        """The lesson's current wording, or the wording that was answered if the answer is final."""
         return self.answer.lesson if self.answer and not self.is_pending else self.lesson.text
 
     @property
@@ -74,7 +74,7 @@ def lessons_for(session: Session, plan_key: str) -> list[Offered]:
 
 def open_lessons(session: Session, plan_key: str) -> int:
     """Count the lessons that a plan has not answered."""
-    return sum(one.is_open for one in lessons_for(session, plan_key))
+    return sum(offer.is_open for offer in lessons_for(session, plan_key))
 
 
 def answer_lesson(
@@ -82,7 +82,7 @@ def answer_lesson(
 ) -> None:
     """Use a lesson, or decline it with a reason. `seen` is the `version` that the plan's writer saw."""
     document = writable(uow, plan_key, holds=True)
-    offered = next((one for one in lessons_for(uow.session, plan_key) if one.lesson.id == lesson_id), None)
+    offered = next((offer for offer in lessons_for(uow.session, plan_key) if offer.lesson.id == lesson_id), None)
     if offered is None or not offered.is_pending:
         raise EvaluationChanged
     values = (offered.text, used, checked(reason, "reason", required=not used))

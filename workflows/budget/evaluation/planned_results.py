@@ -1,4 +1,4 @@
-"""Reads what a plan and its revisions set out to do."""
+"""Reads the issues, indicators and projects of a plan and its revisions for an evaluation."""
 
 from __future__ import annotations
 
@@ -34,20 +34,20 @@ class Outline:
     """Issues and projects, matched by uid or else by name, because imported lists have their own uids."""
 
     def __init__(self) -> None:
-        """Start with none."""
+        """Create an empty outline."""
         self.issues: dict[str, IssueResult] = {}
         self.projects: dict[str, ProjectResult] = {}
         self._issue_names: dict[str, IssueResult] = {}
-        self.latest_uids: set[str] = set()  # of the projects in the latest revision
+        self.latest_uids: set[str] = set()  # The uids of the projects in the latest revision.
 
     def issue(self, uid: str, name: str) -> IssueResult:
         """Return an issue, adding it if it is new."""
-        plain = _plain(name)
+        normalized_name = _plain(name)
         title = _plain(without_number(name))
-        if (found := self.issues.get(uid) or self._issue_names.get(title)) is None:
-            found = IssueResult(uid or (uid_of(plain) if plain else NO_ISSUE), name)
-            self.issues[found.key] = self._issue_names[title] = found
-        return found
+        if (issue := self.issues.get(uid) or self._issue_names.get(title)) is None:
+            issue = IssueResult(uid or (uid_of(normalized_name) if normalized_name else NO_ISSUE), name)
+            self.issues[issue.key] = self._issue_names[title] = issue
+        return issue
 
     def add(self, project: ProjectResult, issue: IssueResult) -> ProjectResult:
         """Add a project to an issue and return it."""
@@ -56,29 +56,37 @@ class Outline:
         return project
 
     def match(self, names: Mapping[str, str]) -> dict[str, ProjectResult]:
-        """Return the known projects for one year's names by uid. The latest revision's projects are tried first."""
+        """Match one year's projects, given as names by uid, with the outline's projects.
+
+        The projects of the latest revision are tried first.
+        """
         matches = {uid: uid for uid in names if uid in self.projects}
         for candidates in (self.latest_uids, self.projects.keys() - self.latest_uids):
-            free = {uid: self.projects[uid].name for uid in candidates - set(matches.values())}
-            matches |= match_projects({uid: name for uid, name in names.items() if uid not in matches}, free)
+            unmatched = {uid: self.projects[uid].name for uid in candidates - set(matches.values())}
+            matches |= match_projects({uid: name for uid, name in names.items() if uid not in matches}, unmatched)
         return {uid: self.projects[key] for uid, key in matches.items()}
 
     def missing_projects(self, revision: Content) -> list[Item[Project]]:
-        """Return a revision's projects that are not known yet. Namesakes count as many times as they occur."""
-        known = Counter(key_of(project.name) for uid, project in self.projects.items() if uid not in revision.items)
+        """Return the revision's projects that the outline lacks.
+
+        Each project of the outline accounts for only one project of the same name.
+        """
+        name_counts = Counter(
+            key_of(project.name) for uid, project in self.projects.items() if uid not in revision.items
+        )
         missing = []
         for item in revision.every(Project):
             if item.uid in self.projects:
                 continue
-            if known and known[key := key_of(item.body.name)]:
-                known[key] -= 1
+            if name_counts and name_counts[key := key_of(item.body.name)]:
+                name_counts[key] -= 1
             else:
                 missing.append(item)
         return missing
 
 
 def read_plans(session: Session, scope: Scope, current_year: int, *, with_indicators: bool = True) -> Outline:
-    """Return the latest revision's content, followed by what only earlier ones had."""
+    """Return an outline of the latest revision, followed by the content that only earlier revisions had."""
     outline, plans = Outline(), _plans(session, scope)
     indicators = indicators_of_plans(session, plans, scope.last) if plans and with_indicators else {}
     seen: set[str] = set()
@@ -98,8 +106,10 @@ def read_plans(session: Session, scope: Scope, current_year: int, *, with_indica
                 )
         seen.update(key for row in indicators.get(plan.id, ()) for key in (row.uid, _plain(row.body.called)))
         for item in outline.missing_projects(content):
-            first = next(iter(issues_of(content, item)), "")
-            uid, name = ("", first) if isinstance(first, str) else (first.uid, label_of(content, first))
+            first_issue = next(iter(issues_of(content, item)), "")
+            uid, name = (
+                ("", first_issue) if isinstance(first_issue, str) else (first_issue.uid, label_of(content, first_issue))
+            )
             outline.add(_project(content, item, scope, current_year, removed=removed), outline.issue(uid, name))
         if not removed:
             outline.latest_uids = set(outline.projects)
@@ -107,30 +117,32 @@ def read_plans(session: Session, scope: Scope, current_year: int, *, with_indica
 
 
 def public_values(session: Session, scope: Scope) -> set[tuple[str, int, Decimal]]:
-    """Return the indicator, year and number of each actual value that is released or stands in an announced plan."""
+    """Return the indicator uid, year and value of each actual that is released or is in an announced plan."""
     plans = indicators_of_plans(session, _plans(session, scope), scope.last, released=True)
-    rows = [row for some in plans.values() for row in some]
-    return {(row.uid, to_buddhist_year(one.year), one.value) for row in rows for one in row.actuals}
+    rows = [row for plan_rows in plans.values() for row in plan_rows]
+    return {(row.uid, to_buddhist_year(point.year), point.value) for row in rows for point in row.actuals}
 
 
 def _plans(session: Session, scope: Scope) -> Collection[Document]:
     if scope.is_year:
         return plans_in_force(session, [scope.unit], scope.first).values()
-    wanted = select(Document).join(Cycle).where(Document.unit == scope.unit, Document.state == DocumentState.ANNOUNCED)
-    wanted = wanted.where(DEVELOPMENT_CYCLE, Cycle.plan_from == scope.first, Cycle.plan_to == scope.last)
-    return session.scalars(wanted.order_by(Cycle.fiscal_year.desc(), Cycle.id.desc())).all()
+    query = select(Document).join(Cycle).where(Document.unit == scope.unit, Document.state == DocumentState.ANNOUNCED)
+    query = query.where(DEVELOPMENT_CYCLE, Cycle.plan_from == scope.first, Cycle.plan_to == scope.last)
+    return session.scalars(query.order_by(Cycle.fiscal_year.desc(), Cycle.id.desc())).all()
 
 
 def _project(content: Content, item: Item[Project], scope: Scope, current_year: int, *, removed: bool) -> ProjectResult:
-    asked = {to_buddhist_year(year): satang for year, satang in content.money(item.uid).items() if satang}
-    years = [year for year in scope.years if year in asked]
+    planned_by_year = {to_buddhist_year(year): satang for year, satang in content.money(item.uid).items() if satang}
+    years = [year for year in scope.years if year in planned_by_year]
     project = ProjectResult(item.uid, item.body.name, planned_years=years, removed=removed)
     if years and not removed:
-        project.money["planned"] = sum(asked[year] for year in years)
+        project.money["planned"] = sum(planned_by_year[year] for year in years)
     for part in content.within(item.uid):
         if isinstance(body := part.body, Indicator):
-            values = (one for one in body.values if to_buddhist_year(one.year) <= scope.last)
-            actuals = sorted(Point(one.year, one.actual) for one in values if one.actual is not None)
+            values = (year_value for year_value in body.values if to_buddhist_year(year_value.year) <= scope.last)
+            actuals = sorted(
+                Point(year_value.year, year_value.actual) for year_value in values if year_value.actual is not None
+            )
             year = to_common_year(min(scope.last, current_year))
             status = IndicatorStatus(part.uid, body, "", "", content.frame.first_year, year, actuals)
             project.indicators.append(_indicator(status, scope, removed=removed))
@@ -138,11 +150,14 @@ def _project(content: Content, item: Item[Project], scope: Scope, current_year: 
 
 
 def _indicator(status: IndicatorStatus, scope: Scope, *, removed: bool) -> IndicatorResult:
-    """Keep the values within the scope. An earlier year's value is no result of it."""
-    actuals = {one.year: one.value for one in status.actuals}
-    values = [Measured(y, status.targets.get(to_common_year(y)), actuals.get(to_common_year(y))) for y in scope.years]
+    """Return an indicator's result for the scope's years. A value from an earlier year does not count."""
+    actuals = {point.year: point.value for point in status.actuals}
+    values = [
+        Measured(year, status.targets.get(to_common_year(year)), actuals.get(to_common_year(year)))
+        for year in scope.years
+    ]
     missing = State.NOT_YEARLY if status.shorter_series_id else State.NO_ACTUAL
-    state = status.state if any(one.actual is not None for one in values) else missing
+    state = status.state if any(measured.actual is not None for measured in values) else missing
     return IndicatorResult(status.uid, status.body.called, status.body.unit, state, values, removed)
 
 

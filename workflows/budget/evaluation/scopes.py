@@ -1,4 +1,4 @@
-"""What an evaluation covers: one fiscal year, or the period that a plan shares with its revisions."""
+"""Defines the scope of an evaluation: one fiscal year, or the period of a plan and its revisions."""
 
 from __future__ import annotations
 
@@ -28,49 +28,54 @@ class Scope(NamedTuple):
 
     @property
     def key(self) -> str:
-        """Its name in URLs."""
+        """The scope's identifier in URLs."""
         return f"{self.unit}_{self.first}-{self.last}"
 
     @property
     def is_year(self) -> bool:
-        """Whether it covers a single year."""
+        """Whether the scope covers a single year."""
         return self.first == self.last
 
     @property
     def years(self) -> range:
-        """Its fiscal years."""
+        """The fiscal years that the scope covers."""
         return range(self.first, self.last + 1)
 
     def is_over(self, day: dt.date) -> bool:
-        """Tell whether its last year has ended. Until then, an evaluation is an interim one."""
+        """Return whether the scope's last year ended before `day`. Until then, an evaluation is interim."""
         return fiscal_year(day) > self.last
 
 
 def years_of(session: Session, scope: Scope) -> list[BudgetYear]:
     """Return the recorded budget years, the oldest first."""
-    wanted = select(BudgetYear).where(BudgetYear.unit == scope.unit, BudgetYear.fiscal_year.in_(scope.years))
-    return list(session.scalars(wanted.where(is_in_use()).order_by(BudgetYear.fiscal_year)))
+    query = select(BudgetYear).where(BudgetYear.unit == scope.unit, BudgetYear.fiscal_year.in_(scope.years))
+    return list(session.scalars(query.where(is_in_use()).order_by(BudgetYear.fiscal_year)))
 
 
 def scopes_of(session: Session, unit: str) -> list[Scope]:
-    """Return everything that a unit can evaluate, the oldest first."""
+    """Return all years and plan periods that a unit can evaluate, oldest first."""
     years = session.scalars(select(BudgetYear.fiscal_year).where(BudgetYear.unit == unit, is_in_use())).all()
-    found = {Scope(unit, year, year) for year in years}
+    scopes = {Scope(unit, year, year) for year in years}
     plans = select(Cycle, Document.state).join(Document).where(Document.unit == unit, DEVELOPMENT_CYCLE)
     for cycle, state in session.execute(plans):
-        own, before = _periods(unit, cycle)
-        found.update(one for one in (own, before) if any(year in one.years for year in years))
+        plan_period, previous_period = _periods(unit, cycle)
+        scopes.update(
+            period for period in (plan_period, previous_period) if any(year in period.years for year in years)
+        )
         if state == DocumentState.ANNOUNCED:
-            found.add(own)
-    return sorted(found)
+            scopes.add(plan_period)
+    return sorted(scopes)
 
 
 def previous_scope(session: Session, document: Document) -> Scope | None:
-    """Return the period that a development plan follows. Budget years stand in for a plan that is not recorded."""
+    """Return the period whose results a development plan builds on.
+
+    If no earlier plan was announced, the recorded budget years determine the period.
+    """
     if document.is_action_plan or document.is_registered:
         return None
-    if last := announced_last(session, document):
-        cycle = session.get_one(Cycle, session.get_one(Document, last.document_id).cycle_id)
+    if last_announced := announced_last(session, document):
+        cycle = session.get_one(Cycle, session.get_one(Document, last_announced.document_id).cycle_id)
         return _periods(document.unit, cycle)[0]
     cycle = session.get_one(Cycle, document.cycle_id)
     for scope in _periods(document.unit, cycle):
@@ -80,4 +85,5 @@ def previous_scope(session: Session, document: Document) -> Scope | None:
 
 
 def _periods(unit: str, cycle: Cycle) -> tuple[Scope, Scope]:
+    """Return the period of the cycle's plan, and the five years before it."""
     return Scope(unit, cycle.plan_from, cycle.plan_to), Scope(unit, cycle.plan_from - PLAN_YEARS, cycle.plan_from - 1)

@@ -1,1 +1,1 @@
-"""A unit's budget year: its projects in force and the append-only ledger."""
+"""The budget years of a unit, each with its current projects and its append-only ledger."""

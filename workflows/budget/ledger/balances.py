@@ -1,4 +1,4 @@
-"""Derives where the money of each activity, project and year stands. Nothing else adds up the ledger."""
+"""Calculates the balances of each activity, project and year. No other module adds up the ledger."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ STAGES: Final[Mapping[str, str]] = {
     StatementKind.ALLOTMENT: "allotted",
 }
 BASES: Final = (StatementKind.REGISTERED, StatementKind.ACT, StatementKind.ALLOTMENT)
-"""The statements on which the current budget can rest, in order of preference."""
+"""The statements on which the current budget can be based, in order of preference."""
 
 TRANSFERS: Final = (MovementKind.TRANSFER, MovementKind.RELEASE)
 MARKS: Final[Mapping[str, str]] = {
@@ -44,16 +44,16 @@ MARKS: Final[Mapping[str, str]] = {
     MovementKind.CONTRACT_LAPSE: "lapsed",
     MovementKind.RETURN: "returned",
 }
-"""The movements that leave the budget as it is and mark a part of it."""
+"""The movements that do not change the budget, each with the field of `Position` that it adds to."""
 
 
 @dataclass(slots=True)
 class Position:
-    """Amounts in satang. None means that the amount is unknown."""
+    """The financial position of an activity, a project or a year, in satang. None means unknown."""
 
     requested: int | None = None
-    supported: int | None = None  # Y1 only
-    standby: int | None = None  # Y2
+    supported: int | None = None  # The amount that screening rated Y1.
+    standby: int | None = None  # The amount that screening rated Y2.
     bill: int | None = None
     act: int | None = None
     allotted: int | None = None
@@ -64,10 +64,10 @@ class Position:
     carried: int = 0
     lapsed: int = 0
     returned: int = 0
-    released: int = 0  # as leftover, and no longer part of the activity's budget
+    released: int = 0  # Released as leftover money, and no longer part of the activity's budget.
     lapsed_contract: int = 0  # the part of `lapsed` that was committed
     stated_committed: int | None = None  # unlike `committed`, this includes what has lapsed
-    unreported: int = 0  # the outstanding budget about which no spending statement or report says anything
+    unreported: int = 0  # The outstanding budget that no spending statement or report covers.
     unknown_contracts: int = 0  # the unpaid budget whose only source is a sheet without commitments
 
     @property
@@ -94,33 +94,35 @@ class Position:
         return None if self.budget is None else self.budget - used
 
 
-_AMOUNTS: Final = attrgetter(*(one.name for one in fields(Position)))
+_AMOUNTS: Final = attrgetter(*(amount_field.name for amount_field in fields(Position)))
 
 
 @dataclass(slots=True)
 class YearPosition:
     """A year's money. For each ledger amount, the activities, `pool` and `unassigned` add up to `total`."""
 
-    statements: Mapping[str, Statement]  # the one that counts, by kind
-    lines: Mapping[str, Sequence[AssignedLine]]  # of those statements
+    statements: Mapping[str, Statement]  # The current statement of each kind.
+    lines: Mapping[str, Sequence[AssignedLine]]  # The lines of the current statements, by kind.
     activities: dict[int, Position] = field(default_factory=dict)
     projects: dict[int, Position] = field(default_factory=dict)
     pool: Position = field(default_factory=Position)  # money that activities have given up
-    unassigned: Position = field(default_factory=Position)  # the remainders of lines
+    unassigned: Position = field(default_factory=Position)  # The parts of lines that no activity has.
     total: Position = field(default_factory=Position)
-    dates: dict[str, dt.date] = field(default_factory=dict)  # by name of the amount
-    spending_days: list[dt.date] = field(default_factory=list)  # in order; a partial sheet leaves several
+    dates: dict[str, dt.date] = field(default_factory=dict)  # The date of each amount, by its field name.
+    spending_days: list[dt.date] = field(default_factory=list)  # Sorted. Partial sheets cause several dates.
     basis: Statement | None = None
-    shortfalls: dict[int | None, int] = field(default_factory=dict)  # commands keep this empty
-    skipped: dict[str, dict[int | None, int]] = field(default_factory=dict)  # the shortfalls of preferred bases
+    shortfalls: dict[int | None, int] = field(default_factory=dict)  # Commands reject changes that cause one.
+    # Shortfalls of skipped bases, by kind.
+    skipped: dict[str, dict[int | None, int]] = field(default_factory=dict)
     leftover: int = 0  # the part of the pool that was released and is still free
     extended_until: dt.date | None = None  # the last day of an extended carry-over
     project_activities: dict[int, list[int]] = field(default_factory=dict)  # activity ids by project id
     activity_names: dict[int, str] = field(default_factory=dict)
     reported: Mapping[int, Sequence[Figure]] = field(default_factory=dict)  # by activity id, oldest first
     imported: Mapping[int, Figure] = field(default_factory=dict)  # from the current spending statement
-    figures: dict[int, Figure] = field(default_factory=dict)  # whichever of the two counts
-    unattributed: Sequence[Unattributed] = ()  # what is left of each imported line after the figures that count
+    figures: dict[int, Figure] = field(default_factory=dict)  # The reported or imported figure that counts.
+    # The spending of each imported line that `figures` does not explain.
+    unattributed: Sequence[Unattributed] = ()
     disagreements: dict[int, Disagreement] = field(default_factory=dict)
 
     @property
@@ -131,14 +133,14 @@ class YearPosition:
 
     @property
     def outside_activities(self) -> Position:
-        """The pool and the remainders, which the year end settles together."""
+        """The pool plus the unassigned money, which are settled together at the year end."""
         return summed((self.pool, self.unassigned))
 
     @property
     def balanced(self) -> bool:
-        """Whether budget = paid + returned + lapsed, for every activity and for the rest."""
+        """Whether budget = paid + returned + lapsed, for every activity and for the money outside activities."""
         parts = (*self.activities.values(), self.outside_activities)
-        return self.basis is not None and not any(one.outstanding for one in parts)
+        return self.basis is not None and not any(position.outstanding for position in parts)
 
     @property
     def settled(self) -> bool:
@@ -146,7 +148,7 @@ class YearPosition:
         return bool(self.total.carried or self.total.lapsed) or self.balanced
 
     def activity_dates(self) -> dict[int, dt.date]:
-        """Return the date of each activity's oldest spending figure. A later sheet may have omitted it."""
+        """Return the date of each activity's oldest spending figure. Later sheets may omit an activity."""
         return {activity_id: figure.as_of for activity_id, figure in self.figures.items()}
 
     def spending_date(self, activity_ids: Collection[int]) -> dt.date | None:
@@ -164,7 +166,7 @@ def summed(positions: Iterable[Position]) -> Position:
     if len(rows) == 1:
         return Position(*rows[0])
     sums: list[Any] = [
-        None if one.count(None) == len(one) else sum(filter(None, one)) for one in zip(*rows, strict=True)
+        None if column.count(None) == len(column) else sum(filter(None, column)) for column in zip(*rows, strict=True)
     ]
     return Position(*sums)
 
@@ -178,15 +180,20 @@ def positions_of(session: Session, year_ids: Collection[int]) -> dict[int, YearP
     """Return the positions of any number of years, with a fixed number of queries."""
     session.flush()
     current = current_statements(session, year_ids)
-    lines = assigned_lines(session, [one for kinds in current.values() for one in kinds.values()])
+    lines = assigned_lines(session, [statement for kinds in current.values() for statement in kinds.values()])
     years = {
-        key: YearPosition(kinds, {kind: lines[one.id] for kind, one in kinds.items()}) for key, kinds in current.items()
+        year_id: YearPosition(kinds, {kind: lines[statement.id] for kind, statement in kinds.items()})
+        for year_id, kinds in current.items()
     }
     _read_activities(session, years)
     reported = reported_figures(session, year_ids)
-    holder = (Reservation.year_id, Reservation.activity_id)
-    held = select(*holder, func.sum(Reservation.amount)).where(Reservation.year_id.in_(year_ids)).group_by(*holder)
-    for year_id, activity_id, amount in session.execute(held):
+    group_columns = (Reservation.year_id, Reservation.activity_id)
+    reserved_totals = (
+        select(*group_columns, func.sum(Reservation.amount))
+        .where(Reservation.year_id.in_(year_ids))
+        .group_by(*group_columns)
+    )
+    for year_id, activity_id, amount in session.execute(reserved_totals):
         years[year_id].of(activity_id).reserved = int(amount)
     transfers = defaultdict(list)
     for move in session.scalars(select(Movement).where(Movement.year_id.in_(year_ids)).order_by(Movement.id)):
@@ -214,6 +221,7 @@ def _add(position: Position, name: str, amount: int | None) -> None:
 
 
 def _count(year: YearPosition, move: Movement) -> None:
+    """Apply a movement to the year-end and leftover amounts. `_apply_basis` applies transfers to budgets."""
     source = year.of(move.source_id)
     if move.kind in MARKS:
         _add(source, MARKS[move.kind], move.amount)
@@ -228,8 +236,10 @@ def _count(year: YearPosition, move: Movement) -> None:
 
 
 def _read_activities(session: Session, years: Mapping[int, YearPosition]) -> None:
-    for year_id, at in session.execute(select(BudgetYear.id, BudgetYear.opened_at).where(BudgetYear.id.in_(years))):
-        years[year_id].dates["requested"] = day_of(at)
+    for year_id, opened_at in session.execute(
+        select(BudgetYear.id, BudgetYear.opened_at).where(BudgetYear.id.in_(years))
+    ):
+        years[year_id].dates["requested"] = day_of(opened_at)
     activities = select(YearActivity.__table__).where(YearActivity.year_id.in_(years))
     for row in session.execute(activities.order_by(YearActivity.position, YearActivity.id)).all():
         year = years[row.year_id]
@@ -247,7 +257,10 @@ def _read_activities(session: Session, years: Mapping[int, YearPosition]) -> Non
 
 
 def _distribute(year: YearPosition, kind: str, name: str) -> None:
-    """Set one amount from a statement. An activity without a share has 0 only once every line is assigned."""
+    """Set the field `name` of every position from the statement of one kind.
+
+    The amount of an activity without a share stays unknown until every line is assigned, and is then 0.
+    """
     year.dates[name] = year.statements[kind].as_of
     for line in year.lines[kind]:
         _add(year.unassigned, name, line.remainder)
@@ -259,14 +272,22 @@ def _distribute(year: YearPosition, kind: str, name: str) -> None:
 
 
 def _set_budget(year: YearPosition, transfers: Sequence[Movement]) -> None:
-    """Use the first basis that covers what is reserved and moved. An act that arrives late may need matching first."""
+    """Set the budgets from the first statement in `BASES` that covers the reserved and moved money.
+
+    An act that is recorded late may not cover that money until its lines have been matched with activities.
+    """
     bases: list[Statement | None] = [year.statements[kind] for kind in BASES if kind in year.statements]
     for basis in bases or [None]:
         _apply_basis(year, basis, transfers)
         missing: Counter[int | None] = Counter()
-        for key, one in (*year.activities.items(), (None, year.outside_activities)):
-            missing[key] += max(0, one.reserved + one.lapsed + one.returned - (one.budget or 0))
-        missing[None] = max(missing[None], *(one.reserved - (one.budget or 0) for one in (year.pool, year.unassigned)))
+        for activity_id, position in (*year.activities.items(), (None, year.outside_activities)):
+            missing[activity_id] += max(
+                0, position.reserved + position.lapsed + position.returned - (position.budget or 0)
+            )
+        missing[None] = max(
+            missing[None], *(position.reserved - (position.budget or 0) for position in (year.pool, year.unassigned))
+        )
+        # Unary plus keeps only the positive counts.
         year.shortfalls = dict(+missing)
         if basis is None or not year.shortfalls:
             return
@@ -274,6 +295,7 @@ def _set_budget(year: YearPosition, transfers: Sequence[Movement]) -> None:
 
 
 def _apply_basis(year: YearPosition, basis: Statement | None, transfers: Sequence[Movement]) -> None:
+    """Set every budget to the statement's amount plus the transfers that the statement does not include."""
     for position in (*year.activities.values(), year.pool, year.unassigned):
         position.budget = None
     year.basis = basis
@@ -284,10 +306,10 @@ def _apply_basis(year: YearPosition, basis: Statement | None, transfers: Sequenc
     for move in transfers:
         included = basis and move.id <= basis.last_movement and move.effective_on <= basis.as_of
         year.dates["budget"] = max(move.effective_on, year.dates.get("budget", dt.date.min))
-        for key, amount in ((move.source_id, -move.amount), (move.target_id, move.amount)):
+        for activity_id, amount in ((move.source_id, -move.amount), (move.target_id, move.amount)):
             if not included:
-                _add(year.of(key), "budget", amount)
-            elif key is None:  # a statement shows the pool as money without an activity
+                _add(year.of(activity_id), "budget", amount)
+            elif activity_id is None:  # a statement shows the pool as money without an activity
                 _add(year.pool, "budget", amount)
                 _add(year.unassigned, "budget", -amount)
         if included and move.target_id is None:
@@ -296,18 +318,21 @@ def _apply_basis(year: YearPosition, basis: Statement | None, transfers: Sequenc
 
 
 def _deduct_unused(year: YearPosition, freed: Sequence[Movement]) -> None:
-    """Take what the remainders lack from the latest donors, whose lines still show the money that nobody has used."""
-    given: Counter[int | None] = Counter()
+    """Cover a negative unassigned budget from the activities that gave money to the pool, latest first.
+
+    Their lines in the statement still include the freed money that no other activity has used.
+    """
+    freed_by_activity: Counter[int | None] = Counter()
     for move in reversed(freed):
-        given[move.source_id] += move.amount
-    for key, amount in given.items():
-        if (taken := min(amount, -(year.unassigned.budget or 0))) > 0:
-            _add(year.of(key), "budget", -taken)
-            _add(year.unassigned, "budget", taken)
+        freed_by_activity[move.source_id] += move.amount
+    for activity_id, amount in freed_by_activity.items():
+        if (deduction := min(amount, -(year.unassigned.budget or 0))) > 0:
+            _add(year.of(activity_id), "budget", -deduction)
+            _add(year.unassigned, "budget", deduction)
 
 
 def _date_spending(year: YearPosition) -> dt.date | None:
-    """Collect the dates of the figures that count. Return the latest one up to which most of the money is reported."""
+    """Set `spending_days`, and return the median date of the spending figures, weighted by budget."""
     amounts: Counter[dt.date] = Counter()
     from_reports = {key for key in year.reported if year.figures[key].report_id}
     for activity_id in from_reports:
@@ -319,76 +344,83 @@ def _date_spending(year: YearPosition) -> dt.date | None:
             amounts[assigned.line.as_of or year.statements[StatementKind.SPENDING].as_of] += abs(amount)
     days = year.spending_days = sorted(amounts)
     sums, total = accumulate(amounts[day] for day in days), amounts.total()
-    return next((day for day, so_far in zip(days, sums, strict=True) if 2 * so_far >= total), None)
+    return next((day for day, running_total in zip(days, sums, strict=True) if 2 * running_total >= total), None)
 
 
 def _set_spending(year: YearPosition) -> None:
-    """Give each activity the figure that counts, and the year the imported spending that belongs to no activity."""
+    """Set each activity's spending from the figure that counts, and add the rest to the unassigned money."""
     if statement := year.statements.get(StatementKind.SPENDING):
         year.imported, year.unattributed = imported_figures(year.lines[statement.kind], statement.as_of)
     year.figures = dict(year.imported)
     if year.reported:
-        _apply_reports(year, [rest for rest in year.unattributed if rest.paid or rest.committed])
+        _apply_reports(year, [remainder for remainder in year.unattributed if remainder.paid or remainder.committed])
     for activity_id, figure in year.figures.items():
         year.activities[activity_id].committed = figure.committed
         year.activities[activity_id].paid = figure.paid
     day = _date_spending(year)
     for name in ("committed", "paid"):
-        for rest in year.unattributed:
-            _add(year.unassigned, name, getattr(rest, name))
+        for remainder in year.unattributed:
+            _add(year.unassigned, name, getattr(remainder, name))
         if day and getattr(year.unassigned, name) is not None:
             year.dates[name] = day
 
 
-def _apply_reports(year: YearPosition, rests: Sequence[Unattributed]) -> None:
+def _apply_reports(year: YearPosition, remainders: Sequence[Unattributed]) -> None:
+    """Reconcile each activity's latest report with its imported figure, and record disagreements."""
     year.unassigned.committed = year.unassigned.paid = 0
     for activity_id, history in sorted(year.reported.items()):
         reported = history[-1]
         imported = year.imported.get(activity_id)
-        if is_overtaken(rests, activity_id, reported, imported):
+        if is_overtaken(remainders, activity_id, reported, imported):
             continue
         year.figures[activity_id] = reconcile(reported, imported)
-        deduct_overlap(rests, activity_id, year.figures[activity_id], imported)
+        deduct_overlap(remainders, activity_id, year.figures[activity_id], imported)
         if imported and disagree(reported, imported, has_lapsed=bool(year.activities[activity_id].lapsed)):
             year.disagreements[activity_id] = Disagreement(reported, imported)
 
 
 def _set_year_end(year: YearPosition) -> None:
-    """Charge the remainders with what the pool cannot cover, and end the commitments whose money has lapsed."""
+    """Charge lapses and returns that exceed the pool to the unassigned money, and end lapsed commitments."""
     pool = year.pool
     for name in ("lapsed", "returned"):
         excess = min(getattr(pool, name), max(0, -(pool.available or 0)))
         _add(pool, name, -excess)
         _add(year.unassigned, name, excess)
     year.leftover = max(0, min(year.leftover - pool.reserved, pool.available or 0))
-    for one in (*year.activities.values(), year.unassigned):
-        one.stated_committed = one.committed
-        if one.lapsed and one.committed:
-            one.committed = min(one.committed, max(0, one.outstanding))
+    for position in (*year.activities.values(), year.unassigned):
+        position.stated_committed = position.committed
+        if position.lapsed and position.committed:
+            position.committed = min(position.committed, max(0, position.outstanding))
 
 
 def _set_unreported(year: YearPosition) -> None:
-    """Mark the budget without a payment figure. Shared and unassigned lines reduce only the year's total of it."""
-    rest, missing, covered = year.unassigned, 0, 0
-    for one in year.activities.values():
-        if one.paid is None:
-            one.unreported = max(0, one.outstanding - (one.committed or 0))
-            missing += one.unreported
+    """Set the budget that has no payment figure.
+
+    Shared and unassigned spending lines reduce the year's unreported total, but not that of any activity.
+    """
+    unassigned, missing, covered = year.unassigned, 0, 0
+    for position in year.activities.values():
+        if position.paid is None:
+            position.unreported = max(0, position.outstanding - (position.committed or 0))
+            missing += position.unreported
     only_reported = sum(year.activities[key].budget or 0 for key in year.reported if key not in year.imported)
-    for line in year.lines.get(StatementKind.SPENDING, ()) if missing or rest.budget else ():
+    for line in year.lines.get(StatementKind.SPENDING, ()) if missing or unassigned.budget else ():
         if line.line.paid is not None:
             overlap = max(0, min(only_reported, line.remainder))
             only_reported -= overlap
             covered += line.remainder - overlap + sum(year.activities[key].unreported for key in line.portions)
-    covered = max(covered, (rest.paid or 0) + (rest.committed or 0))
-    rest.unreported = max(-missing, (rest.budget or 0) - rest.lapsed - rest.returned - covered)
-    if rest.paid is not None:
+    covered = max(covered, (unassigned.paid or 0) + (unassigned.committed or 0))
+    unassigned.unreported = max(-missing, (unassigned.budget or 0) - unassigned.lapsed - unassigned.returned - covered)
+    if unassigned.paid is not None:
         year.pool.paid = 0
 
 
 def _set_unknown_contracts(year: YearPosition) -> None:
-    """Mark what a sheet of payments leaves open. One office's report says nothing about the other rows' contracts."""
-    if any(rest.line.line.committed is not None for rest in year.unattributed):
+    """Set the unpaid budget whose contracts are unknown because the imported sheet lists only payments.
+
+    An office's report gives the contracts of its own activities, but not those of the other rows.
+    """
+    if any(remainder.line.line.committed is not None for remainder in year.unattributed):
         return
     without_report = (position for position in year.activities.values() if position.committed is None)
     for position in (*without_report, year.unassigned):

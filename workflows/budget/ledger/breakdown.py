@@ -21,7 +21,7 @@ class Breakdown:
     budget: int | None = None
     paid: int | None = None
     committed: int | None = None  # Money that is under contract and not yet paid.
-    uncommitted: int | None = None  # It is negative if payments and contracts exceed the budget.
+    uncommitted: int | None = None  # Negative if payments and contracts exceed the budget.
     returned: int = 0
     lapsed: int = 0
 
@@ -50,7 +50,7 @@ class Breakdown:
 
     @property
     def shares(self) -> dict[str, Decimal]:
-        """The percentage of a bar that each positive part fills. They add up to 100 even after overspending."""
+        """The percentage of a bar chart that each positive part fills. The sum is 100 even after overspending."""
         positive = {name: satang for name, satang in self.parts.items() if satang and satang > 0}
         whole = sum(positive.values())
         return {name: Decimal(satang) * 100 / whole for name, satang in positive.items()}

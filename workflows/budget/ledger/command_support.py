@@ -1,4 +1,4 @@
-"""What all ledger commands share: the lock, the checks and the audit trail."""
+"""Locking, validation and audit logging that all ledger commands share."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ MAX_TEXT: Final = 4000
 
 
 def lock_year(uow: Context, year_id: int) -> BudgetYear:
-    """Return a year after waiting for other transactions that write to it. This checks no permission."""
+    """Lock a budget year against other writers and return it. This checks no permission."""
     uow.session.flush()
     year = uow.session.get(BudgetYear, year_id, with_for_update={"key_share": True}, populate_existing=True)
     if year is None:
@@ -27,7 +27,7 @@ def lock_year(uow: Context, year_id: int) -> BudgetYear:
 
 
 def writable_year(uow: Context, year_id: int) -> BudgetYear:
-    """Lock and return a year, or raise `NotAuthorized` unless the actor keeps its ledger."""
+    """Lock and return a year, or raise `NotAuthorized` if the actor may not write to its ledger."""
     year = lock_year(uow, year_id)
     access_of(uow).require_write(year.unit)
     return year

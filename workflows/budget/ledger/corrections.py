@@ -31,18 +31,18 @@ class Details:
 
 def possible_districts(unit: str) -> dict[str, str]:
     """Return the names of a unit's districts by code."""
-    offices = (one for province in provinces_around(unit) for one in districts_of(province))
-    return {code: full_name(code) for code in (one.code.rpartition("-")[2] for one in offices)}
+    offices = (office for province in provinces_around(unit) for office in districts_of(province))
+    return {code: full_name(code) for code in (office.code.rpartition("-")[2] for office in offices)}
 
 
 def issues_in(session: Session, year_id: int) -> dict[str, str]:
     """Return the uids of the issues that a year's projects serve, by name."""
-    wanted = select(YearProject.issue_name, YearProject.issue_uid).where(YearProject.year_id == year_id).distinct()
-    return {name: uid for name, uid in sorted(session.execute(wanted)) if name}
+    query = select(YearProject.issue_name, YearProject.issue_uid).where(YearProject.year_id == year_id).distinct()
+    return {name: uid for name, uid in sorted(session.execute(query)) if name}
 
 
 def correct_project(uow: UnitOfWork, year_id: int, project_id: int, details: Details, *, revision: int | None) -> None:
-    """Save corrected details, which later submissions of the action plan then leave alone."""
+    """Save corrected details. Later submissions of the action plan do not overwrite them."""
     session, year = uow.session, writable_year(uow, year_id)
     project = readable_project(session, year, project_id, access_of(uow))
     session.refresh(project)
@@ -53,9 +53,9 @@ def correct_project(uow: UnitOfWork, year_id: int, project_id: int, details: Det
         return
     if revision not in {None, project.revision}:
         raise BudgetChanged
-    owners = {one.code: one.name_th for one in possible_owners(session, year.unit)}
-    for name, known in (("owner", owners), ("district", possible_districts(year.unit))):
-        if changes.get(name) and changes[name] not in known:
+    owners = {office.code: office.name_th for office in possible_owners(session, year.unit)}
+    for name, allowed_codes in (("owner", owners), ("district", possible_districts(year.unit))):
+        if changes.get(name) and changes[name] not in allowed_codes:
             raise InvalidEntry(field=name)
     if "owner" in changes:
         changes["owner_name"] = owners.get(details.owner, "")

@@ -1,4 +1,4 @@
-"""The reasons for which the ledger refuses a command."""
+"""Errors that the ledger commands raise."""
 
 from __future__ import annotations
 

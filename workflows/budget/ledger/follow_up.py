@@ -1,6 +1,6 @@
 """Binds a budget year to the process `follow-up-year`, which reminds the planners of what the ledger still lacks.
 
-The ledger records documents from outside whenever they arrive. It informs the process, and never waits for it.
+Budget documents can be recorded whenever they arrive. The ledger notifies the process, and never waits for it.
 """
 
 from __future__ import annotations
@@ -95,33 +95,36 @@ def carry_over_limits(year: BudgetYear) -> tuple[dt.date, dt.date]:
 
 
 def is_closed(year: BudgetYear, position: YearPosition, today: dt.date) -> bool:
-    """Tell whether a year is over and all its money is paid, returned or lapsed."""
+    """Return whether a year is over and all its money is paid, returned or lapsed."""
     return today > last_day(year) and position.balanced
 
 
 def hold_process(uow: UnitOfWork, year_id: int) -> None:
-    """Lock a year's process. Its own steps lock it before the year, so commands that advance it must do the same."""
+    """Lock a year's process instance.
+
+    The steps of the process lock the instance before the year, so commands that advance it must use the same order.
+    """
     if instance_id := uow.session.scalar(select(BudgetYear.process_instance_id).where(BudgetYear.id == year_id)):
         uow.instances.hold(str(instance_id))
 
 
 def synchronize(uow: UnitOfWork, year: BudgetYear) -> None:
-    """Start a locked year's process if it has none, and tell it what it need not ask for."""
+    """Start a locked year's process if it has none, and notify it of the steps that are already done."""
     key = f"budget-{year.id}"
     position = position_of(uow.session, year.id)
     with uow.as_system():
         if year.process_instance_id is None:
             variables = {"year_key": key, "year_starts": f"{first_day(year)}T08:30:00+07:00"}
             YEAR.start(uow, year, year.unit, f"งบประมาณ พ.ศ. {year.fiscal_year}", variables)
-        once = f"{key}-{year.process_instance_id}"  # A year that is registered again has a new instance.
+        message_id = f"{key}-{year.process_instance_id}"  # A year that is registered again has a new instance.
         for kind in _needless_documents(position):
-            uow.messages.correlate(f"budget-{kind}-recorded", key, message_id=once)
+            uow.messages.correlate(f"budget-{kind}-recorded", key, message_id=message_id)
         for step in _year_end_steps(uow, year, position):
-            uow.messages.correlate(f"budget-{step}-recorded", key, message_id=once)
+            uow.messages.correlate(f"budget-{step}-recorded", key, message_id=message_id)
 
 
 def stop_if_unused(uow: UnitOfWork, year: BudgetYear, reason: str) -> None:
-    """Cancel the process and the tasks of a locked year in which an undo has left nothing."""
+    """Cancel the process and the tasks of a locked year that is empty after an undo."""
     if year.process_instance_id and not uow.session.scalar(
         select(BudgetYear.id).filter_by(id=year.id).where(is_in_use())
     ):
@@ -130,7 +133,7 @@ def stop_if_unused(uow: UnitOfWork, year: BudgetYear, reason: str) -> None:
 
 
 def _needless_documents(position: YearPosition) -> tuple[StatementKind, ...]:
-    """Return the documents that are recorded or overtaken. Money that is being spent has already been allotted."""
+    """Return the documents that are recorded or superseded. Money that is being spent has been allotted."""
     if position.basis and (position.total.paid or position.total.committed or position.settled):
         return DOCUMENTS
     return max((_MAKES_NEEDLESS.get(kind, ()) for kind in position.statements), key=len, default=())

@@ -1,7 +1,7 @@
 """Reserves, frees and moves a year's money.
 
-These functions are steps of other commands, such as the approval of a project change, which check the permission.
-An activity id of None stands for the year's pool of free money.
+These functions are steps of other commands, such as the approval of a project change, which check the permission. An
+activity id of None means the year's pool of free money.
 """
 
 from __future__ import annotations
@@ -34,28 +34,36 @@ class Move(NamedTuple):
 
 
 def reserved_for(session: Session, year_id: int, reference: str) -> dict[int | None, int]:
-    """Return what is held under a reference, by activity id."""
-    wanted = select(Reservation.activity_id, func.sum(Reservation.amount)).group_by(Reservation.activity_id)
-    rows = session.execute(wanted.where(Reservation.year_id == year_id, Reservation.reference == reference))
+    """Return the amounts that are reserved under a reference, by activity id."""
+    query = select(Reservation.activity_id, func.sum(Reservation.amount)).group_by(Reservation.activity_id)
+    rows = session.execute(query.where(Reservation.year_id == year_id, Reservation.reference == reference))
     return {activity_id: int(amount) for activity_id, amount in rows if amount}
 
 
 def reserve(uow: Context, year_id: int, reference: str, amounts: Mapping[int | None, int]) -> None:
-    """Hold exactly these amounts under a reference, or raise `InsufficientFunds` before anything is written."""
+    """Set a reference's reservations to these amounts, or raise `InsufficientFunds` and write nothing."""
     lock_year(uow, year_id)
     for amount in amounts.values():
         check_amount(amount)
     needed = Counter(amounts)
     needed.subtract(reserved_for(uow.session, year_id, reference))
     _require(uow, position_of(uow.session, year_id), needed)
-    for key, amount in needed.items():
+    for activity_id, amount in needed.items():
         if amount:
-            uow.session.add(Reservation(**stamp(uow, year_id), reference=reference, activity_id=key, amount=amount))
-            log(uow, year_id, Action.RESERVED if amount > 0 else Action.FREED, activity_name(uow, key), abs(amount))
+            uow.session.add(
+                Reservation(**stamp(uow, year_id), reference=reference, activity_id=activity_id, amount=amount)
+            )
+            log(
+                uow,
+                year_id,
+                Action.RESERVED if amount > 0 else Action.FREED,
+                activity_name(uow, activity_id),
+                abs(amount),
+            )
 
 
 def free(uow: Context, year_id: int, reference: str) -> None:
-    """Free whatever is held under a reference."""
+    """Free all money that is reserved under a reference."""
     reserve(uow, year_id, reference, {})
 
 
@@ -72,12 +80,14 @@ def move(
     lock_year(uow, year_id)
     basis = checked_text(basis, "basis")
     needed: Counter[int | None] = Counter()
-    for one in moves:
-        check_amount(one.amount, signed=True)
-        if one.kind not in TRANSFERS or (one.target_id is not None and one.kind != MovementKind.TRANSFER):
+    for movement in moves:
+        check_amount(movement.amount, signed=True)
+        if movement.kind not in TRANSFERS or (
+            movement.target_id is not None and movement.kind != MovementKind.TRANSFER
+        ):
             raise InvalidEntry(field="target")
-        needed[one.source_id] += one.amount
-        needed[one.target_id] -= one.amount
+        needed[movement.source_id] += movement.amount
+        needed[movement.target_id] -= movement.amount
     needed.subtract(reserved_for(uow.session, year_id, reference))
     _require(uow, position_of(uow.session, year_id), needed)
     free(uow, year_id, reference)
@@ -89,32 +99,39 @@ def append_moves(
 ) -> None:
     """Write movements that the caller has checked under the year's lock."""
     common = stamp(uow, year_id) | {"reference": reference, "basis": basis, "effective_on": on or day_of(uow.now)}
-    for one in moves:
-        uow.session.add(Movement(**common, **one._asdict()))
-        source, target = (activity_name(uow, key) for key in (one.source_id, one.target_id))
-        if one.kind == MovementKind.TRANSFER:
-            log(uow, year_id, Action.MOVED, f"{source} → {target}".strip(), one.amount)
+    for movement in moves:
+        uow.session.add(Movement(**common, **movement._asdict()))
+        source, target = (activity_name(uow, activity_id) for activity_id in (movement.source_id, movement.target_id))
+        if movement.kind == MovementKind.TRANSFER:
+            log(uow, year_id, Action.MOVED, f"{source} → {target}".strip(), movement.amount)
         else:
-            log(uow, year_id, Action(one.kind), " · ".join(filter(None, (source, basis))), one.amount or None)
+            log(uow, year_id, Action(movement.kind), " · ".join(filter(None, (source, basis))), movement.amount or None)
 
 
 def last_transfer(session: Session, year_id: int, until: dt.date = dt.date.max) -> int:
     """Return the `last_movement` of a statement that reflects the transfers up to a day, or 0 if there are none."""
-    wanted = select(func.max(Movement.id)).where(Movement.year_id == year_id, Movement.kind == MovementKind.TRANSFER)
-    return session.scalar(wanted.where(Movement.effective_on <= until)) or 0
+    query = select(func.max(Movement.id)).where(Movement.year_id == year_id, Movement.kind == MovementKind.TRANSFER)
+    return session.scalar(query.where(Movement.effective_on <= until)) or 0
 
 
 def _require(uow: Context, position: YearPosition, needed: Mapping[int | None, int]) -> None:
-    for key, amount in needed.items():
-        if key is not None and key not in position.activities:
-            raise BudgetNotFound(activity_id=key)
-        one = position.of(key)
-        unspent = (one.budget or 0) - one.reserved - one.lapsed - one.returned  # reversed payments add no budget
-        available = max(0, min(one.available or 0, unspent))
+    for activity_id, amount in needed.items():
+        if activity_id is not None and activity_id not in position.activities:
+            raise BudgetNotFound(activity_id=activity_id)
+        source = position.of(activity_id)
+        unspent = (
+            (source.budget or 0) - source.reserved - source.lapsed - source.returned
+        )  # reversed payments add no budget
+        available = max(0, min(source.available or 0, unspent))
         if amount > available:
-            name = activity_name(uow, key)
-            raise InsufficientFunds(activity_id=key, name=name, available=available, missing=amount - available)
+            name = activity_name(uow, activity_id)
+            raise InsufficientFunds(activity_id=activity_id, name=name, available=available, missing=amount - available)
     # Spending that belongs to no activity yet still limits what the year as a whole can give up.
-    taken, left = sum(max(0, amount) for amount in needed.values()), max(0, position.total.available or 0)
-    if (position.unassigned.paid or position.unassigned.committed) and taken > left:
-        raise InsufficientFunds(activity_id=None, name="", available=left, missing=taken - left)
+    total_needed, total_available = (
+        sum(max(0, amount) for amount in needed.values()),
+        max(0, position.total.available or 0),
+    )
+    if (position.unassigned.paid or position.unassigned.committed) and total_needed > total_available:
+        raise InsufficientFunds(
+            activity_id=None, name="", available=total_available, missing=total_needed - total_available
+        )

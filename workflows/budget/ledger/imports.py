@@ -42,7 +42,7 @@ _EXPENSES: Final = dict.fromkeys(CATEGORIES, Expense.CURRENT) | {CAPITAL: Expens
 
 @dataclass(frozen=True, slots=True)
 class BudgetFile:
-    """What an import stores of a file."""
+    """The parsed content of a budget file, as an import stores it."""
 
     lines: Sequence[BudgetLine]
     findings: Sequence[Finding]
@@ -65,9 +65,9 @@ class BudgetReader(TableReader):
 
     @override
     def read(self, opened: Opened, _kind: str, choices: Choices, /) -> Parsed:
-        found = read_budget(opened, province=self._unit, fiscal_year=self._year, choices=choices)
-        content = dump(BudgetFile(found.lines, found.findings))
-        return Parsed(content, found.interpretation, self.mask(opened, choices), rows=len(found.lines))
+        reading = read_budget(opened, province=self._unit, fiscal_year=self._year, choices=choices)
+        content = dump(BudgetFile(reading.lines, reading.findings))
+        return Parsed(content, reading.interpretation, self.mask(opened, choices), rows=len(reading.lines))
 
     @override
     def mask(self, opened: Opened, _choices: Choices, /) -> Opened:
@@ -75,11 +75,16 @@ class BudgetReader(TableReader):
 
 
 def mask_except_codes(opened: Opened, kind: TableKind) -> Opened:
-    """Keep the budget codes, which can look like personal numbers."""
+    """Mask personal data in a file, except in budget codes, which can look like personal numbers."""
     sheets = []
     for sheet, masked in zip(opened.sheets, mask_cells(opened).sheets, strict=True):
         tables = kind.detect(sheet)
-        codes = [(row.number, at) for table in tables for at in table.of_field(CODE) for row in table.rows]
+        codes = [
+            (row.number, column_index)
+            for table in tables
+            for column_index in table.of_field(CODE)
+            for row in table.rows
+        ]
         sheets.append(with_values(masked, values_at(sheet, codes)))
     return replace(opened, sheets=sheets)
 
@@ -90,18 +95,21 @@ def file_of(stored: StoredImport) -> BudgetFile:
 
 
 def stage_of(stored: StoredImport) -> StatementKind:
-    """Return what the file was uploaded as."""
+    """Return the kind of statement that the file was uploaded as: a bill, an act or an allotment."""
     return StatementKind(options_of(stored)["stage"])
 
 
 def stage_statements(session: Session, year_id: int) -> list[Statement]:
     """Return a year's valid bill, act and allotments in that order."""
     query = select(Statement).where(Statement.year_id == year_id, Statement.kind.in_(STAGES), is_valid())
-    return sorted(session.scalars(query), key=lambda one: (STAGES.index(StatementKind(one.kind)), one.as_of, one.id))
+    return sorted(
+        session.scalars(query),
+        key=lambda statement: (STAGES.index(StatementKind(statement.kind)), statement.as_of, statement.id),
+    )
 
 
 def related_statements(session: Session, year_id: int, stage: StatementKind) -> list[Statement]:
-    """Return the current statements to pair with: of the same stage, then of the earlier ones, then the others."""
+    """Return the current statements to pair lines with: the same stage first, then earlier stages, then others."""
     current = current_statements(session, [year_id])[year_id]
     order = dict.fromkeys([*STAGES[STAGES.index(stage) :: -1], *STAGES, StatementKind.REGISTERED])
     return [current[kind] for kind in order if kind in current]
@@ -109,8 +117,8 @@ def related_statements(session: Session, year_id: int, stage: StatementKind) -> 
 
 def paired_lines(session: Session, stored: StoredImport, statements: Sequence[Statement]) -> list[NewLine]:
     """Return the file's lines with the keys through which they inherit confirmed shares."""
-    earlier = ([one.line for one in lines_of(session, statement)] for statement in statements)
-    return with_keys([_new_line(one) for one in file_of(stored).lines], earlier)
+    earlier = ([assigned.line for assigned in lines_of(session, statement)] for statement in statements)
+    return with_keys([_new_line(line) for line in file_of(stored).lines], earlier)
 
 
 def apply_statement(
@@ -122,12 +130,14 @@ def apply_statement(
     require_ready(stored)
     related = related_statements(session, year_id, stage)
     lines = paired_lines(session, stored, related)
-    new = NewStatement(stage, as_of, lines, reference, stored.name, stored.sha256 or "")
+    new_statement = NewStatement(stage, as_of, lines, reference, stored.name, stored.sha256 or "")
     if stage is StatementKind.ALLOTMENT and includes_transfers:
-        new = replace(new, last_movement=last_transfer(session, year_id, as_of))
-    if stage is not StatementKind.ALLOTMENT and not duplicate_of(session, year_id, new):
-        new = replace(new, supersedes_id=next((one.id for one in related if one.kind == stage), None))
-    statement, created = record_statement(uow, year_id, new)
+        new_statement = replace(new_statement, last_movement=last_transfer(session, year_id, as_of))
+    if stage is not StatementKind.ALLOTMENT and not duplicate_of(session, year_id, new_statement):
+        new_statement = replace(
+            new_statement, supersedes_id=next((earlier.id for earlier in related if earlier.kind == stage), None)
+        )
+    statement, created = record_statement(uow, year_id, new_statement)
     outcome = {"created": created, "lines": len(lines), "total": statement.total}
     mark_applied(stored, outcome=outcome, rejected=dump(replace(file_of(stored), lines=())), now=uow.now)
     stored.undo = dump(StatementRecord(statement.id if created else None))
@@ -136,6 +146,11 @@ def apply_statement(
 def _new_line(line: BudgetLine) -> NewLine:
     count = _ITEM_COUNT.search(line.text)
     return NewLine(
-        line.text, line.amount, umbrella=line.project, category=line.category, code=line.code,
-        item_count=int(count[1]) if count else None, expense=_EXPENSES.get(line.category),
-    )  # fmt: skip
+        line.text,
+        line.amount,
+        umbrella=line.project,
+        category=line.category,
+        code=line.code,
+        item_count=int(count[1]) if count else None,
+        expense=_EXPENSES.get(line.category),
+    )

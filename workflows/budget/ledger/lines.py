@@ -16,7 +16,7 @@ from workflows.budget.ledger.states import State
 
 
 class Portion(NamedTuple):
-    """An activity's part of a line. A person states `committed` and `paid` where several activities share the line."""
+    """An activity's part of a line. A user enters `committed` and `paid` if several activities share the line."""
 
     amount: int
     committed: int | None = None
@@ -29,7 +29,7 @@ class AssignedLine:
 
     line: Line
     portions: Mapping[int, Portion]
-    version: int  # of the line's own confirmation; 0 if it has none
+    version: int  # The version of the line's own confirmed shares, or 0 if it has none.
     previous: Mapping[int, int]  # the shares of a paired line, even if they no longer fit
 
     @property
@@ -60,22 +60,25 @@ def is_valid() -> ColumnElement[bool]:
 
 @cache
 def is_in_use() -> ColumnElement[bool]:
-    """Return the condition that leaves out years whose registration was undone. The ledger keeps their history."""
+    """Return the SQL condition that excludes years whose registration was undone.
+
+    Such years stay in the database, because the ledger keeps their history.
+    """
     projects = select(YearProject.id).where(YearProject.year_id == BudgetYear.id).correlate(BudgetYear)
     statements = select(Statement.id).where(Statement.year_id == BudgetYear.id, is_valid()).correlate(BudgetYear)
-    kept = projects.where(YearProject.state != State.DROPPED).exists()
-    return BudgetYear.document_id.is_not(None) | kept | statements.exists() | ~projects.exists()
+    has_current_projects = projects.where(YearProject.state != State.DROPPED).exists()
+    return BudgetYear.document_id.is_not(None) | has_current_projects | statements.exists() | ~projects.exists()
 
 
 def current_statements(session: Session, year_ids: Collection[int]) -> dict[int, dict[str, Statement]]:
-    """Return the statement that counts, by year id and kind."""
-    wanted = select(Statement.year_id, Statement.kind, Statement.id).where(Statement.year_id.in_(year_ids), is_valid())
-    rows = session.execute(wanted.order_by(Statement.as_of, Statement.id))
-    latest = {(year_id, kind): key for year_id, kind, key in rows}
-    found: dict[int, dict[str, Statement]] = {year_id: {} for year_id in year_ids}
+    """Return the latest valid statement of each kind, by year id and kind."""
+    query = select(Statement.year_id, Statement.kind, Statement.id).where(Statement.year_id.in_(year_ids), is_valid())
+    rows = session.execute(query.order_by(Statement.as_of, Statement.id))
+    latest = {(year_id, kind): statement_id for year_id, kind, statement_id in rows}
+    statements: dict[int, dict[str, Statement]] = {year_id: {} for year_id in year_ids}
     for statement in session.scalars(select(Statement).where(Statement.id.in_(latest.values()))):
-        found[statement.year_id][statement.kind] = statement
-    return found
+        statements[statement.year_id][statement.kind] = statement
+    return statements
 
 
 def lines_of(session: Session, statement: Statement) -> list[AssignedLine]:
@@ -88,7 +91,7 @@ def assigned_lines(
 ) -> dict[int, list[AssignedLine]]:
     """Return the lines of several statements by statement id, in two queries.
 
-    With `activity_ids`, it leaves out the lines in which these activities never had a share.
+    With `activity_ids`, the result omits the lines in which these activities never had a share.
     """
     conditions = []
     if activity_ids is not None:
@@ -96,10 +99,12 @@ def assigned_lines(
         conditions.append(Line.key.in_(keys.where(Share.year_id.in_({statement.year_id for statement in statements}))))
     years = {statement.id: statement.year_id for statement in statements}
     confirmed = _confirmations(session, set(years.values()), *conditions)
-    found: dict[int, list[AssignedLine]] = {key: [] for key in years}
+    lines_by_statement: dict[int, list[AssignedLine]] = {statement_id: [] for statement_id in years}
     for line in session.scalars(select(Line).where(Line.statement_id.in_(years), *conditions).order_by(Line.position)):
-        found[line.statement_id].append(_assign(line, confirmed.get((years[line.statement_id], line.key), {})))
-    return found
+        lines_by_statement[line.statement_id].append(
+            _assign(line, confirmed.get((years[line.statement_id], line.key), {}))
+        )
+    return lines_by_statement
 
 
 def _confirmations(
@@ -107,31 +112,40 @@ def _confirmations(
 ) -> dict[tuple[int, str], dict[int, _Confirmation]]:
     """Return the last confirmation of each line, grouped by year and pairing key."""
     columns = (Share.year_id, Line.key, Line.id, Line.amount, Share.version, Share.activity_id)
-    wanted = select(*columns, Share.amount, Share.committed, Share.paid).join_from(Share, Line)
-    found: defaultdict[tuple[int, str], dict[int, _Confirmation]] = defaultdict(dict)
-    for row in session.execute(wanted.where(Share.year_id.in_(year_ids), *conditions).order_by(Share.id)).all():
+    query = select(*columns, Share.amount, Share.committed, Share.paid).join_from(Share, Line)
+    confirmations: defaultdict[tuple[int, str], dict[int, _Confirmation]] = defaultdict(dict)
+    for row in session.execute(query.where(Share.year_id.in_(year_ids), *conditions).order_by(Share.id)).all():
         year_id, key, line_id, line_amount, version, activity_id, amount, committed, paid = row
-        paired = found[year_id, key]
+        paired = confirmations[year_id, key]
         if line_id not in paired or paired[line_id].version != version:
             paired[line_id] = _Confirmation(version, line_amount, {})
         if activity_id is not None:
             paired[line_id].portions[activity_id] = Portion(amount, committed, paid)
-    return found
+    return confirmations
 
 
 def _assign(line: Line, paired: Mapping[int, _Confirmation]) -> AssignedLine:
-    """Use the line's own shares, or else those of a paired line as far as that needs no prorating."""
-    if own := paired.get(line.id):
-        return AssignedLine(line, own.portions, own.version, {})
+    """Return a line with its confirmed shares, or else with a paired line's shares if they need no prorating."""
+    if confirmed := paired.get(line.id):
+        return AssignedLine(line, confirmed.portions, confirmed.version, {})
     if not paired:
         return AssignedLine(line, {}, 0, {})
-    newest = sorted(paired.values(), key=lambda one: -one.version)
-    # A first instalment may cover only some activities of a line. The full amount then follows the full split.
-    named = newest[0].portions.keys()
-    equal = (one for one in newest if one.line_amount == line.amount and named and one.portions.keys() >= named)
-    source = next(equal, newest[0])
+    newest_first = sorted(paired.values(), key=lambda confirmation: -confirmation.version)
+    # A first instalment may cover only some activities of a line, so prefer a split of the same amount.
+    newest_activities = newest_first[0].portions.keys()
+    same_amount = (
+        confirmation
+        for confirmation in newest_first
+        if confirmation.line_amount == line.amount
+        and newest_activities
+        and confirmation.portions.keys() >= newest_activities
+    )
+    source = next(same_amount, newest_first[0])
     shares = previous = {activity: portion.amount for activity, portion in source.portions.items()}
-    is_shared = any(one.portions.keys() > shares.keys() for one in newest) and line.amount > source.line_amount
+    is_shared = (
+        any(confirmation.portions.keys() > shares.keys() for confirmation in newest_first)
+        and line.amount > source.line_amount
+    )
     if list(shares.values()) == [source.line_amount] and not is_shared:
         shares = dict.fromkeys(shares, line.amount)
     elif not min(0, line.amount) <= sum(shares.values()) <= max(0, line.amount):

@@ -25,12 +25,12 @@ from workflows.core.money import is_implausible
 
 @dataclass(frozen=True, slots=True)
 class EntryRow:
-    """A known line, whose text nobody has to type again."""
+    """A row of the entry form, prefilled with a known line so that the user types only the amount."""
 
     line: NewLine
-    expected: int | None  # at the previous stage
-    recorded: int | None = None  # in the current statement of the same kind
-    activity_id: int | None = None  # if the row stands for an activity
+    expected: int | None  # The amount at the previous stage.
+    recorded: int | None = None  # The amount in the current statement of the same kind.
+    activity_id: int | None = None  # Set if the row represents an activity.
 
     @property
     def name(self) -> str:
@@ -60,41 +60,48 @@ def large_amounts(
     If `adds` is true, the lines add to the recorded amounts. Otherwise they replace them.
     """
     year = position_of(session, year_id).total
-    budget = max(one or 0 for one in (year.requested, year.supported, year.bill, year.act, year.budget))
+    budget = max(amount or 0 for amount in (year.requested, year.supported, year.bill, year.act, year.budget))
     known = {row.line.key: max(row.expected or 0, row.recorded or 0) for row in rows}
-    found = []
+    suspicious = []
     for line in lines:
         reference = known.get(line.key, 0)
         exceeds_year = not reference and 0 < budget < line.amount
         if exceeds_year or is_implausible(line.amount, reference or budget):
-            found.append(LargeAmount(line.text, line.amount, reference or budget))
+            suspicious.append(LargeAmount(line.text, line.amount, reference or budget))
     recorded = sum(row.recorded or 0 for row in rows)
     total = sum(line.amount for line in lines) + (recorded if adds else 0)
-    if not found and budget and total > max(2 * budget, recorded):
-        found.append(LargeAmount("", total, budget))
-    return found
+    if not suspicious and budget and total > max(2 * budget, recorded):
+        suspicious.append(LargeAmount("", total, budget))
+    return suspicious
 
 
 def is_far_from_year(day: dt.date, fiscal_year: int) -> bool:
-    """Tell whether a document's date is more than a year before or after its fiscal year."""
+    """Return whether a document's date is more than a year before or after its fiscal year."""
     return not fiscal_year_start(fiscal_year - 1) <= day <= fiscal_year_end(fiscal_year + 1)
 
 
 def entry_rows(session: Session, year_id: int, kind: StatementKind) -> tuple[Statement | None, list[EntryRow]]:
-    """Return the current statement of a kind, and its lines with those of the previous stage or the activities."""
+    """Return the current statement of a kind, and the rows of its entry form.
+
+    The rows combine the statement's lines with those of the previous stage, or with the activities if no earlier stage
+    is recorded.
+    """
     position = position_of(session, year_id)
     stages = (StatementKind.BILL, StatementKind.REGISTERED, *DOCUMENTS[1:])
-    earlier = next((one for one in reversed(stages[: stages.index(kind)]) if one in position.lines), "")
-    rows = {one.line.key: EntryRow(_copy(one), one.line.amount) for one in position.lines.get(earlier, ())}
-    own = position.lines.get(kind, ())
-    for activity in () if earlier else activities_of(session, year_id).values():
+    earlier_stage = next((stage for stage in reversed(stages[: stages.index(kind)]) if stage in position.lines), "")
+    rows = {
+        assigned.line.key: EntryRow(_copy(assigned), assigned.line.amount)
+        for assigned in position.lines.get(earlier_stage, ())
+    }
+    recorded_lines = position.lines.get(kind, ())
+    for activity in () if earlier_stage else activities_of(session, year_id).values():
         if activity.state == State.ACTIVE:
             key = f"activity-{activity.id}"
             expected = {None: activity.requested, Outcome.Y1.value: activity.supported}.get(activity.outcome)
             rows[key] = EntryRow(NewLine(activity.name, 0, key=key), expected, activity_id=activity.id)
-    for one in own:
-        paired = rows.get(one.line.key)
-        rows[one.line.key] = EntryRow(_copy(one), paired.expected if paired else None, one.line.amount)
+    for assigned in recorded_lines:
+        paired = rows.get(assigned.line.key)
+        rows[assigned.line.key] = EntryRow(_copy(assigned), paired.expected if paired else None, assigned.line.amount)
     return position.statements.get(kind), list(rows.values())
 
 

@@ -46,16 +46,16 @@ class YearProject(Base):
     issue_name: Mapped[Txt]
     owner: Mapped[Txt] = mapped_column(index=True)  # the office's code, or empty if only its name is known
     owner_name: Mapped[Txt]
-    district: Mapped[Txt]  # its code, or empty for several districts or none
+    district: Mapped[Txt]  # The district's code. Empty for several districts or none.
     rank: Mapped[int | None]
     part: Mapped[int | None]
     flagship: Mapped[bool]
     administration: Mapped[bool]
     state: Mapped[Txt] = mapped_column(default=State.ACTIVE)
     brief: Mapped[Txt] = mapped_column(deferred=True)  # a content file with the project and its parts, or empty
-    codes: Mapped[dict[str, str]] = mapped_column(JSON)  # by outside system
-    corrected: Mapped[list[str]] = mapped_column(JSON, default=list)  # fields that a resubmission leaves alone
-    amended: Mapped[bool] = mapped_column(default=False)  # by an approved change, which a resubmission keeps
+    codes: Mapped[dict[str, str]] = mapped_column(JSON)  # The project's code in each external system.
+    corrected: Mapped[list[str]] = mapped_column(JSON, default=list)  # Fields that a resubmission must keep.
+    amended: Mapped[bool] = mapped_column(default=False)  # Set by an approved change, which resubmissions keep.
     revision: Mapped[int] = mapped_column(default=1)
 
 
@@ -76,11 +76,11 @@ class YearActivity(Base):
     outcome: Mapped[Txt | None]
     supported: Mapped[Amount | None]
     screened_on: Mapped[Day | None]
-    district: Mapped[Txt] = mapped_column(server_default="")  # from its row in a registered sheet
+    district: Mapped[Txt] = mapped_column(server_default="")  # From the activity's row in a registered sheet.
 
 
 class Entry(Base):
-    """A ledger row that says who recorded it and when. These tables are append-only by trigger."""
+    """The base of ledger rows, which store who recorded them and when. Triggers make the tables append-only."""
 
     __abstract__ = True
 
@@ -92,7 +92,7 @@ class Entry(Base):
 
 
 class Statement(Entry):
-    """What one document says about a year's money up to a date."""
+    """A document that lists a year's money up to a date, such as the bill, the act or an allotment."""
 
     __tablename__ = "budget_statement"
 
@@ -101,11 +101,11 @@ class Statement(Entry):
     reference: Mapped[Txt]  # such as the number of a letter
     file_name: Mapped[Txt]
     file_sha256: Mapped[Txt]
-    sha256: Mapped[Txt]  # of the lines
+    sha256: Mapped[Txt]  # The hash of the lines.
     total: Mapped[Amount]
     stated_total: Mapped[Amount | None]
     supersedes_id: Mapped[Ref | None] = mapped_column(ForeignKey("budget_statement.id"), index=True)
-    last_movement: Mapped[Ref]  # the id up to which its lines reflect the transfers until `as_of`, or 0
+    last_movement: Mapped[Ref]  # The id of the last transfer up to `as_of` that the lines include, or 0.
 
 
 class Withdrawal(Entry):
@@ -128,10 +128,10 @@ class Line(Base):
     position: Mapped[int]
     key: Mapped[Txt]  # the same for paired lines in a year's statements
     text: Mapped[Txt]
-    umbrella: Mapped[Txt]  # the umbrella project under which the budget lists it
+    umbrella: Mapped[Txt]  # The umbrella project under which the budget lists the line.
     category: Mapped[Txt]
-    code: Mapped[Txt]  # in GFMIS
-    as_of: Mapped[Day | None]  # of its spending, which can be older than the statement
+    code: Mapped[Txt]  # The code in GFMIS, the government's accounting system.
+    as_of: Mapped[Day | None]  # The date of the line's spending, which can be older than the statement.
     item_count: Mapped[int | None]
     expense: Mapped[Txt | None]
     amount: Mapped[Amount]
@@ -166,7 +166,7 @@ class ReportedSpending(Base):
     paid: Mapped[Amount]
 
     def withdrawal(self) -> ReportedSpending:
-        """Return the row that takes these figures back."""
+        """Return the row that withdraws these figures."""
         names = ("report_id", "activity_id", "year_id", "as_of", "contracted", "paid")
         return ReportedSpending(**{name: getattr(self, name) for name in names}, is_withdrawal=True)
 
@@ -181,8 +181,8 @@ class Movement(Entry):
     target_id: Mapped[Ref | None] = mapped_column(ForeignKey(YearActivity.id))
     amount: Mapped[Amount]
     effective_on: Mapped[Day]
-    until: Mapped[Day | None]  # of a carry-over
-    reference: Mapped[Txt]  # what caused it, such as `change:12`
+    until: Mapped[Day | None]  # The last day of a carry-over.
+    reference: Mapped[Txt]  # The cause of the movement, such as `change:12`.
     basis: Mapped[Txt]
 
 

@@ -37,7 +37,7 @@ class PlanEntry:
     document: Document
     cycle: str  # the cycle's code
     edition: int
-    file_id: int  # of the edition's content
+    file_id: int  # The id of the edition's content file.
     sha256: str
     uid: str
     submitted_on: dt.date | None  # None for a registered plan
@@ -66,14 +66,16 @@ def match_projects(ledger_names: Mapping[str, str], plan_names: Mapping[str, str
     if not keys:
         return matches
     counts = Counter(keys.values())
-    namesakes = defaultdict(list)
+    plan_uids_by_name = defaultdict(list)
     for uid in plan_names.keys() - matches.keys():
-        namesakes[key_of(plan_names[uid])].append(uid)
-    return matches | {uid: namesakes[key][0] for uid, key in keys.items() if counts[key] == len(namesakes[key]) == 1}
+        plan_uids_by_name[key_of(plan_names[uid])].append(uid)
+    return matches | {
+        uid: plan_uids_by_name[key][0] for uid, key in keys.items() if counts[key] == len(plan_uids_by_name[key]) == 1
+    }
 
 
 def origin_of(session: Session, project: YearProject) -> ProjectOrigin:
-    """Return where a project was planned, in at most four statements. The caller checks who may see these plans."""
+    """Return the plans that contain a project, in at most four queries. The caller checks their visibility."""
     year = session.get_one(BudgetYear, project.year_id)
     has_project = select(SealedProject.uid).filter_by(sha256=PlanFile.sha256, uid=project.uid).exists()
     is_submission = (Document.id == year.document_id) & (Edition.number == year.edition_number)
@@ -92,7 +94,7 @@ def origin_of(session: Session, project: YearProject) -> ProjectOrigin:
         .order_by(Cycle.fiscal_year.desc(), Cycle.id.desc(), Edition.number.desc())
     ).all()
 
-    def entry(*, is_action_plan: bool) -> PlanEntry | None:
+    def find_entry(*, is_action_plan: bool) -> PlanEntry | None:
         row = next((row for row in editions if row[0].is_action_plan == is_action_plan), None)
         if row is None:
             return None
@@ -101,7 +103,7 @@ def origin_of(session: Session, project: YearProject) -> ProjectOrigin:
         submitted = day_of(document.submitted_at) if document.submitted_at and not document.is_registered else None
         return PlanEntry(document, cycle, number, file_id, sha256, uid, submitted, announced) if uid else None
 
-    return ProjectOrigin(entry(is_action_plan=False), entry(is_action_plan=True))
+    return ProjectOrigin(find_entry(is_action_plan=False), find_entry(is_action_plan=True))
 
 
 def ledger_entries(
@@ -109,7 +111,8 @@ def ledger_entries(
 ) -> dict[str, list[LedgerEntry]]:
     """Return the readable ledger projects by their uid in a plan's `content`, which defaults to its working copy.
 
-    An action plan has those of its own year. A development plan has those of its own and the previous period.
+    For an action plan, the projects come from its year. For a development plan, they come from its period and the
+    previous one.
     """
     if document.is_action_plan:
         in_period = BudgetYear.fiscal_year == Cycle.fiscal_year

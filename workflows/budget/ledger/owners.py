@@ -1,4 +1,4 @@
-"""Links the ledger's projects to offices and development issues that became known after them."""
+"""Links the ledger's projects to offices and development issues that were recorded later."""
 
 from __future__ import annotations
 
@@ -30,11 +30,11 @@ from workflows.plans.content.objects.tree import Content
 
 
 def is_own_office(name: str, unit: str) -> bool:
-    """Tell whether a name means the office of a province or cluster itself, for which its planners act."""
-    words = read_office(name, min(provinces_around(unit)))
-    if words.kind is UnitKind.CLUSTER:
-        return words.key == unit
-    return bool(name) and words.kind is UnitKind.PROVINCE and not words.elsewhere and unit in provinces_around(unit)
+    """Return whether a name refers to the province's or cluster's own office, for which the planners act."""
+    office = read_office(name, min(provinces_around(unit)))
+    if office.kind is UnitKind.CLUSTER:
+        return office.key == unit
+    return bool(name) and office.kind is UnitKind.PROVINCE and not office.elsewhere and unit in provinces_around(unit)
 
 
 def count_owned_projects(session: Session, office: str) -> int:
@@ -43,7 +43,7 @@ def count_owned_projects(session: Session, office: str) -> int:
 
 
 def link_years(uow: Context, units: Collection[str], superseded_years: Collection[int]) -> None:
-    """Link the budget years of provinces and clusters. They are locked in the order of their ids, as elsewhere."""
+    """Link the projects in the units' budget years. Years are locked in id order, as in other commands."""
     years = select(BudgetYear.id, BudgetYear.fiscal_year).where(BudgetYear.unit.in_(units)).order_by(BudgetYear.id)
     for year_id, fiscal_year in uow.session.execute(years).all():
         _follow_merges(uow, year_id)
@@ -51,7 +51,7 @@ def link_years(uow: Context, units: Collection[str], superseded_years: Collectio
 
 
 def link_projects(uow: Context, year_id: int, *, is_superseded: bool = False) -> None:
-    """Give a year's projects the issues and owners that are known now. A planner's own choice stays.
+    """Link a year's projects to the issues and owners that are known now, keeping planners' corrections.
 
     If the plan `is_superseded`, the values that came from it are replaced too.
     """
@@ -61,14 +61,17 @@ def link_projects(uow: Context, year_id: int, *, is_superseded: bool = False) ->
 
 
 def _follow_merges(uow: Context, year_id: int) -> None:
-    """Move the projects of merged duplicates, including those whose owner a planner chose."""
-    duplicate, kept = aliased(Unit), aliased(Unit)
+    """Move projects from a duplicate office to the office that it was merged into.
+
+    This includes projects whose owner a planner chose.
+    """
+    duplicate, surviving = aliased(Unit), aliased(Unit)
     owned = (
-        select(YearProject, kept)
+        select(YearProject, surviving)
         .where(YearProject.year_id == year_id)
         .join(duplicate, duplicate.code == YearProject.owner)
     )
-    owned = owned.join(kept, kept.code == duplicate.merged_into)
+    owned = owned.join(surviving, surviving.code == duplicate.merged_into)
     if uow.session.execute(owned.limit(1)).first() is None:
         return
     lock_year(uow, year_id)
@@ -80,7 +83,7 @@ def _follow_merges(uow: Context, year_id: int) -> None:
 
 
 def _match_owners(uow: Context, year_id: int) -> None:
-    """Follow the offices that were added, renamed or removed by an undo."""
+    """Update the projects' owner codes after offices were added, renamed or removed by an undo."""
     session = uow.session
     named = select(YearProject).filter_by(year_id=year_id, state=State.ACTIVE).where(YearProject.owner_name != "")
     rows = session.execute(named.with_only_columns(YearProject.owner_name, YearProject.owner, YearProject.corrected))
@@ -97,6 +100,7 @@ def _match_owners(uow: Context, year_id: int) -> None:
 
 
 def _match_plan(uow: Context, year_id: int, *, is_superseded: bool) -> None:
+    """Fill in the projects' missing or outdated issues and owners from the development plan."""
     session = uow.session
     active = select(YearProject).filter_by(year_id=year_id, state=State.ACTIVE, administration=False)
     incomplete = active.where((YearProject.issue_uid == "") | (YearProject.owner_name == ""))

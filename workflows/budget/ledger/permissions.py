@@ -1,4 +1,4 @@
-"""Who may read and change a budget year."""
+"""Decides who may read and change a budget year."""
 
 from __future__ import annotations
 
@@ -16,31 +16,35 @@ from workflows.organization.permissions import PlanningOfficeAccess
 
 
 class BudgetAccess(PlanningOfficeAccess):
-    """The planning office keeps a unit's ledger. An office that does not read it all still reads its own projects."""
+    """A user's access to budget years.
+
+    The planning office maintains a unit's ledger. An office that may not read the whole ledger can still read its own
+    projects.
+    """
 
     __slots__ = ()
 
     @override
     def require_write(self, unit: str) -> None:
-        """Raise `NotAuthorized` unless the person keeps a unit's ledger."""
+        """Raise `NotAuthorized` unless the user may write to a unit's ledger."""
         if not self.may_write(unit):
             message = f"Only the planning office of {unit} may change its budget records."
             raise NotAuthorized(message, act="keep_budget", unit=unit)
 
     def years(self) -> ColumnElement[bool]:
-        """Return the condition for the years that the person reads in whole or in part."""
+        """Return the SQL condition for the years that the user may read in whole or in part."""
         units = [unit for unit in (*provinces(), *clusters()) if self.may_read(unit)]
         owned = select(YearProject.year_id).where(YearProject.owner.in_(self.offices))
         return or_(BudgetYear.unit.in_(units), BudgetYear.id.in_(owned)) & is_in_use()
 
     def projects(self, year: BudgetYear) -> ColumnElement[bool]:
-        """Return the condition for the projects of a year that the person reads."""
+        """Return the SQL condition for the projects of a year that the user may read."""
         readable = true() if self.may_read(year.unit) else YearProject.owner.in_(self.offices)
         return (YearProject.year_id == year.id) & readable
 
 
 def access_of(uow: Context, actor: Actor | None = None) -> BudgetAccess:
-    """Return what the actor may do in the capacity in which they act."""
+    """Return the budget permissions of the actor's current position."""
     return BudgetAccess.of(uow.session, actor or uow.actor, uow.now)
 
 
@@ -56,8 +60,8 @@ def readable_year(session: Session, year_id: int, access: BudgetAccess, *, whole
 
 def readable_project(session: Session, year: BudgetYear, project_id: int, access: BudgetAccess) -> YearProject:
     """Return a project of a year, or raise `BudgetNotFound`."""
-    wanted = select(YearProject).where(access.projects(year), YearProject.id == project_id)
-    project = session.scalar(wanted) if 0 < project_id < 2**63 else None
+    query = select(YearProject).where(access.projects(year), YearProject.id == project_id)
+    project = session.scalar(query) if 0 < project_id < 2**63 else None
     if project is None:
         raise BudgetNotFound(project_id=project_id)
     return project

@@ -1,6 +1,7 @@
 """Remembers which fields of a ledger project were filled in from the development plan.
 
-The marks share `YearProject.corrected` with the names of the fields that a planner has corrected.
+These field names are stored with a prefix in `YearProject.corrected`, next to the names of the fields that a planner
+has corrected.
 """
 
 from __future__ import annotations
@@ -20,6 +21,6 @@ def fields_from_plan(project: YearProject) -> tuple[str, ...]:
 
 
 def set_fields_from_plan(project: YearProject, names: Iterable[str]) -> None:
-    """Replace a project's marks."""
+    """Replace the record of which of a project's fields came from the plan."""
     corrections = {entry for entry in project.corrected if not entry.startswith(_PREFIX)}
     project.corrected = sorted(corrections | {_PREFIX + name for name in names})

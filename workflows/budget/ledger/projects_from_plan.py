@@ -25,7 +25,7 @@ from workflows.plans.models import Cycle, Document, Edition
 
 
 def open_from_edition(uow: Context, document: Document, edition_number: int) -> BudgetYear:
-    """Open or refresh the year of a submitted action plan. The system does this, whoever signed."""
+    """Open or refresh the budget year of a submitted action plan. The actor is the system, not the signer."""
     session = uow.session
     edition = session.scalars(select(Edition).filter_by(document_id=document.id, number=edition_number)).one()
     file = file_of(session, edition)
@@ -46,24 +46,26 @@ def project_rows(content: Content) -> list[ProjectRow]:
         request = request_of(project.body)
         return request.administration, request.order is None, request.order or 0
 
-    own = sorted((one for one in content.every(Project) if not request_of(one.body).ministry), key=order)
-    rows = (project_row(content, one) for one in own)
+    unit_projects = sorted(
+        (project for project in content.every(Project) if not request_of(project.body).ministry), key=order
+    )
+    rows = (project_row(content, project) for project in unit_projects)
     return [row if row.administration else replace(row, rank=rank) for rank, row in enumerate(rows, 1)]
 
 
 def project_row(content: Content, project: Item[Project]) -> ProjectRow:
-    """Return a project without a rank, with what it requests for the content's fiscal year."""
+    """Convert a project of a plan to a `ProjectRow` without a rank, using its request for the fiscal year."""
     body, request = project.body, request_of(project.body)
     activities, amounts = content.parts(project.uid, Activity), requested_by_activity(content, project)
     issue = next(iter(issues_of(content, project)), "")
     lead = next(iter(leads_of(body, activities)), None)
-    places = [*body.places, *(place for one in activities for place in one.body.places)]
+    places = [*body.places, *(place for activity in activities for place in activity.body.places)]
     districts = {place.area[:4] for place in places if place.area and place.area.isdigit()}
     parts = [replace(project, parent=None), *content.within(project.uid)[1:]]
     return ProjectRow(
         project.uid,
         body.name,
-        [ActivityRow(one.uid, one.body.name, amounts[one.uid]) for one in activities],
+        [ActivityRow(activity.uid, activity.body.name, amounts[activity.uid]) for activity in activities],
         issue_uid="" if isinstance(issue, str) else issue.uid,
         issue_name=label_of(content, issue),
         owner=(lead.unit or "") if lead else "",

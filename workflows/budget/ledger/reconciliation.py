@@ -18,7 +18,7 @@ from workflows.budget.ledger.models import ReportedSpending
 
 
 class Figure(NamedTuple):
-    """What one source says about an activity up to a day, in satang. None means that the source does not say."""
+    """An activity's spending up to a day according to one source, in satang. None means not stated."""
 
     as_of: dt.date
     committed: int | None
@@ -73,25 +73,28 @@ def reported_figures(session: Session, year_ids: Collection[int]) -> dict[int, d
 
 
 def imported_figures(lines: Sequence[AssignedLine], as_of: dt.date) -> tuple[dict[int, Figure], list[Unattributed]]:
-    """Return a statement's figures by activity id, and the rest of each line. Shared lines are never prorated."""
+    """Return a statement's figures by activity id, and each line's remaining spending.
+
+    The spending of a shared line is never prorated.
+    """
     figures: dict[int, Figure] = {}
-    rests = []
+    remainders = []
     for assigned in lines:
         line = assigned.line
-        rest = Unattributed(assigned, line.committed, line.paid)
+        remainder = Unattributed(assigned, line.committed, line.paid)
         is_sole = len(assigned.portions) == 1 and not assigned.remainder
         for activity_id, portion in assigned.portions.items():
             committed = paid = None
-            if rest.committed is not None:
-                committed = rest.committed if is_sole else portion.committed
-                rest.committed -= committed or 0
-            if rest.paid is not None:
-                paid = rest.paid if is_sole else portion.paid
-                rest.paid -= paid or 0
+            if remainder.committed is not None:
+                committed = remainder.committed if is_sole else portion.committed
+                remainder.committed -= committed or 0
+            if remainder.paid is not None:
+                paid = remainder.paid if is_sole else portion.paid
+                remainder.paid -= paid or 0
             figure = Figure(line.as_of or as_of, committed, paid)
             figures[activity_id] = _joined(figures[activity_id], figure) if activity_id in figures else figure
-        rests.append(rest)
-    return figures, rests
+        remainders.append(remainder)
+    return figures, remainders
 
 
 def reconcile(reported: Figure, imported: Figure | None) -> Figure:
@@ -105,7 +108,10 @@ def reconcile(reported: Figure, imported: Figure | None) -> Figure:
 
 
 def disagree(reported: Figure, imported: Figure, *, has_lapsed: bool) -> bool:
-    """Tell whether two figures differ on the same day, or the newer total is lower. A lapse ends a commitment."""
+    """Return whether two figures differ on the same day, or the newer total is lower.
+
+    After a lapse only payments are compared, because a lapse ends a commitment.
+    """
     if imported.paid is None:
         return False
     differences = [(reported.paid or 0) - imported.paid]
@@ -116,36 +122,44 @@ def disagree(reported: Figure, imported: Figure, *, has_lapsed: bool) -> bool:
     return min(differences) < 0 if reported.as_of > imported.as_of else max(differences) > 0
 
 
-def is_overtaken(rests: Sequence[Unattributed], activity_id: int, reported: Figure, imported: Figure | None) -> bool:
-    """Tell whether a newer shared line shows that a reported contract has been paid since, without saying how much."""
+def is_overtaken(
+    remainders: Sequence[Unattributed], activity_id: int, reported: Figure, imported: Figure | None
+) -> bool:
+    """Return whether a newer shared line shows that a reported contract has been paid since the report.
+
+    Such a line does not state how much was paid for each activity.
+    """
     if imported is None or imported.paid is not None or imported.as_of <= reported.as_of:
         return False
-    shared = [rest for rest in rests if activity_id in rest.line.portions]
-    if any(rest.line.line.committed is None for rest in shared):
+    shared = [remainder for remainder in remainders if activity_id in remainder.line.portions]
+    if any(remainder.line.line.committed is None for remainder in shared):
         return False
-    paid = sum(rest.paid or 0 for rest in shared)
-    committed = sum(rest.committed or 0 for rest in shared)
+    paid = sum(remainder.paid or 0 for remainder in shared)
+    committed = sum(remainder.committed or 0 for remainder in shared)
     return paid + committed >= reported.used and committed < (reported.committed or 0)
 
 
-def deduct_overlap(rests: Sequence[Unattributed], activity_id: int, counted: Figure, imported: Figure | None) -> None:
-    """Take what a report adds to an activity out of the imported lines that may already contain it.
+def deduct_overlap(
+    remainders: Sequence[Unattributed], activity_id: int, counted: Figure, imported: Figure | None
+) -> None:
+    """Subtract the spending that a report adds to an activity from the imported lines that may contain it.
 
     Those are the lines that the activity shares, or the unassigned lines if the sheet does not name the activity.
     """
     paid = (counted.paid or 0) - ((imported.paid or 0) if imported else 0)
     used = counted.used - (imported.used if imported else 0)
-    for rest in rests:
-        portion = rest.line.portions.get(activity_id)
+    for remainder in remainders:
+        portion = remainder.line.portions.get(activity_id)
         is_shared = portion is not None and portion.paid is None
-        if not (is_shared or (imported is None and rest.line.remainder)):
+        if not (is_shared or (imported is None and remainder.line.remainder)):
             continue
-        paid_overlap = max(0, min(paid, rest.paid or 0))
-        used_overlap = max(0, min(used, (rest.paid or 0) + (rest.committed or 0)))
-        if is_shared and imported and imported.as_of <= counted.as_of:  # Its other payments are not for this contract.
-            used_overlap = min(used_overlap, paid_overlap + (rest.committed or 0))
-        rest.paid = (rest.paid or 0) - paid_overlap
-        rest.committed = (rest.committed or 0) - (used_overlap - paid_overlap)
+        paid_overlap = max(0, min(paid, remainder.paid or 0))
+        used_overlap = max(0, min(used, (remainder.paid or 0) + (remainder.committed or 0)))
+        # The line's other payments are not for this contract.
+        if is_shared and imported and imported.as_of <= counted.as_of:
+            used_overlap = min(used_overlap, paid_overlap + (remainder.committed or 0))
+        remainder.paid = (remainder.paid or 0) - paid_overlap
+        remainder.committed = (remainder.committed or 0) - (used_overlap - paid_overlap)
         paid -= paid_overlap
         used -= used_overlap
 

@@ -1,7 +1,7 @@
-"""Finds the allotment letters whose money the current totals count, and those that they count more than once.
+"""Finds the allotment letters that the current totals include, and detects letters entered twice.
 
 A statement stores only the totals to date. The amounts of a letter are therefore the difference from the statement that
-it built on. The entry form and the doctor both read the letters from this history, so that they agree.
+it built on. The entry form and the `doctor` command both read the letters from this history, so that they agree.
 """
 
 from __future__ import annotations
@@ -36,21 +36,24 @@ class RepeatedLetter:
 
 @dataclass(eq=False, slots=True)
 class _Letter:
-    """An entry with its corrections."""
+    """One entry of an allotment letter, with its corrections."""
 
     statement: Statement
     key: str  # empty if the letter has no number, or if its money has left the totals
-    versions: list[Amounts]  # its amounts as entered and after each correction
+    versions: list[Amounts]  # The amounts as entered, and after each correction.
     former_keys: set[str] = field(default_factory=set)
     is_withdrawn: bool = False
-    is_settled: bool = False  # whether it cannot be a repeat, for example because a file has replaced the totals
+    is_settled: bool = False  # True if the entry cannot be a repeat, as when a file has replaced the totals.
 
     @property
     def amounts(self) -> Amounts:
         return self.versions[-1]
 
     def is_repeated_by(self, key: str, amounts: Amounts) -> bool:
-        """A replaced number may belong to another letter, so it matches only together with the amounts."""
+        """Return whether an entry with this number key and these amounts repeats the letter.
+
+        A number that a correction replaced may belong to another letter, so it matches only together with the amounts.
+        """
         return bool(key) and (key == self.key or (key in self.former_keys and amounts in self.versions))
 
     def release_numbers(self) -> None:
@@ -69,7 +72,10 @@ def repeated_letters(session: Session) -> Iterator[RepeatedLetter]:
 
 
 def repeats_counted_letter(session: Session, previous: Statement, new: NewStatement) -> bool:
-    """Return whether new totals enter a counted letter again, or give its number to the letter that they correct."""
+    """Return whether a new statement repeats a letter that the totals already include.
+
+    A correction is a repeat if it gives the corrected letter the number of another included letter.
+    """
     key = letter_number_key(new.reference)
     if new.supersedes_id and key == letter_number_key(previous.reference):
         return False
@@ -124,18 +130,18 @@ def _counted_statements(statements: Sequence[Statement], withdrawn_at: Mapping[i
 
 def _current(statements: Sequence[Statement], withdrawn: set[int]) -> Statement | None:
     """Return the statement that counts among these, by the same rule as `current_statements`."""
-    standing = [statement for statement in statements if statement.id not in withdrawn]
-    superseded = {statement.supersedes_id for statement in standing}
-    valid = [statement for statement in standing if statement.id not in superseded]
+    not_withdrawn = [statement for statement in statements if statement.id not in withdrawn]
+    superseded = {statement.supersedes_id for statement in not_withdrawn}
+    valid = [statement for statement in not_withdrawn if statement.id not in superseded]
     return max(valid, key=lambda statement: (statement.as_of, statement.id), default=None)
 
 
-def _older_files(standing: Sequence[Statement], counted: Sequence[Statement]) -> list[_Letter]:
+def _older_files(not_withdrawn: Sequence[Statement], counted: Sequence[Statement]) -> list[_Letter]:
     """Return the files that were imported out of order. The totals of a file with a later date include them."""
     newest = max((statement.as_of for statement in counted if _is_file(statement)), default=dt.date.min)
     return [
         _Letter(statement, letter_number_key(statement.reference), [{}], is_settled=True)
-        for statement in standing
+        for statement in not_withdrawn
         if _is_file(statement) and statement.as_of < newest and statement not in counted
     ]
 
@@ -163,7 +169,11 @@ def _correct_number(letter: _Letter, correction: Statement, previous_number: str
 
 
 def _correct_amounts(letters: Sequence[_Letter], change: Amounts) -> None:
-    """Attribute a change to the latest letter, unless it takes entries back, alone or with the preceding changes."""
+    """Apply a correction's change in amounts to the latest letter.
+
+    If the change cancels earlier entries, alone or together with previous corrections, those entries are removed
+    instead.
+    """
     letter = letters[-1]
     groups = _removable_groups(letters)
     if _take_back(groups, change):
@@ -216,7 +226,7 @@ def _is_file(statement: Statement) -> bool:
 
 
 def _amounts_of(lines: Iterable[Line | NewLine]) -> Amounts:
-    """Identify lines by their words, because a further line that is typed twice receives two pairing keys."""
+    """Return the satang by line text. Pairing keys are unsuitable, because a new line typed twice gets two."""
     return _sum({"".join(f"{line.umbrella}|{line.category}|{line.text}".split()): line.amount} for line in lines)
 
 

@@ -24,19 +24,29 @@ def confirm_shares(
     `versions` holds the `AssignedLine.version` that the person saw, to detect simultaneous edits.
     """
     writable_year(uow, year_id)
-    owners = select(Line.statement_id).where(Line.id.in_([key for key in shares if 0 < key < 2**63]))
-    wanted = select(Statement).where(Statement.year_id == year_id, Statement.id.in_(owners), is_valid())
-    by_statement = assigned_lines(uow.session, uow.session.scalars(wanted).all())
-    known = {one.line.id: one for lines in by_statement.values() for one in lines}
-    if not shares.keys() <= known.keys():
+    statement_ids = select(Line.statement_id).where(Line.id.in_([line_id for line_id in shares if 0 < line_id < 2**63]))
+    query = select(Statement).where(Statement.year_id == year_id, Statement.id.in_(statement_ids), is_valid())
+    by_statement = assigned_lines(uow.session, uow.session.scalars(query).all())
+    lines_by_id = {assigned.line.id: assigned for lines in by_statement.values() for assigned in lines}
+    if not shares.keys() <= lines_by_id.keys():
         raise BudgetChanged
-    changed = {known[key].line: new for key, new in shares.items() if _portions(new) != known[key].portions}
-    if versions and any(versions.get(line.id) not in {None, known[line.id].version} for line in changed):
+    changed = {
+        lines_by_id[line_id].line: new_shares
+        for line_id, new_shares in shares.items()
+        if _portions(new_shares) != lines_by_id[line_id].portions
+    }
+    if versions and any(versions.get(line.id) not in {None, lines_by_id[line.id].version} for line in changed):
         raise BudgetChanged
     with keeping_funds(uow, year_id):
         append_shares(uow, year_id, changed)
-    for line, new in changed.items():
-        log(uow, year_id, Action.SHARES_CONFIRMED, line.text, sum(one.amount for one in _portions(new).values()))
+    for line, new_shares in changed.items():
+        log(
+            uow,
+            year_id,
+            Action.SHARES_CONFIRMED,
+            line.text,
+            sum(portion.amount for portion in _portions(new_shares).values()),
+        )
     return len(changed)
 
 
@@ -45,25 +55,29 @@ def append_shares(uow: Context, year_id: int, shares: Mapping[Line, Shares]) -> 
     session = uow.session
     activities = set(session.scalars(select(YearActivity.id).where(YearActivity.year_id == year_id)))
     version = (session.scalar(select(func.max(Share.version)).where(Share.year_id == year_id)) or 0) + 1
-    for line, new in shares.items():
-        portions = _portions(new)
+    for line, new_shares in shares.items():
+        portions = _portions(new_shares)
         if not portions.keys() <= activities:
             raise BudgetNotFound(line_id=line.id)
         _check(line, portions)
         common = stamp(uow, year_id) | {"line_id": line.id, "version": version}
-        rows = [Share(**common, activity_id=key, **portion._asdict()) for key, portion in portions.items()]
+        rows = [
+            Share(**common, activity_id=activity_id, **portion._asdict()) for activity_id, portion in portions.items()
+        ]
         session.add_all(rows or [Share(**common, amount=0)])
 
 
 def _portions(shares: Shares) -> dict[int, Portion]:
-    return {key: one if isinstance(one, Portion) else Portion(one) for key, one in shares.items()}
+    return {
+        activity_id: share if isinstance(share, Portion) else Portion(share) for activity_id, share in shares.items()
+    }
 
 
 def _check(line: Line, portions: Mapping[int, Portion]) -> None:
     for name in Portion._fields:
         whole = getattr(line, name) or 0
         sign = -1 if whole < 0 else 1  # the shares of a reversal are negative too
-        parts = [sign * (getattr(one, name) or 0) for one in portions.values()]
+        parts = [sign * (getattr(portion, name) or 0) for portion in portions.values()]
         for part in parts:
             check_amount(part, name)
         if sum(parts) > abs(whole):

@@ -18,7 +18,7 @@ from workflows.budget.ledger.states import StatementKind
 
 
 class SpendingEvent(NamedTuple):
-    """A project's totals in satang after a sheet or a report. Without a `statement_id`, its office reported them."""
+    """A project's totals in satang after a sheet or a report. `statement_id` is None for an office's report."""
 
     as_of: dt.date
     contracted: int | None
@@ -63,7 +63,7 @@ def _imported_updates(
     )
     latest: dict[int, Figure] = {}
     for statement in statements:
-        figures, _rests = imported_figures(lines[statement.id], statement.as_of)
+        figures, _remainders = imported_figures(lines[statement.id], statement.as_of)
         for activity_id in activity_ids:
             figure = figures.get(activity_id)
             if figure and figure != latest.get(activity_id):

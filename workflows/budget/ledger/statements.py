@@ -59,7 +59,7 @@ class NewStatement:
 
     @property
     def sha256(self) -> str:
-        """The hash of what the lines say, in whichever order."""
+        """The hash of the lines' content, regardless of their order."""
         lines = sorted(json.dumps(_columns(line), sort_keys=True, default=str) for line in self.lines)
         return hashlib.sha256("\n".join(lines).encode()).hexdigest()
 
@@ -72,16 +72,16 @@ class Recorded(NamedTuple):
 
 
 def duplicate_of(session: Session, year_id: int, new: NewStatement) -> Statement | None:
-    """Return the valid statement that already says the same. The date does not distinguish two bills or acts."""
-    wanted = select(Statement).where(Statement.year_id == year_id, Statement.kind == new.kind, is_valid())
+    """Return the valid statement with the same content, if any. For a bill or an act, the date is ignored."""
+    query = select(Statement).where(Statement.year_id == year_id, Statement.kind == new.kind, is_valid())
     if new.supersedes_id:
-        wanted = wanted.where((Statement.id == new.supersedes_id) | (Statement.supersedes_id == new.supersedes_id))
+        query = query.where((Statement.id == new.supersedes_id) | (Statement.supersedes_id == new.supersedes_id))
         # The number is compared as typed, because a correction may change only its spelling.
-        wanted = wanted.where(Statement.as_of == new.as_of, Statement.reference == new.reference.strip())
-        wanted = wanted.where(Statement.last_movement == new.last_movement)
+        query = query.where(Statement.as_of == new.as_of, Statement.reference == new.reference.strip())
+        query = query.where(Statement.last_movement == new.last_movement)
     elif new.kind in {StatementKind.SPENDING, StatementKind.ALLOTMENT}:
-        wanted = wanted.where(Statement.as_of == new.as_of)
-    last = session.scalar(wanted.order_by(Statement.as_of.desc(), Statement.id.desc()).limit(1))
+        query = query.where(Statement.as_of == new.as_of)
+    last = session.scalar(query.order_by(Statement.as_of.desc(), Statement.id.desc()).limit(1))
     return last if last and last.sha256 == new.sha256 else None
 
 
@@ -90,10 +90,12 @@ def record_statement(uow: UnitOfWork, year_id: int, new: NewStatement) -> Record
     follow_up.hold_process(uow, year_id)
     session, year = uow.session, writable_year(uow, year_id)
     total = _checked_total(new)
-    if same := duplicate_of(session, year_id, new):
-        return Recorded(same, created=False)
-    earlier = select(Statement.kind).where(Statement.year_id == year_id, Statement.id == new.supersedes_id, is_valid())
-    if new.supersedes_id and session.scalar(earlier) != new.kind:
+    if duplicate := duplicate_of(session, year_id, new):
+        return Recorded(duplicate, created=False)
+    superseded_kind = select(Statement.kind).where(
+        Statement.year_id == year_id, Statement.id == new.supersedes_id, is_valid()
+    )
+    if new.supersedes_id and session.scalar(superseded_kind) != new.kind:
         raise BudgetChanged
     statement = Statement(
         **stamp(uow, year_id),
@@ -158,14 +160,14 @@ def _columns(line: NewLine) -> dict[str, object]:
 
 
 def _keys(lines: Sequence[NewLine]) -> list[str]:
-    """Return each line's pairing key. Lines that read the same are numbered in their order."""
-    taken = {line.key for line in lines}
+    """Return each line's pairing key. Lines with identical texts are numbered in their order."""
+    existing_keys = {line.key for line in lines}
     counts: Counter[str] = Counter()
     keys = []
     for line in lines:
-        words = "".join(f"{line.umbrella}|{line.category}|{line.text}".split())
-        stem, key = hashlib.sha256(words.encode()).hexdigest()[:16], line.key
-        while not line.key and key in taken:
+        line_text = "".join(f"{line.umbrella}|{line.category}|{line.text}".split())
+        stem, key = hashlib.sha256(line_text.encode()).hexdigest()[:16], line.key
+        while not line.key and key in existing_keys:
             counts[stem] += 1
             key = f"{stem}-{counts[stem]}"
         keys.append(key)

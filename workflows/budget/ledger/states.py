@@ -23,14 +23,14 @@ class Expense(StrEnum):
 
 
 class MovementKind(StrEnum):
-    """What happens to money after it is budgeted."""
+    """The ways in which money can move after it is budgeted."""
 
     TRANSFER = "transfer"
     RELEASE = "release"  # from an activity to the year's pool of free money
     CARRY_OVER = "carry_over"
-    EXTENSION = "extension"  # of the whole year's carry-over, without an amount
+    EXTENSION = "extension"  # Extends the whole year's carry-over, and has no amount.
     LAPSE = "lapse"
-    CONTRACT_LAPSE = "contract_lapse"  # of committed money, which a later year can compensate
+    CONTRACT_LAPSE = "contract_lapse"  # A lapse of committed money, which a later year can compensate.
     RETURN = "return"
 
 
@@ -51,7 +51,7 @@ class State(StrEnum):
 
 
 class Action(StrEnum):
-    """The entries of a year's audit trail."""
+    """The actions that a year's audit trail records."""
 
     PROJECTS_SET = "projects_set"
     PROJECT_CORRECTED = "project_corrected"

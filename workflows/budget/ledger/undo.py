@@ -40,7 +40,7 @@ class UndoBudgetImport(UndoImport):
         if not uow.session.scalar(valid):
             return [Dependency(Use.EDITED, stored.name)]
         year_id, statement_id = int(stored.scope), _statement_id(uow, stored)
-        with dry_run(uow), keeping_funds(uow, year_id):  # This refuses before the user confirms.
+        with dry_run(uow), keeping_funds(uow, year_id):  # Raises `FundsInUse` before the user confirms.
             uow.session.add(Withdrawal(**stamp(uow, year_id), statement_id=statement_id, reason=UNDO_REASON))
         return []
 

@@ -1,4 +1,4 @@
-"""Opens a budget year and keeps its projects in force."""
+"""Opens a budget year, and stores its projects and activities."""
 
 from __future__ import annotations
 
@@ -65,8 +65,11 @@ def find_year(session: Session, unit: str, fiscal_year: int) -> BudgetYear | Non
 def activities_of(session: Session, year_id: int) -> dict[str, YearActivity]:
     """Return all activities of a year by uid, including dropped and cancelled ones."""
     session.flush()
-    wanted = select(YearActivity).where(YearActivity.year_id == year_id).execution_options(populate_existing=True)
-    return {one.uid: one for one in session.scalars(wanted.order_by(YearActivity.project_id, YearActivity.position))}
+    query = select(YearActivity).where(YearActivity.year_id == year_id).execution_options(populate_existing=True)
+    return {
+        activity.uid: activity
+        for activity in session.scalars(query.order_by(YearActivity.project_id, YearActivity.position))
+    }
 
 
 def open_year(uow: Context, unit: str, fiscal_year: int, rows: Sequence[ProjectRow]) -> BudgetYear:
@@ -101,9 +104,11 @@ def amend_project(uow: Context, year_id: int, row: ProjectRow, *, state: State =
 
 def row_of(session: Session, project: YearProject) -> ProjectRow:
     """Return a stored project with its activities in force, as a starting point for `amend_project`."""
-    wanted = select(YearActivity).where(YearActivity.project_id == project.id, YearActivity.state == project.state)
-    stored = session.scalars(wanted.order_by(YearActivity.position))
-    activities = [ActivityRow(one.uid, one.name, one.requested, one.district) for one in stored]
+    query = select(YearActivity).where(YearActivity.project_id == project.id, YearActivity.state == project.state)
+    stored = session.scalars(query.order_by(YearActivity.position))
+    activities = [
+        ActivityRow(activity.uid, activity.name, activity.requested, activity.district) for activity in stored
+    ]
     columns = {name: getattr(project, name) for name in _COLUMNS}
     return ProjectRow(activities=activities, from_plan=fields_from_plan(project), **columns)
 
@@ -121,22 +126,29 @@ def set_screening(
     uow.session.flush()
 
 
-_COLUMNS: Final = tuple(one.name for one in fields(ProjectRow) if one.name not in {"activities", "from_plan"})
+_COLUMNS: Final = tuple(
+    row_field.name for row_field in fields(ProjectRow) if row_field.name not in {"activities", "from_plan"}
+)
 
 
 def _store(
     session: Session, year_id: int, rows: Sequence[ProjectRow], *, amending: bool, state: State = State.ACTIVE
 ) -> dict[str, YearProject]:
-    for uids in ([row.uid for row in rows], [one.uid for row in rows for one in _activity_rows(row)]):
+    """Insert or update projects, and return them by uid.
+
+    Unless `amending` is set, the rows replace the whole list: absent projects are dropped, while amended projects and
+    corrected fields are kept.
+    """
+    for uids in ([row.uid for row in rows], [activity.uid for row in rows for activity in _activity_rows(row)]):
         if len(set(uids)) != len(uids):
             raise InvalidEntry(field="uid")
-    wanted = select(YearProject).where(YearProject.year_id == year_id).options(undefer(YearProject.brief))
+    query = select(YearProject).where(YearProject.year_id == year_id).options(undefer(YearProject.brief))
     if amending:
-        wanted = wanted.where(YearProject.uid.in_([row.uid for row in rows]))
-    stored = session.scalars(wanted.execution_options(populate_existing=True)).all()
-    kept = {one.uid for one in stored if one.amended and not amending}
-    projects = {one.uid: one for one in stored if one.uid not in kept}
-    rows = [row for row in rows if row.uid not in kept]
+        query = query.where(YearProject.uid.in_([row.uid for row in rows]))
+    stored = session.scalars(query.execution_options(populate_existing=True)).all()
+    amended_uids = {project.uid for project in stored if project.amended and not amending}
+    projects = {project.uid: project for project in stored if project.uid not in amended_uids}
+    rows = [row for row in rows if row.uid not in amended_uids]
     for project in projects.values():
         project.state = State.DROPPED
     for row in rows:
@@ -154,24 +166,28 @@ def _store(
 
 
 def _activity_rows(row: ProjectRow) -> Sequence[ActivityRow]:
-    """Give a project without activities one of its own name, so that it can receive money."""
+    """Return a project's activities. A project without any gets one with its name, so that it can hold money."""
     return row.activities or [ActivityRow(row.uid, row.name)]
 
 
 def _store_activities(
-    session: Session, year_id: int, rows: Sequence[ProjectRow], projects: Mapping[str, YearProject], absent: State
+    session: Session, year_id: int, rows: Sequence[ProjectRow], projects: Mapping[str, YearProject], absent_state: State
 ) -> None:
     activities = activities_of(session, year_id)
     replaced = {project.id for project in projects.values()}
     for activity in activities.values():
         if activity.project_id in replaced and activity.state == State.ACTIVE:
-            activity.state = absent
+            activity.state = absent_state
     for row in rows:
         project = projects[row.uid]
-        for position, one in enumerate(_activity_rows(row)):
-            check_amount(one.requested or 0, "requested")
-            activity = activities.get(one.uid) or YearActivity(year_id=year_id, uid=one.uid)
+        for position, activity_row in enumerate(_activity_rows(row)):
+            check_amount(activity_row.requested or 0, "requested")
+            activity = activities.get(activity_row.uid) or YearActivity(year_id=year_id, uid=activity_row.uid)
             activity.project_id, activity.state, activity.position = project.id, project.state, position
-            activity.name, activity.requested, activity.district = one.name or row.name, one.requested, one.district
+            activity.name, activity.requested, activity.district = (
+                activity_row.name or row.name,
+                activity_row.requested,
+                activity_row.district,
+            )
             session.add(activity)
     session.flush()

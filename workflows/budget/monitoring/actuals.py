@@ -32,7 +32,7 @@ from workflows.data.states import Aggregation, Channel, Status
 
 
 class YearSummary(NamedTuple):
-    """A fiscal year of a series by quarter, month or day."""
+    """The summary of one fiscal year of a quarterly, monthly or daily series."""
 
     year: int
     periods: int
@@ -42,11 +42,11 @@ class YearSummary(NamedTuple):
     last: Decimal
 
 
-def year_summaries(session: Session, row: IndicatorStatus) -> list[YearSummary]:
-    """Summarize an indicator's shorter periods from the year before the plan, newest first."""
-    if row.shorter_series_id is None:
+def year_summaries(session: Session, indicator: IndicatorStatus) -> list[YearSummary]:
+    """Summarize an indicator's sub-annual series for each year since the one before the plan, newest first."""
+    if indicator.shorter_series_id is None:
         return []
-    values = load_inputs(session, [row.shorter_series_id])[row.shorter_series_id]
+    values = load_inputs(session, [indicator.shorter_series_id])[indicator.shorter_series_id]
     sums, means, lasts = (
         {figure.year: figure for figure in calculate(Formula(values.series.id, PeriodKind.FISCAL_YEAR, step), values)}
         for step in (Aggregation.SUM, Aggregation.MEAN, Aggregation.LAST)
@@ -62,22 +62,22 @@ def year_summaries(session: Session, row: IndicatorStatus) -> list[YearSummary]:
             lasts[year].number,
         )
         for year, mean in reversed(means.items())
-        if row.first_year - 1 <= int(year) <= row.year
+        if indicator.first_year - 1 <= int(year) <= indicator.year
     ]
 
 
 def find_indicator(session: Session, unit: str, fiscal_year: int, uid: str) -> IndicatorStatus | None:
     """Return an indicator of the plan in force."""
     for plan in indicators_for(session, [unit], fiscal_year).values():
-        for row in plan.rows:
-            if row.uid == uid:
-                return row
+        for indicator in plan.rows:
+            if indicator.uid == uid:
+                return indicator
     return None
 
 
-def open_years(context: Context, row: IndicatorStatus) -> range:
+def open_years(context: Context, indicator: IndicatorStatus) -> range:
     """Return the years that can have an actual value, newest first. The year before the plan gives a baseline."""
-    return range(min(row.year, common_fiscal_year(day_of(context.now))), row.first_year - 2, -1)
+    return range(min(indicator.year, common_fiscal_year(day_of(context.now))), indicator.first_year - 2, -1)
 
 
 def record_actual(
@@ -89,16 +89,23 @@ def record_actual(
         UnconfirmedJump: The value differs more than tenfold from a stored one, and `confirmed` is false.
     """
     access_of(uow).require_write(unit)
-    row = find_indicator(uow.session, unit, fiscal_year, uid)
-    if row is None:
+    indicator = find_indicator(uow.session, unit, fiscal_year, uid)
+    if indicator is None:
         raise BudgetNotFound(uid=uid)
-    if point.year not in open_years(uow, row):
+    if point.year not in open_years(uow, indicator):
         raise InvalidEntry(field="year")
-    is_own = row.measure_id is not None and uow.session.get_one(Measure, row.measure_id).catalogue == unit
+    is_in_unit_catalogue = (
+        indicator.measure_id is not None and uow.session.get_one(Measure, indicator.measure_id).catalogue == unit
+    )
     observation = Observation(
-        str(point.year), point.value, catalogue_name(row.body), row.body.unit, catalogue_area(row.body, unit),
+        str(point.year),
+        point.value,
+        catalogue_name(indicator.body),
+        indicator.body.unit,
+        catalogue_area(indicator.body, unit),
         status=Status.PROVISIONAL if point.provisional else Status.FINAL,
-        series_id=row.series_id if is_own else None, by_owner=True,
-    )  # fmt: skip
+        series_id=indicator.series_id if is_in_unit_catalogue else None,
+        by_owner=True,
+    )
     origin = Origin(Channel.MANUAL, checked_text(point.source, "source"))
     record(uow.session, unit, [observation], origin, actor=uow.actor, now=uow.now, confirmed=confirmed)

@@ -38,12 +38,12 @@ from workflows.plans.models import Cycle, Document, Edition, PlanFile
 from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
 from workflows.plans.states import DocumentState, EditionState, FileRole
 
-_MAX_AGE: Final = 2  # years; provincial statistics often appear that late
+_MAX_AGE: Final = 2  # Provincial statistics are often published this late.
 _SIGNS: Final = {"up": 1, "down": -1}
 
 
 class State(StrEnum):
-    """How an indicator stands. All but the first two name a gap."""
+    """Whether an indicator is on track. Each state after the first two names the data that is missing."""
 
     ON_TRACK = "on_track"
     BEHIND = "behind"
@@ -66,24 +66,24 @@ class Point(NamedTuple):
 
 @dataclass(frozen=True)
 class IndicatorStatus:
-    """An indicator as it stands in `year`."""
+    """An indicator with its targets, actual values and state as of `year`."""
 
     uid: str
     body: Indicator
     issue_uid: str
     issue_name: str
-    first_year: int  # of the plan
+    first_year: int  # The plan's first year.
     year: int
     actuals: Sequence[Point]  # up to `year`, the oldest first
     measure_id: int | None = None
     series_id: int | None = None
     measure_direction: str = ""
-    shorter_series_id: int | None = None  # of its values by quarter, month or day
+    shorter_series_id: int | None = None  # The series of quarterly, monthly or daily values, if any.
 
     @cached_property
     def targets(self) -> dict[int, Decimal]:
         """The plan's targets by year."""
-        return {one.year: one.target for one in self.body.values if one.target is not None}
+        return {year_value.year: year_value.target for year_value in self.body.values if year_value.target is not None}
 
     @property
     def actual(self) -> Point | None:
@@ -94,7 +94,7 @@ class IndicatorStatus:
     def target(self) -> Point | None:
         """The target for the year of `actual` (without one, for `year`), or else the next or the last target."""
         since = self.actual.year if self.actual else self.year
-        year = min((one for one in self.targets if one >= since), default=None)
+        year = min((target_year for target_year in self.targets if target_year >= since), default=None)
         return Point(year, self.targets[year]) if year else self.final_target
 
     @property
@@ -107,18 +107,21 @@ class IndicatorStatus:
         """The dated baseline, or else the last value before the plan, or else the first value."""
         if (base := self.body.baseline) and base.year:
             return Point(base.year, base.value)
-        earlier = [one for one in self.actuals if one.year < self.first_year]
+        earlier = [point for point in self.actuals if point.year < self.first_year]
         return earlier[-1] if earlier else next(iter(self.actuals), None)
 
     @property
     def sign(self) -> int:
-        """1 if higher is better, -1 if lower is, and 0 if neither a statement nor the targets tell."""
+        """1 if higher is better, -1 if lower is better, or 0 if unknown.
+
+        If neither the plan nor the catalogue states a direction, the trend of the targets decides.
+        """
         if stated := _SIGNS.get(self.body.direction or self.measure_direction):
             return stated
         if (final := self.final_target) is None:
             return 0
         rise = final.value - self.targets[min(self.targets)]
-        if len(self.targets) == 1 and self.body.baseline:  # Equal yearly targets can be a floor or a ceiling.
+        if len(self.targets) == 1 and self.body.baseline:  # Equal yearly targets can be a minimum or a maximum.
             rise = final.value - self.body.baseline.value
         return (rise > 0) - (rise < 0)
 
@@ -135,7 +138,7 @@ class IndicatorStatus:
 
     @cached_property
     def state(self) -> State:
-        """Compares the actual value with its year's target. In a year without one, the pace decides."""
+        """The result of comparing the actual value with its year's target, or else with the needed pace."""
         actual, target = self.actual, self.target
         if target is None or actual is None:
             missing = State.NOT_YEARLY if self.shorter_series_id else State.NO_ACTUAL
@@ -153,7 +156,7 @@ class IndicatorStatus:
 
     @property
     def off_pace(self) -> bool:
-        """Whether it is behind, and its pace so far would also miss the final target."""
+        """Whether the indicator is behind, and its pace so far would also miss the final target."""
         achieved, needed = self.achieved_pace, self.needed_pace
         if self.state != State.BEHIND or achieved is None or needed is None:
             return False
@@ -209,7 +212,7 @@ def indicators_for(session: Session, units: Collection[str], fiscal_year: int) -
 def indicators_of_plans(
     session: Session, plans: Collection[Document], fiscal_year: int, *, released: bool = False
 ) -> dict[int, list[IndicatorStatus]]:
-    """Return the indicators of each plan's last sealed edition, without those of its projects.
+    """Return the indicators of each plan's last sealed edition, excluding the indicators of single projects.
 
     With `released`, the catalogue contributes only the values that are public.
     """
@@ -224,24 +227,26 @@ def indicators_of_plans(
     editions = {plan: (to_common_year(first), sha256) for plan, first, sha256 in files}
     planned = {plan: _planned(session, sha256) for plan, (_, sha256) in editions.items()}
     series = _series(session, planned)
-    yearly = {one for some in series.values() for one in some if one.is_yearly}
-    values = _released(session, yearly) if released else _values(session, {one.id for one in yearly})
+    yearly = {source for indicator_series in series.values() for source in indicator_series if source.is_yearly}
+    values = _released(session, yearly) if released else _values(session, {source.id for source in yearly})
     calculated = _calculated(session, planned, released=released)
     year = to_common_year(fiscal_year)
-    found: dict[int, list[IndicatorStatus]] = {plan.id: [] for plan in plans}
+    statuses: dict[int, list[IndicatorStatus]] = {plan.id: [] for plan in plans}
     for plan, rows in planned.items():
         for row in rows:
             points = {
-                v.year: Point(v.year, v.actual, "", v.provisional) for v in row.body.values if v.actual is not None
+                year_value.year: Point(year_value.year, year_value.actual, "", year_value.provisional)
+                for year_value in row.body.values
+                if year_value.actual is not None
             }
             points.update((point.year, point) for point in calculated.get((plan.id, row.uid), ()))
-            sources = [one for one in series[plan.id, row.uid] if one.is_yearly]
-            shorter = next((one for one in series[plan.id, row.uid] if not one.is_yearly), None)
-            points.update((point.year, point) for one in sources for point in values[one.id])
+            sources = [source for source in series[plan.id, row.uid] if source.is_yearly]
+            shorter = next((source for source in series[plan.id, row.uid] if not source.is_yearly), None)
+            points.update((point.year, point) for source in sources for point in values[source.id])
             actuals = sorted(point for point in points.values() if point.year <= year)
             link = (sources[-1].measure_id, sources[-1].id) if sources else (None, None)
             direction = next((one.direction for one in (*sources[-1:], shorter) if one and one.direction in _SIGNS), "")
-            found[plan.id].append(
+            statuses[plan.id].append(
                 IndicatorStatus(
                     *row[:4],
                     editions[plan][0],
@@ -253,7 +258,7 @@ def indicators_of_plans(
                     shorter.id if shorter else None,
                 )
             )
-    return found
+    return statuses
 
 
 def _pace(start: Point | None, end: Point | None) -> Decimal | None:
@@ -269,23 +274,23 @@ def _parse(content: bytes) -> list[_Planned]:
     frame, cuts = cut_up(content)
     outline = Content(frame, (item_in(cut.entry()) for cut in cuts.values() if cut.kind in kinds))
     items = outline.items
-    found = []
+    indicators = []
     for item in items.values():
         body = item.body
         if not isinstance(body, Indicator) or (item.parent and item.parent not in items):
             continue
-        if item.parent is None and all(one.target is None for one in body.values):
-            continue  # background statistics
-        above = items.get(placed_under_issue(item).parent or "")
-        while above and above.body.kind != Kind.ISSUE:
-            above = items.get(above.parent or "")
-        issue = (above.uid, label_of(outline, above)) if above else ("", "")
-        found.append(_Planned(item.uid, body, *issue, name_key(catalogue_name(body), body.unit)))
-    return found
+        if item.parent is None and all(year_value.target is None for year_value in body.values):
+            continue  # An indicator without a parent or a target is only a background statistic.
+        ancestor = items.get(placed_under_issue(item).parent or "")
+        while ancestor and ancestor.body.kind != Kind.ISSUE:
+            ancestor = items.get(ancestor.parent or "")
+        issue = (ancestor.uid, label_of(outline, ancestor)) if ancestor else ("", "")
+        indicators.append(_Planned(item.uid, body, *issue, name_key(catalogue_name(body), body.unit)))
+    return indicators
 
 
 def catalogue_name(body: Indicator) -> str:
-    """Return the name under which the catalogue holds an unlinked indicator. It includes a place without a code."""
+    """Return the catalogue name of an unlinked indicator. The name includes its place if that has no area code."""
     return body.called if body.place and not body.place.area else body.name
 
 
@@ -296,12 +301,12 @@ def catalogue_area(body: Indicator, unit: str) -> str:
 
 def _series(session: Session, planned: Mapping[Document, list[_Planned]]) -> dict[tuple[int, str], list[_Series]]:
     """Return each indicator's series: one with the same name, unit and area, then the linked one."""
-    rows = [(plan, row) for plan, some in planned.items() for row in some]
+    rows = [(plan, row) for plan, plan_rows in planned.items() for row in plan_rows]
     is_yearly = Series.period_kind.in_(YEARLY)
     query = select(Series.id, Measure.id, Measure.catalogue, Measure.direction, is_yearly).join_from(Series, Measure)
     query = query.where(is_yearly | Series.latest_period.is_not(None))
     links = {row.body.measure.series for _, row in rows if row.body.measure}
-    linked = {one[0]: _Series(*one) for one in session.execute(query.where(Series.id.in_(links)))}
+    linked = {series_row[0]: _Series(*series_row) for series_row in session.execute(query.where(Series.id.in_(links)))}
     by_name = (
         query.add_columns(MeasureName.key, Series.area)
         .join(MeasureName, MeasureName.measure_id == Measure.id)
@@ -310,24 +315,27 @@ def _series(session: Session, planned: Mapping[Document, list[_Planned]]) -> dic
         .where((Series.area == Measure.catalogue) | Series.area.in_({row.body.area for _, row in rows} - {""}))
         .order_by(Series.latest_period.nulls_first(), Series.id)
     )
-    named = {(one.catalogue, one.key, one.area, one[4]): _Series(*one[:5]) for one in session.execute(by_name)}
-    found = {}
+    named = {
+        (series_row.catalogue, series_row.key, series_row.area, series_row[4]): _Series(*series_row[:5])
+        for series_row in session.execute(by_name)
+    }
+    series_by_indicator = {}
     for plan, row in rows:
         key = (plan.unit, row.name_key, catalogue_area(row.body, plan.unit))
-        same = {yearly: named[(*key, yearly)] for yearly in (True, False) if (*key, yearly) in named}
+        same_name = {yearly: named[(*key, yearly)] for yearly in (True, False) if (*key, yearly) in named}
         link = linked.get(row.body.measure.series) if row.body.measure and not row.body.measure.calculation else None
         usable = [link] if link and link.catalogue in catalogues_for(plan.unit) else []
         # A province cannot add to its cluster's series, so its own values fill the gaps there.
         if link and link.catalogue == plan.unit:
-            same.pop(link.is_yearly, None)
-        found[plan.id, row.uid] = [*same.values(), *usable]
-    return found
+            same_name.pop(link.is_yearly, None)
+        series_by_indicator[plan.id, row.uid] = [*same_name.values(), *usable]
+    return series_by_indicator
 
 
 def _calculated(
     session: Session, planned: Mapping[Document, list[_Planned]], *, released: bool
 ) -> dict[tuple[int, str], list[Point]]:
-    """Return the complete years of the indicators that follow a calculation."""
+    """Return the values of the indicators that a formula calculates, for complete years only."""
     formulas = {
         (plan.id, row.uid): formula
         for plan, rows in planned.items()
@@ -346,12 +354,14 @@ def _calculated(
 
 
 def _released(session: Session, series: Collection[_Series]) -> dict[int, list[Point]]:
-    found = defaultdict(list)
-    for one in series:
-        if release := find_release(session, one.measure_id):
-            values = session.scalars(select(ReleasedValue).filter_by(release_id=release.id, series_id=one.id))
-            found[one.id] = [Point(int(value.period), value.number) for value in values if value.number is not None]
-    return found
+    points_by_series = defaultdict(list)
+    for source in series:
+        if release := find_release(session, source.measure_id):
+            values = session.scalars(select(ReleasedValue).filter_by(release_id=release.id, series_id=source.id))
+            points_by_series[source.id] = [
+                Point(int(value.period), value.number) for value in values if value.number is not None
+            ]
+    return points_by_series
 
 
 def _values(session: Session, series_ids: Collection[int]) -> dict[int, list[Point]]:
@@ -360,8 +370,8 @@ def _values(session: Session, series_ids: Collection[int]) -> dict[int, list[Poi
         .join(Batch, Batch.id == Value.batch_id)
         .where(Value.series_id.in_(series_ids), is_current(), Value.number.is_not(None))
     )
-    found = defaultdict(list)
+    points_by_series = defaultdict(list)
     for row in session.execute(query):
         point = Point(int(row.period), row.number, row.source or row.file_name, row.status != Status.FINAL)
-        found[row.series_id].append(point)
-    return found
+        points_by_series[row.series_id].append(point)
+    return points_by_series

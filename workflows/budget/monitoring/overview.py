@@ -33,9 +33,9 @@ class Money(Breakdown):
     """A unit's breakdown according to one source."""
 
     as_of: dt.date
-    report: Report | None = None  # the Comptroller General's; None for the unit's own records
-    days: Sequence[dt.date] = ()  # all dates of the own figures, in order
-    without_source: int = 0  # the budget about which the source says nothing at all
+    report: Report | None = None  # The Comptroller General's report, or None for the unit's own records.
+    days: Sequence[dt.date] = ()  # The sorted dates of the unit's own figures.
+    without_source: int = 0  # The budget that the source does not cover at all.
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,7 +49,10 @@ class CarryOver:
 
 @dataclass(slots=True)
 class Overview:
-    """What is known about a unit's year."""
+    """The money, progress and indicators of one unit in a fiscal year.
+
+    `own` comes from the unit's ledger, and `control` from the Comptroller General's report.
+    """
 
     unit: str
     fiscal_year: int
@@ -104,15 +107,15 @@ class Overview:
 
     @property
     def knows_delays(self) -> bool:
-        """Whether any report allows a judgement. A sheet with percentages but no dates does not."""
+        """Whether the reports show if projects are late. A sheet with percentages but no dates does not."""
         current = [progress for progress in self.reported if progress.late or not progress.stale]
         is_over = bool(current) and all(progress.closed for progress in current)
         return is_over or any(progress.expected_end or progress.late for progress in current)
 
     @property
     def indicator_counts(self) -> tuple[int, int]:
-        """How many indicators are on track, and how many have enough data to tell."""
-        states = [one.state for one in self.indicators.rows] if self.indicators else []
+        """The number of indicators that are on track, and the number that have enough data to be judged."""
+        states = [indicator.state for indicator in self.indicators.rows] if self.indicators else []
         return states.count(State.ON_TRACK), states.count(State.ON_TRACK) + states.count(State.BEHIND)
 
     @property
@@ -124,8 +127,8 @@ class Overview:
 def readable_units(session: Session, access: BudgetAccess) -> list[str]:
     """Return the units that the installation serves and the person may read."""
     area = served(session)
-    units = (one for one in (*clusters(), *provinces()) if area in containing_units(one))
-    return [one for one in units if access.may_read(one)]
+    units = (unit for unit in (*clusters(), *provinces()) if area in containing_units(unit))
+    return [unit for unit in units if access.may_read(unit)]
 
 
 def years_with_data(session: Session, units: Sequence[str]) -> set[int]:
@@ -143,42 +146,46 @@ def overviews_of(
     Raises:
         BudgetNotFound: A unit is unknown, or the person may not read it.
     """
-    if not all((one in provinces() or one in clusters()) and access.may_read(one) for one in units):
+    if not all((unit in provinces() or unit in clusters()) and access.may_read(unit) for unit in units):
         raise BudgetNotFound(fiscal_year=fiscal_year)
     reports = latest_reports(session, {*units, scope}, fiscal_year)
     plans = indicators_for(session, units, fiscal_year)
     shared = reports.get(scope) if scope else None
-    found = {
+    overviews = {
         unit: Overview(
             unit, fiscal_year, control_money(shared, unit) or control_money(reports.get(unit), unit), plans.get(unit)
         )
         for unit in units
     }
-    wanted = select(BudgetYear).filter_by(fiscal_year=fiscal_year).where(BudgetYear.unit.in_(units), is_in_use())
-    years, by_id = session.scalars(wanted).all(), {}
+    query = select(BudgetYear).filter_by(fiscal_year=fiscal_year).where(BudgetYear.unit.in_(units), is_in_use())
+    years, by_year_id = session.scalars(query).all(), {}
     for year in years:
-        by_id[year.id] = found[year.unit]
-        found[year.unit].year = year
-    positions, statuses = positions_of(session, by_id), statuses_of(session, by_id, today)
+        by_year_id[year.id] = overviews[year.unit]
+        overviews[year.unit].year = year
+    positions, statuses = positions_of(session, by_year_id), statuses_of(session, by_year_id, today)
     for year in years:
-        overview, position = by_id[year.id], positions[year.id]
+        overview, position = by_year_id[year.id], positions[year.id]
         overview.own, overview.carry_over = own_money(position), _carry_over(year, position)
         overview.awaits_year_end = today > last_day(year) and position.basis is not None and not position.settled
         overview.is_settled = today > last_day(year) and position.settled
         overview.outdated_lapses = _outdated_lapses(position)
         overview.lapsed_contract = position.total.lapsed_contract
         overview.disputed = position.disputed_projects
-    for project in session.scalars(select(YearProject).where(YearProject.year_id.in_(by_id)).order_by(YearProject.id)):
+    for project in session.scalars(
+        select(YearProject).where(YearProject.year_id.in_(by_year_id)).order_by(YearProject.id)
+    ):
         row = ProjectRow.of(project, positions[project.year_id], statuses.get(project.id))
-        by_id[project.year_id].projects[project.id] = row
-    return list(found.values())
+        by_year_id[project.year_id].projects[project.id] = row
+    return list(overviews.values())
 
 
 def control_money(report: Report | None, unit: str) -> Money | None:
     """Return a unit's money according to a report of the Comptroller General."""
-    if report is None or (one := report.units.get(unit)) is None:
+    if report is None or (figures := report.units.get(unit)) is None:
         return None
-    return Money(one.budget, one.paid, one.committed, one.uncommitted, as_of=report.as_of, report=report)
+    return Money(
+        figures.budget, figures.paid, figures.committed, figures.uncommitted, as_of=report.as_of, report=report
+    )
 
 
 def own_money(position: YearPosition) -> Money | None:
@@ -202,5 +209,5 @@ def _outdated_lapses(position: YearPosition) -> int:
 def _carry_over(year: BudgetYear, position: YearPosition) -> CarryOver | None:
     if not position.total.carried:
         return None
-    unpaid = sum(one.still_carried for one in (*position.activities.values(), position.outside_activities))
+    unpaid = sum(money.still_carried for money in (*position.activities.values(), position.outside_activities))
     return CarryOver(position.total.carried, unpaid, position.extended_until or carry_over_limits(year)[0])

@@ -24,7 +24,7 @@ _URGENCY: Final = {status: index for index, status in enumerate(ProjectStatus)}
 
 @dataclass(frozen=True, slots=True)
 class ProjectRow:
-    """What is known about a project in one year."""
+    """A project with its money, progress and status in one year."""
 
     project: YearProject
     position: Position
@@ -62,7 +62,7 @@ class ProjectRow:
         return _URGENCY[self.status], -self.days_late
 
     def matches(self, query: str) -> bool:
-        """Tell whether each word of a query occurs in the project's name, codes, office, issue or district."""
+        """Return whether each word of a query occurs in the project's name, codes, office, issue or district."""
         project = self.project
         texts = (project.name, project.code, project.owner_name, project.issue_name, full_name(project.district))
         searched = canonical(" ".join((*texts, *project.codes.values()))).casefold()

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
 
 class ProjectStatus(StrEnum):
-    """Where a project stands. The statuses that need attention come first."""
+    """The status of a project in a fiscal year. The statuses that need attention come first."""
 
     LATE = "late"
     STALE = "stale"  # The expected end has passed since the last report.
@@ -45,7 +45,7 @@ class ProjectStatus(StrEnum):
 
 
 class Progress(Protocol):
-    """What a project's reports say, either today or in a released snapshot."""
+    """A project's reported progress, either today or in a released snapshot."""
 
     @property
     def milestone(self) -> str | None:
@@ -106,7 +106,7 @@ def _running_status(money: Breakdown, progress: Progress | None) -> ProjectStatu
 
 
 def _lacks_contract(money: Breakdown, progress: Progress | None) -> bool:
-    """Tell whether a source says that nothing is contracted, and no other source contradicts it."""
+    """Return whether a source states that nothing is contracted, and no other source contradicts it."""
     if money.paid or money.committed or (progress and progress.percent):
         return False
     if progress and progress.milestone:

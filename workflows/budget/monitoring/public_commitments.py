@@ -31,15 +31,18 @@ def promises_of_year(session: Session, year_id: int) -> list[Promise]:
 
 
 def promises_of_group(session: Session, group_id: int) -> list[Promise]:
-    """Return what one answer promised, the earliest budget year first."""
+    """Return the promises of the answer to one group of opinions, the earliest budget year first."""
     return _promises(session, OpinionGroup.id == group_id)
 
 
 def _promises(session: Session, condition: ColumnElement[bool]) -> list[Promise]:
-    """Match effects to projects or their activities. Work before the promised year does not count."""
+    """Match the effects of published answers with the ledger's projects or their activities.
+
+    Work before the promised year does not count.
+    """
     year = to_common_year(BudgetYear.fiscal_year)
     is_budget = Effect.kind == EffectKind.PROJECT
-    named = (YearProject.uid == Effect.uid) | (YearProject.id == YearActivity.project_id)
+    matches_effect = (YearProject.uid == Effect.uid) | (YearProject.id == YearActivity.project_id)
     query = (
         select(Effect.uid, OpinionGroup, Consultation, Document, BudgetYear, YearProject)
         .join_from(Effect, OpinionGroup)
@@ -48,13 +51,13 @@ def _promises(session: Session, condition: ColumnElement[bool]) -> list[Promise]
         .join(Cycle, Cycle.id == Document.cycle_id)
         .join(BudgetYear, (BudgetYear.unit == Document.unit) & (BudgetYear.fiscal_year >= Cycle.fiscal_year))
         .outerjoin(YearActivity, (YearActivity.year_id == BudgetYear.id) & (YearActivity.uid == Effect.uid))
-        .outerjoin(YearProject, (YearProject.year_id == BudgetYear.id) & named)
+        .outerjoin(YearProject, (YearProject.year_id == BudgetYear.id) & matches_effect)
         .where(condition, NEEDS_EFFECT, Consultation.published_at.is_not(None), ~is_budget | (Effect.year <= year))
         .where(YearProject.id.is_not(None) | (is_budget & (Effect.year == year)))
         .order_by(BudgetYear.fiscal_year, Effect.id)
     )
-    found = {}
+    promises = {}
     for uid, group, consultation, plan, budget_year, project in session.execute(query):
-        one = Promise(group, consultation, plan, budget_year, project)
-        found[one.year.id, one.group.id, one.project.uid if one.project else uid] = one
-    return list(found.values())
+        promise = Promise(group, consultation, plan, budget_year, project)
+        promises[promise.year.id, promise.group.id, promise.project.uid if promise.project else uid] = promise
+    return list(promises.values())

@@ -43,21 +43,30 @@ class UndoProgressImport(UndoImport):
 
     @override
     def dependencies(self, uow: UnitOfWork, stored: StoredImport, /) -> Iterable[Dependency]:
-        session, done = uow.session, record_of(stored, SheetRecord)
-        if not (done.projects or done.statements or done.reports):
+        session, record = uow.session, record_of(stored, SheetRecord)
+        if not (record.projects or record.statements or record.reports):
             raise NothingToUndo
-        targets = Targets(session, done.year_id)
-        own = session.scalars(select(Statement).where(Statement.id.in_(done.statements), is_valid())).all()
-        later = {kind: one for kind, one in targets.position.statements.items() if one not in own}
-        if any(one.kind in later for one in own):  # The later statement can repeat its lines.
+        targets = Targets(session, record.year_id)
+        imported = session.scalars(select(Statement).where(Statement.id.in_(record.statements), is_valid())).all()
+        later = {
+            kind: statement for kind, statement in targets.position.statements.items() if statement not in imported
+        }
+        # A later statement may repeat the imported lines.
+        if any(statement.kind in later for statement in imported):
             return [Dependency(Use.EDITED, stored.name)]
         funded = {key for kind in later for line in targets.position.lines[kind] for key in line.portions}
-        used = {one.project.id for one in targets.by_key.values() if any(its.id in funded for its in one.activities)}
-        reported = select(Report.project_id).where(in_force([done.year_id]), Report.id.not_in(done.reports))
-        used |= {*session.scalars(reported), *(one.id for one in targets.projects if one.amended)}
-        used &= set(done.projects)
-        with dry_run(uow), keeping_funds(uow, done.year_id):  # This refuses before the user confirms.
-            session.add_all(Withdrawal(**stamp(uow, done.year_id), statement_id=one.id, reason="") for one in own)
+        used = {
+            target.project.id
+            for target in targets.by_key.values()
+            if any(activity.id in funded for activity in target.activities)
+        }
+        reported = select(Report.project_id).where(in_force([record.year_id]), Report.id.not_in(record.reports))
+        used |= {*session.scalars(reported), *(project.id for project in targets.projects if project.amended)}
+        used &= set(record.projects)
+        with dry_run(uow), keeping_funds(uow, record.year_id):  # Raises `FundsInUse` before the user confirms.
+            session.add_all(
+                Withdrawal(**stamp(uow, record.year_id), statement_id=statement.id, reason="") for statement in imported
+            )
         return [Dependency(Use.EDITED, session.get_one(YearProject, key).name) for key in sorted(used)]
 
     @override
@@ -70,13 +79,15 @@ class UndoProgressImport(UndoImport):
 
     @override
     def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        done = record_of(stored, SheetRecord)
-        for statement_id in reversed(done.statements):
-            withdraw_statement(uow, done.year_id, statement_id, UNDO_REASON)
-        if added := set(done.projects):
-            kept = (one for one in Targets(uow.session, done.year_id).projects if one.id not in added)
-            year = open_year(uow, *split_scope(stored.scope), [row_of(uow.session, one) for one in kept])
+        record = record_of(stored, SheetRecord)
+        for statement_id in reversed(record.statements):
+            withdraw_statement(uow, record.year_id, statement_id, UNDO_REASON)
+        if added := set(record.projects):
+            remaining = (
+                project for project in Targets(uow.session, record.year_id).projects if project.id not in added
+            )
+            year = open_year(uow, *split_scope(stored.scope), [row_of(uow.session, project) for project in remaining])
             stop_if_unused(uow, year, UNDO_REASON)
             if not uow.session.scalar(select(BudgetYear.id).filter_by(id=year.id).where(is_in_use())):
                 withdraw_year(uow, year.id)
-        withdraw_reports(uow, done.year_id, done.reports)
+        withdraw_reports(uow, record.year_id, record.reports)

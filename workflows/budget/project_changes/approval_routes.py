@@ -26,12 +26,16 @@ def cases_of(proposal: Proposal) -> set[Case]:
     differences = proposal.projects[:-1] if proposal.compensation else proposal.projects
     leaves_plan = any(map(_is_outside_plan, differences))
     cases = {case for case, used in ((Case.LEFTOVER, proposal.leftover), (Case.LAPSE, proposal.compensation)) if used}
-    for one in differences:
-        gives = one.after.budget < one.before.budget
-        if _is_outside_plan(one) or not one.after.active or (gives and (leaves_plan or not one.after.budget)):
-            cases.add(Case.REPLACE_FLAGSHIP if one.before.flagship else Case.REPLACE)
+    for difference in differences:
+        loses_money = difference.after.budget < difference.before.budget
+        if (
+            _is_outside_plan(difference)
+            or not difference.after.active
+            or (loses_money and (leaves_plan or not difference.after.budget))
+        ):
+            cases.add(Case.REPLACE_FLAGSHIP if difference.before.flagship else Case.REPLACE)
         else:
-            cases.add(Case.EDIT_FLAGSHIP if one.before.flagship else Case.EDIT)
+            cases.add(Case.EDIT_FLAGSHIP if difference.before.flagship else Case.EDIT)
     return cases
 
 
@@ -42,7 +46,7 @@ def _is_outside_plan(difference: Difference) -> bool:
 
 
 def table_inputs(unit: str, case: Case, amount: int) -> dict[str, object]:
-    """Return what the decision table reads."""
+    """Return the inputs of the decision table."""
     return {"change_case": int(case), "amount": amount, "level": level_of(unit)}
 
 
@@ -69,6 +73,6 @@ def authority_of(route: Collection[Step]) -> str:
 
 
 def position_for(step: Step, unit: str) -> str:
-    """Return the position whose record of a step counts, whatever the diagram says."""
+    """Return the position that may record a step, regardless of the assignment in the diagram."""
     roles = dict(zip(BODIES, (f"{level_of(unit)}_committee", "regional_subcommittee", "policy_committee"), strict=True))
     return (near(roles[step], unit) or "") if step in roles else planner_of(unit)

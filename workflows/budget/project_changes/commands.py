@@ -25,7 +25,7 @@ from workflows.organization.structure.installation_scope import is_external, pla
 
 
 def may_manage(change: ProjectChange, year: BudgetYear, access: BudgetAccess) -> bool:
-    """Tell whether a person may withdraw a change or send it again."""
+    """Return whether a user may withdraw a change or send it again."""
     return access.may_write(year.unit) or change.requester in access.groups
 
 
@@ -42,22 +42,30 @@ def send(uow: UnitOfWork, request: Request, *, shown: str = "", replaces: int | 
             raise BudgetNotFound(change_id=replaces)
         CHANGE.stop(uow, earlier, "แก้ไขและส่งคำขอใหม่แล้ว")
     year = lock_year(uow, request.year_id)
-    own = select(ProjectChange).filter_by(year_id=year.id, recorded_by=uow.actor.id, state=ChangeState.PENDING)
-    if same := session.scalar(own.filter_by(sha256=shown)):
-        return same
+    actor_pending = select(ProjectChange).filter_by(
+        year_id=year.id, recorded_by=uow.actor.id, state=ChangeState.PENDING
+    )
+    if duplicate := session.scalar(actor_pending.filter_by(sha256=shown)):
+        return duplicate
     proposal = propose(session, access, request)
     if shown and shown != digest(proposal):
         raise FormOutdated
     funding.hold_contract(uow, year, proposal)
-    last = session.scalar(select(func.max(ProjectChange.number)).where(ProjectChange.year_id == year.id))
+    last_number = session.scalar(select(func.max(ProjectChange.number)).where(ProjectChange.year_id == year.id))
     change = ProjectChange(
-        year_id=year.id, number=(last or 0) + 1, content=dump_payload(proposal), sha256=digest(proposal),
-        state=ChangeState.PENDING, instance_id="", requester=requester_of(year, access), recorded_by=uow.actor.id,
+        year_id=year.id,
+        number=(last_number or 0) + 1,
+        content=dump_payload(proposal),
+        sha256=digest(proposal),
+        state=ChangeState.PENDING,
+        instance_id="",
+        requester=requester_of(year, access),
+        recorded_by=uow.actor.id,
         recorded_at=uow.now,
-    )  # fmt: skip
+    )
     session.add(change)
     session.flush()
-    session.add_all(ChangedProject(change_id=change.id, uid=one.after.uid) for one in proposal.projects)
+    session.add_all(ChangedProject(change_id=change.id, uid=difference.after.uid) for difference in proposal.projects)
     funding.reserve(uow, change)
     _start(uow, year, change)
     session.flush()
@@ -75,6 +83,7 @@ def withdraw(uow: UnitOfWork, change_id: int, reason: str) -> None:
 
 
 def _managed(uow: UnitOfWork, change_id: int) -> ProjectChange:
+    """Check that the actor may manage a change, lock its instance and its year, and return it."""
     access = access_of(uow)
     change, year = readable_change(uow.session, change_id, access)
     if not may_manage(change, year, access):
@@ -86,6 +95,7 @@ def _managed(uow: UnitOfWork, change_id: int) -> ProjectChange:
 
 
 def _start(uow: UnitOfWork, year: BudgetYear, change: ProjectChange) -> None:
+    """Start the approval process. The planners get the tasks of bodies that have no staff in this installation."""
     planner, proposal = planner_of(year.unit), change.proposal
     variables = table_inputs(year.unit, proposal.case, proposal.moved)
     variables |= {"authority": authority_of(proposal.route), "requester": change.requester, "sha256": change.sha256}

@@ -35,7 +35,10 @@ _MOST_LISTED: Final = 50
 
 @dataclass(frozen=True, kw_only=True)
 class RecordAnswer(Command):
-    """Record a ministry's letter. A later answer corrects an earlier one, so one planner is enough."""
+    """Record a ministry's letter of answer.
+
+    A later answer corrects an earlier one, so the command needs no two-person approval.
+    """
 
     kind = "ministry_answer"
     needs_second = False
@@ -45,8 +48,8 @@ class RecordAnswer(Command):
     answer: str
     letter: str
     dated: dt.date
-    fiscal_year: int | None = None  # of an accepted request; by default the plan's year
-    satang: int | None = None  # of an accepted request; by default the requested amount
+    fiscal_year: int | None = None  # Only for an accepted request. Defaults to the plan's year.
+    satang: int | None = None  # Only for an accepted request. Defaults to the requested amount.
     reason: str = ""
     scan: Attachment | None = None
 
@@ -59,32 +62,37 @@ class RecordAnswer(Command):
         document = uow.session.get_one(Document, self.document_id)
         ensure_position(uow, drafters_of(document))
         request = submitted_request(uow.session, document, self.project)
-        given = {
+        required_fields = {
             "answer": self.answer in ANSWERS,
             "letter": self.letter,
             "reason": self.reason or self.answer != DECLINED,
         }
-        if missing := next((name for name, value in given.items() if not value), None):
+        if missing := next((name for name, value in required_fields.items() if not value), None):
             raise EntryMissing(field=missing)
         ensure_date(uow, self.dated, earliest=None, field="dated")
         year = uow.session.get_one(Cycle, document.cycle_id).fiscal_year
         limits = (("amount", self.satang, 1, MAX_SATANG), ("year", self.fiscal_year, year, year + _YEARS_AHEAD))
-        for name, value, least, most in limits:
-            if value is not None and not (self.answer == ACCEPTED and least <= value <= most):
+        for name, value, minimum, maximum in limits:
+            if value is not None and not (self.answer == ACCEPTED and minimum <= value <= maximum):
                 raise InvalidFunding(field=name)
         return Target(document.unit, f"ministry:{document.id}:{self.project}", request.item.body.name)
 
     @override
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
         session, document = uow.session, uow.session.get_one(Document, self.document_id)
-        row = MinistryAnswer(
-            document_id=document.id, request_id=request.id, project=self.project, answer=self.answer,
-            reason=self.reason, letter=self.letter, dated=self.dated,
-        )  # fmt: skip
+        answer = MinistryAnswer(
+            document_id=document.id,
+            request_id=request.id,
+            project=self.project,
+            answer=self.answer,
+            reason=self.reason,
+            letter=self.letter,
+            dated=self.dated,
+        )
         if self.answer == ACCEPTED:
-            row.fiscal_year = self.fiscal_year or session.get_one(Cycle, document.cycle_id).fiscal_year
-            row.satang = self.satang or submitted_request(session, document, self.project).satang
-        session.add(row)
+            answer.fiscal_year = self.fiscal_year or session.get_one(Cycle, document.cycle_id).fiscal_year
+            answer.satang = self.satang or submitted_request(session, document, self.project).satang
+        session.add(answer)
         session.flush()
 
 
@@ -97,12 +105,15 @@ def submitted_request(session: Session, document: Document, uid: str) -> Ranked:
 
 
 def answers_of(session: Session, document: Document) -> dict[str, MinistryAnswer]:
-    """Return the present answers by project."""
-    last = select(func.max(MinistryAnswer.id)).filter_by(document_id=document.id).group_by(MinistryAnswer.project)
-    return {row.project: row for row in session.scalars(select(MinistryAnswer).where(MinistryAnswer.id.in_(last)))}
+    """Return the latest answer to each of the plan's requests, by project uid."""
+    latest_ids = select(func.max(MinistryAnswer.id)).filter_by(document_id=document.id).group_by(MinistryAnswer.project)
+    return {
+        answer.project: answer
+        for answer in session.scalars(select(MinistryAnswer).where(MinistryAnswer.id.in_(latest_ids)))
+    }
 
 
 def answer_history(session: Session, document: Document, uid: str) -> Sequence[MinistryAnswer]:
     """Return the answers to one request, newest first."""
-    wanted = select(MinistryAnswer).filter_by(document_id=document.id, project=uid)
-    return session.scalars(wanted.order_by(MinistryAnswer.id.desc()).limit(_MOST_LISTED)).all()
+    query = select(MinistryAnswer).filter_by(document_id=document.id, project=uid)
+    return session.scalars(query.order_by(MinistryAnswer.id.desc()).limit(_MOST_LISTED)).all()

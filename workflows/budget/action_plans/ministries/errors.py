@@ -1,4 +1,7 @@
-"""Why an answer, an agency's plan or an objection is refused. The fact `field` names the entry to correct."""
+"""Errors that reject a ministry's answer, an agency's plan or an objection.
+
+An error's `field` names the form field to correct.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""The tables of ministries' answers and agencies' plans. Each row's request holds its author and its file."""
+"""The tables of ministries' answers and agencies' plans.
+
+Each row refers to an approval request, which stores the author and the attached file.
+"""
 
 from __future__ import annotations
 
@@ -15,9 +18,10 @@ class MinistryAnswer(Base):
     __tablename__ = "action_ministry_answer"
 
     id: Mapped[Key]
-    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), index=True)  # read by plan
+    # Answers are queried by plan.
+    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), index=True)
     request_id: Mapped[Ref] = mapped_column(ForeignKey("approval_request.id"))
-    project: Mapped[Txt]  # its uid
+    project: Mapped[Txt]  # The project's uid.
     answer: Mapped[Txt]
     fiscal_year: Mapped[int | None]
     satang: Mapped[int | None] = mapped_column(BIG)
@@ -32,7 +36,8 @@ class AgencyPlan(Base):
     __tablename__ = "action_agency_plan"
 
     id: Mapped[Key]
-    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), index=True)  # read by plan
+    # Queried by action plan.
+    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), index=True)
     request_id: Mapped[Ref] = mapped_column(ForeignKey("approval_request.id"))
     office: Mapped[Txt]
     reference: Mapped[Txt]
@@ -44,9 +49,10 @@ class Objection(Base):
     __tablename__ = "action_objection"
 
     id: Mapped[Key]
-    agency_plan_id: Mapped[Ref] = mapped_column(ForeignKey("action_agency_plan.id"), index=True)  # listed below it
+    # Queried by agency plan.
+    agency_plan_id: Mapped[Ref] = mapped_column(ForeignKey("action_agency_plan.id"), index=True)
     request_id: Mapped[Ref] = mapped_column(ForeignKey("approval_request.id"))
-    instance_id: Mapped[Txt] = mapped_column(index=True)  # the events of its task
+    instance_id: Mapped[Txt] = mapped_column(index=True)  # Task events find the objection by this column.
     reason: Mapped[Txt]
     letter: Mapped[Txt]  # empty if the governor objected online
     dated: Mapped[Day]
@@ -54,4 +60,5 @@ class Objection(Base):
     outcome: Mapped[Txt]  # empty while the task is open
     reply: Mapped[Txt]
     replied_on: Mapped[Day | None]
-    reply_request_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("approval_request.id"))  # a reply on paper
+    # Set for a paper reply.
+    reply_request_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("approval_request.id"))

@@ -58,10 +58,12 @@ def governor_of(document: Document) -> str:
 def offices_for(read: UnitOfWork, document: Document, groups: Collection[str]) -> list[Unit]:
     """Return the agencies whose plans these positions may add. An agency adds only its own."""
     provinces = [document.unit, *members_at(read.session, document.unit, read.now)]
-    wanted = select(Unit).where(Unit.kind == UnitKind.AGENCY, Unit.parent.in_(provinces), Unit.closed_at.is_(None))
-    for_all = drafters_of(document) in groups or governor_of(document) in groups
-    found = (one for one in read.session.scalars(wanted) if for_all or group("agency", one.code) in groups)
-    return sorted(found, key=lambda one: one.name_order)
+    query = select(Unit).where(Unit.kind == UnitKind.AGENCY, Unit.parent.in_(provinces), Unit.closed_at.is_(None))
+    may_add_any = drafters_of(document) in groups or governor_of(document) in groups
+    offices = (
+        office for office in read.session.scalars(query) if may_add_any or group("agency", office.code) in groups
+    )
+    return sorted(offices, key=lambda office: office.name_order)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -88,10 +90,14 @@ class AddAgencyPlan(_WithFile):
     @override
     def check(self, uow: UnitOfWork) -> Target:
         document = uow.session.get_one(Document, self.document_id)
-        acting = uow.actor.capacity.partition("#")[0]
-        position = acting if acting in (governor_of(document), group("agency", self.office)) else drafters_of(document)
+        actor_position = uow.actor.capacity.partition("#")[0]
+        position = (
+            actor_position
+            if actor_position in (governor_of(document), group("agency", self.office))
+            else drafters_of(document)
+        )
         ensure_position(uow, position)
-        if self.office not in {one.code for one in offices_for(uow, document, [position])}:
+        if self.office not in {office.code for office in offices_for(uow, document, [position])}:
             raise EntryMissing(field="office")
         if not (self.reference or self.file):
             raise EntryMissing(field="reference")
@@ -108,7 +114,10 @@ class AddAgencyPlan(_WithFile):
 
 @dataclass(frozen=True, kw_only=True)
 class RaiseObjection(_WithFile):
-    """Object as the governor. If the agency has no staff here, the planners get its task."""
+    """Raise the governor's objection to an agency's plan.
+
+    If the agency has no registered staff, the planners get the task of replying.
+    """
 
     kind = "agency_objection"
 
@@ -229,6 +238,7 @@ def open_objection(session: Session, plan: AgencyPlan) -> Objection | None:
 
 
 def _await_reply(_acting: Acting, objection: Objection, _event: engine.events.TaskEvent) -> None:
+    """Clear any earlier reply when the reply task opens."""
     objection.outcome = ""
     objection.reply = ""
     objection.replied_on = None
@@ -236,6 +246,7 @@ def _await_reply(_acting: Acting, objection: Objection, _event: engine.events.Ta
 
 
 def _record_reply(acting: Acting, objection: Objection, event: engine.events.TaskCompleted) -> None:
+    """Copy the reply from the completed task, unless a reply on paper has been recorded."""
     if objection.reply_request_id is None:
         objection.outcome = event.outcome or "explained"
         objection.reply = text(event.variables, "comment")

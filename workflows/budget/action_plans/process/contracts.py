@@ -1,4 +1,4 @@
-"""The actions of the processes `action-plan` and `action-cycle`, and what their diagrams must keep."""
+"""The actions of the processes `action-plan` and `action-cycle`, and the requirements for their diagrams."""
 
 from __future__ import annotations
 

@@ -57,7 +57,10 @@ def _ask_agencies(context: HandlerContext) -> Mapping[str, object]:
 
 
 def _submit(submit: TaskHandler, context: HandlerContext) -> Mapping[str, object] | None:
-    """Submit a plan. An action plan also opens its budget year, which no edit of the diagram can leave out."""
+    """Submit a plan, and open the budget year if it is an action plan.
+
+    Both happen in one service task, so that an edited diagram cannot skip opening the year.
+    """
     result = submit(context)
     document = get_document(context.session, text(context.variables, "plan_key"))
     if document.is_action_plan:

@@ -45,7 +45,7 @@ def open_action_plans(
         CalendarRefused: A step has no date.
         NotAuthorized: The actor may not open cycles.
     """
-    with uow.as_system():  # an upgraded installation may not have deployed them yet
+    with uow.as_system():  # An upgraded installation may not have deployed these processes yet.
         for process_id in (ACTION_PLAN, ACTION_CYCLE):
             deploy_if_missing(uow, process_id, bundle)
     code = open_cycle(uow, action_cycle(year, units), calendar=calendar, circular=circular)

@@ -37,18 +37,22 @@ class Candidate:
 
     item: Item[Project]
     leads: list[Party]
-    satang: int  # that it would request
-    ministry: str  # its budget source, if it asks a ministry and not the unit
-    is_due: bool  # it asks for money this year, or the plan does not say in which year
-    namesake: Item[Project] | None  # a typed or imported proposal, which picking completes instead of doubling it
-    unit: str  # the province or cluster whose plan it is
+    satang: int  # The amount that the project would request.
+    ministry: str  # The budget source, if the project asks a ministry for money instead of the unit.
+    is_due: bool  # Whether the project needs money this year. Also true if the plan names no year.
+    # An existing proposal of the same name. Picking fills it in and adds no duplicate.
+    namesake: Item[Project] | None
+    unit: str  # The province or cluster that owns the plan.
 
     def is_led_by(self, share: Share | None) -> bool:
-        """Tell whether an office is in charge of it."""
-        return share is not None and any(one.unit == share.office.unit for one in self.leads)
+        """Return whether the office that `share` belongs to leads the project."""
+        return share is not None and any(lead.unit == share.office.unit for lead in self.leads)
 
     def is_open_to(self, share: Share | None) -> bool:
-        """Tell whether it may be picked. An office picks its own projects and those that no registered office leads.
+        """Return whether the office that `share` belongs to may pick the project.
+
+        An office can pick its own projects and those that no registered office leads. Planners have no share, and can
+        pick any project.
 
         The administration budget and the projects of the provincial or cluster office are left to the planners.
         """
@@ -63,37 +67,41 @@ class Candidate:
 
 
 def candidates(source: Content, plan: Content) -> list[Candidate]:
-    """Return the projects that an action plan can still take from its source, in the source's order."""
+    """Return the projects of the development plan `source` that can still be picked, in their order there."""
     keys = source.of_projects(_name_key)
     counts = Counter(keys.values())
-    added = {key_of(one.body.name): one for one in plan.every(Project) if one.uid not in source.items}
-    found = []
+    added_by_name = {
+        key_of(proposal.body.name): proposal for proposal in plan.every(Project) if proposal.uid not in source.items
+    }
+    unpicked = []
     for project in source.every(Project):
         key = keys[project.uid]
-        namesake = added.get(key) if key and counts[key] == 1 else None
+        namesake = added_by_name.get(key) if key and counts[key] == 1 else None
         if project.uid not in plan.items and not (namesake and request_of(namesake.body).from_plan):
-            found.append(_candidate(source, project, plan.frame.fiscal_year, namesake))
-    return found
+            unpicked.append(_candidate(source, project, plan.frame.fiscal_year, namesake))
+    return unpicked
 
 
 def pick(uow: UnitOfWork, plan_key: str, uids: Collection[str]) -> int:
     """Propose projects of the development plan, and return how many had not been picked before.
 
     Raises:
-        PlanNotFound: The development plan lacks one of them.
-        NotAuthorized: One belongs to another office, or the office is not being asked for proposals.
+        PlanNotFound: One of the projects is not in the development plan.
+        NotAuthorized: A project belongs to another office, or the office is not being asked for proposals.
     """
-    document, wanted = open_proposals(uow, plan_key), set(uids)
+    document, selected_uids = open_proposals(uow, plan_key), set(uids)
     edition = source_of(uow.session, document)
     source = edition.content(uow.session) if edition else None
-    if source is None or not wanted <= {one.uid for one in source.every(Project)}:
+    if source is None or not selected_uids <= {project.uid for project in source.every(Project)}:
         raise PlanNotFound("Expected projects of the development plan, but got others.", plan=plan_key)
     add_missing_issues(uow, document, source)
     batch, plan = Batch(uow, plan_key), content_of(uow.session, document)
-    chosen = [one for one in candidates(source, plan) if one.item.uid in wanted]
-    if not all(one.is_open_to(batch.share) for one in chosen):
+    chosen = [candidate for candidate in candidates(source, plan) if candidate.item.uid in selected_uids]
+    if not all(candidate.is_open_to(batch.share) for candidate in chosen):
         raise NotAuthorized("Expected this office's projects, but got another's.", act="write_content")
-    batch.write(item for one in chosen for item in _proposal(source, one, plan.frame.fiscal_year, batch.share))
+    batch.write(
+        item for candidate in chosen for item in _proposal(source, candidate, plan.frame.fiscal_year, batch.share)
+    )
     return len(chosen)
 
 
@@ -114,16 +122,17 @@ def _candidate(source: Content, project: Item[Project], year: int, namesake: Ite
 
 
 def _proposal(source: Content, candidate: Candidate, year: int, share: Share | None) -> Iterator[Item[Body]]:
-    project, its_set = candidate.item, source.above(candidate.item)
-    links = (*project.body.links, *(its_set.body.links if its_set else ()))
+    """Yield the project and its parts for one year, or the filled-in proposal of the same name."""
+    project, project_set = candidate.item, source.above(candidate.item)
+    links = (*project.body.links, *(project_set.body.links if project_set else ()))
     is_administration = share is None and not candidate.ministry and names_administration(project.body.name)
     body = replace(
         project.body,
-        links=tuple(dict.fromkeys(one for one in links if one.kind is not Kind.NEED)),
+        links=tuple(dict.fromkeys(link for link in links if link.kind is not Kind.NEED)),
         parties=tuple(dict.fromkeys((*candidate.leads, *project.body.parties))),
         provinces=tuple(sorted(provinces_served(source, project.uid))),
         typed=_typed_for(project.body, year),
-        answers=tuple(one for one in project.body.answers if one.likeness),
+        answers=tuple(answer for answer in project.body.answers if answer.likeness),
         stated_total=None,
         request=Request(from_plan=True, ministry=candidate.ministry, administration=is_administration),
     )
@@ -132,19 +141,27 @@ def _proposal(source: Content, candidate: Candidate, year: int, share: Share | N
         return
     yield Item(uid=project.uid, body=body)
     activities = source.parts(project.uid, Activity)
-    due = {one.uid for one in activities if any(its.satang for its in requested([one], year)) or _is_unread(one, year)}
-    later = {one.uid for one in activities if due and one.uid not in due and one.body.money}
+    due_uids = {
+        activity.uid
+        for activity in activities
+        if any(money.satang for money in requested([activity], year)) or _is_unread(activity, year)
+    }
+    other_year_uids = {
+        activity.uid for activity in activities if due_uids and activity.uid not in due_uids and activity.body.money
+    }
     for part in source.within(project.uid)[1:]:
-        if later.isdisjoint((part.uid, part.parent)):
+        if other_year_uids.isdisjoint((part.uid, part.parent)):
             yield Item(uid=part.uid, parent=part.parent, body=_for_year(part.body, year))
 
 
 def _completed(proposed: Project, planned: Project) -> Project:
     """Fill the empty fields of a proposal from the development plan."""
-    linked = {one.kind for one in proposed.links if one.uid}
+    linked_kinds = {link.kind for link in proposed.links if link.uid}
     return replace(
         proposed,
-        links=tuple(dict.fromkeys((*proposed.links, *(one for one in planned.links if one.kind not in linked)))),
+        links=tuple(
+            dict.fromkeys((*proposed.links, *(link for link in planned.links if link.kind not in linked_kinds)))
+        ),
         request=replace(request_of(proposed if proposed.request else planned), from_plan=True),
         **{name: getattr(proposed, name) or getattr(planned, name) for name in _FILLED_IN},
     )
@@ -152,17 +169,22 @@ def _completed(proposed: Project, planned: Project) -> Project:
 
 def _for_year(body: Body, year: int) -> Body:
     if isinstance(body, Activity):
-        body = replace(body, money=tuple(one for one in body.money if one.year == year))
+        body = replace(body, money=tuple(money for money in body.money if money.year == year))
     elif isinstance(body, Indicator):
-        body = replace(body, values=tuple(one for one in body.values if one.year == year))
+        body = replace(body, values=tuple(year_value for year_value in body.values if year_value.year == year))
     return replace(body, answers=(), typed=_typed_for(body, year))
 
 
 def _is_unread(item: Item[Body], year: int) -> bool:
-    return any(one.field == f"money.{year}" for one in item.body.typed)
+    """Return whether the year's amount was entered as text that could not be parsed."""
+    return any(typed_text.field == f"money.{year}" for typed_text in item.body.typed)
 
 
 def _typed_for(body: Body, year: int) -> tuple[Typed, ...]:
     """Drop the unreadable figures of other years and of the five-year total."""
-    kept = (one for one in body.typed if not one.field[-4:].isdecimal() or one.field.endswith(f".{year}"))
-    return tuple(one for one in kept if one.field != "total")
+    year_texts = (
+        typed_text
+        for typed_text in body.typed
+        if not typed_text.field[-4:].isdecimal() or typed_text.field.endswith(f".{year}")
+    )
+    return tuple(typed_text for typed_text in year_texts if typed_text.field != "total")

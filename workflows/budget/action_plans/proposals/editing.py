@@ -52,12 +52,12 @@ class TooMuchEvidence(DomainError):
 
 @dataclass(frozen=True, slots=True)
 class Edit:
-    """Only what a person has changed, so that a colleague's changes to other fields stay."""
+    """The values that a user changed in a request. Other fields keep any changes that colleagues made."""
 
-    fields: Mapping[str, Any] = field(default_factory=dict)  # some of FIELDS
+    fields: Mapping[str, Any] = field(default_factory=dict)  # The keys are a subset of `FIELDS`.
     facts: Mapping[str, Any] = field(default_factory=dict)
     added: Sequence[Evidence] = ()
-    removed: Collection[str] = ()  # by `evidence_key`
+    removed: Collection[str] = ()  # The `evidence_key` of each piece of evidence to remove.
     shown: Mapping[str, Request] = field(default_factory=dict)  # by uid, the requests as the page showed them
 
 
@@ -73,11 +73,11 @@ def record_uploads(uow: UnitOfWork, plan_key: str, files: Sequence[StoredFile], 
         FileRefused: The plan's files would exceed the quota, in bytes.
     """
     document = open_proposals(uow, plan_key)
-    earlier = uow.session.scalar(select(func.sum(ContentImage.size)).filter_by(document_id=document.id)) or 0
-    ensure_room(uow, plan_key, coming=earlier + sum(one.size for one in files), quota=quota)
-    for one in files:
-        key = {"document_id": document.id, "sha256": one.sha256, "holder": uow.actor.capacity}
-        uow.session.merge(ContentImage(**key, size=one.size, uploaded_at=uow.now))
+    uploaded_bytes = uow.session.scalar(select(func.sum(ContentImage.size)).filter_by(document_id=document.id)) or 0
+    ensure_room(uow, plan_key, coming=uploaded_bytes + sum(file.size for file in files), quota=quota)
+    for file in files:
+        key = {"document_id": document.id, "sha256": file.sha256, "holder": uow.actor.capacity}
+        uow.session.merge(ContentImage(**key, size=file.size, uploaded_at=uow.now))
         uow.session.flush()
 
 
@@ -121,7 +121,10 @@ def _project(copy: WorkingCopy, uid: str) -> Project:
 
 
 def _require_as_shown(stored: Request, shown: Request, edit: Edit) -> None:
-    """Compare the edited fields that have more than two values. On the others, two editors cannot disagree."""
+    """Raise `RequestChanged` if a colleague has saved a different value in an edited field.
+
+    Only fields with more than two values are compared, because two changes to any other field always agree.
+    """
     if "ministry" in edit.fields and stored.ministry not in {shown.ministry, edit.fields["ministry"]}:
         raise RequestChanged(field="ministry", stored=stored.ministry)
     if "works" in edit.facts and stored.facts.works not in {shown.facts.works, edit.facts["works"]}:
@@ -129,12 +132,15 @@ def _require_as_shown(stored: Request, shown: Request, edit: Edit) -> None:
 
 
 def _edited(old: Request, edit: Edit) -> Request:
-    kept = (one for one in old.evidence if evidence_key(one) not in edit.removed)
-    evidence = tuple(dict.fromkeys((*kept, *(one for one in edit.added if one.note.strip() or one.sha256))))
+    """Return the edited request. A request that moves to another list loses its rank."""
+    remaining = (piece for piece in old.evidence if evidence_key(piece) not in edit.removed)
+    evidence = tuple(
+        dict.fromkeys((*remaining, *(piece for piece in edit.added if piece.note.strip() or piece.sha256)))
+    )
     new = replace(old, **edit.fields, facts=replace(old.facts, **edit.facts), evidence=evidence)
     if new.administration and new.ministry:
         raise AdministrationToMinistry
     if len(evidence) > MAX_EVIDENCE:
         raise TooMuchEvidence
-    has_left_its_list = (bool(new.ministry), new.administration) != (bool(old.ministry), old.administration)
-    return replace(new, order=None) if has_left_its_list else new
+    changes_list = (bool(new.ministry), new.administration) != (bool(old.ministry), old.administration)
+    return replace(new, order=None) if changes_list else new

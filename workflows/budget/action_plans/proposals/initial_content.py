@@ -33,7 +33,10 @@ def source_of(session: Session, document: Document) -> Source | None:
 
 
 def start_content(uow: UnitOfWork, document: Document, envelope: int | None = None) -> None:
-    """Add the basis, and copy the development plan's structure once. The caller has checked permissions."""
+    """Add the plan's `AnnualBasis`, and copy the development plan's structure unless that is done.
+
+    The caller must have checked permissions.
+    """
     basis = basis_of(content_of(uow.session, document))
     source = None if _recorded(basis) else newest_source(uow.session, document)
     if source or basis is None:
@@ -71,7 +74,7 @@ def _recorded(basis: AnnualBasis | None) -> Source | None:
 def _write(uow: UnitOfWork, document: Document, source: Source | None, envelope: int | None = None) -> None:
     uow.session.flush()
     uow.session.refresh(document, with_for_update=True)
-    with uow.as_system():  # so that undoing one's own changes never removes the structure
+    with uow.as_system():  # The system is the author, so that a user's undo never removes the structure.
         copy = WorkingCopy(uow, document)
         copy.is_structure_locked = False
         if basis_of(copy.content()) is None:
@@ -83,21 +86,34 @@ def _write(uow: UnitOfWork, document: Document, source: Source | None, envelope:
 
 
 def _copy_structure(copy: WorkingCopy, source: Content) -> None:
-    """Copy what projects can link to. An object that the source has dropped stays while something links to it."""
-    for item in source.beside_projects:
-        if isinstance(item.body, Section | Need):
+    """Copy the objects that projects can link to, such as issues and indicators.
+
+    An object that is no longer in the source is kept while another object links to it.
+    """
+    for content_object in source.beside_projects:
+        if isinstance(content_object.body, Section | Need):
             continue
-        body = replace(item.body, answers=(), links=tuple(one for one in item.body.links if one.kind is not Kind.NEED))
-        if copy.find(item.uid):
-            copy.change(item.uid, body)
-            copy.move(item.uid, item.parent)
+        body = replace(
+            content_object.body,
+            answers=(),
+            links=tuple(link for link in content_object.body.links if link.kind is not Kind.NEED),
+        )
+        if copy.find(content_object.uid):
+            copy.change(content_object.uid, body)
+            copy.move(content_object.uid, content_object.parent)
         else:
-            copy.add(Item(uid=item.uid, parent=item.parent, body=body))
+            copy.add(Item(uid=content_object.uid, parent=content_object.parent, body=body))
     content = copy.content()
-    needed = {link.uid for one in content.items.values() for link in one.body.links} | source.items.keys()
-    for item in reversed(content.beside_projects):
-        if not (item.uid in needed or copy.has_parts(item.uid) or isinstance(item.body, AnnualBasis | Section)):
-            copy.remove(item.uid)
+    needed_uids = {
+        link.uid for linking_object in content.items.values() for link in linking_object.body.links
+    } | source.items.keys()
+    for content_object in reversed(content.beside_projects):
+        if not (
+            content_object.uid in needed_uids
+            or copy.has_parts(content_object.uid)
+            or isinstance(content_object.body, AnnualBasis | Section)
+        ):
+            copy.remove(content_object.uid)
     for issue in copy.content().every(Issue):
-        if issue.uid not in source.items:  # It goes last, so that the others have the source's numbers.
+        if issue.uid not in source.items:  # Move the issue last, so that the others keep the source's numbers.
             copy.move(issue.uid, issue.parent)

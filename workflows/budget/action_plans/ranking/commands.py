@@ -28,7 +28,8 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 RANKING_STEPS: Final = frozenset({"rank", "correct", "committee_resolution"})
-_GAP: Final = 2**32  # between new order keys, so that a move usually writes one project
+# The distance between new order keys. It is large so that a move usually writes one project.
+_GAP: Final = 2**32
 _MAX_TASKS: Final = 200
 
 
@@ -57,19 +58,23 @@ class RankingAmountInvalid(DomainError):
 
 
 class Moved(NamedTuple):
-    """The list after a move, and the project as it stood before."""
+    """The list after a move, and the project's row before the move."""
 
     ranking: RankedList
     before: Ranked
 
 
 def ensure_may_rank(uow: UnitOfWork, plan_key: str, *, actor: Actor | None = None, lock: bool = False) -> None:
-    """Raise what `writable` raises, or RankingSealed if the list is sealed and the plan has not been returned."""
+    """Check that the actor may change the ranked list.
+
+    In addition to the errors of `writable`, this raises `RankingSealed` if the list is sealed and the plan has not been
+    returned.
+    """
     document = writable(uow, plan_key, holds=lock, actor=actor)
     if not document.is_action_plan:
         raise PlanNotFound(f"Expected an action plan, but {plan_key} is a development plan.", plan=plan_key)
-    last, is_draft = last_number(uow.session, document)
-    if last and not is_draft:
+    last_edition, is_draft = last_number(uow.session, document)
+    if last_edition and not is_draft:
         tasks = uow.tasks.find(TaskFilter(business_key=plan_key), limit=_MAX_TASKS)
         if not any(task.element_id in RANKING_STEPS for task in tasks):
             raise RankingSealed
@@ -82,11 +87,13 @@ def move(uow: UnitOfWork, plan_key: str, uid: str, rank: int, *, version: str | 
         raise RankInvalid(field="rank", count=len(ranking.rows))
     if rank == row.rank:
         return Moved(ranking, row)
-    order = [one for one in ranking.rows if one is not row]
+    order = [other_row for other_row in ranking.rows if other_row is not row]
     order.insert(rank - 1, row)
     changed: dict[str, Item[Body]] = {
-        one.uid: replace(one.item, body=replace(one.item.body, request=replace(one.request, order=key)))
-        for one, key in _new_keys(order, rank - 1)
+        moved_row.uid: replace(
+            moved_row.item, body=replace(moved_row.item.body, request=replace(moved_row.request, order=key))
+        )
+        for moved_row, key in _new_keys(order, rank - 1)
     }
     batch.write(changed.values())
     return Moved(ranked_list(batch.content.saying(changed), ministries=bool(row.request.ministry)), row)
@@ -98,7 +105,7 @@ def set_amounts(
     """Set the satang that a project's activities request. Other years and other funders' money stay unchanged."""
     batch, _ranking, row = _open(uow, plan_key, uid, version)
     before = batch.content.parts(uid, Activity)
-    after = {one.uid: one for one in before}
+    after = {activity_item.uid: activity_item for activity_item in before}
     for activity, satang in amounts.items():
         if activity not in after:
             raise RankingChanged
@@ -122,6 +129,7 @@ def undo(uow: UnitOfWork, plan_key: str, step: Saved) -> None:
 
 
 def _open(uow: UnitOfWork, plan_key: str, uid: str, version: str | None) -> tuple[Batch, RankedList, Ranked]:
+    """Lock the plan, check the list's version, and return a write batch, the list and the project's row."""
     ensure_may_rank(uow, plan_key, lock=True)
     batch = Batch(uow, plan_key)
     item = batch.content.items.get(uid)
@@ -134,8 +142,8 @@ def _open(uow: UnitOfWork, plan_key: str, uid: str, version: str | None) -> tupl
 
 
 def _new_keys(order: Sequence[Ranked], index: int) -> list[tuple[Ranked, int]]:
-    """Return the keys that put the moved project at its index. Projects above it need one too."""
-    start = next((at for at in range(index) if order[at].request.order is None), index)
+    """Return the order keys that put the moved project at `index`. Projects above it that lack a key get one."""
+    start = next((position for position in range(index) if order[position].request.order is None), index)
     above = order[start - 1].request.order if start else None
     below = order[index + 1].request.order if index + 1 < len(order) else None
     if below is None:
@@ -144,18 +152,24 @@ def _new_keys(order: Sequence[Ranked], index: int) -> list[tuple[Ranked, int]]:
         return [(order[index], below - _GAP)]
     if below - above > 1:
         return [(order[index], (above + below) // 2)]
+    # No key is free between the neighbours, so the whole list is renumbered.
     return [(row, step * _GAP) for step, row in enumerate(order, 1)]
 
 
 def _with_amount(content: Content, project: Item[Project], activity: Item[Activity], satang: int) -> Item[Activity]:
+    """Return the activity with a new requested total, divided in proportion to its present amounts."""
     money = list(activity.body.money)
-    own = {at: one.satang for at, one in enumerate(money) if is_requested(content.frame, project.body, one)}
-    if satang == sum(own.values()):
+    requested_by_index = {
+        index: amount.satang for index, amount in enumerate(money) if is_requested(content.frame, project.body, amount)
+    }
+    if satang == sum(requested_by_index.values()):
         return activity
-    if own:
-        shares = apportion(satang, list(own.values()), 1 if satang % SATANG_PER_BAHT else SATANG_PER_BAHT)
-        for at, share in zip(own, shares, strict=True):
-            money[at] = replace(money[at], satang=share)
+    if requested_by_index:
+        shares = apportion(
+            satang, list(requested_by_index.values()), 1 if satang % SATANG_PER_BAHT else SATANG_PER_BAHT
+        )
+        for index, share in zip(requested_by_index, shares, strict=True):
+            money[index] = replace(money[index], satang=share)
     else:
         money.append(Money(year=content.frame.fiscal_year, satang=satang))
     return replace(activity, body=replace(activity.body, money=tuple(money)))

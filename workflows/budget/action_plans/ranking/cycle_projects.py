@@ -28,16 +28,16 @@ _SUMS: Final = [
 
 @dataclass(frozen=True, slots=True)
 class Filters:
-    """What to list. An empty value does not filter."""
+    """The criteria for listing a cycle's projects. An empty value matches every project."""
 
     text: str = ""  # words of the project's or the office's name
     area: str = ""  # a region, a cluster with its provinces, or a province
     part: int | None = None
-    outcome: str = ""  # of any activity: an `Outcome` or `UNSCREENED`
+    outcome: str = ""  # An `Outcome` or `UNSCREENED`, which at least one activity must have.
 
 
 class Totals(NamedTuple):
-    """The number of matching projects, and their satang."""
+    """The number of matching projects, and their amounts in satang."""
 
     projects: int
     requested: int
@@ -47,7 +47,7 @@ class Totals(NamedTuple):
 
     @property
     def unsupported(self) -> int:
-        """What screening has refused or cut."""
+        """The amount that screening has rejected or cut."""
         return max(self.requested - self.y1 - self.y2 - self.unscreened, 0)
 
 
@@ -57,13 +57,17 @@ class CycleProjects:
     def __init__(self, session: Session, cycle_id: int, access: BudgetAccess, filters: Filters) -> None:
         self._session = session
         units = session.scalars(select(CycleUnit).where(CycleUnit.cycle_id == cycle_id)).all()
-        self.units = [one for one in units if access.may_read(one.unit)]
-        in_area = [one.unit for one in units if filters.area in {"", one.unit, one.cluster, one.region}]
+        self.units = [cycle_unit for cycle_unit in units if access.may_read(cycle_unit.unit)]
+        in_area = [
+            cycle_unit.unit
+            for cycle_unit in units
+            if filters.area in {"", cycle_unit.unit, cycle_unit.cluster, cycle_unit.region}
+        ]
         submitted = (YearActivity.state != State.DROPPED) & YearActivity.requested.is_not(None)
         self._where = [
             Document.cycle_id == cycle_id,
             BudgetYear.unit.in_(in_area),
-            BudgetYear.unit.in_([one.unit for one in self.units]) | YearProject.owner.in_(access.offices),
+            BudgetYear.unit.in_([cycle_unit.unit for cycle_unit in self.units]) | YearProject.owner.in_(access.offices),
             YearProject.state != State.DROPPED,
             submitted,
         ]
@@ -74,19 +78,28 @@ class CycleProjects:
             self._where.append(YearProject.part == filters.part)
         if filters.outcome:
             matches = func.coalesce(YearActivity.outcome, UNSCREENED) == filters.outcome
-            own = select(YearActivity.id).where(YearActivity.project_id == YearProject.id, submitted, matches)
-            self._where.append(own.correlate(YearProject).exists())
+            matching_activities = select(YearActivity.id).where(
+                YearActivity.project_id == YearProject.id, submitted, matches
+            )
+            self._where.append(matching_activities.correlate(YearProject).exists())
 
     def totals(self) -> Totals:
-        """Add up all pages."""
+        """Return the totals of all matching projects, regardless of paging."""
         return Totals(*self._session.execute(self._select(func.count(YearProject.id.distinct()), *_SUMS)).one())
 
     def rows(self, offset: int, limit: int) -> Sequence[Row[Any]]:
         """Return one page by unit and rank. `screened` counts a project's activities that have a result."""
         query = self._select(
-            BudgetYear.unit, YearProject.id, YearProject.year_id, YearProject.rank, YearProject.name,
-            YearProject.owner_name, YearProject.part, func.count(YearActivity.outcome).label("screened"), *_SUMS,
-        )  # fmt: skip
+            BudgetYear.unit,
+            YearProject.id,
+            YearProject.year_id,
+            YearProject.rank,
+            YearProject.name,
+            YearProject.owner_name,
+            YearProject.part,
+            func.count(YearActivity.outcome).label("screened"),
+            *_SUMS,
+        )
         query = query.group_by(YearProject.id, BudgetYear.unit)
         query = query.order_by(BudgetYear.unit, YearProject.rank.nulls_last(), YearProject.id)
         return self._session.execute(query.offset(offset).limit(limit)).all()

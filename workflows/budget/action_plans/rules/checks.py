@@ -1,4 +1,7 @@
-"""The results for a whole plan: recorded in its content file at every save, read by pages, and enforced at sealing."""
+"""Checks all projects of an action plan against the decision tables.
+
+The results are stored in the content file at every save, shown on pages, and enforced when an edition is sealed.
+"""
 
 from __future__ import annotations
 
@@ -38,30 +41,33 @@ class RulesBlock(DomainError):
 
 
 def checks_of(session: Session, document: Document, content: Content, edition: int | None = None) -> dict[str, Check]:
-    """Return the results by project uid for an edition, by default the last. A sealed edition keeps its own."""
+    """Return the results by project uid for an edition, by default the last.
+
+    A sealed edition returns the results that were stored with it.
+    """
     if not (record := sealed_record(session, document, edition)):
         return checks_by(tables_at(session, pinned_version(session, document.cycle_id)), content)
     sealed = record["projects"]
-    projects = (one for one in content.every(Project) if one.uid in sealed)
-    return {one.uid: read(Check, sealed[one.uid]).with_overrides(one.body) for one in projects}
+    projects = (project for project in content.every(Project) if project.uid in sealed)
+    return {project.uid: read(Check, sealed[project.uid]).with_overrides(project.body) for project in projects}
 
 
 def checks_by(tables: Tables, content: Content) -> dict[str, Check]:
     """Return the results that one version of the tables gives."""
-    found = ((one, evaluate(tables, content, one)) for one in content.every(Project))
-    return {one.uid: check.with_overrides(one.body) for one, check in found if check}
+    checks = ((project, evaluate(tables, content, project)) for project in content.every(Project))
+    return {project.uid: check.with_overrides(project.body) for project, check in checks if check}
 
 
 def record_of(session: Session, frame: Frame, rows: Sequence[ContentObject]) -> dict[str, object]:
     """Return the version and results for a content file. Only projects that changed are parsed again."""
     tables = tables_at(session, pinned_version(session, get_document(session, frame.plan).cycle_id))
-    hashes = {one.key: one.sha256 for one in (tables.eligibility, tables.readiness, tables.envelope)}
+    hashes = {table.key: table.sha256 for table in (tables.eligibility, tables.readiness, tables.envelope)}
     context, parts, projects = f"{hashes}{frame}", by_parent(rows), {}
-    for row in (one for one in rows if one.kind == Kind.PROJECT):
-        own = (row, *parts[row.uid])
-        key = hashlib.sha256("".join((context, *(one.body for one in own))).encode()).digest()
+    for row in (content_row for content_row in rows if content_row.kind == Kind.PROJECT):
+        project_rows = (row, *parts[row.uid])
+        key = hashlib.sha256("".join((context, *(part.body for part in project_rows))).encode()).digest()
         if (entry := _entries.get(key)) is None:
-            content = Content(frame, map(item_of, own))
+            content = Content(frame, map(item_of, project_rows))
             check = evaluate(tables, content, content.every(Project)[0])
             _entries.put(key, entry := encoded(plain(check)) if check else b"")
         if entry:
@@ -71,12 +77,12 @@ def record_of(session: Session, frame: Frame, rows: Sequence[ContentObject]) -> 
 
 def objections(session: Session, file: PlanFile, step: SendingStep) -> Iterator[DomainError]:
     """Yield the reasons why a plan's content cannot pass a step, including an action plan's blocking results."""
-    general = list(blocking_rules.objections(session, file, step))
-    yield from general
-    is_broken = any(isinstance(one, SealBroken) for one in general)
+    general_errors = list(blocking_rules.objections(session, file, step))
+    yield from general_errors
+    is_broken = any(isinstance(error, SealBroken) for error in general_errors)
     if step.process_id != ACTION_PLAN or step.element_id in _BEFORE_SEALING or is_broken:
         return
     document, edition = session.get_one(Document, file.document_id), session.get_one(Edition, file.edition_id)
     checks = checks_of(session, document, from_file(bytes_of(session, file)), edition.number)
-    if count := sum(one.status == "blocked" for one in checks.values()):
+    if count := sum(check.status == "blocked" for check in checks.values()):
         yield RulesBlock(count=count)

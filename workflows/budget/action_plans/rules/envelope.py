@@ -21,14 +21,18 @@ class Envelope:
     most: int
 
 
-def envelope_of(session: Session, document: Document, frame: int | None, edition: int | None = None) -> Envelope | None:
-    """Return the range for an envelope of `frame` satang, or None if that is unknown or the table fails."""
-    return range_by(table(session, "saanphaen-envelope", version_of(session, document, edition)), document.level, frame)
+def envelope_of(
+    session: Session, document: Document, envelope_satang: int | None, edition: int | None = None
+) -> Envelope | None:
+    """Return the range for an envelope, or None if the envelope is unknown or the table fails."""
+    return range_by(
+        table(session, "saanphaen-envelope", version_of(session, document, edition)), document.level, envelope_satang
+    )
 
 
-def range_by(rules: Table, level: str, frame: int | None) -> Envelope | None:
+def range_by(rules: Table, level: str, envelope_satang: int | None) -> Envelope | None:
     """Return the range that one version of the table gives."""
-    if frame is None or not (rows := rules.rows({"level": str(level), "amount": frame})):
+    if envelope_satang is None or not (rows := rules.rows({"level": str(level), "amount": envelope_satang})):
         return None
-    least, most = (Fraction(rows[0][name]) * frame / 100 for name in ("least_percent", "most_percent"))
-    return Envelope(math.ceil(least), math.floor(most))
+    minimum, maximum = (Fraction(rows[0][name]) * envelope_satang / 100 for name in ("least_percent", "most_percent"))
+    return Envelope(math.ceil(minimum), math.floor(maximum))

@@ -1,4 +1,4 @@
-"""A planner's answers to the tables: overrides, and the facts of many projects at once."""
+"""Lets a planner override blocking rules, and declare the facts of many projects at once."""
 
 from __future__ import annotations
 
@@ -35,7 +35,10 @@ class AnswersIncomplete(DomainError):
 
 
 def may_override(uow: UnitOfWork, document: Document, actor: Actor | None = None) -> bool:
-    """Tell whether someone may write the whole plan. An agency cannot override a rule for its own project."""
+    """Return whether the actor may override rules, which takes permission to edit the whole plan.
+
+    An agency cannot override a rule for its own project.
+    """
     try:
         writable(uow, document.plan_key, actor=actor)
     except (NotAuthorized, DomainError):
@@ -59,18 +62,27 @@ def override(uow: UnitOfWork, plan_key: str, uid: str, key: str, *, amount: int,
         project = _project(copy, uid)
         tables = tables_at(uow.session, pinned_version(uow.session, copy.document.cycle_id))
         check = checks_by(tables, copy.part(uid)).get(uid)
-        result = next((one for one in check.results if one.key == key and one.blocks), None) if check else None
+        result = (
+            next((rule_result for rule_result in check.results if rule_result.key == key and rule_result.blocks), None)
+            if check
+            else None
+        )
         if check is None or result is None or check.amount > amount:
             raise FindingGone
         if result.override:
             if result.override.reason.split() != reason.split():
                 raise FindingGone
             return
-        given = Answer(
-            code=OVERRIDE, field=key, about=str(check.amount), reason=reason,
-            by=uow.actor.id, capacity=uow.actor.capacity, on=uow.now.astimezone(BANGKOK).date(),
-        )  # fmt: skip
-        copy.change(uid, replace(project, answers=(*_without(project, key), given)))
+        answer = Answer(
+            code=OVERRIDE,
+            field=key,
+            about=str(check.amount),
+            reason=reason,
+            by=uow.actor.id,
+            capacity=uow.actor.capacity,
+            on=uow.now.astimezone(BANGKOK).date(),
+        )
+        copy.change(uid, replace(project, answers=(*_without(project, key), answer)))
 
 
 def withdraw_override(uow: UnitOfWork, plan_key: str, uid: str, key: str) -> None:
@@ -81,12 +93,14 @@ def withdraw_override(uow: UnitOfWork, plan_key: str, uid: str, key: str) -> Non
 
 
 def answer_facts(uow: UnitOfWork, plan_key: str, uids: Collection[str], facts: Facts) -> int:
-    """Add the same facts to projects that are still unanswered, and return how many. What they declared stays.
+    """Add the same facts to projects without a kind of work, and return how many were changed.
+
+    Flags that a project has already set are kept.
 
     Raises:
         AnswersIncomplete: No project or no kind of work is selected.
     """
-    saved = 0
+    saved_count = 0
     with writing(uow, plan_key) as copy:
         if not uids or facts.works is None:
             raise AnswersIncomplete(field="works" if uids else "projects")
@@ -95,8 +109,8 @@ def answer_facts(uow: UnitOfWork, plan_key: str, uids: Collection[str], facts: F
                 flags = {name: getattr(facts, name) or getattr(request.facts, name) for name in FLAGS}
                 request = replace(request, facts=Facts(works=facts.works, **flags))
                 copy.change(item.uid, replace(item.body, request=request))
-                saved += 1
-    return saved
+                saved_count += 1
+    return saved_count
 
 
 def _project(copy: WorkingCopy, uid: str) -> Project:
@@ -107,4 +121,4 @@ def _project(copy: WorkingCopy, uid: str) -> Project:
 
 
 def _without(project: Project, key: str) -> tuple[Answer, ...]:
-    return tuple(one for one in project.answers if (one.code, one.field) != (OVERRIDE, key))
+    return tuple(answer for answer in project.answers if (answer.code, answer.field) != (OVERRIDE, key))

@@ -30,7 +30,10 @@ _MISSING: Final = "ยังไม่มีหลักฐานนี้"
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Result:
-    """One objection. Its `key` changes with the rule and with the facts that the rule reads."""
+    """A problem that one rule found in a project.
+
+    `key` is a hash of the rule and the facts that it reads, so an override stops applying when either changes.
+    """
 
     key: str
     message: str = ""
@@ -40,7 +43,7 @@ class Result:
 
     @property
     def is_blocking(self) -> bool:
-        """Whether it stops the plan from being sealed."""
+        """Whether the result prevents the plan from being sealed."""
         return self.blocks and self.override is None
 
 
@@ -55,7 +58,7 @@ class Needed:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Check:
-    """What the tables say about one project."""
+    """The results of the eligibility and readiness tables for one project."""
 
     amount: Satang = 0
     is_answered: bool = False
@@ -64,25 +67,30 @@ class Check:
 
     @property
     def status(self) -> str:
-        """The first that applies of blocked, unanswered, overridden, warning and passed."""
-        if any(one.is_blocking for one in self.results):
+        """The first status that applies: blocked, unanswered, overridden, warning or passed."""
+        if any(result.is_blocking for result in self.results):
             return "blocked"
         if not self.is_answered:
             return "unanswered"
-        if any(one.override for one in self.results):
+        if any(result.override for result in self.results):
             return "overridden"
         return "warning" if self.results else "passed"
 
     def with_overrides(self, project: Project) -> Check:
-        """Attach the overrides that still apply. Each records the amount that it covers, so it survives a cut."""
-        valid = {
-            one.field: one
-            for one in project.answers
-            if one.code == OVERRIDE and one.about.isdecimal() and self.amount <= int(one.about)
+        """Return the check with the project's overrides that still apply.
+
+        An override records the amount that it covers, and stays valid while the request is no higher.
+        """
+        valid_overrides = {
+            answer.field: answer
+            for answer in project.answers
+            if answer.code == OVERRIDE and answer.about.isdecimal() and self.amount <= int(answer.about)
         }
-        if not valid:
+        if not valid_overrides:
             return self
-        return replace(self, results=tuple(replace(one, override=valid.get(one.key)) for one in self.results))
+        return replace(
+            self, results=tuple(replace(result, override=valid_overrides.get(result.key)) for result in self.results)
+        )
 
 
 def evaluate(tables: Tables, content: Content, project: Item[Project]) -> Check | None:
@@ -98,18 +106,20 @@ def evaluate(tables: Tables, content: Content, project: Item[Project]) -> Check 
         "from_plan": request.from_plan,
         "level": str(content.frame.level),
     }
-    supplied = frozenset(one.topic for one in request.evidence)
+    supplied_topics = frozenset(evidence.topic for evidence in request.evidence)
     amount, facts = requested_amount(content, project), tuple(inputs.items())
     eligibility, readiness = (
         _results(table, facts, amount if "amount" in table.mentioned else 0)
         for table in (tables.eligibility, tables.readiness)
     )
-    labels = {topic: one.message for topic, one in readiness if topic}
+    labels = {topic: result.message for topic, result in readiness if topic}
     return Check(
         amount=amount,
         is_answered=request.facts.works is not None,
-        results=tuple(one for topic, one in (*eligibility, *readiness) if topic not in supplied),
-        evidence=tuple(Needed(kind=topic, label=label, supplied=topic in supplied) for topic, label in labels.items()),
+        results=tuple(result for topic, result in (*eligibility, *readiness) if topic not in supplied_topics),
+        evidence=tuple(
+            Needed(kind=topic, label=label, supplied=topic in supplied_topics) for topic, label in labels.items()
+        ),
     )
 
 
@@ -126,7 +136,7 @@ def _results(table: Table, facts: tuple[tuple[str, object], ...], amount: int) -
 
 def _result(table: Table, hit: Hit, inputs: Mapping[str, object], remedy: str = "") -> Result:
     facts = {name: str(inputs.get(name)) for name in (table.names[hit.rule.id] if hit.rule else inputs)}
-    tests = sorted(cell for cell in hit.rule.inputs if cell not in {"", "-"}) if hit.rule else []
+    conditions = sorted(cell for cell in hit.rule.inputs if cell not in {"", "-"}) if hit.rule else []
     message, blocks = hit.row["message"], hit.row["blocks"]
-    key = hashlib.sha256(encoded([table.key, message, blocks, tests, facts])).hexdigest()[:16]
+    key = hashlib.sha256(encoded([table.key, message, blocks, conditions, facts])).hexdigest()[:16]
     return Result(key=key, message=message, remedy=str(hit.row.get("remedy") or remedy), blocks=blocks)

@@ -54,21 +54,21 @@ def newer_tables(session: Session, cycle_id: int) -> Tables | None:
 
 def preview(session: Session, cycle_id: int, newer: Tables) -> dict[int, list[Change]]:
     """Return the projects whose results would change, by the document id of each draft in the cycle."""
-    current, found = tables_at(session, pinned_version(session, cycle_id)), {}
+    current, changes_by_document = tables_at(session, pinned_version(session, cycle_id)), {}
     drafts = select(Edition.document_id).filter_by(state=EditionState.DRAFT)
     for document in session.scalars(select(Document).filter_by(cycle_id=cycle_id).where(Document.id.in_(drafts))).all():
         content = Content(frame_of(session, document), map(item_of, rows_of(session, document)))
         before, after = checks_by(current, content), checks_by(newer, content)
-        found[document.id] = [
-            Change(content.items[uid].body.name, one, after[uid])
-            for uid, one in before.items()
-            if _visible(one) != _visible(after[uid])
+        changes_by_document[document.id] = [
+            Change(content.items[uid].body.name, check, after[uid])
+            for uid, check in before.items()
+            if _visible(check) != _visible(after[uid])
         ]
-    return found
+    return changes_by_document
 
 
 def may_adopt(uow: UnitOfWork, cycle_id: int, actor: Actor) -> bool:
-    """Tell whether someone manages the cycle."""
+    """Return whether the actor manages the cycle, and so may adopt newer tables for it."""
     groups = Directory().groups_of(uow.session, actor, uow.now)
     return may("start", groups) or is_own_cycle(uow.session, groups, uow.session.get_one(Cycle, cycle_id))
 
@@ -91,11 +91,12 @@ def adopt(uow: UnitOfWork, cycle_id: int, version: int) -> None:
         return
     session.add(CycleRules(cycle_id=cycle_id, version=version, actor=uow.actor.id, at=uow.now))
     session.flush()
-    for edition in filter(None, (last_edition(session, one) for one in documents)):
+    for edition in filter(None, (last_edition(session, document) for document in documents)):
         hold(session, edition)
         if edition.state == EditionState.DRAFT and (file := file_of(session, edition)):
             refresh_draft(session, file, uow.now)
 
 
 def _visible(check: Check) -> Sequence[tuple[str, bool]]:
-    return sorted((one.message, one.is_blocking) for one in check.results)
+    """Return the parts of the results that users see, so that two versions can be compared."""
+    return sorted((result.message, result.is_blocking) for result in check.results)

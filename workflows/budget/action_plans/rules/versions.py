@@ -1,4 +1,4 @@
-"""Which version of the decision tables applies to a cycle, and what a sealed edition recorded."""
+"""Finds the version of the decision tables that applies to a cycle or a sealed edition."""
 
 from __future__ import annotations
 
@@ -35,7 +35,9 @@ class Tables:
     @property
     def files(self) -> dict[str, bytes]:
         """The DMN files by name."""
-        return {f"{one.key}.dmn": one.data for one in (self.eligibility, self.readiness, self.envelope)}
+        return {
+            f"{rule_table.key}.dmn": rule_table.data for rule_table in (self.eligibility, self.readiness, self.envelope)
+        }
 
 
 def tables_at(session: Session, version: int) -> Tables:
@@ -50,7 +52,7 @@ def current_pin(session: Session, cycle_id: int) -> CycleRules | None:
 
 
 def pinned_version(session: Session, cycle_id: int) -> int:
-    """Return the version that a cycle uses now. Until it is pinned, that is the latest."""
+    """Return the version that a cycle uses now. A cycle without a pinned version uses the latest."""
     pin = current_pin(session, cycle_id)
     return pin.version if pin else latest_version(session, ACTION_PLAN)
 

@@ -30,9 +30,12 @@ LONGEST_SOURCE: Final = 300
 
 
 def recorder_of(read: UnitOfWork, document: Document) -> str:
-    """Return the position that enters results: the screeners if they work here, or else the unit's planners."""
-    is_online = served(read.session) == NATION and filled(read.session, [SCREENERS], read.now)
-    return SCREENERS if is_online else drafters_of(document)
+    """Return the position that enters screening results.
+
+    That is the central team if it has staff in a national installation, and otherwise the unit's planners.
+    """
+    has_screeners = served(read.session) == NATION and filled(read.session, [SCREENERS], read.now)
+    return SCREENERS if has_screeners else drafters_of(document)
 
 
 def lock_for_screening(uow: UnitOfWork, document_id: int) -> Document:
@@ -44,22 +47,30 @@ def lock_for_screening(uow: UnitOfWork, document_id: int) -> Document:
 
 
 def record_results(
-    uow: UnitOfWork, document_id: int, results: Mapping[str, Result], *, source: str,
-    edition: int | None = None, revision: int | None = None,
-) -> int:  # fmt: skip
-    """Append the results that differ from the present ones, and return their number.
+    uow: UnitOfWork,
+    document_id: int,
+    results: Mapping[str, Result],
+    *,
+    source: str,
+    edition: int | None = None,
+    revision: int | None = None,
+) -> int:
+    """Append the results that differ from the current ones, and return how many were appended.
 
-    `edition` and `revision` say what the user saw. A result that a colleague has changed since then is refused.
+    `edition` and `revision` identify the state that the user saw. A result that a colleague has changed since then is
+    rejected.
     """
     session, document = uow.session, lock_for_screening(uow, document_id)
     submission = get_submission(session, document, edition)
-    present = results_in(session, submission.edition)
-    seen = present if revision is None else results_in(session, submission.edition, revision)
-    changes = {uid: one for uid, one in results.items() if one != present.get(uid, NO_RESULT)}
+    current_results = results_in(session, submission.edition)
+    seen_results = current_results if revision is None else results_in(session, submission.edition, revision)
+    changes = {uid: result for uid, result in results.items() if result != current_results.get(uid, NO_RESULT)}
     problems = {
-        uid: found for uid, one in changes.items() if (found := problem_of(submission.activities.get(uid), one))
+        uid: problem
+        for uid, result in changes.items()
+        if (problem := problem_of(submission.activities.get(uid), result))
     }
-    problems |= {uid: Problem.CHANGED for uid in changes if seen.get(uid) != present.get(uid)}
+    problems |= {uid: Problem.CHANGED for uid in changes if seen_results.get(uid) != current_results.get(uid)}
     if problems:
         raise InvalidResults(problems)
     if not changes:
@@ -68,13 +79,22 @@ def record_results(
         raise SourceMissing(field="source")
     session.add_all(
         ScreeningEntry(
-            edition_id=submission.edition.id, activity=uid, outcome=one.outcome, satang=one.satang, reason=one.reason,
-            source=source, actor=uow.actor.id, capacity=uow.actor.capacity, at=uow.now,
+            edition_id=submission.edition.id,
+            activity=uid,
+            outcome=result.outcome,
+            satang=result.satang,
+            reason=result.reason,
+            source=source,
+            actor=uow.actor.id,
+            capacity=uow.actor.capacity,
+            at=uow.now,
         )
-        for uid, one in changes.items()
-    )  # fmt: skip
+        for uid, result in changes.items()
+    )
     session.flush()
-    if year := session.scalar(select(BudgetYear.id).filter_by(document_id=document.id)):
-        supported = {uid: (Outcome(one.outcome), one.satang) if one.outcome else None for uid, one in changes.items()}
-        set_screening(uow, year, supported, on=day_of(uow.now))
+    if year_id := session.scalar(select(BudgetYear.id).filter_by(document_id=document.id)):
+        supported = {
+            uid: (Outcome(result.outcome), result.satang) if result.outcome else None for uid, result in changes.items()
+        }
+        set_screening(uow, year_id, supported, on=day_of(uow.now))
     return len(changes)

@@ -1,4 +1,4 @@
-"""Why screening results are refused."""
+"""Errors that reject screening results."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from workflows.core.errors import DomainError
 
 
 class Problem(StrEnum):
-    """What is wrong with a row of the grid or of a file."""
+    """The reason why a row of the entry grid or of an imported file is invalid."""
 
     UNKNOWN = "unknown"
     AMBIGUOUS = "ambiguous"

@@ -28,8 +28,15 @@ if TYPE_CHECKING:
 
 THAI_OUTCOMES: Final = {Y1: "Y1", Y2: "Y2", UNSUPPORTED: "ไม่สนับสนุน"}
 _HEADINGS: Final = (
-    "ลำดับ", "โครงการ", "กิจกรรม", "วงเงินคำขอ (บาท)", "ผลการกลั่นกรอง", "วงเงินที่สนับสนุน (บาท)", "เหตุผล", "รหัสอ้างอิง",
-)  # fmt: skip
+    "ลำดับ",
+    "โครงการ",
+    "กิจกรรม",
+    "วงเงินคำขอ (บาท)",
+    "ผลการกลั่นกรอง",
+    "วงเงินที่สนับสนุน (บาท)",
+    "เหตุผล",
+    "รหัสอ้างอิง",
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,9 +69,9 @@ class ScreeningReader(TableReader):
     @override
     def read(self, opened: Opened, _kind: str, choices: Choices, /) -> Parsed:
         source = self.mask(opened, choices)
-        read = read_screening(source, self._projects, self._unit, choices)
-        content = dump(StoredResults(self._edition, read.lines, read.findings))
-        return Parsed(content, read.interpretation, source, rows=len(read.lines))
+        reading = read_screening(source, self._projects, self._unit, choices)
+        content = dump(StoredResults(self._edition, reading.lines, reading.findings))
+        return Parsed(content, reading.interpretation, source, rows=len(reading.lines))
 
 
 def load_results(stored: StoredImport) -> StoredResults:
@@ -74,14 +81,14 @@ def load_results(stored: StoredImport) -> StoredResults:
 
 def apply_results(uow: UnitOfWork, stored: StoredImport, revision: int | None) -> None:
     """Record the valid rows, unless the results have changed since the previewed revision."""
-    document, listed = lock_for_screening(uow, int(stored.scope)), load_results(stored)
-    before = revision_of(uow.session, get_submission(uow.session, document, listed.edition).edition)
+    document, file_results = lock_for_screening(uow, int(stored.scope)), load_results(stored)
+    before = revision_of(uow.session, get_submission(uow.session, document, file_results.edition).edition)
     if revision != before:
         raise PreviewOutdated(target=True)
-    results = results_from(listed.lines)
+    results = results_from(file_results.lines)
     count = record_results(uow, document.id, results, source=stored.name[:LONGEST_SOURCE])
-    stored.undo = dump(ScreeningRecord(listed.edition, before, before + count))
-    rejected = replace(listed, lines=[one for one in listed.lines if one.problem])
+    stored.undo = dump(ScreeningRecord(file_results.edition, before, before + count))
+    rejected = replace(file_results, lines=[row for row in file_results.lines if row.problem])
     mark_applied(stored, outcome={"changed": count}, rejected=dump(rejected), now=uow.now, item_keys=results)
 
 
@@ -89,11 +96,17 @@ def results_sheet(submission: Submission, results: Mapping[str, Result]) -> Shee
     """Return the activities with their results, in a form that can be filled in and imported."""
     rows = (
         (
-            project.rank, project.name, one.name, to_baht(one.satang), THAI_OUTCOMES.get(result.outcome),
-            to_baht(result.satang) or None, result.reason, one.uid,
+            project.rank,
+            project.name,
+            activity.name,
+            to_baht(activity.satang),
+            THAI_OUTCOMES.get(result.outcome),
+            to_baht(result.satang) or None,
+            result.reason,
+            activity.uid,
         )
         for project in submission.projects
-        for one in project.activities
-        for result in [results.get(one.uid, NO_RESULT)]
-    )  # fmt: skip
+        for activity in project.activities
+        for result in [results.get(activity.uid, NO_RESULT)]
+    )
     return Sheet("ผลการกลั่นกรอง", _HEADINGS, rows, offered={4: f'"{",".join(THAI_OUTCOMES.values())}"'})

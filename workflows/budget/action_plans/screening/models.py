@@ -15,8 +15,8 @@ class ScreeningEntry(Base):
     __tablename__ = "action_screening"
 
     id: Mapped[Key]
-    edition_id: Mapped[Ref] = mapped_column(ForeignKey("plan_edition.id"), index=True)  # read by edition
-    activity: Mapped[Txt]  # its uid
+    edition_id: Mapped[Ref] = mapped_column(ForeignKey("plan_edition.id"), index=True)  # Queried by edition.
+    activity: Mapped[Txt]  # The activity's uid.
     outcome: Mapped[Txt]  # empty if the result was removed
     satang: Mapped[int] = mapped_column(BIG)
     reason: Mapped[Txt]

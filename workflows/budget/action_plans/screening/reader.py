@@ -75,8 +75,8 @@ _GENERAL: Final = ("money", "supported", "result")
 def outcome_in(text: str) -> str:
     """Return the one outcome that a text names, or an empty string."""
     plain = plain_heading(text)
-    found = [outcome for outcome, pattern in _OUTCOMES.items() if re.search(pattern, plain)]
-    return found[0] if len(found) == 1 and (found[0] == UNSUPPORTED or "ไม่" not in plain) else ""
+    outcomes = [outcome for outcome, pattern in _OUTCOMES.items() if re.search(pattern, plain)]
+    return outcomes[0] if len(outcomes) == 1 and (outcomes[0] == UNSUPPORTED or "ไม่" not in plain) else ""
 
 
 def _field_of(heading: str) -> str | None:
@@ -90,18 +90,18 @@ def _is_enough(fields: Collection[str]) -> bool:
 
 
 def _is_record(row: Row) -> bool:
-    """Tell records from headings, because `Y1` can be either."""
+    """Return whether a row holds data instead of headings. The text `Y1` can occur in both."""
     texts = [shown(value) for value in row.values if value is not None]
     if any(re.fullmatch(r"[\d,. ]+", text) for text in texts):
         return True
     fields = [_field_of(plain_heading(text)) for text in texts]
-    return sum(one in OUTCOME_COLUMNS for one in fields) == 1 and {"name", "activity"}.isdisjoint(fields)
+    return sum(field_name in OUTCOME_COLUMNS for field_name in fields) == 1 and {"name", "activity"}.isdisjoint(fields)
 
 
 def _refined(column: Column) -> Column:
     """Give a budget column below a heading such as `Y1` the meaning of that heading."""
-    above = (_field_of(plain_heading(text)) for text in column.levels[:-1])
-    specific = next((one for one in above if one in (*OUTCOME_COLUMNS, "requested")), None)
+    parent_fields = (_field_of(plain_heading(text)) for text in column.levels[:-1])
+    specific = next((field_name for field_name in parent_fields if field_name in (*OUTCOME_COLUMNS, "requested")), None)
     if specific and column.field in _GENERAL:
         return replace(column, field=specific)
     is_count = specific and re.fullmatch("(?:จำนวน)?(?:โครงการ|กิจกรรม)?", plain_heading(column.levels[-1]))
@@ -141,22 +141,31 @@ class Matcher:
             self._projects[_key(project.name)].append(Match(project))
             for activity in project.activities:
                 match = self._by_uid[activity.uid] = Match(project, activity)
-                for within in (project.uid, ""):
-                    self._activities[within, _key(activity.name or project.name)].append(match)
+                # The empty uid finds the activity when no project has been named.
+                for project_uid in (project.uid, ""):
+                    self._activities[project_uid, _key(activity.name or project.name)].append(match)
 
     def match(self, uid: str, name: str, activity: str, rank: str) -> Match:
-        """Return what a row names. One column may hold the names of both projects and activities."""
+        """Return the project or activity that a row names. One column may hold both kinds of name."""
         if uid in self._by_uid:
             return self._by_uid[uid]
         if name:
             projects = self._projects.get(_key(name), [])
-            ranked = [one for one in projects if one.project and str(one.project.rank) == rank.rstrip(".")]
-            may_be_activity = not activity and not ranked and not (projects and "โครงการ" in name)
-            if may_be_activity and self._current and (found := self._activity(name)).problem is not Problem.UNKNOWN:
-                return found
+            same_rank = [
+                candidate
+                for candidate in projects
+                if candidate.project and str(candidate.project.rank) == rank.rstrip(".")
+            ]
+            may_be_activity = not activity and not same_rank and not (projects and "โครงการ" in name)
+            if (
+                may_be_activity
+                and self._current
+                and (activity_match := self._activity(name)).problem is not Problem.UNKNOWN
+            ):
+                return activity_match
             if may_be_activity and not projects and name.lstrip("0123456789.) ").startswith(("กิจกรรม", "-")):
                 return self._activity(name)
-            self._current = _only(ranked or projects)
+            self._current = _only(same_rank or projects)
             if not activity:
                 return self._current
         return self._activity(activity)
@@ -165,8 +174,8 @@ class Matcher:
         if self._current and self._current.problem:
             return self._current
         project = self._current.project if self._current else None
-        found = _only(self._activities.get((project.uid if project else "", _key(name)), []))
-        return found._replace(project=found.project or project)
+        match = _only(self._activities.get((project.uid if project else "", _key(name)), []))
+        return match._replace(project=match.project or project)
 
 
 def _only(matches: Sequence[Match]) -> Match:
@@ -174,8 +183,9 @@ def _only(matches: Sequence[Match]) -> Match:
 
 
 def _key(name: str) -> str:
+    """Normalise a name for comparison by removing its numbering, prefixes, spaces and punctuation."""
     text = canonical(name)
-    # The sign between digits stays: kilometre 1.25 is not kilometre 12.5.
+    # A separator between digits is significant: kilometre 1.25 is not kilometre 12.5.
     return plain_heading(re.sub(r"(?<=\d)[./+-](?=\d)", "x", _PREFIX.sub("", text))) or plain_heading(text)
 
 
@@ -193,7 +203,7 @@ class Line:
 class _Record:
     row: Row
     match: Match
-    section: str  # the outcome that a heading above it names
+    section: str  # The outcome that a heading above the row names.
 
 
 def read_screening(
@@ -201,15 +211,15 @@ def read_screening(
 ) -> Reading[Line]:
     """Read the rows of a unit, or raise `FileUnreadable`."""
 
-    def one_pass(opened: Opened, interpreter: Interpreter) -> Reading[Line]:
+    def read_once(opened: Opened, interpreter: Interpreter) -> Reading[Line]:
         matcher = Matcher(projects)
         tables = [table for sheet in opened.sheets for table in sheet_tables(sheet, interpreter, KIND)]
-        lines = _without_repeats([line for one in tables for line in _Rows(one, interpreter).lines(matcher, unit)])
+        lines = _without_repeats([line for table in tables for line in _Rows(table, interpreter).lines(matcher, unit)])
         if not lines:
             raise no_table("screening", [])
-        return Reading(lines, [], to_baht(sum(one.satang for one in results_from(lines).values())))
+        return Reading(lines, [], to_baht(sum(result.satang for result in results_from(lines).values())))
 
-    return interpret(file, choices, one_pass)
+    return interpret(file, choices, read_once)
 
 
 def results_from(lines: Sequence[Line]) -> dict[str, Result]:
@@ -225,15 +235,17 @@ def _without_repeats(lines: Sequence[Line]) -> list[Line]:
             stated[uid].add((result.outcome, result.satang))
             sheets[uid].append(line.at.sheet)
     repeated = {uid for uid, names in sheets.items() if len(stated[uid]) > 1 or len(set(names)) < len(names)}
-    return [one if repeated.isdisjoint(one.results) else Line(one.at, one.text, {}, Problem.REPEATED) for one in lines]
+    return [
+        line if repeated.isdisjoint(line.results) else Line(line.at, line.text, {}, Problem.REPEATED) for line in lines
+    ]
 
 
 class _Rows:
-    """Reads one table."""
+    """Reads the screening results from one table of a sheet."""
 
     def __init__(self, table: Table, interpreter: Interpreter) -> None:
         self._table, self._interpreter = table, interpreter
-        self._columns = {one.field: one for one in table.columns if one.field and not one.is_hidden}
+        self._columns = {column.field: column for column in table.columns if column.field and not column.is_hidden}
         self._amount = "supported" if "supported" in self._columns else "money"
         self._merged = filled_down(table.sheet)
         self._totals: list[Row] = []
@@ -241,41 +253,49 @@ class _Rows:
 
     def lines(self, matcher: Matcher, unit: str) -> Iterator[Line]:
         records = list(self._records(matcher, unit))
-        money = [name for name in ("funded", "reserve", self._amount) if name in self._columns]
-        self._scales = {name: self._scale(name, records) for name in money}
+        money_fields = [name for name in ("funded", "reserve", self._amount) if name in self._columns]
+        self._scales = {name: self._scale(name, records) for name in money_fields}
         counted: list[_Record] = []
-        for project, group in groupby(records, lambda one: one.match.project):
+        for project, group in groupby(records, lambda record: record.match.project):
             first, *rest = group
-            own = [first, *rest]
-            if project and rest and first.match == Match(project) and all(one.match != first.match for one in rest):
-                own = self._within_project(first, rest)
-            counted += own
-        for name in money:
+            project_records = [first, *rest]
+            if (
+                project
+                and rest
+                and first.match == Match(project)
+                and all(record.match != first.match for record in rest)
+            ):
+                project_records = self._within_project(first, rest)
+            counted += project_records
+        for name in money_fields:
             self._check_total(name, counted)
         return map(self._line, counted)
 
     def _within_project(self, project: _Record, activities: Sequence[_Record]) -> list[_Record]:
         """Choose between a project's row and its activities' rows, so that no money counts twice."""
         fields = ("result", self._amount, *OUTCOME_COLUMNS)
-        if not any(self._text(one.row, name) for one in activities for name in fields):
+        if not any(self._text(record.row, name) for record in activities for name in fields):
             return [project]
         for name in self._scales:
             self._check(name, project.row, activities, is_partial=True)
         outcome = outcome_in(self._text(project.row, "result"))
-        return [replace(one, section=outcome or one.section) for one in activities]
+        return [replace(record, section=outcome or record.section) for record in activities]
 
     def _records(self, matcher: Matcher, unit: str) -> Iterator[_Record]:
+        """Yield the data rows with their matches. Also record each row's role and collect the total rows."""
         has_outcomes = not {"result", *OUTCOME_COLUMNS}.isdisjoint(self._columns)
         titles = (*reversed(self._table.above), self._table.sheet.name or "")
         section, province = next(filter(None, map(outcome_in, titles)), ""), unit
         for row in self._table.rows:
             texts = [text for value in row.values if (text := tidy(shown(value)))] or [""]
-            uid, name, activity, rank = (self._text(row, one) for one in ("mark", "name", "activity", "number"))
+            uid, name, activity, rank = (
+                self._text(row, field_name) for field_name in ("mark", "name", "activity", "number")
+            )
             texts.sort(key=(name or activity).__ne__)  # The name comes first, wherever its column is.
-            if (named := self._text(row, "province")) and re.fullmatch(r"TH-\d\d", unit):
-                province = province_code(named) or ("" if "กลุ่ม" in named else unit)
-            is_own = province == unit and (uid or name or activity)
-            match = matcher.match(uid, name, activity, rank) if is_own else Match(problem=Problem.UNKNOWN)
+            if (province_name := self._text(row, "province")) and re.fullmatch(r"TH-\d\d", unit):
+                province = province_code(province_name) or ("" if "กลุ่ม" in province_name else unit)
+            should_match = province == unit and (uid or name or activity)
+            match = matcher.match(uid, name, activity, rank) if should_match else Match(problem=Problem.UNKNOWN)
             role = self._interpreter.chosen_role(self._place(row)) or (_role(texts) if match.problem else RowRole.DATA)
             self._interpreter.roles[self._place(row)] = role
             if role is RowRole.DATA:
@@ -286,6 +306,7 @@ class _Rows:
                 section = outcome_in(texts[0]) or (section if _GROUP.match(texts[0]) else "")
 
     def _line(self, record: _Record) -> Line:
+        """Return the results for the activities that a row covers, or the row's problem."""
         row, activities = record.row, record.match.activities
         names = dict.fromkeys(filter(None, (self._text(row, "name"), self._text(row, "activity"))))
         line = Line(self._place(row), " · ".join(names))
@@ -293,70 +314,89 @@ class _Rows:
         if isinstance(stated, Problem):
             return replace(line, problem=stated)
         (outcome, column), reason = stated, self._text(row, "remark")
-        results = {one.uid: as_requested(one, outcome, reason) for one in activities}
+        results = {activity.uid: as_requested(activity, outcome, reason) for activity in activities}
         if outcome != UNSUPPORTED and self._text(row, column):
-            satang, requested = self._money(row, column), sum(one.satang for one in activities)
+            satang, requested = self._money(row, column), sum(activity.satang for activity in activities)
             if satang is None:
                 return replace(line, problem=Problem.AMOUNT)
             if abs(satang - requested) > self._rounding(row, column):
                 if len(activities) > 1:
                     return replace(line, problem=Problem.UNDIVIDED if satang < requested else Problem.TOO_MUCH)
                 results = {activities[0].uid: Result(outcome, satang, reason)}
-        problem = next(filter(None, (problem_of(one, results[one.uid]) for one in activities)), None)
+        problem = next(filter(None, (problem_of(activity, results[activity.uid]) for activity in activities)), None)
         return replace(line, problem=problem) if problem else replace(line, results=results)
 
     def _stated(self, record: _Record) -> tuple[str, str] | Problem:
         """Return a row's outcome, and the column that has its amount."""
-        row, written = record.row, self._text(record.row, "result")
-        filled = [name for name in ("funded", "reserve") if self._is_filled(row, name)]
-        outcome = outcome_in(written) if written else record.section
-        if filled:
-            if len(filled) > 1 or outcome_in(written) not in ("", OUTCOME_COLUMNS[filled[0]]):
+        row, result_text = record.row, self._text(record.row, "result")
+        filled_fields = [name for name in ("funded", "reserve") if self._is_filled(row, name)]
+        outcome = outcome_in(result_text) if result_text else record.section
+        if filled_fields:
+            if len(filled_fields) > 1 or outcome_in(result_text) not in ("", OUTCOME_COLUMNS[filled_fields[0]]):
                 return Problem.BOTH
-            return OUTCOME_COLUMNS[filled[0]], self._amount if self._text(row, filled[0]) in _TICKS else filled[0]
+            return OUTCOME_COLUMNS[filled_fields[0]], self._amount if self._text(
+                row, filled_fields[0]
+            ) in _TICKS else filled_fields[0]
         if self._is_filled(row, "unsupported") or (self._text(row, "funded") and self._text(row, "reserve")):
-            outcome = outcome if written else UNSUPPORTED
+            outcome = outcome if result_text else UNSUPPORTED
         if outcome == UNSUPPORTED and self._is_filled(row, "supported"):
             return Problem.UNSUPPORTED_AMOUNT
         return (outcome, self._amount) if outcome else Problem.OUTCOME
 
     def _scale(self, name: str, records: Sequence[_Record]) -> int:
-        """Decide a column's unit, and ask if its amounts are then far below the requests."""
+        """Return a column's multiplier, such as 1,000 for thousands of baht.
+
+        The preview asks the user about the unit if the amounts would be far below the requests.
+        """
         table, column = self._table, self._columns[name]
         notes = [*(self._text(row, name) for row in table.rows[:1]), *table.above]  # A row of units may come first.
-        stated = named_scale(column.heading) or next(filter(None, map(declared_scale, notes)), None)
-        scale = stated or 1
+        stated_scale = named_scale(column.heading) or next(filter(None, map(declared_scale, notes)), None)
+        scale = stated_scale or 1
         choice = Choice(
-            aspect=Aspect.MONEY_UNIT, sheet=table.sheet.name, subject=table.subject(column.at) if stated else "",
-            value=next((word for word, times in _SCALES.items() if times == scale), str(scale)), options=(*_SCALES,),
-            origin=Origin.FILE if stated else Origin.ASSUMED, source=table.heading_cell(column.at),
-        )  # fmt: skip
+            aspect=Aspect.MONEY_UNIT,
+            sheet=table.sheet.name,
+            subject=table.subject(column.at) if stated_scale else "",
+            value=next((word for word, multiplier in _SCALES.items() if multiplier == scale), str(scale)),
+            options=(*_SCALES,),
+            origin=Origin.FILE if stated_scale else Origin.ASSUMED,
+            source=table.heading_cell(column.at),
+        )
         ratios = []
         for record in records:
             value = self._value(record.row, name)
             satang = read_money(value, scale=scale) or (read_number(value) or 0) * scale * SATANG_PER_BAHT
             if satang > 0 and not record.match.problem:
-                ratios.append((sum(one.satang for one in record.match.activities) / Decimal(satang), Decimal(satang)))
-        if ratios and (typical := median_low(ratios))[0] > _IMPLAUSIBLE_CUT:
-            choice = self._interpreter.ask(choice, "amounts_too_small", text=format_fixed_baht(typical[1]))
+                ratios.append(
+                    (sum(activity.satang for activity in record.match.activities) / Decimal(satang), Decimal(satang))
+                )
+        if ratios and (median := median_low(ratios))[0] > _IMPLAUSIBLE_CUT:
+            choice = self._interpreter.ask(choice, "amounts_too_small", text=format_fixed_baht(median[1]))
         else:
             choice = self._interpreter.decide(choice)
         return _SCALES.get(choice.value) or int(choice.value)
 
     def _check_total(self, name: str, records: Sequence[_Record]) -> None:
-        grand = [row for row in self._totals if any(_GRAND_TOTAL.search(shown(value)) for value in row.values)]
-        if len(rows := grand or self._totals) == 1 and records and (grand or rows[0].number > records[-1].row.number):
+        """Check a column against its total row, if exactly one row can be the total of the table."""
+        grand_totals = [row for row in self._totals if any(_GRAND_TOTAL.search(shown(value)) for value in row.values)]
+        if (
+            len(rows := grand_totals or self._totals) == 1
+            and records
+            and (grand_totals or rows[0].number > records[-1].row.number)
+        ):
             self._check(name, rows[0], records, is_partial=False)
 
     def _check(self, name: str, total: Row, records: Sequence[_Record], *, is_partial: bool) -> None:
         if (stated := self._money(total, name)) is not None:
-            read = sum(self._money(one.row, name) or 0 for one in records)
-            tolerance = sum(self._rounding(row, name) for row in (total, *(one.row for one in records)))
+            row_sum = sum(self._money(record.row, name) or 0 for record in records)
+            tolerance = sum(self._rounding(row, name) for row in (total, *(record.row for record in records)))
             check = Check(
-                kind=CheckKind.MONEY, source=CellRef(self._table.sheet.name, total.number, self._columns[name].at),
-                stated=to_baht(stated), read=to_baht(read), tolerance=to_baht(tolerance),
+                kind=CheckKind.MONEY,
+                source=CellRef(self._table.sheet.name, total.number, self._columns[name].at),
+                stated=to_baht(stated),
+                read=to_baht(row_sum),
+                tolerance=to_baht(tolerance),
                 is_partial=is_partial,
-            )  # fmt: skip
+            )
             self._interpreter.checks.append(check)
 
     def _rounding(self, row: Row, name: str) -> int:
@@ -369,11 +409,11 @@ class _Rows:
     def _value(self, row: Row, name: str) -> Value:
         if name not in self._columns:
             return None
-        at = self._columns[name].at
-        value = row.values[at] if at < len(row.values) else None
-        if value is None and (row.number, at) in self._merged and name in ("result", "remark", "supported", "money"):
-            # An amount that is merged over several rows must not pass for an empty cell, which means "as requested".
-            return self._merged[row.number, at] if name in ("result", "remark") else "?"
+        index = self._columns[name].at
+        value = row.values[index] if index < len(row.values) else None
+        if value is None and (row.number, index) in self._merged and name in ("result", "remark", "supported", "money"):
+            # An amount that is merged over several rows must not be read as empty, which means "as requested".
+            return self._merged[row.number, index] if name in ("result", "remark") else "?"
         return value
 
     def _text(self, row: Row, name: str) -> str:

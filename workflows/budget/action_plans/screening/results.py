@@ -44,7 +44,7 @@ def as_requested(activity: RequestedActivity, outcome: str, reason: str = "") ->
 
 
 def problem_of(activity: RequestedActivity | None, result: Result) -> Problem | None:
-    """Return what is wrong with a result."""
+    """Return the first problem with a result, or None if the result is valid."""
     if activity is None:
         return Problem.UNKNOWN
     rules = {
@@ -66,21 +66,23 @@ def results_of(session: Session, document: Document) -> dict[str, Result]:
 def results_in(session: Session, edition: Edition, revision: int | None = None) -> dict[str, Result]:
     """Return the results for an edition, now or after its first `revision` entries."""
     entries = select(ScreeningEntry.id, ScreeningEntry.activity).filter_by(edition_id=edition.id)
-    known = entries.order_by(ScreeningEntry.id).limit(revision).subquery()
-    last = select(func.max(known.c.id)).group_by(known.c.activity)
-    rows = session.scalars(select(ScreeningEntry).where(ScreeningEntry.id.in_(last), ScreeningEntry.outcome != ""))
+    entries_in_revision = entries.order_by(ScreeningEntry.id).limit(revision).subquery()
+    latest_ids = select(func.max(entries_in_revision.c.id)).group_by(entries_in_revision.c.activity)
+    rows = session.scalars(
+        select(ScreeningEntry).where(ScreeningEntry.id.in_(latest_ids), ScreeningEntry.outcome != "")
+    )
     return {row.activity: Result(row.outcome, row.satang, row.reason) for row in rows}
 
 
 def revision_of(session: Session, edition: Edition) -> int:
-    """Return the number of an edition's entries."""
+    """Return the revision of an edition's results, which is the number of its screening entries."""
     return session.scalars(select(func.count()).where(ScreeningEntry.edition_id == edition.id)).one()
 
 
 def history(session: Session, edition: Edition, *, offset: int = 0, limit: int) -> Sequence[ScreeningEntry]:
     """Return an edition's entries, newest first."""
-    wanted = select(ScreeningEntry).filter_by(edition_id=edition.id).order_by(ScreeningEntry.id.desc())
-    return session.scalars(wanted.offset(offset).limit(limit)).all()
+    query = select(ScreeningEntry).filter_by(edition_id=edition.id).order_by(ScreeningEntry.id.desc())
+    return session.scalars(query.offset(offset).limit(limit)).all()
 
 
 def reusable_results(session: Session, document: Document, submission: Submission) -> dict[str, Result]:
@@ -88,14 +90,21 @@ def reusable_results(session: Session, document: Document, submission: Submissio
     for edition, file in reversed(contents_of(session, document)):
         if edition.number < submission.edition.number and (results := results_in(session, edition)):
             content = from_file(bytes_of(session, file))
-            before = {pair for one in content.every(Project) for pair in requested_by_activity(content, one).items()}
-            same = (uid for uid, one in submission.activities.items() if (uid, one.satang) in before)
-            return {uid: results[uid] for uid in same if uid in results}
+            earlier_requests = {
+                pair for project in content.every(Project) for pair in requested_by_activity(content, project).items()
+            }
+            unchanged_uids = (
+                uid for uid, activity in submission.activities.items() if (uid, activity.satang) in earlier_requests
+            )
+            return {uid: results[uid] for uid in unchanged_uids if uid in results}
     return {}
 
 
 def totals(submission: Submission, results: Mapping[str, Result]) -> dict[str, int]:
-    """Divide the requested satang by outcome. Cuts count as unsupported, and the empty key is not yet screened."""
+    """Divide the requested satang by outcome.
+
+    Cuts count as unsupported. The empty key holds the amount that is not yet screened.
+    """
     sums = dict.fromkeys((*OUTCOMES, ""), 0)
     for uid, activity in submission.activities.items():
         result = results.get(uid, NO_RESULT)

@@ -29,7 +29,7 @@ class RequestedActivity(NamedTuple):
 
     @property
     def label(self) -> str:
-        """Its name together with its project's."""
+        """The names of the project and the activity, without repetition."""
         return " · ".join(dict.fromkeys(filter(None, (self.project, self.name))))
 
 
@@ -53,7 +53,7 @@ class Submission:
     @cached_property
     def projects(self) -> list[RequestedProject]:
         """The projects that request money from the unit's own budget, in rank order."""
-        ranked, found = ranked_list(self.content), []
+        ranked, projects = ranked_list(self.content), []
         for row in (*ranked.rows, *ranked.administration):
             name = row.item.body.name
             activities = [
@@ -62,13 +62,13 @@ class Submission:
                 if satang
             ]
             if activities:
-                found.append(RequestedProject(row.uid, row.rank, name, row.satang, activities))
-        return found
+                projects.append(RequestedProject(row.uid, row.rank, name, row.satang, activities))
+        return projects
 
     @cached_property
     def activities(self) -> dict[str, RequestedActivity]:
-        """Their activities by uid."""
-        return {one.uid: one for project in self.projects for one in project.activities}
+        """The activities of all `projects`, by uid."""
+        return {activity.uid: activity for project in self.projects for activity in project.activities}
 
 
 def find_submission(session: Session, document: Document) -> Submission | None:
@@ -82,7 +82,7 @@ def find_submission(session: Session, document: Document) -> Submission | None:
 
 def get_submission(session: Session, document: Document, number: int | None = None) -> Submission:
     """Return the last submission. Raise `NotSubmitted` if there is none, or if it is not the given edition."""
-    found = find_submission(session, document)
-    if found is None or number not in (None, found.edition.number):
+    submission = find_submission(session, document)
+    if submission is None or number not in (None, submission.edition.number):
         raise NotSubmitted
-    return found
+    return submission

@@ -50,20 +50,22 @@ class UndoScreeningImport(UndoImport):
 
     @override
     def dependencies(self, uow: UnitOfWork, stored: StoredImport, /) -> Iterable[Dependency]:
-        return [Dependency(Use.EDITED, one.name) for one in _changes(uow, stored) if one.present != one.imported]
+        return [
+            Dependency(Use.EDITED, change.name) for change in _changes(uow, stored) if change.present != change.imported
+        ]
 
     @override
     def written_items(self, uow: UnitOfWork, stored: StoredImport, /) -> dict[str, str]:
-        return {one.uid: one.name for one in _changes(uow, stored)}
+        return {change.uid: change.name for change in _changes(uow, stored)}
 
     @override
     def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
         changes = _changes(uow, self.stored(uow))
-        return [Difference((text(one.name),), _cell(one.imported), _cell(one.before)) for one in changes]
+        return [Difference((text(change.name),), _cell(change.imported), _cell(change.before)) for change in changes]
 
     @override
     def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        earlier = {one.uid: one.before for one in _changes(uow, stored)}
+        earlier = {change.uid: change.before for change in _changes(uow, stored)}
         record_results(uow, int(stored.scope), earlier, source=UNDO_REASON)
 
 
@@ -74,10 +76,10 @@ def _changes(uow: UnitOfWork, stored: StoredImport) -> list[_Change]:
         raise NothingToUndo
     states = [results_in(session, submission.edition, revision) for revision in (record.before, record.after, None)]
     changes = (
-        _Change(uid, one.label, *(state.get(uid, NO_RESULT) for state in states))
-        for uid, one in submission.activities.items()
+        _Change(uid, activity.label, *(state.get(uid, NO_RESULT) for state in states))
+        for uid, activity in submission.activities.items()
     )
-    return [one for one in changes if one.before != one.imported]
+    return [change for change in changes if change.before != change.imported]
 
 
 def _cell(result: Result) -> tuple[Value, ...]:

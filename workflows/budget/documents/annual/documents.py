@@ -1,6 +1,6 @@
 """Prints the documents of an action plan's edition.
 
-They include the form จ.1-1 for one year, with each project's request and readiness.
+The documents include the form จ.1-1 for one year, with each project's request and readiness.
 """
 
 from __future__ import annotations
@@ -45,11 +45,11 @@ class AnnualPrinter:
         self._forms = Forms(imprint=imprint, foot=[*footer_of(imprint, style), PROVISIONAL], summary=[], briefs=[])
         self._level, self._year = content.frame.level, f"ปีงบประมาณ พ.ศ. {style.year(content.frame.fiscal_year)}"
 
-    def print(self, paper: AnnualPaper, suffix: str, project: str = "") -> bytes:
+    def print(self, document_kind: AnnualPaper, suffix: str, project: str = "") -> bytes:
         """Return a document, or raise `NotPrinted`. A `project` uid limits the briefs to that project."""
         lists, style = self._lists, self._style
         blocks: list[Block]
-        if paper is AnnualPaper.BOOK:
+        if document_kind is AnnualPaper.BOOK:
             if suffix != "xlsx":
                 return self._book(suffix)
             blocks = [
@@ -58,21 +58,21 @@ class AnnualPrinter:
                 *(Heading(self._title(AnnualPaper.MINISTRIES)), *lists.ministries()),
                 *(Heading(self._title(AnnualPaper.BRIEFS)), briefs_as_grid(briefs_of(lists))),
             ]
-        elif paper is AnnualPaper.BRIEFS:
+        elif document_kind is AnnualPaper.BRIEFS:
             forms = replace(self._forms, briefs=briefs_of(lists, project))
             if forms.briefs and suffix != "xlsx":
                 return as_pdf(forms, style, self._file) if suffix == "pdf" else as_word(forms, style)
             blocks = [briefs_as_grid(forms.briefs)]
         else:
-            blocks = [*(lists.ranking() if paper is AnnualPaper.RANKING else lists.ministries())]
-        return print_report(self._report(paper, blocks), suffix, style, self._forms)
+            blocks = [*(lists.ranking() if document_kind is AnnualPaper.RANKING else lists.ministries())]
+        return print_report(self._report(document_kind, blocks), suffix, style, self._forms)
 
     def _title(self, paper: AnnualPaper) -> str:
         return self._style.number(paper.label(self._level))
 
-    def _report(self, paper: AnnualPaper, blocks: Sequence[Block]) -> Report:
+    def _report(self, document_kind: AnnualPaper, blocks: Sequence[Block]) -> Report:
         subtitle, day = f"{self._lists.words.unit} {self._year}", self._forms.imprint.day
-        return Report(title=self._title(paper), subtitle=subtitle, day=day, blocks=blocks, wide=True)
+        return Report(title=self._title(document_kind), subtitle=subtitle, day=day, blocks=blocks, wide=True)
 
     def _book(self, suffix: str) -> bytes:
         lists, style, imprint, briefs = self._lists, self._style, self._forms.imprint, briefs_of(self._lists)
@@ -89,15 +89,15 @@ class AnnualPrinter:
             title=f"แผนปฏิบัติราชการ\nประจำ{self._year}",
             cover=[lists.words.unit, style.number(f"ฉบับที่ {imprint.edition}"), *code, *imprint.signature],
             contents="สารบัญ",
-            passages=[replace(one, landscape="chosen") for one in passages],
+            passages=[replace(passage, landscape="chosen") for passage in passages],
             appendices=[Appendix(f"ภาคผนวก {self._title(AnnualPaper.BRIEFS)}", briefs)] if briefs else [],
         )
         book = book_in_digits(book, style)
         if suffix == "pdf":
             return as_pdf_book(book, style, self._file)[0]
         # Word takes its page numbers from a PDF. The briefs come last, so that PDF can leave them out.
-        short = replace(book, appendices=[replace(one, sheets=[]) for one in book.appendices])
-        return as_word_book(book, style, as_pdf_book(short, style, self._file)[1])
+        without_briefs = replace(book, appendices=[replace(appendix, sheets=[]) for appendix in book.appendices])
+        return as_word_book(book, style, as_pdf_book(without_briefs, style, self._file)[1])
 
 
 @dataclass(frozen=True, slots=True)
@@ -125,23 +125,28 @@ def read_edition(session: Session, document: Document, edition: Edition, file: b
     return PrintableEdition(file, facts_of(session, document, edition, from_file(file)))
 
 
-def briefs_of(lists: Lists, only: str = "") -> list[Sheet]:
-    """Return the briefs in rank order, followed by those of requests to ministries, or `only` one project's."""
-    words, layout, sheets = lists.words, layout_of(lists.words.style.layout), []
+def briefs_of(lists: Lists, project_uid: str = "") -> list[Sheet]:
+    """Return the project briefs in rank order, followed by the briefs of requests to ministries.
+
+    A `project_uid` limits the result to that project.
+    """
+    wording, layout, sheets = lists.words, layout_of(lists.words.style.layout), []
     for row in (*lists.ranked.rows, *lists.ranked.administration, *lists.to_ministries.rows):
-        if only and row.uid != only:
+        if project_uid and row.uid != project_uid:
             continue
-        number = words.style.number(f"{words.letter}.3-{row.rank}" if row.request.ministry else row.rank or NOTHING)
-        sheet = brief_of(layout, Subject(words, row.item.body.name, number, [row.item], row.item))
-        kind = row.request.ministry or (words.style.number(f"ส่วนที่ {row.request.part}") if row.rank else ADMINISTRATION)
-        added = {
+        number = wording.style.number(f"{wording.letter}.3-{row.rank}" if row.request.ministry else row.rank or NOTHING)
+        sheet = brief_of(layout, Subject(wording, row.item.body.name, number, [row.item], row.item))
+        kind = row.request.ministry or (
+            wording.style.number(f"ส่วนที่ {row.request.part}") if row.rank else ADMINISTRATION
+        )
+        extra_cells = {
             "ประเภทคำขอ": Cell(kind + " (โครงการสำคัญ)" * row.request.flagship),
-            "วงเงินที่ขอในปีนี้ (บาท)": Cell(words.style.number(to_fixed_baht(row.satang)), to_fixed_baht(row.satang)),
+            "วงเงินที่ขอในปีนี้ (บาท)": Cell(wording.style.number(to_fixed_baht(row.satang)), to_fixed_baht(row.satang)),
             "ความพร้อม": Cell(joined(_readiness(lists, row)) or NOTHING),
             "ผลการตรวจหลักเกณฑ์": Cell(joined(_findings(lists, row)) or NOTHING),
         }
         (table,) = sheet.tables
-        rows = [*table.rows, *([Cell(topic, bold=True), cell] for topic, cell in added.items())]
+        rows = [*table.rows, *([Cell(topic, bold=True), cell] for topic, cell in extra_cells.items())]
         lines = [line for line in sheet.lines if line[1] != NOTHING]
         sheets.append(replace(sheet, lines=lines, tables=[replace(table, rows=rows)]))
     return sheets
@@ -162,11 +167,11 @@ def briefs_as_grid(briefs: Sequence[Sheet]) -> Grid:
 
 def _readiness(lists: Lists, row: Ranked) -> Iterator[str]:
     check = lists.facts.checks.get(row.uid)
-    needed = check.evidence if check else ()
-    labels = {one.kind: one.label for one in needed}
-    for one in row.request.evidence:
-        yield f"{labels.get(one.topic, 'หลักฐานอื่น')}: {joined((one.note, one.file_name), ', ')}"
-    yield from (f"{one.label}: ยังไม่มีหลักฐาน" for one in needed if not one.supplied)
+    requirements = check.evidence if check else ()
+    labels = {requirement.kind: requirement.label for requirement in requirements}
+    for evidence in row.request.evidence:
+        yield f"{labels.get(evidence.topic, 'หลักฐานอื่น')}: {joined((evidence.note, evidence.file_name), ', ')}"
+    yield from (f"{requirement.label}: ยังไม่มีหลักฐาน" for requirement in requirements if not requirement.supplied)
 
 
 def _findings(lists: Lists, row: Ranked) -> Iterator[str]:
@@ -176,9 +181,9 @@ def _findings(lists: Lists, row: Ranked) -> Iterator[str]:
         yield "ผ่านหลักเกณฑ์"
     elif not check.is_answered:
         yield "ยังไม่ได้ระบุลักษณะโครงการ จึงยังตรวจไม่ครบ"
-    for one in check.results:
-        if given := one.override:
-            name, day = lists.facts.names.get(given.by, given.by), lists.words.style.day(given.on)
-            yield f"ยกเว้น: {one.message} เหตุผล: {given.reason} ({name}, {day})"
+    for result in check.results:
+        if override := result.override:
+            name, day = lists.facts.names.get(override.by, override.by), lists.words.style.day(override.on)
+            yield f"ยกเว้น: {result.message} เหตุผล: {override.reason} ({name}, {day})"
         else:
-            yield f"{'ไม่ผ่าน' if one.blocks else 'ควรตรวจสอบ'}: {one.message}"
+            yield f"{'ไม่ผ่าน' if result.blocks else 'ควรตรวจสอบ'}: {result.message}"

@@ -1,4 +1,4 @@
-"""Reads what an action plan's documents need beside the edition's content."""
+"""Reads the data that an action plan's documents need in addition to the edition's content."""
 
 from __future__ import annotations
 
@@ -23,10 +23,10 @@ from workflows.plans.models import Document, Edition
 
 @dataclass(frozen=True, slots=True)
 class AnnualFacts:
-    """The rule results of an edition, and optionally the replies to it up to a day."""
+    """The rule results of an edition, optionally with its screening results and ministries' answers."""
 
     checks: Mapping[str, Check]
-    names: Mapping[str, str]  # of the people who recorded overrides
+    names: Mapping[str, str]  # The names of the people who recorded overrides.
     allowed: Envelope | None
     results: Mapping[str, Result] = field(default_factory=dict)
     answers: Mapping[str, MinistryAnswer] = field(default_factory=dict)
@@ -36,7 +36,7 @@ class AnnualFacts:
 def facts_of(session: Session, document: Document, edition: Edition, content: Content) -> AnnualFacts:
     """Return the facts that belong to the edition itself."""
     checks, basis = checks_of(session, document, content, edition.number), basis_of(content)
-    people = {one.override.by for check in checks.values() for one in check.results if one.override}
+    people = {result.override.by for check in checks.values() for result in check.results if result.override}
     allowed = envelope_of(session, document, basis.envelope if basis else None, edition.number)
     return AnnualFacts(checks, names_of(session, people), allowed)
 
@@ -47,5 +47,5 @@ def with_replies(session: Session, facts: AnnualFacts, edition: Edition, today: 
     submission = find_submission(session, document)
     answers = answers_of(session, document) if submission and submission.edition.id == edition.id else {}
     for answer in answers.values():
-        session.expunge(answer)  # they are printed after the session has closed
+        session.expunge(answer)  # The answers are printed after the session has closed.
     return replace(facts, results=results_in(session, edition), answers=answers, as_of=today)

@@ -49,10 +49,10 @@ class Lists:
         yield Heading("บัญชีลำดับความสำคัญ")
         rows: list[list[Value]] = [
             [
-                *(one.rank, one.item.body.name, self._office(one), one.request.part if one.rank else None),
-                *(to_fixed_baht(one.satang), to_fixed_baht(one.running), self._remarks(one)),
+                *(row.rank, row.item.body.name, self._office(row), row.request.part if row.rank else None),
+                *(to_fixed_baht(row.satang), to_fixed_baht(row.running), self._remarks(row)),
             ]
-            for one in self.own
+            for row in self.own
         ]
         columns = [_RANK, _PROJECT, _OFFICE, Column("ส่วนที่", 5), _REQUESTED, Column("ยอดสะสม (บาท)", 20)]
         yield Grid(
@@ -65,15 +65,15 @@ class Lists:
 
     def ministries(self) -> Iterator[Block]:
         """Yield the requests to ministries, with their answers once there are any."""
-        listed, answers, style = self.to_ministries.rows, self.facts.answers, self.words.style
+        requests, answers, style = self.to_ministries.rows, self.facts.answers, self.words.style
         columns = [_RANK, _PROJECT, Column("กระทรวง/กรม", 20), _OFFICE, _REQUESTED]
         total: list[Value] = ["", _TOTAL, "", "", to_fixed_baht(self.to_ministries.total)]
         rows: list[list[Value]] = []
-        for one in listed:
+        for row in requests:
             rows.append(
-                [one.rank, one.item.body.name, one.request.ministry, self._office(one), to_fixed_baht(one.satang)]
+                [row.rank, row.item.body.name, row.request.ministry, self._office(row), to_fixed_baht(row.satang)]
             )
-            if answer := answers.get(one.uid):
+            if answer := answers.get(row.uid):
                 year = f"ปีงบประมาณ {style.number(answer.fiscal_year)}" if answer.fiscal_year else ""
                 letter = f"หนังสือ {answer.letter} ลงวันที่ {style.day(answer.dated)}"
                 text = joined((f"{_ANSWERS[answer.answer]} {year}", letter, answer.reason))
@@ -82,39 +82,46 @@ class Lists:
                 rows[-1] += ["ยังไม่ได้รับคำตอบ", None]
         if answers:
             columns += [Column("คำตอบของกระทรวง", 30), Column("วงเงินที่รับ (บาท)", 20)]
-            total += ["", to_fixed_baht(sum(answers[one.uid].satang or 0 for one in listed if one.uid in answers))]
+            total += ["", to_fixed_baht(sum(answers[row.uid].satang or 0 for row in requests if row.uid in answers))]
             yield from self._as_of("คำตอบของกระทรวง")
         yield Grid(columns, rows, total)
-        yield from self._unread(listed)
+        yield from self._unread(requests)
 
     def direction(self) -> Iterator[Block]:
         """Yield the development targets, the request by issue, and the year's indicator targets."""
-        words, content = self.words, with_issues(self.words.content)
-        if words.targets:
-            yield Heading(f"เป้าหมายการพัฒนา{words.area}")
-            yield joined(map(name_of, words.targets))
-        amounts = defaultdict[str, list[int]](list, {label_of(content, one): [] for one in content.every(Issue)})
-        for one in (*self.ranked.rows, *self.ranked.administration):
+        wording, content = self.words, with_issues(self.words.content)
+        if wording.targets:
+            yield Heading(f"เป้าหมายการพัฒนา{wording.area}")
+            yield joined(map(name_of, wording.targets))
+        amounts = defaultdict[str, list[int]](
+            list, {label_of(content, plan_issue): [] for plan_issue in content.every(Issue)}
+        )
+        for row in (*self.ranked.rows, *self.ranked.administration):
             issue = (
-                next(iter(issues_of(content, content.items[one.uid])), "ยังไม่ระบุประเด็นการพัฒนา")
-                if one.rank
+                next(iter(issues_of(content, content.items[row.uid])), "ยังไม่ระบุประเด็นการพัฒนา")
+                if row.rank
                 else ADMINISTRATION
             )
-            amounts[label_of(content, issue)].append(one.satang)
+            amounts[label_of(content, issue)].append(row.satang)
         yield Heading("คำขอตามประเด็นการพัฒนา")
         yield Grid(
             [Column("ประเด็นการพัฒนา", 60), Column("จำนวนโครงการ"), _REQUESTED],
             [
-                [name, None if name == ADMINISTRATION else len(some), to_fixed_baht(sum(some))]
-                for name, some in amounts.items()
+                [name, None if name == ADMINISTRATION else len(requested), to_fixed_baht(sum(requested))]
+                for name, requested in amounts.items()
             ],
             [_TOTAL, len(self.ranked.rows), to_fixed_baht(self.ranked.total)],
         )
         indicators: list[list[Value]] = [
-            [label_of(content, owner), one.body.called, one.body.unit, target_of(one.body, content.frame.fiscal_year)]
-            for owner in (*words.targets, *content.every(Issue))
-            for one in content.within(owner.uid)
-            if isinstance(one.body, Indicator)
+            [
+                label_of(content, owner),
+                part.body.called,
+                part.body.unit,
+                target_of(part.body, content.frame.fiscal_year),
+            ]
+            for owner in (*wording.targets, *content.every(Issue))
+            for part in content.within(owner.uid)
+            if isinstance(part.body, Indicator)
         ]
         for indicator in content.parts(None, Indicator):
             body = indicator.body
@@ -126,10 +133,10 @@ class Lists:
         if indicators:
             yield Heading("ตัวชี้วัดและค่าเป้าหมาย")
             columns = [Column("เป้าหมายหรือประเด็นการพัฒนา", 30), Column("ตัวชี้วัด", 40), Column("หน่วยวัด")]
-            yield Grid([*columns, Column(f"ค่าเป้าหมายปี {words.style.year(content.frame.fiscal_year)}")], indicators)
+            yield Grid([*columns, Column(f"ค่าเป้าหมายปี {wording.style.year(content.frame.fiscal_year)}")], indicators)
 
     def _totals(self) -> Iterator[Block]:
-        ranked, counts = self.ranked, Counter(one.request.part for one in self.ranked.rows)
+        ranked, counts = self.ranked, Counter(row.request.part for row in self.ranked.rows)
         rows: list[list[Value]] = [
             [self.words.style.number(f"ส่วนที่ {part}"), counts[part], to_fixed_baht(satang)]
             for part, satang in ranked.by_part.items()
@@ -149,9 +156,9 @@ class Lists:
             f"อยู่ในกรอบ {ranked.count_within(self._envelope):,} โครงการ"
         )
         if allowed := self.facts.allowed:
-            least = format_fixed_baht(allowed.least)
-            most = format_fixed_baht(allowed.most)
-            yield self.words.style.number(f"ยอดคำขอตามหลักเกณฑ์ (ชั่วคราว) ควรอยู่ระหว่าง {least} ถึง {most} บาท")
+            minimum = format_fixed_baht(allowed.least)
+            maximum = format_fixed_baht(allowed.most)
+            yield self.words.style.number(f"ยอดคำขอตามหลักเกณฑ์ (ชั่วคราว) ควรอยู่ระหว่าง {minimum} ถึง {maximum} บาท")
             if ranked.total < allowed.least:
                 yield self.words.style.number(
                     f"คำขอต่ำกว่าช่วงดังกล่าว {format_fixed_baht(allowed.least - ranked.total)} บาท"
@@ -167,7 +174,7 @@ class Lists:
             ADMINISTRATION: row.rank is None,
             "โครงการสำคัญ": row.request.flagship,
             "เกินกรอบวงเงิน": self._envelope is not None and row.running > self._envelope,
-            "ยกเว้นหลักเกณฑ์": check and any(one.override for one in check.results),
+            "ยกเว้นหลักเกณฑ์": check and any(result.override for result in check.results),
             "ไม่ผ่านหลักเกณฑ์": check and check.status == "blocked",
         }
         return joined(text for text, applies in remarks.items() if applies)
@@ -175,11 +182,18 @@ class Lists:
     def _overrides(self) -> Iterator[Block]:
         checks, names = self.facts.checks, self.facts.names
         rows: list[list[Value]] = [
-            [row.rank, row.item.body.name, one.message, given.reason, names.get(given.by, given.by), given.on]
+            [
+                row.rank,
+                row.item.body.name,
+                result.message,
+                override.reason,
+                names.get(override.by, override.by),
+                override.on,
+            ]
             for row in self.own
             if row.uid in checks
-            for one in checks[row.uid].results
-            if (given := one.override)
+            for result in checks[row.uid].results
+            if (override := result.override)
         ]
         if rows:
             yield Heading("การยกเว้นหลักเกณฑ์")
@@ -206,6 +220,7 @@ class Lists:
         yield Grid([*columns, Column("เหตุผล", 20)], rows, ["", _TOTAL, *sums_row, ""])
 
     def _as_of(self, subject: str) -> Iterator[str]:
+        """Yield a note that the data was recorded after submission, so the check code does not cover it."""
         if self.facts.as_of:
             day = self.words.style.day(self.facts.as_of)
             yield f"{subject} ณ วันที่ {day} บันทึกหลังเสนอแผน รหัสตรวจสอบเอกสารจึงไม่ครอบคลุมข้อมูลนี้"
@@ -214,4 +229,4 @@ class Lists:
         return joined(self.words.offices(row.item, Part.LEADS), ", ")
 
     def _unread(self, rows: Sequence[Ranked]) -> list[str]:
-        return left_out(Subject(self.words, projects=[one.item for one in rows]))
+        return left_out(Subject(self.words, projects=[row.item for row in rows]))

@@ -26,7 +26,7 @@ def statement_around(session: Session, year_id: int, line_id: int) -> tuple[Stat
     if line is None:
         raise BudgetNotFound(line_id=line_id)
     statement = statement_of(session, year_id, line.statement_id)
-    return statement, {one.line.id: one for one in lines_of(session, statement)}
+    return statement, {assigned.line.id: assigned for assigned in lines_of(session, statement)}
 
 
 def confirm_matches(
@@ -35,7 +35,8 @@ def confirm_matches(
     """Divide groups of one statement's lines among activities, by id, and return how many lines changed.
 
     Raises:
-        BudgetChanged: A line or activity is gone, or a line has other shares than those of its entry in `versions`.
+        BudgetChanged: A line or activity no longer exists, or a line has received different shares since the version in
+            `versions`.
     """
     writable_year(uow, year_id)
     line_ids = {line_id for group in matches for line_id in group}
@@ -44,16 +45,20 @@ def confirm_matches(
     lines = statement_around(uow.session, year_id, min(line_ids))[1]
     untouched = [member for line_id, member in lines.items() if line_id not in line_ids]
     targets = {target.activity.id: target for target in targets_of(uow.session, year_id, untouched)}
-    if not line_ids <= lines.keys() or any(key not in targets for chosen in matches.values() for key in chosen):
+    if not line_ids <= lines.keys() or any(
+        activity_id not in targets for activity_ids in matches.values() for activity_id in activity_ids
+    ):
         raise BudgetChanged
     shares: dict[int, dict[int, int]] = {}
     # Lines with one activity come first, because they reduce what that activity needs from a pool.
-    for group, chosen in sorted(matches.items(), key=lambda match: len(match[1])):
-        shares |= divide([lines[line_id].line for line_id in group], [targets[key] for key in chosen])
-        for key in chosen:
-            targets[key].assigned += sum(shares[line_id][key] for line_id in group)
-    for line_id, new in shares.items():
-        if lines[line_id].shares not in ({}, new) and versions.get(line_id) != lines[line_id].version:
+    for group, activity_ids in sorted(matches.items(), key=lambda match: len(match[1])):
+        shares |= divide(
+            [lines[line_id].line for line_id in group], [targets[activity_id] for activity_id in activity_ids]
+        )
+        for activity_id in activity_ids:
+            targets[activity_id].assigned += sum(shares[line_id][activity_id] for line_id in group)
+    for line_id, new_shares in shares.items():
+        if lines[line_id].shares not in ({}, new_shares) and versions.get(line_id) != lines[line_id].version:
             raise BudgetChanged
     return confirm_shares(uow, year_id, shares)
 
@@ -61,14 +66,14 @@ def confirm_matches(
 def add_project_for(uow: UnitOfWork, year_id: int, line_id: int, name: str) -> YearProject:
     """Add an unranked project that receives a line's remainder. It has no requested amount."""
     year = writable_year(uow, year_id)
-    one = statement_around(uow.session, year_id, line_id)[1][line_id]
-    if one.remainder <= 0:
+    assigned = statement_around(uow.session, year_id, line_id)[1][line_id]
+    if assigned.remainder <= 0:
         raise BudgetChanged
-    uid = f"line-{line_id}-{one.version}"
-    area = Areas(year.unit, provinces_around(year.unit)).in_text(one.line.text, may_be_bare=False).area or ""
+    uid = f"line-{line_id}-{assigned.version}"
+    area = Areas(year.unit, provinces_around(year.unit)).in_text(assigned.line.text, may_be_bare=False).area or ""
     district = area[:DISTRICT] if area.isdecimal() else ""
     row = ProjectRow(uid, checked_text(name, "name", required=True), (), district=district)
     project = amend_project(uow, year_id, row)
     activity = activities_of(uow.session, year_id)[uid]
-    confirm_shares(uow, year_id, {line_id: {**one.portions, activity.id: one.remainder}})
+    confirm_shares(uow, year_id, {line_id: {**assigned.portions, activity.id: assigned.remainder}})
     return project

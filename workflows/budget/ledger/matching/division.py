@@ -10,22 +10,25 @@ from workflows.core.money import SATANG_PER_BAHT
 
 
 def divide(lines: Sequence[Line], targets: Sequence[Target]) -> dict[int, dict[int, int]]:
-    """Return the satang by line id and activity id. Every line is used up, and whole baht stay whole."""
+    """Return the satang by line id and activity id.
+
+    Every line is divided completely. If all lines are in whole baht, so are the shares.
+    """
     unit = 1 if any(line.amount % SATANG_PER_BAHT for line in lines) else SATANG_PER_BAHT
-    # Each line follows what is left of the activities' totals, so that rounding does not accumulate.
+    # Each line is divided by the activities' remaining quotas, so that rounding errors do not accumulate.
     pool = sum(abs(line.amount) for line in lines)
     quotas = _apportion(pool // unit, _weights(targets, pool))
     shares = {}
     for line in lines:
         parts = _apportion(abs(line.amount) // unit, quotas)
-        quotas = {key: quota - parts[key] for key, quota in quotas.items()}
+        quotas = {activity_id: quota - parts[activity_id] for activity_id, quota in quotas.items()}
         sign = -1 if line.amount < 0 else 1
-        shares[line.id] = {key: sign * part * unit for key, part in parts.items()}
+        shares[line.id] = {activity_id: sign * part * unit for activity_id, part in parts.items()}
     return shares
 
 
 def _weights(targets: Sequence[Target], pool: int) -> dict[int, int]:
-    """Use the uncovered amounts, or else the planned ones. Without either, the parts are equal."""
+    """Return the uncovered amounts as weights, or else the planned amounts, or else equal weights."""
     uncovered = {target.activity.id: target.open for target in targets}
     if sum(uncovered.values()) >= pool:
         return uncovered

@@ -15,7 +15,7 @@ from workflows.budget.ledger.matching.similarity import Name
 from workflows.budget.ledger.matching.suggestions import LineKind, Matcher, Target, kind_of, price_limit
 from workflows.budget.ledger.models import Line
 
-# This pattern is spelled as `folded` spells the words.
+# This pattern matches text that `folded` has normalised, so its words look misspelled.
 _WORKS: Final = re.compile("กอสราง|ปรับปรุง|ขุด|ซอม|ติดตัง|ครุภัณฑ|จัดซิอ|บุรณะ|ถนน|เสริมผิว|ขยายเขต")
 _THEME_PREFIX: Final = re.compile(r"^.*?ด้าน(?:การ)?")
 _THEME_OVERLAP: Final = 0.25
@@ -65,21 +65,24 @@ class LineGroup:
 
 
 def groups_of(lines: Sequence[AssignedLine], targets: Sequence[Target], reopened: int | None = None) -> list[LineGroup]:
-    """Return the groups with proposals, unmatched ones first. The pool of the line `reopened` is matched anew."""
+    """Return the groups of lines with their proposals, unmatched groups first.
+
+    If `reopened` is the id of a pooled line, its group is matched again.
+    """
     matcher = Matcher(targets if any(member.remainder for member in lines) else [])
-    clear = matcher.clear_matches(lines)
+    clear_matches = matcher.clear_matches(lines)
     groups: dict[object, LineGroup] = {}
     for member in lines:
         line = member.line
-        kind = LineKind.NAMED if line.id in clear else kind_of(line)
+        kind = LineKind.NAMED if line.id in clear_matches else kind_of(line)
         is_pooled = kind is LineKind.POOLED and line.paid is None and line.committed is None
         is_open = bool(member.remainder) and (not member.shares or (is_pooled and not member.version))
         key = (Name(line.umbrella).key, is_open) if is_pooled else line.id
         group = groups.setdefault(key, LineGroup(kind, is_open))
         group.members.append(member)
         group.is_open |= is_pooled and line.id == reopened
-        if line.id in clear:
-            group.propose([clear[line.id]], matcher.suggest(line)[0].reasons)
+        if line.id in clear_matches:
+            group.propose([clear_matches[line.id]], matcher.suggest(line)[0].reasons)
     _Proposer(targets, matcher).propose([group for group in groups.values() if group.is_open])
     return sorted(groups.values(), key=lambda group: (not group.is_open, not group.remainder))
 
@@ -100,7 +103,10 @@ def alternatives(group: LineGroup, targets: Sequence[Target]) -> list[Target]:
 
 
 class _Proposer:
-    """Applies the rules from the most certain one down. Later rules leave out the activities that are preselected."""
+    """Proposes activities for groups, applying the most reliable rule first.
+
+    Later rules skip the activities that an earlier rule has preselected.
+    """
 
     def __init__(self, targets: Sequence[Target], matcher: Matcher) -> None:
         self._targets = targets
@@ -121,15 +127,23 @@ class _Proposer:
                 group.is_preselected = False  # A planner has cleared the line.
 
     def _by_earlier_shares(self, group: LineGroup) -> None:
-        """A smaller bundle may have lost a whole work, so only a pool keeps its activities by default."""
+        """Propose the activities that had a share before.
+
+        They are preselected only for pooled costs, because a bundle that was cut may have lost a whole item.
+        """
         earlier = {key for member in group.members for key in member.shares or member.previous}
         targets = [target for target in self._targets if target.activity.id in earlier]
         group.propose(targets, ["earlier"], preselect=group.kind is LineKind.POOLED)
 
     def _by_name(self, group: LineGroup) -> None:
+        """Propose the activities of a project with the line's name, or else the best free suggestion."""
         name = Name(group.lines[0].text).key
-        if own := [target for target in self._free() if self._projects[target].key == name and not target.is_alone]:
-            group.propose(own, ["text"], preselect=sum(target.open for target in own) == group.amount)
+        if project_targets := [
+            target for target in self._free() if self._projects[target].key == name and not target.is_alone
+        ]:
+            group.propose(
+                project_targets, ["text"], preselect=sum(target.open for target in project_targets) == group.amount
+            )
         elif group.kind is LineKind.NAMED:
             for suggestion in self._matcher.suggest(group.lines[0]):
                 if suggestion.target not in self._taken and not suggestion.target.assigned:
@@ -137,6 +151,7 @@ class _Proposer:
                     return
 
     def _by_amount(self, group: LineGroup) -> None:
+        """Propose a set of activities whose uncovered amounts add up exactly to the group's amount."""
         candidates = self._candidates(group)
         for targets in (self._related(group, candidates), candidates):
             if exact := _exact_sets(group, targets[:_MOST_CANDIDATES]):
@@ -144,6 +159,7 @@ class _Proposer:
                 return
 
     def _by_subject(self, group: LineGroup) -> None:
+        """Propose the activities that share the name or the theme of the group's umbrella project."""
         related = self._related(group, self._candidates(group))
         is_covered = sum(target.open for target in related) >= group.amount
         is_complete = group.kind is LineKind.POOLED or len(related) == group.lines[0].item_count
@@ -171,6 +187,7 @@ class _Proposer:
 
 
 def _suits(target: Target, group: LineGroup) -> bool:
+    """Return whether an activity suits a group. Construction and purchases suit all but pooled costs."""
     is_work = bool(_WORKS.search(target.names[0].key))
     return not target.project.administration and is_work != (group.kind is LineKind.POOLED)
 

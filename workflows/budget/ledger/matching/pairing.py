@@ -1,4 +1,7 @@
-"""Finds the same line in two statements. Row order plays no part, and amounts only separate identical texts."""
+"""Pairs the lines that are the same in two statements.
+
+The order of the rows is ignored, and amounts are used only to distinguish lines with identical texts.
+"""
 
 from __future__ import annotations
 
@@ -36,11 +39,11 @@ class Compared:
     line: AnyLine
     before: int | None
     after: int | None
-    earlier_text: str = ""  # if the wording differs
+    earlier_text: str = ""  # Set only if the wording differs.
 
     @property
     def difference(self) -> int:
-        """The gain in satang."""
+        """The increase in satang, which is negative for a cut."""
         return (self.after or 0) - (self.before or 0)
 
     @property
@@ -53,29 +56,31 @@ class Compared:
 
 def compare(before: Sequence[AnyLine], after: Sequence[AnyLine]) -> list[Compared]:
     """Join two statements by their pairing keys. The largest differences of each kind come first."""
-    earlier = {one.key: one for one in before}
+    earlier = {old_line.key: old_line for old_line in before}
     rows = []
     for line in after:
         old = earlier.pop(line.key, None)
         wording = old.text if old and folded(old.text) != folded(line.text) else ""
         rows.append(Compared(line, old.amount if old else None, line.amount, wording))
-    rows += [Compared(one, one.amount, None) for one in earlier.values()]
-    return sorted(rows, key=lambda one: (list(Change).index(one.change), -abs(one.difference)))
+    rows += [Compared(old_line, old_line.amount, None) for old_line in earlier.values()]
+    return sorted(rows, key=lambda row: (list(Change).index(row.change), -abs(row.difference)))
 
 
 def with_keys(lines: Sequence[NewLine], statements: Iterable[Sequence[AnyLine]]) -> list[NewLine]:
     """Give each line the key of its pair in the first statement that has one."""
     result = list(lines)
     for statement in statements:
-        used = {one.key for one in result}
-        old = {at: _Side(one) for at, one in enumerate(statement) if one.key not in used}
-        new = {at: _Side(one) for at, one in enumerate(result) if not one.key}
-        for old_at, new_at in _pairs(old, new):
-            result[new_at] = replace(result[new_at], key=statement[old_at].key)
+        used = {line.key for line in result}
+        old = {position: _Side(line) for position, line in enumerate(statement) if line.key not in used}
+        new = {position: _Side(line) for position, line in enumerate(result) if not line.key}
+        for old_position, new_position in _pairs(old, new):
+            result[new_position] = replace(result[new_position], key=statement[old_position].key)
     return result
 
 
 class _Side:
+    """The normalised fields by which a line is paired."""
+
     def __init__(self, line: AnyLine) -> None:
         self.name, self.umbrella = Name(line.text), Name(line.umbrella).key
         self.code, self.amount = line.code, line.amount
@@ -83,17 +88,20 @@ class _Side:
 
 
 def _pairs(old: dict[int, _Side], new: dict[int, _Side]) -> Iterator[tuple[int, int]]:
-    """Apply the rules from the most certain one down. Each sees only the lines that are still unpaired."""
+    """Yield the positions of paired lines, and remove them from `old` and `new`.
+
+    The most reliable rule runs first. The rules are generators, so each sees only the lines that are still unpaired.
+    """
     rules = (
-        _equal(old, new, lambda one: one.code, only_unique=True),
-        _equal(old, new, lambda one: (one.identity, one.amount), only_unique=False),
-        _equal(old, new, lambda one: one.identity, only_unique=True),
+        _equal(old, new, lambda line: line.code, only_unique=True),
+        _equal(old, new, lambda line: (line.identity, line.amount), only_unique=False),
+        _equal(old, new, lambda line: line.identity, only_unique=True),
         _similar(old, new),
     )
     for rule in rules:
-        for old_at, new_at in list(rule):
-            del old[old_at], new[new_at]
-            yield old_at, new_at
+        for old_position, new_position in list(rule):
+            del old[old_position], new[new_position]
+            yield old_position, new_position
 
 
 def _equal(
@@ -101,23 +109,31 @@ def _equal(
 ) -> Iterator[tuple[int, int]]:
     groups: defaultdict[Hashable, tuple[list[int], list[int]]] = defaultdict(lambda: ([], []))
     for side, lines in enumerate((old, new)):
-        for at, line in lines.items():
-            groups[key(line)][side].append(at)
-    for value, (olds, news) in groups.items():
-        if value != "" and (not only_unique or len(olds) == len(news) == 1):
-            yield from zip(olds, news, strict=False)
+        for position, line in lines.items():
+            groups[key(line)][side].append(position)
+    for value, (old_positions, new_positions) in groups.items():
+        if value != "" and (not only_unique or len(old_positions) == len(new_positions) == 1):
+            yield from zip(old_positions, new_positions, strict=False)
 
 
 def _similar(old: dict[int, _Side], new: dict[int, _Side]) -> Iterator[tuple[int, int]]:
     """Pair nearly equal lines that fit no other. A wrong pair would move money, so doubtful lines stay unpaired."""
-    positions, index = list(old), Index([one.name.terms for one in old.values()])
-    found = []
-    for new_at, line in new.items():
-        fitting = [positions[at] for at in index.candidates(line.name.terms) if _is_same(old[positions[at]], line)]
-        exact = [at for at in fitting if (old[at].name.key, old[at].amount) == (line.name.key, line.amount)]
-        found += [(at, new_at) for at in exact or fitting]
-    olds, news = (Counter(pair[side] for pair in found) for side in (0, 1))
-    yield from (pair for pair in found if olds[pair[0]] == news[pair[1]] == 1)
+    positions, index = list(old), Index([line.name.terms for line in old.values()])
+    pairs = []
+    for new_position, line in new.items():
+        fitting = [
+            positions[position]
+            for position in index.candidates(line.name.terms)
+            if _is_same(old[positions[position]], line)
+        ]
+        exact = [
+            position
+            for position in fitting
+            if (old[position].name.key, old[position].amount) == (line.name.key, line.amount)
+        ]
+        pairs += [(position, new_position) for position in exact or fitting]
+    old_counts, new_counts = (Counter(pair[side] for pair in pairs) for side in (0, 1))
+    yield from (pair for pair in pairs if old_counts[pair[0]] == new_counts[pair[1]] == 1)
 
 
 def _is_same(old: _Side, new: _Side) -> bool:
@@ -125,7 +141,7 @@ def _is_same(old: _Side, new: _Side) -> bool:
 
     if old.name.marks != new.name.marks or fuzz.ratio(old.name.key, new.name.key) < _SAME_TEXT:
         return False
-    if old.name.marks:  # A located work stays the same under another umbrella project or with another length.
+    if old.name.marks:  # A place or number identifies the item, even if its umbrella project or length changes.
         return True
-    is_beside = not old.umbrella or not new.umbrella or fuzz.ratio(old.umbrella, new.umbrella) >= _SAME_UMBRELLA
-    return is_beside and re.findall(r"\d+", old.name.key) == re.findall(r"\d+", new.name.key)
+    umbrellas_agree = not old.umbrella or not new.umbrella or fuzz.ratio(old.umbrella, new.umbrella) >= _SAME_UMBRELLA
+    return umbrellas_agree and re.findall(r"\d+", old.name.key) == re.findall(r"\d+", new.name.key)

@@ -1,4 +1,7 @@
-"""Compares the names of works. Different works can be 90 % alike, so their places and numbers decide."""
+"""Compares the names of budget items.
+
+The names of different items can be 90 % alike, so the places and numbers in them decide.
+"""
 
 from __future__ import annotations
 
@@ -32,41 +35,43 @@ _MOST_CANDIDATES: Final = 12
 
 
 class Name:
-    """A text in the forms in which it is compared. `place` is a location that the text may not mention."""
+    """A name in normalised forms for comparison. `place` adds a location that the text may not mention."""
 
     def __init__(self, text: str, place: str = "") -> None:
         self._text = canonical(f"{text[:_LONGEST]} {place}")
-        counted = re.sub(r"(?:รวม ?)?(?<!\d)\d{1,4} ?(?:รายการ|หน่?วย|แห่?ง|สายทาง)", "", canonical(text))
-        self.key = _PREFIX.sub("", folded(_SHORT.sub(lambda found: _IN_FULL.get(found[0], "หมู่"), counted))) or text
-        """The same for texts that differ only in extraction damage or in their number of items."""
+        without_counts = re.sub(r"(?:รวม ?)?(?<!\d)\d{1,4} ?(?:รายการ|หน่?วย|แห่?ง|สายทาง)", "", canonical(text))
+        self.key = (
+            _PREFIX.sub("", folded(_SHORT.sub(lambda match: _IN_FULL.get(match[0], "หมู่"), without_counts))) or text
+        )
+        """A key that ignores the number of items, and characters that text extraction has damaged."""
 
     @cached_property
     def marks(self) -> dict[str, frozenset[str]]:
         """The places and the numbers of roads and villages, by kind."""
-        found = {kind: pattern.findall(self._text) for kind, pattern in (_NUMBERS | _PLACES).items()}
-        return {kind: frozenset(map(folded, values)) for kind, values in found.items() if values}
+        matches = {kind: pattern.findall(self._text) for kind, pattern in (_NUMBERS | _PLACES).items()}
+        return {kind: frozenset(map(folded, values)) for kind, values in matches.items() if values}
 
     @cached_property
     def triples(self) -> frozenset[str]:
-        """All runs of three letters."""
-        return frozenset(self.key[at : at + 3] for at in range(max(1, min(len(self.key), _LONGEST) - 2)))
+        """All sequences of three characters in the key."""
+        return frozenset(self.key[start : start + 3] for start in range(max(1, min(len(self.key), _LONGEST) - 2)))
 
     @property
     def terms(self) -> set[str]:
-        """What an index finds the name by."""
-        return {self.key, *self.triples, *(f"{kind}:{one}" for kind, values in self.marks.items() for one in values)}
+        """The terms under which the name is indexed."""
+        return {self.key, *self.triples, *(f"{kind}:{mark}" for kind, values in self.marks.items() for mark in values)}
 
     def likeness(self, other: Name) -> float:
-        """Return 0 to 1. A short name that is part of a long one scores above one half."""
+        """Return the similarity from 0 to 1. A short name that is part of a long one scores above 0.5."""
         shared = len(self.triples & other.triples)
         return (shared / len(self.triples) + shared / len(other.triples)) / 2
 
     def contradicts(self, other: Name) -> bool:
-        """Tell whether both name a road, village or place, but not the same one."""
+        """Return whether both names mention a road, village or place, but not the same one."""
         return any(values.isdisjoint(other.marks.get(kind, values)) for kind, values in self.marks.items())
 
     def shared_marks(self, other: Name) -> set[str]:
-        """Return `number` and `place` as far as the names have one in common."""
+        """Return the kinds of mark that the names have in common: `number`, `place`, both or neither."""
         kinds = (kind for kind, values in self.marks.items() if not values.isdisjoint(other.marks.get(kind, ())))
         return {"number" if kind in _NUMBERS else "place" for kind in kinds}
 

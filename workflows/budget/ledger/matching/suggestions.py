@@ -21,7 +21,7 @@ from workflows.core.money import MILLION_BAHT
 from workflows.imports.readers.values.areas import full_name
 from workflows.imports.readers.vocabulary.budget_names import folded
 
-# These patterns are spelled as `folded` spells the words.
+# These patterns match text that `folded` has normalised, so their words look misspelled.
 _BUNDLE: Final = re.compile(r"ตอหนวยตากวา(\d{1,3})ลาน")
 _POOLED: Final = re.compile("วัสดุ|คา(?:วัสดุ|ตอบแทน|ใชสอย|จางเหมา|เบิยเลิยง|เชา|สาธารณุปโภค|โฆษณา|รับรอง|ใชจายในการสัมมนา)")
 _ADMINISTRATION: Final = re.compile("บริหารงาน(?:กลุม)?จังหวัดแบบบุรณาการ")
@@ -47,19 +47,19 @@ def kind_of(line: Line) -> LineKind:
 
 
 def price_limit(line: Line) -> int | None:
-    """Return the satang that each work of a bundle stays below, or None for another line."""
+    """Return the limit in satang on each item of a bundle, or None if the line is not a bundle."""
     limit = _BUNDLE.search(folded(line.text))
     return int(limit[1]) * MILLION_BAHT if limit else None
 
 
 @dataclass(eq=False)
 class Target:
-    """An activity, with the satang that the statement already gives it."""
+    """An activity that lines can be matched with, and the satang that the statement already assigns to it."""
 
     activity: YearActivity
     project: YearProject
     assigned: int = 0
-    is_alone: bool = False  # It is its project's only activity.
+    is_alone: bool = False  # Whether this is the project's only activity.
 
     @property
     def expected(self) -> int | None:
@@ -73,12 +73,12 @@ class Target:
 
     @property
     def is_planned(self) -> bool:
-        """Whether the budget should fund it: it is in force, and Y1 or not screened."""
+        """Whether the budget should fund the activity, because it is active and either Y1 or not screened."""
         return self.activity.state == State.ACTIVE and self.activity.outcome in (None, Outcome.Y1)
 
     @cached_property
     def names(self) -> list[Name]:
-        """The names under which a budget may list it."""
+        """The names under which a budget may list the activity."""
         place = full_name(self.project.district)
         texts = dict.fromkeys([self.activity.name, *([self.project.name] if self.is_alone else [])])
         return [Name(text, place) for text in texts]
@@ -100,22 +100,26 @@ def targets_of(session: Session, year_id: int, lines: Sequence[AssignedLine]) ->
         assigned.update(line.shares)
     query = select(YearActivity, YearProject).join(YearProject).where(YearActivity.year_id == year_id)
     rows = session.execute(query.order_by(YearProject.rank.nulls_last(), YearProject.id, YearActivity.position))
-    found = [(one, project) for one, project in rows if one.state == State.ACTIVE or one.id in assigned]
-    sizes = Counter(project.id for _one, project in found)
-    return [Target(one, project, assigned[one.id], sizes[project.id] == 1) for one, project in found]
+    activities = [
+        (activity, project) for activity, project in rows if activity.state == State.ACTIVE or activity.id in assigned
+    ]
+    sizes = Counter(project.id for _activity, project in activities)
+    return [
+        Target(activity, project, assigned[activity.id], sizes[project.id] == 1) for activity, project in activities
+    ]
 
 
 class Matcher:
     """Compares each line with a bounded number of activities."""
 
     def __init__(self, targets: Sequence[Target]) -> None:
-        self._targets = [one for one in targets if one.activity.state == State.ACTIVE]
-        self._index = Index([set[str]().union(*(name.terms for name in one.names)) for one in self._targets])
+        self._targets = [target for target in targets if target.activity.state == State.ACTIVE]
+        self._index = Index([set[str]().union(*(name.terms for name in target.names)) for target in self._targets])
         self._exact: defaultdict[tuple[str, object], list[Target]] = defaultdict(list)
         self._found: dict[int, list[Suggestion]] = {}
-        for one in self._targets:
-            for key in _target_keys(one):
-                self._exact[key].append(one)
+        for target in self._targets:
+            for key in _target_keys(target):
+                self._exact[key].append(target)
 
     def suggest(self, line: Line) -> list[Suggestion]:
         """Return the likely activities, best first."""
@@ -123,34 +127,43 @@ class Matcher:
             name = Name(line.text)
             keys: set[tuple[str, object]] = {("code", line.code), ("amount", line.amount)}
             keys.add(("administration", bool(_ADMINISTRATION.search(name.key))))
-            near = [self._targets[at] for at in self._index.candidates(name.terms)]
-            near += [one for key in sorted(keys) for one in self._exact.get(key, [])[:10]]
-            scored = sorted((_score(name, keys, one) for one in dict.fromkeys(near)), key=lambda one: -one.score)
-            self._found[line.id] = [one for one in scored if one.score >= _LEAST][:_MOST_SUGGESTIONS]
+            candidates = [self._targets[position] for position in self._index.candidates(name.terms)]
+            candidates += [target for key in sorted(keys) for target in self._exact.get(key, [])[:10]]
+            scored = sorted(
+                (_score(name, keys, target) for target in dict.fromkeys(candidates)),
+                key=lambda suggestion: -suggestion.score,
+            )
+            self._found[line.id] = [suggestion for suggestion in scored if suggestion.score >= _LEAST][
+                :_MOST_SUGGESTIONS
+            ]
         return self._found[line.id]
 
     def clear_matches(self, lines: Sequence[AssignedLine]) -> dict[int, Target]:
-        """Return by line id the matches without a close rival, among the activities or among the lines."""
+        """Return the unambiguous matches by line id.
+
+        A match is unambiguous if it scores well above the line's next activity and above the activity's next line.
+        """
         claims: defaultdict[Target, list[tuple[float, int]]] = defaultdict(list)
         leading = set()
-        for one in lines:
-            if one.shares or not one.remainder or not (found := self.suggest(one.line)):
+        for assigned in lines:
+            if assigned.shares or not assigned.remainder or not (suggestions := self.suggest(assigned.line)):
                 continue
-            best, second = found[0], found[1].score if found[1:] else 0
-            claims[best.target].append((best.score, one.line.id))
-            is_named = kind_of(one.line) is LineKind.NAMED or "code" in best.reasons
-            is_untouched = not one.version and not one.previous and not best.target.assigned
-            if is_named and is_untouched and best.score >= max(_CLEAR, second + _LEAD):
-                leading.add(one.line.id)
+            best, second_score = suggestions[0], suggestions[1].score if suggestions[1:] else 0
+            claims[best.target].append((best.score, assigned.line.id))
+            is_named = kind_of(assigned.line) is LineKind.NAMED or "code" in best.reasons
+            is_untouched = not assigned.version and not assigned.previous and not best.target.assigned
+            if is_named and is_untouched and best.score >= max(_CLEAR, second_score + _LEAD):
+                leading.add(assigned.line.id)
         clear = {}
         for target, claimed in claims.items():
-            (score, line_id), (rival, _id) = sorted([*claimed, (0, 0)], reverse=True)[:2]
-            if line_id in leading and score >= rival + _LEAD:
+            (score, line_id), (rival_score, _id) = sorted([*claimed, (0, 0)], reverse=True)[:2]
+            if line_id in leading and score >= rival_score + _LEAD:
                 clear[line_id] = target
         return clear
 
 
 def _target_keys(target: Target) -> set[tuple[str, object]]:
+    """Return the codes, amounts and administration flag on which a line can match an activity exactly."""
     project, activity = target.project, target.activity
     keys: list[tuple[str, object]] = [("code", code) for code in (project.code, *project.codes.values())]
     keys += [("amount", activity.requested), ("amount", activity.supported), ("administration", project.administration)]

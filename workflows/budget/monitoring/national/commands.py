@@ -1,4 +1,4 @@
-"""Records national reports and targets, for one's own unit or, in a national office, for all units."""
+"""Records national reports and targets. Planners record for their unit, and national offices for all units."""
 
 from __future__ import annotations
 
@@ -39,14 +39,14 @@ class InvalidTarget(DomainError):
 
 
 def may_record(access: BudgetAccess, scope: str) -> bool:
-    """Tell whether a person records reports and targets for a unit or the nation."""
+    """Return whether a user may record reports and targets for a unit or the nation."""
     if scope == NATION:
         return access.system or any(group(role, NATION) in access.groups for role in NATIONAL_ROLES)
     return access.may_write(scope)
 
 
 def lock_scope(uow: Context, scope: str) -> None:
-    """Raise `NotAuthorized` unless the actor records for a scope, and wait for others who do."""
+    """Lock a scope against other writers, or raise `NotAuthorized` if the actor may not record for it."""
     if not may_record(access_of(uow), scope):
         message = f"Only the planning office of {scope} may record its national figures."
         raise NotAuthorized(message, act="keep_budget", unit=scope)
@@ -54,7 +54,7 @@ def lock_scope(uow: Context, scope: str) -> None:
 
 
 def is_possible_date(as_of: dt.date, fiscal_year: int, now: dt.datetime) -> bool:
-    """Tell whether a report's date lies between the start of its fiscal year and today."""
+    """Return whether a report's date lies between the start of its fiscal year and today."""
     return fiscal_month_end(fiscal_year, 0) < as_of <= day_of(now)
 
 
@@ -68,26 +68,38 @@ def record_report(
     file_name: str = "",
     targets: Sequence[tuple[int, str, str, str]] = (),
 ) -> SpendingReport | None:
-    """Add a report, which counts instead of the scope's others of that date. Return None if it says nothing new."""
+    """Add a report, which supersedes the scope's other reports of that date. Return None for a duplicate."""
     lock_scope(uow, scope)
     if not is_possible_date(as_of, fiscal_year, uow.now):
         raise InvalidEntry(field="as_of")
     session = uow.session
     sha256 = hashlib.sha256(json.dumps([(code, astuple(units[code])) for code in sorted(units)]).encode()).hexdigest()
     same_day = select(SpendingReport).filter_by(scope=scope, as_of=as_of).where(visible_to([scope], fiscal_year))
-    known = session.scalar(same_day.order_by(*NEWEST_FIRST).limit(1))
-    if known and known.sha256 == sha256 and set(targets) <= set(map(tuple, known.targets)):
+    existing = session.scalar(same_day.order_by(*NEWEST_FIRST).limit(1))
+    if existing and existing.sha256 == sha256 and set(targets) <= set(map(tuple, existing.targets)):
         return None
     report = SpendingReport(
-        scope=scope, fiscal_year=fiscal_year, as_of=as_of, file_name=file_name, sha256=sha256, targets=list(targets),
-        recorded_by=uow.actor.id, recorded_at=uow.now,
-    )  # fmt: skip
+        scope=scope,
+        fiscal_year=fiscal_year,
+        as_of=as_of,
+        file_name=file_name,
+        sha256=sha256,
+        targets=list(targets),
+        recorded_by=uow.actor.id,
+        recorded_at=uow.now,
+    )
     session.add(report)
     session.flush()
-    for code, one in units.items():
-        row = UnitSpending(report_id=report.id, unit=code, budget=one.budget, committed=one.committed, paid=one.paid)
-        if part := one.capital:
-            row.capital_budget, row.capital_committed, row.capital_paid = part.budget, part.committed, part.paid
+    for code, figures in units.items():
+        row = UnitSpending(
+            report_id=report.id, unit=code, budget=figures.budget, committed=figures.committed, paid=figures.paid
+        )
+        if capital := figures.capital:
+            row.capital_budget, row.capital_committed, row.capital_paid = (
+                capital.budget,
+                capital.committed,
+                capital.paid,
+            )
         session.add(row)
     session.flush()
     return report
@@ -96,7 +108,7 @@ def record_report(
 def set_targets(uow: Context, scope: str, fiscal_year: int, values: Mapping[Slot, Decimal | None], source: str) -> None:
     """Enter or revise targets. None removes one, and slots that are not given stay as they are."""
     lock_scope(uow, scope)
-    before = {slot: one.percent for slot, one in targets_of(uow.session, scope, fiscal_year).slots.items()}
+    before = {slot: target.percent for slot, target in targets_of(uow.session, scope, fiscal_year).slots.items()}
     changed = {slot: percent for slot, percent in values.items() if percent != before.get(slot)}
     for slot, percent in changed.items():
         if percent is not None and not 0 <= percent <= _WHOLE:
@@ -111,9 +123,14 @@ def set_targets(uow: Context, scope: str, fiscal_year: int, values: Mapping[Slot
     source = checked_text(source, "source", required=bool(changed))
     uow.session.add_all(
         TargetEntry(
-            **slot._asdict(), scope=scope, fiscal_year=fiscal_year, percent=percent, source=source,
-            recorded_by=uow.actor.id, recorded_at=uow.now,
+            **slot._asdict(),
+            scope=scope,
+            fiscal_year=fiscal_year,
+            percent=percent,
+            source=source,
+            recorded_by=uow.actor.id,
+            recorded_at=uow.now,
         )
         for slot, percent in changed.items()
-    )  # fmt: skip
+    )
     uow.session.flush()

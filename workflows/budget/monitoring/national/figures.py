@@ -67,21 +67,21 @@ class Comparison(NamedTuple):
         return None if self.own is None or self.control is None else self.own - self.control
 
 
-def compare(own: Breakdown, control: Figures | None) -> dict[str, Comparison]:
-    """Compare the amounts that both sources state.
+def compare(ledger_breakdown: Breakdown, control: Figures | None) -> dict[str, Comparison]:
+    """Compare the amounts that both the unit's ledger and the Comptroller General's report state.
 
     The Comptroller General does not separate uncommitted money from returned and lapsed money, so it is compared only
     while there is neither.
     """
     names = ["budget", "paid", "committed"]
-    if not (own.returned or own.lapsed):
+    if not (ledger_breakdown.returned or ledger_breakdown.lapsed):
         names.append("uncommitted")
-    return {name: Comparison(getattr(own, name), getattr(control, name, None)) for name in names}
+    return {name: Comparison(getattr(ledger_breakdown, name), getattr(control, name, None)) for name in names}
 
 
 @dataclass(frozen=True, slots=True)
 class Standing:
-    """A province among the provinces, or a cluster among the clusters. Rank 1 has the highest share."""
+    """The rank of a province among provinces, or a cluster among clusters. Rank 1 has the highest share."""
 
     percent: Decimal
     median: Decimal
@@ -101,9 +101,15 @@ class Report:
 
     def peers(self, unit: str, measure: str = "used", expense: str = "all") -> dict[str, Decimal]:
         """Return the shares of the units of the same kind, including the unit itself."""
-        groups = clusters()
-        alike = {code: one for code, one in self.units.items() if (code in groups) == (unit in groups)}
-        return {code: share for code, one in alike.items() if (share := one.percent(measure, expense)) is not None}
+        all_clusters = clusters()
+        same_kind = {
+            code: figures for code, figures in self.units.items() if (code in all_clusters) == (unit in all_clusters)
+        }
+        return {
+            code: share
+            for code, figures in same_kind.items()
+            if (share := figures.percent(measure, expense)) is not None
+        }
 
     def standing(self, unit: str, measure: str = "used", expense: str = "all") -> Standing | None:
         """Return a unit's rank and its peers' median, or None if the unit or all of its peers are missing."""
@@ -131,13 +137,13 @@ def latest_reports(
     ranked = select(SpendingReport.id, place).where(visible_to(scopes, fiscal_year), SpendingReport.as_of <= until)
     newest = ranked.subquery()
     query = select(SpendingReport).join(newest, newest.c.id == SpendingReport.id).where(newest.c.place == 1)
-    found: dict[str, Report] = {}
+    reports: dict[str, Report] = {}
     for row in session.scalars(query.order_by(*NEWEST_FIRST)).all():
         report = Report(row.id, row.scope, row.as_of, row.file_name, _units(session, row))
         if row.scope == NATION:
-            return dict.fromkeys(scopes, report) | found
-        found[row.scope] = report
-    return found
+            return dict.fromkeys(scopes, report) | reports
+        reports[row.scope] = report
+    return reports
 
 
 def latest_report(session: Session, scope: str, fiscal_year: int, until: dt.date = dt.date.max) -> Report | None:

@@ -53,8 +53,10 @@ def previewed(stored: StoredImport) -> tuple[SpendingFile, int, Report]:
 def apply_report(uow: UnitOfWork, stored: StoredImport) -> None:
     """Record a previewed report, unless its figures are already recorded."""
     require_ready(stored)
-    file, year, new = previewed(stored)
-    report = record_report(uow, new.scope, year, new.as_of, new.units, file_name=stored.name, targets=file.targets)
-    outcome = {"created": report is not None, "units": len(new.units), "fiscal_year": year}
+    file, year, new_report = previewed(stored)
+    report = record_report(
+        uow, new_report.scope, year, new_report.as_of, new_report.units, file_name=stored.name, targets=file.targets
+    )
+    outcome = {"created": report is not None, "units": len(new_report.units), "fiscal_year": year}
     mark_applied(stored, outcome=outcome, rejected="", now=uow.now)
     stored.undo = dump(ReportRecord(report.id if report else None))

@@ -27,7 +27,7 @@ class SpendingReport(Base):
     fiscal_year: Mapped[int]
     as_of: Mapped[Day]
     file_name: Mapped[Txt]
-    sha256: Mapped[Txt]  # of the figures
+    sha256: Mapped[Txt]  # The hash of the figures.
     targets: Mapped[list[tuple[int, str, str, str]]] = mapped_column(JSON)  # month, expense, measure and per cent
     recorded_by: Mapped[Txt]
     recorded_at: Mapped[Moment]
@@ -35,7 +35,7 @@ class SpendingReport(Base):
 
 
 class UnitSpending(Base):
-    """What a report says about one unit. Current expenditure is the total less capital expenditure."""
+    """One unit's figures in a report. Current expenditure is the total less capital expenditure."""
 
     __tablename__ = "spending_figure"
 

@@ -23,7 +23,7 @@ MONTHS: Final = range(1, 13)
 
 
 class Slot(NamedTuple):
-    """What a target applies to. Month 1 is October."""
+    """The month, kind of expenditure and measure that a target applies to. Month 1 is October."""
 
     month: int
     expense: str
@@ -51,27 +51,27 @@ class Targets:
 
     def series(self, measure: str = "used", expense: str = "all") -> list[Target]:
         """Return the targets of one kind, the earliest first."""
-        return [one for month in MONTHS if (one := self.slots.get(Slot(month, expense, measure)))]
+        return [target for month in MONTHS if (target := self.slots.get(Slot(month, expense, measure)))]
 
     def at(self, day: dt.date, measure: str = "used", expense: str = "all") -> Target | None:
-        """Return the target of the day's month, or else the next one. Show it with its date."""
+        """Return the target of the day's month, or else the next one. Callers should show its due date."""
         series = self.series(measure, expense)
-        return next((one for one in series if one.due_on >= day), self.slots.get(Slot(12, expense, measure)))
+        return next((target for target in series if target.due_on >= day), self.slots.get(Slot(12, expense, measure)))
 
     def last_due(self, day: dt.date, measure: str = "used", expense: str = "all") -> Target | None:
         """Return the latest target that should have been reached by a day."""
-        return next((one for one in reversed(self.series(measure, expense)) if one.due_on <= day), None)
+        return next((target for target in reversed(self.series(measure, expense)) if target.due_on <= day), None)
 
 
 def targets_for(session: Session, scopes: Collection[str], fiscal_year: int) -> dict[str, Targets]:
     """Return each unit's targets. Entered ones replace those in imported reports, which replace the shipped ones."""
-    found = {scope: Targets({}) for scope in scopes}
+    targets_by_scope = {scope: Targets({}) for scope in scopes}
 
-    def put(scope: str, slot: Slot, percent: Decimal | str | None, source: str) -> None:
+    def set_target(scope: str, slot: Slot, percent: Decimal | str | None, source: str) -> None:
         target = (
             None if percent is None else Target(Decimal(percent), fiscal_month_end(fiscal_year, slot.month), source)
         )
-        for targets in found.values() if scope == NATION else [found[scope]]:
+        for targets in targets_by_scope.values() if scope == NATION else [targets_by_scope[scope]]:
             if target:
                 targets.slots[slot] = target
             else:
@@ -79,17 +79,17 @@ def targets_for(session: Session, scopes: Collection[str], fiscal_year: int) -> 
 
     for row in _shipped():
         for measure in MEASURES if int(row["fiscal_year"]) == fiscal_year else ():
-            put(NATION, Slot(int(row["month"]), row["expense"], measure), row[measure] or None, row["source"])
+            set_target(NATION, Slot(int(row["month"]), row["expense"], measure), row[measure] or None, row["source"])
     reports = select(SpendingReport.scope, SpendingReport.targets, SpendingReport.file_name)
     reports = reports.where(visible_to(scopes, fiscal_year))
     oldest_first = (SpendingReport.as_of, SpendingReport.scope == NATION, SpendingReport.id)
-    for scope, stated, file_name in session.execute(reports.order_by(*oldest_first)):
-        for month, expense, measure, percent in stated:
-            put(scope, Slot(month, expense, measure), percent, file_name)
+    for scope, report_targets, file_name in session.execute(reports.order_by(*oldest_first)):
+        for month, expense, measure, percent in report_targets:
+            set_target(scope, Slot(month, expense, measure), percent, file_name)
     entries = select(TargetEntry).filter_by(fiscal_year=fiscal_year).where(TargetEntry.scope.in_({*scopes, NATION}))
     for entry in session.scalars(entries.order_by(TargetEntry.id)):
-        put(entry.scope, Slot(entry.month, entry.expense, entry.measure), entry.percent, entry.source)
-    return found
+        set_target(entry.scope, Slot(entry.month, entry.expense, entry.measure), entry.percent, entry.source)
+    return targets_by_scope
 
 
 def targets_of(session: Session, scope: str, fiscal_year: int) -> Targets:

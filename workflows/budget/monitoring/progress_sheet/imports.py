@@ -52,12 +52,12 @@ from workflows.organization.models import Unit
 from workflows.plans.content.objects.name_matching import key_of
 
 _Part: TypeAlias = dict[str, Any]
-"""Whichever of `percent`, `end` (an ISO date), `note` and `obstacles` are known."""
+"""Progress values with the optional keys `percent`, `end` (an ISO date), `note` and `obstacles`."""
 
 
 @dataclass(frozen=True, slots=True)
 class SheetFile:
-    """What an import stores of a file."""
+    """The parsed content of a progress sheet, as an import stores it."""
 
     lines: Sequence[ProgressLine]
     findings: Sequence[Finding]
@@ -65,7 +65,7 @@ class SheetFile:
 
 @dataclass(frozen=True, slots=True)
 class SheetRecord:
-    """The ids of what an import has added."""
+    """The ids of the records that an import added, which are needed to undo it."""
 
     year_id: int
     projects: Sequence[int]
@@ -84,13 +84,13 @@ class SheetReader(TableReader):
     def read(self, opened: Opened, kind: str, choices: Choices, /) -> Parsed:
         unit, year = self._unit, self._year
         if kind == "progress":
-            found = read_progress(opened, province=unit, fiscal_year=year, choices=choices)
+            reading = read_progress(opened, province=unit, fiscal_year=year, choices=choices)
         else:
-            found = read_year_list(
+            reading = read_year_list(
                 opened, province=unit, members=provinces_around(unit), fiscal_year=year, choices=choices
             )
-        content = dump(SheetFile(found.lines, found.findings))
-        return Parsed(content, found.interpretation, self.mask(opened, choices), rows=len(found.lines))
+        content = dump(SheetFile(reading.lines, reading.findings))
+        return Parsed(content, reading.interpretation, self.mask(opened, choices), rows=len(reading.lines))
 
     @override
     def mask(self, opened: Opened, _choices: Choices, /) -> Opened:
@@ -109,12 +109,12 @@ def split_scope(scope: str) -> tuple[str, int]:
 
 
 def review_of(session: Session, stored: StoredImport, answers: Answers) -> Review:
-    """Return what an import would do."""
+    """Return the preview of an import under the user's answers."""
     return Review(session, *split_scope(stored.scope), file_of(stored).lines, answers)
 
 
 def lock_scope(uow: UnitOfWork, scope: str) -> None:
-    """Check that the actor keeps the unit's ledger, and lock the year, which need not be open."""
+    """Check that the actor may write to the unit's ledger, and lock the unit and its year, if that is open."""
     unit, fiscal_year = split_scope(scope)
     access_of(uow).require_write(unit)
     uow.session.get(Unit, unit, with_for_update={"key_share": True})
@@ -134,36 +134,40 @@ def apply_sheet(uow: UnitOfWork, stored: StoredImport, answers: Answers) -> Shee
         raise PreviewOutdated(target=True)
     year = _add_projects(uow, review)
     targets = Targets(uow.session, year.id)
-    single = {one.activities[0].uid: one for one in targets.by_key.values() if len(one.activities) == 1}
-    matched = review.matched | {key: single[key] for key in review.new}
+    by_activity_uid = {
+        target.activities[0].uid: target for target in targets.by_key.values() if len(target.activities) == 1
+    }
+    matched = review.matched | {key: by_activity_uid[key] for key in review.new}
 
-    def record(kind: StatementKind, lines: Sequence[NewLine]) -> list[int]:
+    def record_lines(kind: StatementKind, lines: Sequence[NewLine]) -> list[int]:
         current = targets.position.statements.get(kind)
         day = max(answers.as_of, current.as_of if current else dt.date.min)
-        new = NewStatement(kind, day, lines, file_name=stored.name, file_sha256=stored.sha256 or "")
-        new = replace(new, last_movement=current.last_movement if current else 0)
-        recorded = record_statement(uow, year.id, new) if lines else None
+        new_statement = NewStatement(kind, day, lines, file_name=stored.name, file_sha256=stored.sha256 or "")
+        new_statement = replace(new_statement, last_movement=current.last_movement if current else 0)
+        recorded = record_statement(uow, year.id, new_statement) if lines else None
         return [recorded.statement.id] if recorded and recorded.created else []
 
-    statements = record(StatementKind.REGISTERED, budget_lines(review, targets, matched))
-    statements += record(StatementKind.SPENDING, spending_lines(review, targets, matched))
+    statements = record_lines(StatementKind.REGISTERED, budget_lines(review, targets, matched))
+    statements += record_lines(StatementKind.SPENDING, spending_lines(review, targets, matched))
     reports = record_reports(uow, year.id, list(reports_of(uow.session, year.id, review, targets, matched)))
-    done = SheetRecord(year.id, sorted({matched[key].project.id for key in review.new}), statements, reports)
+    sheet_record = SheetRecord(year.id, sorted({matched[key].project.id for key in review.new}), statements, reports)
     outcome = {
         "as_of": answers.as_of.isoformat(),
-        "projects": len(done.projects), "statements": len(statements), "reports": len(reports),
+        "projects": len(sheet_record.projects),
+        "statements": len(statements),
+        "reports": len(reports),
         "unassigned": sum(line.has_spending and key not in matched for key, line in review.lines.items()),
-    }  # fmt: skip
+    }
     mark_applied(stored, outcome=outcome, rejected=dump(replace(file_of(stored), lines=())), now=uow.now)
-    stored.undo = dump(done)
-    return done
+    stored.undo = dump(sheet_record)
+    return sheet_record
 
 
 def _add_projects(uow: UnitOfWork, review: Review) -> BudgetYear:
     if review.year and not review.new:
         return review.year
-    kept = [row_of(uow.session, one) for one in review.targets.projects]
-    year = open_year(uow, review.unit, review.fiscal_year, [*kept, *review.projects])
+    existing_rows = [row_of(uow.session, project) for project in review.targets.projects]
+    year = open_year(uow, review.unit, review.fiscal_year, [*existing_rows, *review.projects])
     results = {
         key: (Outcome(one.result), 0 if one.result == Outcome.UNSUPPORTED else one.allotted or 0)
         if one.result
@@ -177,7 +181,7 @@ def _add_projects(uow: UnitOfWork, review: Review) -> BudgetYear:
 def reports_of(
     session: Session, year_id: int, review: Review, targets: Targets, matched: Mapping[str, Target]
 ) -> Iterator[NewReport]:
-    """Yield a report for each project about whose work the sheet says something."""
+    """Yield a report for each project whose progress the sheet states."""
     projects, history = defaultdict(list), defaultdict(list)
     for key, target in matched.items():
         projects[target.project.id].append(key)
@@ -189,20 +193,25 @@ def reports_of(
         for key, row in zip(keys, rows, strict=True):
             for activity in matched[key].activities:
                 by_activity[str(activity.id)].append(row)
-        parts = {key: _combined(some) for key, some in by_activity.items()}
+        parts = {key: _combined(activity_rows) for key, activity_rows in by_activity.items()}
         budgets = {str(key): amount for key, amount in targets.budget(targets.by_key[f"P{project_id}"]).items()}
-        known = _known([one for one in history[project_id] if one.as_of <= day], budgets)
-        omitted = [(known[key], amount) for key, amount in budgets.items() if amount and key not in parts]
-        if whole := _whole(rows, omitted, is_repeated=all(known[key] == one for key, one in parts.items())):
-            percent = int(whole["percent"]) if "percent" in whole else None
-            end = dt.date.fromisoformat(whole["end"]) if "end" in whole else None
+        last_progress = _known([earlier for earlier in history[project_id] if earlier.as_of <= day], budgets)
+        omitted = [(last_progress[key], amount) for key, amount in budgets.items() if amount and key not in parts]
+        if progress := _whole(
+            rows, omitted, is_repeated=all(last_progress[key] == part for key, part in parts.items())
+        ):
+            percent = int(progress["percent"]) if "percent" in progress else None
+            end = dt.date.fromisoformat(progress["end"]) if "end" in progress else None
             yield NewReport(
-                project_id, day, percent, end, whole.get("note"), obstacles=whole.get("obstacles"), parts=parts
+                project_id, day, percent, end, progress.get("note"), obstacles=progress.get("obstacles"), parts=parts
             )
 
 
 def _whole(rows: Sequence[tuple[_Part, int]], omitted: Sequence[tuple[_Part, int]], *, is_repeated: bool) -> _Part:
-    """Return the project's new values. Finished rows say nothing about when the omitted work will end."""
+    """Combine the sheet's rows and the omitted activities into the project's new progress.
+
+    The end date of finished rows is not taken as the end date of the omitted work.
+    """
     stated = _combined(rows)
     if omitted and stated.get("percent") == COMPLETE:
         if is_repeated:
@@ -225,26 +234,26 @@ def _weighted(line: ProgressLine) -> tuple[_Part, int]:
 def _combined(parts: Sequence[tuple[_Part, int]]) -> _Part:
     """Return the latest end, all notes, and the progress weighted by budget if every part states one."""
     percent = None
-    if all("percent" in one for one, _ in parts):
-        done = sum(round(one["percent"] * 100) * weight for one, weight in parts)
-        percent = done // sum(weight for _, weight in parts) / 100
+    if all("percent" in part for part, _ in parts):
+        weighted_sum = sum(round(part["percent"] * 100) * weight for part, weight in parts)
+        percent = weighted_sum // sum(weight for _, weight in parts) / 100
     return _part(
-        percent, max(one.get("end", "") for one, _ in parts), _joined(parts, "note"), _joined(parts, "obstacles")
+        percent, max(part.get("end", "") for part, _ in parts), _joined(parts, "note"), _joined(parts, "obstacles")
     )
 
 
 def _joined(parts: Sequence[tuple[_Part, int]], name: str) -> str | None:
-    texts = dict.fromkeys(text for one, _ in parts if name in one for text in one[name].split("; "))
+    texts = dict.fromkeys(text for part, _ in parts if name in part for text in part[name].split("; "))
     return "; ".join(filter(None, texts))[:2000] if texts else None
 
 
 def _known(reports: Sequence[Report], activities: Collection[str]) -> dict[str, _Part]:
-    """Return what was last said about each activity. A new end of the whole project applies to all of them."""
-    known: dict[str, _Part] = {key: {} for key in activities}
+    """Return the last reported progress of each activity. A project's new end date applies to all activities."""
+    progress_by_activity: dict[str, _Part] = {key: {} for key in activities}
     end = None
     for report in reports:
         stored = json.loads(report.parts or "{}")
-        for key, part in known.items():
+        for key, part in progress_by_activity.items():
             if report.parts is None:
                 part.update(_part(None, None if report.expected_end == end else report.expected_end, None))
             elif key in stored:
@@ -252,59 +261,75 @@ def _known(reports: Sequence[Report], activities: Collection[str]) -> dict[str, 
                 part.pop("obstacles", None)
                 part.update(stored[key])
         end = report.expected_end or end
-    return known
+    return progress_by_activity
 
 
 def budget_lines(review: Review, targets: Targets, matched: Mapping[str, Target]) -> list[NewLine]:
-    """Return the registered budget with the sheet's additions and accepted corrections, or nothing without any."""
+    """Return the registered budget's lines with the sheet's additions and accepted corrections.
+
+    The list is empty if the sheet neither adds nor corrects anything.
+    """
     updated = review.other_budgets if review.answers.updates_budget and review.may_update_budget else {}
     lines = [
         _line(key, line, Portion(amount), matched[key], targets)
         for key, line in review.lines.items()
         if (amount := budget_of(line)) is not None and (key in review.new or matched.get(key) in updated)
     ]
-    replaced, basis = {one for line in lines for one in line.shares or ()}, targets.position.basis
+    replaced, basis = {activity_id for line in lines for activity_id in line.shares or ()}, targets.position.basis
     earlier = targets.position.lines[basis.kind] if basis and lines and not review.registers else ()
-    return [*(rest for one in earlier if (rest := _without(one, replaced))), *lines]
+    return [*(remaining for earlier_line in earlier if (remaining := _without(earlier_line, replaced))), *lines]
 
 
 def spending_lines(review: Review, targets: Targets, matched: Mapping[str, Target]) -> list[NewLine]:
     """Return the sheet's spending, and the earlier lines that it does not replace, each with its own date."""
     position = targets.position
-    earlier = {one.line.key: one for one in position.lines.get(StatementKind.SPENDING, ())}
+    earlier = {earlier_line.line.key: earlier_line for earlier_line in position.lines.get(StatementKind.SPENDING, ())}
     lines = []
     for key, row in review.lines.items():
         if row.has_spending and key not in review.outdated:
             line = replace(row, paid=earlier[key].line.paid) if row.paid is None and key in earlier else row
             target = matched.get(key)
             amount = line.allotted or (line.paid or 0) + (line.unpaid or 0)
-            new = _line(key, line, Portion(amount, line.unpaid, line.paid), target, targets)
-            lines.append(replace(new, as_of=review.day(key)))
-    keys = {one.key for one in lines}
-    fresh = [one for one in lines if one.key not in earlier]  # Such a row may be an earlier one under another name.
-    replaced = {one for line in fresh for one in line.shares or ()}
-    names = {name for one in fresh for name in (one.code, key_of(one.text)) if name}
-    assigned = {key for one in earlier.values() for key in one.portions}
-    is_complete = bool(assigned) and assigned <= {one for line in lines for one in line.shares or ()}
-    for key, one in earlier.items() if lines else ():
-        is_renamed = not names.isdisjoint((one.line.code, key_of(one.line.text)))
-        is_gone = not one.portions and key not in review.lines and (is_complete or is_renamed)
-        if key not in keys and not is_gone and (rest := _without(one, replaced)):
-            lines.append(replace(rest, as_of=one.line.as_of or position.statements[StatementKind.SPENDING].as_of))
+            new_line = _line(key, line, Portion(amount, line.unpaid, line.paid), target, targets)
+            lines.append(replace(new_line, as_of=review.day(key)))
+    keys = {line.key for line in lines}
+    fresh = [line for line in lines if line.key not in earlier]  # Such a row may be an earlier one under another name.
+    replaced = {activity_id for line in fresh for activity_id in line.shares or ()}
+    names = {name for line in fresh for name in (line.code, key_of(line.text)) if name}
+    assigned = {key for earlier_line in earlier.values() for key in earlier_line.portions}
+    is_complete = bool(assigned) and assigned <= {activity_id for line in lines for activity_id in line.shares or ()}
+    for key, earlier_line in earlier.items() if lines else ():
+        is_renamed = not names.isdisjoint((earlier_line.line.code, key_of(earlier_line.line.text)))
+        is_gone = not earlier_line.portions and key not in review.lines and (is_complete or is_renamed)
+        if key not in keys and not is_gone and (remaining := _without(earlier_line, replaced)):
+            lines.append(
+                replace(remaining, as_of=earlier_line.line.as_of or position.statements[StatementKind.SPENDING].as_of)
+            )
     return lines
 
 
 def _line(key: str, line: ProgressLine, money: Portion, target: Target | None, targets: Targets) -> NewLine:
+    """Convert a row to a ledger line, dividing its money among the target's activities by their budgets."""
     weights = targets.budget(target) if target else {}
-    parts = [_divided(one, list(weights.values())) for one in money]
-    shares = {one: Portion(amount or 0, held, paid) for one, amount, held, paid in zip(weights, *parts, strict=True)}
+    parts = [_divided(satang, list(weights.values())) for satang in money]
+    shares = {
+        activity_id: Portion(amount or 0, committed, paid)
+        for activity_id, amount, committed, paid in zip(weights, *parts, strict=True)
+    }
     is_current = any(word in line.category for word in ("ประจำ", "ดำเนินงาน"))
     expense = Expense.CAPITAL if "ลงทุน" in line.category else Expense.CURRENT if is_current else None
     return NewLine(
-        line.title, money.amount, umbrella=target.name[:2000] if target and target.name != line.title else "",
-        category=line.category, code=line.code, expense=expense, committed=money.committed, paid=money.paid, key=key,
+        line.title,
+        money.amount,
+        umbrella=target.name[:2000] if target and target.name != line.title else "",
+        category=line.category,
+        code=line.code,
+        expense=expense,
+        committed=money.committed,
+        paid=money.paid,
+        key=key,
         shares=shares if target else None,
-    )  # fmt: skip
+    )
 
 
 def _divided(amount: int | None, weights: list[int]) -> list[int | None]:
@@ -315,15 +340,21 @@ def _divided(amount: int | None, weights: list[int]) -> list[int | None]:
     return [amount * end // edges[-1] - amount * start // edges[-1] for start, end in pairwise(edges)]
 
 
-def _without(one: AssignedLine, activities: Collection[int]) -> NewLine | None:
+def _without(assigned: AssignedLine, activities: Collection[int]) -> NewLine | None:
     """Return an earlier line without the shares of some activities, unless nothing remains."""
-    line, kept = one.line, {key: part for key, part in one.portions.items() if key not in activities}
-    gone = [part for key, part in one.portions.items() if key in activities]
-    if gone and not kept and not one.remainder:
+    line, remaining = assigned.line, {key: part for key, part in assigned.portions.items() if key not in activities}
+    removed = [part for key, part in assigned.portions.items() if key in activities]
+    if removed and not remaining and not assigned.remainder:
         return None
     return NewLine(
-        line.text, line.amount - sum(part.amount for part in gone), umbrella=line.umbrella, category=line.category,
-        code=line.code, expense=Expense(line.expense) if line.expense else None, key=line.key, shares=kept or None,
-        committed=added(*(part.committed for part in kept.values())) if gone else line.committed,
-        paid=added(*(part.paid for part in kept.values())) if gone else line.paid,
-    )  # fmt: skip
+        line.text,
+        line.amount - sum(part.amount for part in removed),
+        umbrella=line.umbrella,
+        category=line.category,
+        code=line.code,
+        expense=Expense(line.expense) if line.expense else None,
+        key=line.key,
+        shares=remaining or None,
+        committed=added(*(part.committed for part in remaining.values())) if removed else line.committed,
+        paid=added(*(part.paid for part in remaining.values())) if removed else line.paid,
+    )

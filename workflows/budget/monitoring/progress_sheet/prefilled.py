@@ -15,15 +15,24 @@ from workflows.core.money import to_baht
 from workflows.core.spreadsheets import Sheet
 
 _HEADINGS: Final = (
-    "รหัสโครงการ", "โครงการ", "กิจกรรม", "หน่วยงาน", "งบประมาณ (บาท)", "ก่อหนี้ที่ยังไม่เบิกจ่าย (บาท)", "เบิกจ่ายสะสม (บาท)",
-    "ความก้าวหน้า (ร้อยละ)", "คาดว่าแล้วเสร็จ", "ปัญหา/อุปสรรค", "รหัสอ้างอิง",
-)  # fmt: skip
+    "รหัสโครงการ",
+    "โครงการ",
+    "กิจกรรม",
+    "หน่วยงาน",
+    "งบประมาณ (บาท)",
+    "ก่อหนี้ที่ยังไม่เบิกจ่าย (บาท)",
+    "เบิกจ่ายสะสม (บาท)",
+    "ความก้าวหน้า (ร้อยละ)",
+    "คาดว่าแล้วเสร็จ",
+    "ปัญหา/อุปสรรค",
+    "รหัสอ้างอิง",
+)
 
 
 def prefilled_sheet(session: Session, year: BudgetYear, today: dt.date) -> Sheet:
     """Return a row for each activity that may have money, and for spending that is not assigned yet."""
     targets, statuses, rows = Targets(session, year.id), statuses_of(session, [year.id], today), []
-    for target in (one for one in targets.by_key.values() if len(one.activities) == 1):
+    for target in (candidate for candidate in targets.by_key.values() if len(candidate.activities) == 1):
         project, activity = target.project, target.activities[0]
         money, status = targets.position.of(activity.id), statuses.get(project.id)
         if project.state == State.ACTIVE and (money.budget != 0 or money.paid):
@@ -31,10 +40,10 @@ def prefilled_sheet(session: Session, year: BudgetYear, today: dt.date) -> Sheet
             baht = [to_baht(satang) for satang in (money.budget, money.committed, money.paid)]
             progress = (status.percent, status.expected_end, status.obstacles) if status else (None, None, None)
             rows.append((*names, project.owner_name, *baht, *progress, target.key))
-    for rest in targets.position.unattributed:
-        if not rest.line.portions:
-            line = rest.line.line
-            baht = [to_baht(satang) for satang in (line.amount, rest.committed, rest.paid)]
+    for remainder in targets.position.unattributed:
+        if not remainder.line.portions:
+            line = remainder.line.line
+            baht = [to_baht(satang) for satang in (line.amount, remainder.committed, remainder.paid)]
             rows.append((line.code, line.text, None, None, *baht))
     padded = [(*row, *[None] * (len(_HEADINGS) - len(row))) for row in rows]
     return Sheet(f"ผลการดำเนินงาน ปี {year.fiscal_year}", _HEADINGS, padded)

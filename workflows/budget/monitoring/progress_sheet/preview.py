@@ -1,4 +1,4 @@
-"""Works out what importing a sheet would do. The preview shows this, and the import carries it out."""
+"""Calculates the changes that importing a sheet would make, for both the preview and the import."""
 
 from __future__ import annotations
 
@@ -28,12 +28,12 @@ _JUMP: Final = 10
 
 @dataclass(frozen=True, slots=True)
 class Answers:
-    """What the planner enters on the preview."""
+    """The choices that the planner makes on the preview page."""
 
     as_of: dt.date
     rows: Mapping[str, str] = field(default_factory=dict)  # a target's key, NEW, SKIP or UNASSIGNED by row key
     updates_budget: bool = False
-    confirmed: str = ""  # the `Review.fingerprint` of the doubts that the planner has checked
+    confirmed: str = ""  # The `fingerprint` of the doubtful figures that the planner has confirmed.
 
 
 class Doubt(NamedTuple):
@@ -62,25 +62,31 @@ class Review:
         self.targets = Targets(session, self.year.id if self.year else None)
         self.may_add = self.year is None or self.year.document_id is None
         self.registers = self.may_add and not self.targets.projects
-        own = [one for one in lines if one.year in (None, to_common_year(fiscal_year))]
-        rows = keyed(one if one.result and budget_of(one) is None else one.with_zeros() for one in latest(own))
-        self.other_years, self.earlier_rows = len(lines) - len(own), len(own) - len(rows)
-        self.has_figures = any(one.has_figures for one in own)
+        year_lines = [line for line in lines if line.year in (None, to_common_year(fiscal_year))]
+        rows = keyed(
+            line if line.result and budget_of(line) is None else line.with_zeros() for line in latest(year_lines)
+        )
+        self.other_years, self.earlier_rows = len(lines) - len(year_lines), len(year_lines) - len(rows)
+        self.has_figures = any(line.has_figures for line in year_lines)
         self.lines: dict[str, ProgressLine] = {}
         self.matched: dict[str, Target] = {}
-        self.unmatched: dict[str, tuple[ProgressLine, str]] = {}  # with what is done about each
+        self.unmatched: dict[str, tuple[ProgressLine, str]] = {}  # Each row with the action chosen for it.
         self.new: dict[str, ProgressLine] = {}
-        newest = stated_date(own, fiscal_year)
+        newest = stated_date(year_lines, fiscal_year)
         for key, line in rows.items():
-            older = line.as_of if line.as_of and newest and line.as_of < newest else None
-            self._place(key, replace(line, as_of=min(older or answers.as_of, answers.as_of)), is_old=bool(older))
+            older_date = line.as_of if line.as_of and newest and line.as_of < newest else None
+            self._place(
+                key, replace(line, as_of=min(older_date or answers.as_of, answers.as_of)), is_old=bool(older_date)
+            )
         self.outdated = self._outdated()
 
     def _place(self, key: str, line: ProgressLine, *, is_old: bool) -> None:
+        """Match a row with a target, or else apply the planner's choice or the default action to it."""
         target = self.targets.find(key, line)
         if target is None:
             default = NEW if self.registers or (self.may_add and not self.has_figures) else UNASSIGNED
-            default = SKIP if is_old and not line.code else default  # The newest sheet may spell it differently.
+            # The newest sheet may spell the name differently.
+            default = SKIP if is_old and not line.code else default
             choice = self.answers.rows.get(key, "")
             target = self.targets.by_key.get(choice)
             choice = choice if target or choice in self.actions else default
@@ -96,62 +102,78 @@ class Review:
 
     @property
     def actions(self) -> tuple[str, ...]:
-        """What can be done with a row other than assigning it."""
+        """The actions that are available for an unmatched row, apart from choosing its target."""
         return (UNASSIGNED, NEW, SKIP) if self.may_add else (UNASSIGNED, SKIP)
 
     def _outdated(self) -> set[str]:
         """Return the rows for which the ledger, or another row, has newer spending."""
         position, days = self.targets.position, defaultdict[object, dt.date](lambda: dt.date.min)
-        for one in position.lines.get(StatementKind.SPENDING, ()):
-            for holder in (one.line.key, *one.portions):
-                days[holder] = max(days[holder], one.line.as_of or position.statements[StatementKind.SPENDING].as_of)
-        ids = {key: [one.id for one in target.activities] for key, target in self.matched.items()}
-        for key in (key for key in ids if self.lines[key].has_spending):
-            days |= {one: max(days[one], self.day(key)) for one in ids[key]}
-        return {key for key in self.lines if any(days[one] > self.day(key) for one in (key, *ids.get(key, ())))}
+        for assigned in position.lines.get(StatementKind.SPENDING, ()):
+            for holder in (assigned.line.key, *assigned.portions):
+                days[holder] = max(
+                    days[holder], assigned.line.as_of or position.statements[StatementKind.SPENDING].as_of
+                )
+        activity_ids = {key: [activity.id for activity in target.activities] for key, target in self.matched.items()}
+        for key in (key for key in activity_ids if self.lines[key].has_spending):
+            days |= {activity_id: max(days[activity_id], self.day(key)) for activity_id in activity_ids[key]}
+        return {
+            key
+            for key in self.lines
+            if any(days[holder] > self.day(key) for holder in (key, *activity_ids.get(key, ())))
+        }
 
     def day(self, key: str) -> dt.date:
         """Return the date of a row's figures."""
         return self.lines[key].as_of or self.answers.as_of
 
     def by_target(self) -> dict[Target, list[ProgressLine]]:
-        """Return the matched rows that count."""
-        found = defaultdict(list)
+        """Return the matched rows by target, without the outdated rows."""
+        lines_by_target = defaultdict(list)
         for key, target in self.matched.items():
             if key not in self.outdated:
-                found[target].append(self.lines[key])
-        return found
+                lines_by_target[target].append(self.lines[key])
+        return lines_by_target
 
     @cached_property
     def projects(self) -> list[ProjectRow]:
-        """The projects to add. Y2 projects are funded by rank, so a list without ranks gives them by its order."""
-        taken = {one.uid for one in self.targets.projects}
-        rows = new_projects(self._session, self.unit, self.fiscal_year, self.new, taken) if self.new else []
-        if any(one.rank for one in rows) or all(one.result != Outcome.Y2 for one in self.new.values()):
+        """The projects to add.
+
+        Y2 projects are funded by rank, so a list that has Y2 projects but no ranks is ranked in its own order.
+        """
+        used_uids = {project.uid for project in self.targets.projects}
+        rows = new_projects(self._session, self.unit, self.fiscal_year, self.new, used_uids) if self.new else []
+        if any(row.rank for row in rows) or all(line.result != Outcome.Y2 for line in self.new.values()):
             return rows
-        last = max([len(taken), *(one.rank or 0 for one in self.targets.projects)])
-        return [replace(row, rank=rank) for rank, row in enumerate(rows, last + 1)]
+        last_rank = max([len(used_uids), *(project.rank or 0 for project in self.targets.projects)])
+        return [replace(row, rank=rank) for rank, row in enumerate(rows, last_rank + 1)]
 
     @property
     def unowned(self) -> int:
-        """The number of new projects that belong neither to a registered office nor to the unit's own."""
-        return sum(not (one.owner or is_own_office(one.owner_name, self.unit)) for one in self.projects)
+        """The number of new projects whose owner is neither a registered office nor the unit's own office."""
+        return sum(not (project.owner or is_own_office(project.owner_name, self.unit)) for project in self.projects)
 
     def unfunded(self, result: str) -> int:
-        """Return the money of the rows with a screening result that is left out of the budget."""
-        return sum(one.allotted or 0 for one in self.lines.values() if one.result == result and budget_of(one) is None)
+        """Return the total of the rows that have this screening result and get no budget."""
+        return sum(
+            line.allotted or 0 for line in self.lines.values() if line.result == result and budget_of(line) is None
+        )
 
     @cached_property
     def other_budgets(self) -> dict[Target, int]:
         """The budgets that the sheet states differently from the ledger."""
         stated = {target: added(*map(budget_of, lines)) for target, lines in self.by_target().items()}
         return {
-            one: new for one, new in stated.items() if new is not None and new != sum(self.targets.budget(one).values())
+            target: budget
+            for target, budget in stated.items()
+            if budget is not None and budget != sum(self.targets.budget(target).values())
         }
 
     @cached_property
     def may_update_budget(self) -> bool:
-        """Once money has been moved, nobody can tell whether a sheet already includes that."""
+        """Whether the sheet may replace the ledger's budgets.
+
+        It may not once money has been moved, because it is unknown whether the sheet includes those movements.
+        """
         moved = select(Movement.id).where(Movement.year_id == (self.year.id if self.year else 0)).limit(1)
         basis = self.targets.position.basis
         return (
@@ -161,13 +183,17 @@ class Review:
     @cached_property
     def doubts(self) -> list[Doubt]:
         """The figures that are probably typing errors."""
-        loose = [(None, [line]) for key, line in self.lines.items() if key not in self.matched]
-        return [one for target, lines in (*self.by_target().items(), *loose) for one in self._doubts(target, lines)]
+        unmatched_rows = [(None, [line]) for key, line in self.lines.items() if key not in self.matched]
+        return [
+            doubt
+            for target, lines in (*self.by_target().items(), *unmatched_rows)
+            for doubt in self._doubts(target, lines)
+        ]
 
     @property
     def fingerprint(self) -> str:
-        """Identifies the doubts, so that a confirmation covers only those that were shown."""
-        return digest(repr([(one.reason, one.line.at, one.amount, one.other) for one in self.doubts]))
+        """A hash of the doubtful figures, so that a confirmation covers only the figures that were shown."""
+        return digest(repr([(doubt.reason, doubt.line.at, doubt.amount, doubt.other) for doubt in self.doubts]))
 
     def _has_newer_report(self, target: Target, day: dt.date) -> bool:
         reported = self.targets.position.reported
@@ -175,7 +201,7 @@ class Review:
 
     def _known(self, target: Target | None, day: dt.date) -> Position:
         """Return the money with which a row is compared. A report that is newer than the row does not count."""
-        known = summed(self.targets.position.of(one.id) for one in (target.activities if target else ()))
+        known = summed(self.targets.position.of(activity.id) for activity in (target.activities if target else ()))
         if target and self._has_newer_report(target, day):
             imported = self.targets.position.imported
             figures = [imported[activity.id] for activity in target.activities if activity.id in imported]
@@ -185,11 +211,11 @@ class Review:
 
     def _doubts(self, target: Target | None, lines: Sequence[ProgressLine]) -> Iterator[Doubt]:
         known = self._known(target, lines[0].as_of or self.answers.as_of)
-        paid, stated = added(*(one.paid for one in lines)), added(*map(budget_of, lines))
-        spent = (paid or 0) + sum(one.unpaid or 0 for one in lines)
-        budget = min((one for one in (stated, known.budget) if one is not None), default=None)
-        if stated and known.budget and max(stated, known.budget) >= _JUMP * min(stated, known.budget):
-            yield Doubt("budget_jump", lines[0], stated, known.budget)
+        paid, sheet_budget = added(*(line.paid for line in lines)), added(*map(budget_of, lines))
+        spent = (paid or 0) + sum(line.unpaid or 0 for line in lines)
+        budget = min((amount for amount in (sheet_budget, known.budget) if amount is not None), default=None)
+        if sheet_budget and known.budget and max(sheet_budget, known.budget) >= _JUMP * min(sheet_budget, known.budget):
+            yield Doubt("budget_jump", lines[0], sheet_budget, known.budget)
         elif budget is not None and spent > budget:
             yield Doubt("overspent", lines[0], spent, budget)
         elif paid is not None and paid < (known.paid or 0):
@@ -197,7 +223,7 @@ class Review:
         elif paid and known.paid and 0 < _JUMP * known.paid <= paid:
             yield Doubt("paid_jump", lines[0], paid, known.paid)
         yield from _falling_contracts(lines, known)
-        if len({(one.title, one.allotted, one.paid) for one in lines}) < len(lines):
+        if len({(line.title, line.allotted, line.paid) for line in lines}) < len(lines):
             yield Doubt("repeated", lines[0], paid or 0, 0)
 
 
@@ -216,5 +242,5 @@ def _falling_contracts(lines: Sequence[ProgressLine], known: Position) -> Iterat
 
 def stated_date(lines: Sequence[ProgressLine], fiscal_year: int) -> dt.date | None:
     """Return the latest date for which a file has figures of a fiscal year (B.E.)."""
-    own = (one for one in lines if one.has_figures and one.year in (None, to_common_year(fiscal_year)))
-    return max((one.as_of for one in own if one.as_of), default=None)
+    year_lines = (line for line in lines if line.has_figures and line.year in (None, to_common_year(fiscal_year)))
+    return max((line.as_of for line in year_lines if line.as_of), default=None)

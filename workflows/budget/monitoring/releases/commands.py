@@ -1,4 +1,4 @@
-"""A year's planners release its progress and money, and withdraw the release."""
+"""The commands with which planners publish a year's progress and money, and withdraw the release."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ def release_year(uow: Context, year_id: int, previewed: str | None = None) -> No
 
 
 def withdraw_year(uow: Context, year_id: int) -> None:
-    """Remove a year from the public site. No earlier release returns."""
+    """Remove a year from the public site. Earlier releases do not become public again."""
     writable_year(uow, year_id)
     if current := current_release(uow.session, year_id):
         current.ended_at = uow.now

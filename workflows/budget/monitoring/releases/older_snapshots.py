@@ -1,4 +1,4 @@
-"""Converts snapshots that have no project status, and one amount for returned and lapsed money."""
+"""Upgrades snapshots in the older format, which lacks statuses and combines returned and lapsed money."""
 
 from __future__ import annotations
 
@@ -36,7 +36,10 @@ def current_content(session: Session, release: DeliveryRelease) -> str:
 
 
 def _returned_by_project(session: Session, release: DeliveryRelease) -> Counter[int | None]:
-    """Return what had been given back when the release was made. The ledger never changes a movement."""
+    """Return the money that each project had returned at the time of the release.
+
+    Today's ledger can supply this, because movements never change.
+    """
     query = (
         select(YearActivity.project_id, Movement.amount)
         .outerjoin_from(Movement, YearActivity, YearActivity.id == Movement.source_id)
@@ -50,7 +53,7 @@ def _returned_by_project(session: Session, release: DeliveryRelease) -> Counter[
 
 
 def _separate(money: dict[str, Any], returned: int) -> int:
-    """Count up to `returned` satang as returned and the rest as lapsed. Return the first amount."""
+    """Count up to `returned` satang as returned and the rest as lapsed, and return the returned part."""
     both = money.pop("returned_or_lapsed") or 0
     returned = min(both, returned)
     money.update(returned=returned, lapsed=both - returned)

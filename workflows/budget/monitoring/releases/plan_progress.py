@@ -25,7 +25,7 @@ class ReleasedProgress:
 
     @property
     def is_finished(self) -> bool:
-        """Whether its latest year is finished, no year is running, and the plan has no later year for it."""
+        """Whether the project's latest year is finished, no year is running, and no later year is planned."""
         last = self.years.get(max([*self.years, *self.planned_years]))
         is_running = any(project.status.is_running for project in self.years.values())
         return last is not None and last.status == ProjectStatus.FINISHED and not is_running

@@ -28,18 +28,25 @@ def preview(session: Session, year: BudgetYear, today: dt.date) -> Snapshot:
     """Return the funded and cancelled projects with masked texts. Requests without money stay private."""
     position, statuses = position_of(session, year.id), statuses_of(session, [year.id], today)
     areas, days = Surroundings.of(session, year.unit).areas, position.activity_dates()
-    money = {key: breakdown_of(position, one) for key, one in position.activities.items()}
+    money = {
+        activity_id: breakdown_of(position, activity_position)
+        for activity_id, activity_position in position.activities.items()
+    }
     activities = defaultdict(list)
-    for one in session.scalars(select(YearActivity).filter_by(year_id=year.id).order_by("position", "id")):
-        activities[one.project_id].append(one)
-    rows = select(YearProject).filter_by(year_id=year.id, administration=False).options(undefer(YearProject.brief))
+    for activity in session.scalars(select(YearActivity).filter_by(year_id=year.id).order_by("position", "id")):
+        activities[activity.project_id].append(activity)
+    query = select(YearProject).filter_by(year_id=year.id, administration=False).options(undefer(YearProject.brief))
     projects, mask = [], PUBLIC_ANSWER.mask
-    for row in session.scalars(rows.order_by(YearProject.id)):
-        own = activities[row.id]
-        if listed := [one for one in own if money[one.id].has_money or row.state == State.CANCELLED]:
-            districts = _districts(row, own, areas)
-            parts = tuple(Activity(mask(one.name), districts[one.uid], money.pop(one.id)) for one in listed)
-            spending_on = min((days[one.id] for one in listed if one.id in days), default=None)
+    for row in session.scalars(query.order_by(YearProject.id)):
+        project_activities = activities[row.id]
+        if listed := [
+            activity for activity in project_activities if money[activity.id].has_money or row.state == State.CANCELLED
+        ]:
+            districts = _districts(row, project_activities, areas)
+            parts = tuple(
+                Activity(mask(activity.name), districts[activity.uid], money.pop(activity.id)) for activity in listed
+            )
+            spending_on = min((days[activity.id] for activity in listed if activity.id in days), default=None)
             status = status_of(row, position, statuses.get(row.id))
             project = Project(
                 row.id,
@@ -53,7 +60,10 @@ def preview(session: Session, year: BudgetYear, today: dt.date) -> Snapshot:
             )
             projects.append(_with_progress(project, statuses.get(row.id)))
     rest = breakdown_of(position, position.outside_activities)
-    outside, dates = total_of(one for one in (rest, *money.values()) if holds_money(one)), position.dates
+    outside, dates = (
+        total_of(breakdown for breakdown in (rest, *money.values()) if holds_money(breakdown)),
+        position.dates,
+    )
     leftover = max(0, min(position.leftover, rest.uncommitted or 0))
     return Snapshot(
         tuple(projects), outside, dates.get("budget"), dates.get("paid") or dates.get("committed"), leftover
@@ -76,17 +86,21 @@ def _with_progress(project: Project, progress: Status | None) -> Project:
 
 
 def _districts(project: YearProject, activities: Sequence[YearActivity], areas: Areas) -> dict[str, str]:
-    """Place each activity by a planner's correction, its row in a sheet, its places in the plan, or the titles."""
+    """Return the district of each activity by uid.
+
+    The district comes from a planner's correction, or else from the registered sheet, the places in the plan or the
+    titles.
+    """
     if "district" in project.corrected or (project.amended and project.district):
-        return {one.uid: project.district or SHARED for one in activities}
+        return {activity.uid: project.district or SHARED for activity in activities}
     if project.district or (brief := brief_of(project)) is None:
-        return {one.uid: one.district or project.district or SHARED for one in activities}
-    places = {one.uid: one.body.places for one in brief.every(kinds.Activity)}
-    title = "" if any(one.body.places for one in brief.every(kinds.Project)) else project.name
-    found = {}
-    for one in activities:
-        codes = {place.area[:DISTRICT] for place in places.get(one.uid, ()) if place.area}
-        if not codes and (area := areas.certain_area(f"{title} {one.name}", may_be_bare=False)):
+        return {activity.uid: activity.district or project.district or SHARED for activity in activities}
+    places = {activity.uid: activity.body.places for activity in brief.every(kinds.Activity)}
+    title = "" if any(brief_project.body.places for brief_project in brief.every(kinds.Project)) else project.name
+    districts = {}
+    for activity in activities:
+        codes = {place.area[:DISTRICT] for place in places.get(activity.uid, ()) if place.area}
+        if not codes and (area := areas.certain_area(f"{title} {activity.name}", may_be_bare=False)):
             codes = {area[:DISTRICT]}
-        found[one.uid] = code if len(codes) == 1 and (code := codes.pop()).isdecimal() else SHARED
-    return found
+        districts[activity.uid] = code if len(codes) == 1 and (code := codes.pop()).isdecimal() else SHARED
+    return districts

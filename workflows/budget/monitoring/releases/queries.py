@@ -1,4 +1,4 @@
-"""Reads what is released. The public site learns about budget years only through these queries."""
+"""Reads released snapshots. The public site accesses budget years only through these queries."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ def current_release(session: Session, year_id: int) -> DeliveryRelease | None:
 
 
 def snapshot_of(session: Session, release: DeliveryRelease) -> Snapshot:
-    """Return what a release tells the public."""
+    """Return the snapshot that a release published."""
     return read_snapshot(current_content(session, release))
 
 
@@ -56,14 +56,19 @@ def find_released(session: Session, unit: str, fiscal_year: int) -> Released | N
 def released_name(session: Session, unit: str, uid: str) -> str | None:
     """Return a project's name in the latest public year that lists it."""
     releases = filter(None, (find_released(session, unit, year) for year in released_years(session, unit)))
-    return next((one.name for release in releases for one in release.snapshot.projects if one.uid == uid), None)
+    return next(
+        (project.name for release in releases for project in release.snapshot.projects if project.uid == uid), None
+    )
 
 
 def released_promises(session: Session, group_id: int) -> list[tuple[Released, Project | None]]:
-    """Return an answer's projects in the public years. None stands for a project that a release does not list."""
-    found = {}
-    for one in promises_of_group(session, group_id):
-        if release := find_released(session, one.year.unit, one.year.fiscal_year):
-            project = release.snapshot.project(one.project.id) if one.project else None
-            found[release.fiscal_year, project] = release, project
-    return list(found.values())
+    """Return the projects that an answer promised, each with its public year.
+
+    The project is None if the year's release does not list it.
+    """
+    promised = {}
+    for promise in promises_of_group(session, group_id):
+        if release := find_released(session, promise.year.unit, promise.year.fiscal_year):
+            project = release.snapshot.project(promise.project.id) if promise.project else None
+            promised[release.fiscal_year, project] = release, project
+    return list(promised.values())

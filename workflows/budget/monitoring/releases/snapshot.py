@@ -1,4 +1,4 @@
-"""Everything that a release tells the public. Stored snapshots must stay readable, so new fields need defaults."""
+"""The data that a release publishes. Stored snapshots must stay readable, so new fields need defaults."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ OUTSIDE: Final = "outside"  # money that belongs to no listed project
 
 
 def holds_money(money: Breakdown) -> bool:
-    """Tell whether a row is needed for the parts to add up to the year's."""
+    """Return whether any part is non-zero, so that the row is needed to reach the year's total."""
     return any(money.parts.values())
 
 
@@ -58,11 +58,11 @@ class Project:
     @property
     def districts(self) -> list[str]:
         """The districts of the activities."""
-        return sorted({one.district for one in self.activities})
+        return sorted({activity.district for activity in self.activities})
 
     def money(self, district: str = "") -> Breakdown:
         """Return the money of the whole project, or of its activities in one district."""
-        return total_of(one.money for one in self.activities if district in ("", one.district))
+        return total_of(activity.money for activity in self.activities if district in ("", activity.district))
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,17 +77,21 @@ class Snapshot:
 
     def unused(self, district: str = "") -> int:
         """Return the part of the year's or a district's uncommitted money that is left over."""
-        ended = (one for project in self.projects if not project.status.is_running for one in project.activities)
-        kept = sum(max(0, one.money.uncommitted or 0) for one in ended if district in ("", one.district))
-        return kept + (self.leftover if district in ("", OUTSIDE) else 0)
+        ended = (
+            activity for project in self.projects if not project.status.is_running for activity in project.activities
+        )
+        unused_by_ended = sum(
+            max(0, activity.money.uncommitted or 0) for activity in ended if district in ("", activity.district)
+        )
+        return unused_by_ended + (self.leftover if district in ("", OUTSIDE) else 0)
 
     @property
     def districts(self) -> dict[str, Breakdown]:
         """The money by district in the order of the codes, followed by `SHARED` and `OUTSIDE`."""
         parts = defaultdict(list)
         for project in self.projects:
-            for one in project.activities:
-                parts[one.district].append(one.money)
+            for activity in project.activities:
+                parts[activity.district].append(activity.money)
         rest = {OUTSIDE: self.outside} if holds_money(self.outside) else {}
         return {code: total_of(parts[code]) for code in sorted(parts)} | rest
 
@@ -103,7 +107,7 @@ class Snapshot:
 
     def project(self, project_id: int) -> Project | None:
         """Return a project by the id that it has in the ledger."""
-        return next((one for one in self.projects if one.id == project_id), None)
+        return next((project for project in self.projects if project.id == project_id), None)
 
 
 @lru_cache(maxsize=32)

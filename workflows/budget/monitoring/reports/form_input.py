@@ -40,7 +40,7 @@ _SKIPPED: Final[dict[Works | None, tuple[Milestone, ...]]] = {
 
 @dataclass(slots=True)
 class Reply:
-    """The reports in a form, and the codes of its problems and questions by project id and input."""
+    """The reports read from a form, with problem and question codes by project id and input name."""
 
     reports: list[NewReport] = field(default_factory=list)
     problems: dict[tuple[int, str], str] = field(default_factory=dict)
@@ -53,39 +53,46 @@ def kind_of(row: ProjectProgress) -> Works | None:
     item = brief.items.get(row.project.uid) if brief else None
     if item and isinstance(item.body, Project) and item.body.request and item.body.request.facts.works:
         return item.body.request.facts.works
-    found = [kind for kind, words in _KEYWORDS.items() if words.search(row.project.name)]
-    return found[0] if len(found) == 1 else None
+    kinds = [kind for kind, pattern in _KEYWORDS.items() if pattern.search(row.project.name)]
+    return kinds[0] if len(kinds) == 1 else None
 
 
 def milestones_for(kind: Works | None, status: Status | None) -> list[Milestone]:
     """Return the milestones to offer, which always include the one reported last."""
-    return [one for one in Milestone if one not in _SKIPPED.get(kind, ()) or (status and status.milestone == one)]
+    return [
+        milestone
+        for milestone in Milestone
+        if milestone not in _SKIPPED.get(kind, ()) or (status and status.milestone == milestone)
+    ]
 
 
 def can_repeat(status: Status | None, today: dt.date) -> bool:
-    """Tell whether "Same as before" can be true: the last report names an expected end that has not passed."""
+    """Return whether "Same as before" is valid: the project has ended, or its expected end has not passed."""
     return status is not None and (status.closed or (status.expected_end or dt.date.min) >= today)
 
 
 def read_reply(rows: Sequence[ProjectProgress], answers: object, today: dt.date, *, complete: bool) -> Reply:
-    """Read answers by project id. With `complete`, every project that is waiting needs one."""
+    """Read the form's answers by project id. With `complete`, every project that is waiting needs an answer."""
     reply = Reply()
     for row in rows:
-        key = row.project.id
-        given = mapping(mapping(answers).get(str(key)))
-        values = {name: text(given, name).replace("\r\n", "\n").strip() for name in (*INPUTS, *given)}
+        project_id = row.project.id
+        project_answers = mapping(mapping(answers).get(str(project_id)))
+        values = {
+            name: text(project_answers, name).replace("\r\n", "\n").strip() for name in (*INPUTS, *project_answers)
+        }
         if values["answer"] == CHANGED:
             _read_update(reply, row, values, today)
         elif values["answer"] == SAME and can_repeat(row.status, today):
             reply.reports.append(
-                NewReport(key, today, source=Source.UNCHANGED, spending=repeated_spending(row.activities))
+                NewReport(project_id, today, source=Source.UNCHANGED, spending=repeated_spending(row.activities))
             )
         elif values["answer"] or (complete and row.waiting):
-            reply.problems[key, "answer"] = "unanswered" if can_repeat(row.status, today) else "needs_update"
+            reply.problems[project_id, "answer"] = "unanswered" if can_repeat(row.status, today) else "needs_update"
     return reply
 
 
 def _read_update(reply: Reply, row: ProjectProgress, values: Mapping[str, str], today: dt.date) -> None:
+    """Validate the changed values of one project, and add its report, problems and questions to `reply`."""
     money = read_money(row.activities, values)
     typed_percent = _PERCENT.fullmatch(values["percent"])
     report = replace(_changed(row.project.id, values, today), spending=money.spending)
@@ -94,7 +101,7 @@ def _read_update(reply: Reply, row: ProjectProgress, values: Mapping[str, str], 
     problems = problems_of(report, row.status) | money.problems
     if problems["expected_end"] and values["expected_end"] and report.expected_end is None:
         problems["expected_end"] = "invalid_date"
-    if row.project.administration:  # It has payments, but neither milestones nor an end.
+    if row.project.administration:  # The administration budget has payments, but no milestones or end date.
         problems |= {name: "" for name in ("milestone", "expected_end") if not values[name]}
     if values["percent"]:
         problems["percent"] = _percent_problem(report) if typed_percent else "no_percent"
@@ -111,8 +118,8 @@ def _read_update(reply: Reply, row: ProjectProgress, values: Mapping[str, str], 
 def _with_percent(report: NewReport, percent: int, last: Status | None) -> NewReport:
     """Add the percentage, unless it is only left over from the last report and no longer fits the milestone."""
     has_started = percent and report.milestone == Milestone.CONTRACTED
-    stated = replace(report, percent=percent, milestone=Milestone.STARTED if has_started else report.milestone)
-    return report if last and percent == last.percent and _percent_problem(stated) else stated
+    with_percent = replace(report, percent=percent, milestone=Milestone.STARTED if has_started else report.milestone)
+    return report if last and percent == last.percent and _percent_problem(with_percent) else with_percent
 
 
 def _percent_problem(report: NewReport) -> str:
@@ -129,11 +136,12 @@ def _percent_problem(report: NewReport) -> str:
 
 
 def _changed(project_id: int, values: Mapping[str, str], today: dt.date) -> NewReport:
-    written, milestone = values["expected_end"][:100], values["milestone"]
-    end = read_date(written)
-    if end is None and written and (first := read_date(f"1 {written}") or read_date(f"1/{written}")):
-        end = next_month(first) - dt.timedelta(days=1)
-        if milestone == Milestone.FINISHED and first <= today:
+    """Build a report from the form. An end date without a day means the last day of that month."""
+    end_text, milestone = values["expected_end"][:100], values["milestone"]
+    end = read_date(end_text)
+    if end is None and end_text and (first_of_month := read_date(f"1 {end_text}") or read_date(f"1/{end_text}")):
+        end = next_month(first_of_month) - dt.timedelta(days=1)
+        if milestone == Milestone.FINISHED and first_of_month <= today:
             end = min(end, today)
     return NewReport(
         project_id,
@@ -150,12 +158,12 @@ def _changed(project_id: int, values: Mapping[str, str], today: dt.date) -> NewR
 
 def problems_of(report: NewReport, last: Status | None) -> dict[str, str]:
     """Return a problem code by field. An empty code means that the field is valid."""
-    found = {"milestone": "" if report.milestone in _ORDER else "no_milestone", "expected_end": _end_problem(report)}
-    if not report.note and not found["milestone"] and _needs_reason(report.milestone or "", last):
-        found["note"] = "no_reason"
-    if not report.note and not found["expected_end"] and last and _ends_too_early(report, last):
-        found["expected_end"] = "early_end"
-    return found | {name: "too_long" for name in TEXTS if len(getattr(report, name) or "") > MAX_LENGTH}
+    problems = {"milestone": "" if report.milestone in _ORDER else "no_milestone", "expected_end": _end_problem(report)}
+    if not report.note and not problems["milestone"] and _needs_reason(report.milestone or "", last):
+        problems["note"] = "no_reason"
+    if not report.note and not problems["expected_end"] and last and _ends_too_early(report, last):
+        problems["expected_end"] = "early_end"
+    return problems | {name: "too_long" for name in TEXTS if len(getattr(report, name) or "") > MAX_LENGTH}
 
 
 def _ends_too_early(report: NewReport, last: Status) -> bool:

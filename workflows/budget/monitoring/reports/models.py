@@ -1,4 +1,4 @@
-"""Progress reports, the requests for them, and how often a unit asks."""
+"""The tables of progress reports, report requests and reporting schedules."""
 
 from __future__ import annotations
 
@@ -12,7 +12,10 @@ from workflows.organization.models import Unit
 
 
 class Report(Entry):
-    """What one report says about a project. None leaves the earlier value in force. Append-only by trigger."""
+    """One progress report on a project.
+
+    A field that is None keeps its value from earlier reports. A trigger makes the table append-only.
+    """
 
     __tablename__ = "progress_report"
 
@@ -34,7 +37,7 @@ class Report(Entry):
 
 
 class ReportRequest(Base):
-    """Asks one position for the reports of one period. Its projects follow from the current owners."""
+    """A request to one position for the reports of one period. It covers the projects that the office now owns."""
 
     __tablename__ = "progress_request"
     __table_args__ = (UniqueConstraint("process_instance_id"),)
@@ -44,7 +47,7 @@ class ReportRequest(Base):
     period_end: Mapped[Day]
     office: Mapped[Txt]  # empty for the planners
     process_instance_id: Mapped[Ref] = mapped_column(ForeignKey("bpm_process_instance.id"))
-    task_id: Mapped[Txt | None]  # while it is open
+    task_id: Mapped[Txt | None]  # Set while the task is open.
 
 
 class ReportSchedule(Base):
@@ -54,12 +57,13 @@ class ReportSchedule(Base):
 
     year_id: Mapped[Ref] = mapped_column(ForeignKey(BudgetYear.id), primary_key=True)
     period_end: Mapped[Day]
-    last_event: Mapped[Ref | None]  # the newest entry of the year's audit trail that its tasks reflect
-    check_at: Mapped[Moment | None] = mapped_column(index=True)  # when its tasks are next compared with the projects
+    last_event: Mapped[Ref | None]  # The newest audit entry of the year that the report tasks reflect.
+    # When to compare the tasks with the projects next.
+    check_at: Mapped[Moment | None] = mapped_column(index=True)
 
 
 class CheckSchedule(Base):
-    """When the tasks for a year's checks after completion are next compared with its reports."""
+    """The next time at which a year's completion check tasks are compared with its reports."""
 
     __tablename__ = "completion_schedule"
 
@@ -68,7 +72,7 @@ class CheckSchedule(Base):
 
 
 class ReportSetting(Base):
-    """Whether a unit asks every month. Without a row it asks every quarter."""
+    """Whether a unit requests reports monthly. A unit without a row requests them quarterly."""
 
     __tablename__ = "progress_setting"
 

@@ -43,13 +43,19 @@ def known_spending(activity: FundedActivity) -> Spending:
 
 
 def limit_of(activity: FundedActivity) -> int:
-    """Return the most that an activity can contract or pay. The year end may have lapsed money that was spent."""
+    """Return the most that an activity can contract or pay.
+
+    Lapsed money is not subtracted, because the year end may have lapsed money that had in fact been spent.
+    """
     money = activity.money
     return (money.budget or 0) - money.reserved - money.returned
 
 
 def _limit_after_lapse(activity: FundedActivity, amount_name: str) -> int:
-    """Return the most that agrees with the recorded year end. A contract keeps its value when its money lapses."""
+    """Return the highest amount that is consistent with the recorded year end.
+
+    A contract keeps its value when its money lapses.
+    """
     usable = limit_of(activity) - activity.money.lapsed
     return usable + activity.money.lapsed_contract if amount_name == "contracted" else usable
 
@@ -93,7 +99,7 @@ def read_money(activities: Sequence[FundedActivity], values: Mapping[str, str]) 
 
 
 def _repeats_sheet(activity: FundedActivity, spending: Spending | None, values: Mapping[str, str]) -> bool:
-    """Tell whether the form only sends back a sheet's amounts, which then keep their own date and source.
+    """Return whether the form only repeats a sheet's amounts, which then keep their own date and source.
 
     An office whose last report disagrees with the sheet accepts the sheet's amounts by sending them.
     """
@@ -104,6 +110,7 @@ def _repeats_sheet(activity: FundedActivity, spending: Spending | None, values: 
 
 
 def _question(name: str, spending: Spending, activity: FundedActivity) -> str:
+    """Return the code of the question to ask about an unlikely amount, or an empty string."""
     budget = activity.money.budget or 0
     satang = getattr(spending, name)
     before = getattr(known_spending(activity), name)

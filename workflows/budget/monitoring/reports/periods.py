@@ -21,7 +21,7 @@ WORK: Final = "progress.request"
 
 
 def is_monthly(session: Session, unit: str) -> bool:
-    """Tell whether a unit asks for reports every month instead of every quarter."""
+    """Return whether a unit asks for reports every month instead of every quarter."""
     return bool(session.scalar(select(ReportSetting.monthly).filter_by(unit=unit)))
 
 
@@ -36,13 +36,16 @@ def next_month(day: dt.date) -> dt.date:
 
 
 def request_reports(context: HandlerContext) -> dict[str, object]:
-    """Open the period that ended last, and set `next_check`, which is null once nothing is left to follow."""
+    """Open the reporting period that ended last, and return the process variable `next_check`.
+
+    The variable is None once no more reports are needed.
+    """
     session, today = context.session, day_of(context.now)
     year = session.scalar(select(BudgetYear).filter_by(process_instance_id=int(context.instance_id)))
-    if year is not None:  # it is linked only after the process has started
+    if year is not None:  # The year is linked to the instance only after the process has started.
         opened = day_of(year.opened_at)
         is_history = fiscal_year(opened) > year.fiscal_year + 1
-        unfinished = not is_history and not all(one.closed for one in progress_of(session, year.id, today))
+        unfinished = not is_history and not all(progress.closed for progress in progress_of(session, year.id, today))
         if not unfinished and fiscal_year(today) > year.fiscal_year:
             return {"next_check": None}
         month = today.month if is_monthly(session, year.unit) else today.month - (today.month - 1) % 3

@@ -29,7 +29,7 @@ class FundedActivity(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class ProjectProgress:
-    """A project. It is `waiting` while its report for the open period is missing."""
+    """A project with its money and progress. It is `waiting` while its report for the open period is missing."""
 
     project: YearProject
     money: Position
@@ -38,11 +38,11 @@ class ProjectProgress:
     waiting: bool
     ledger: YearPosition
     activities: Sequence[FundedActivity]
-    owes_payment: bool  # its office has reported money, and a contract is not yet paid in full
+    owes_payment: bool  # The office has reported money, and a contract is not yet paid in full.
 
     @property
     def closed(self) -> bool:
-        """Whether it is reported as finished or stopped, with no payment left to report."""
+        """Whether the project is reported as finished or stopped, with no payment left to report."""
         return self.status is not None and self.status.closed and not self.owes_payment
 
 
@@ -54,14 +54,16 @@ def open_period(session: Session, year_id: int) -> dt.date | None:
 def spending_dates(session: Session, year_id: int, position: YearPosition) -> dict[int, dt.date]:
     """Return the date of each project's oldest spending figure."""
     days, paid_on = position.activity_dates(), dict[int, dt.date]()
-    for key, parent in session.execute(select(YearActivity.id, YearActivity.project_id).filter_by(year_id=year_id)):
-        if day := days.get(key):
-            paid_on[parent] = min(day, paid_on.get(parent, day))
+    for activity_id, project_id in session.execute(
+        select(YearActivity.id, YearActivity.project_id).filter_by(year_id=year_id)
+    ):
+        if day := days.get(activity_id):
+            paid_on[project_id] = min(day, paid_on.get(project_id, day))
     return paid_on
 
 
 def progress_of(session: Session, year_id: int, today: dt.date, *, briefs: bool = False) -> list[ProjectProgress]:
-    """Return a year's funded projects by rank. The report form needs their `briefs` too."""
+    """Return a year's funded projects by rank. With `briefs`, also load the briefs, which the report form needs."""
     return [row for row in all_progress(session, year_id, today, briefs=briefs) if is_followed(row.project, row.money)]
 
 
@@ -80,7 +82,9 @@ def _progress(
 ) -> ProjectProgress:
     money = position.projects.get(project.id, Position())
     activity_ids = position.project_activities.get(project.id, [])
-    owes_payment = any(key in position.reported and position.of(key).committed for key in activity_ids)
+    owes_payment = any(
+        activity_id in position.reported and position.of(activity_id).committed for activity_id in activity_ids
+    )
     is_due = period_end is not None and (
         status is None or (status.as_of < period_end and (owes_payment or not status.closed))
     )
@@ -93,14 +97,14 @@ def _progress(
         ledger=position,
         activities=[
             FundedActivity(
-                key,
-                position.activity_names[key],
-                position.of(key),
-                position.figures.get(key),
-                key in position.disagreements,
+                activity_id,
+                position.activity_names[activity_id],
+                position.of(activity_id),
+                position.figures.get(activity_id),
+                activity_id in position.disagreements,
             )
-            for key in activity_ids
-            if position.of(key).budget
+            for activity_id in activity_ids
+            if position.of(activity_id).budget
         ],
         owes_payment=owes_payment,
     )
@@ -108,16 +112,22 @@ def _progress(
 
 def open_requests(session: Session, year_id: int) -> dict[str, ReportRequest]:
     """Return the requests whose task is open, by office."""
-    wanted = select(ReportRequest).where(ReportRequest.year_id == year_id, ReportRequest.task_id.is_not(None))
-    wanted = wanted.order_by(ReportRequest.id).execution_options(populate_existing=True)
-    return {one.office: one for one in session.scalars(wanted)}
+    query = select(ReportRequest).where(ReportRequest.year_id == year_id, ReportRequest.task_id.is_not(None))
+    query = query.order_by(ReportRequest.id).execution_options(populate_existing=True)
+    return {request.office: request for request in session.scalars(query)}
 
 
 def projects_of(session: Session, request: ReportRequest, today: dt.date) -> list[ProjectProgress]:
-    """Return the funded projects that a request covers now. The planners get those that no office answers for."""
+    """Return the funded projects that a request covers now.
+
+    The planners' request covers the projects that no office's request covers.
+    """
     rows = progress_of(session, request.year_id, today, briefs=True)
     if request.office:
-        return [one for one in rows if one.project.owner == request.office]
+        return [row for row in rows if row.project.owner == request.office]
     same_period = select(ReportRequest.office).filter_by(year_id=request.year_id, period_end=request.period_end)
-    asked, still_open = set(session.scalars(same_period)) - {""}, open_requests(session, request.year_id).keys() - {""}
-    return [one for one in rows if one.project.owner not in (still_open if one.waiting else asked)]
+    asked_offices, open_offices = (
+        set(session.scalars(same_period)) - {""},
+        open_requests(session, request.year_id).keys() - {""},
+    )
+    return [row for row in rows if row.project.owner not in (open_offices if row.waiting else asked_offices)]

@@ -51,18 +51,21 @@ class NewReport:
 
 
 def may_report(access: BudgetAccess, year: BudgetYear, project: YearProject) -> bool:
-    """Tell whether a person works in the project's owner office or is one of the unit's planners."""
+    """Return whether a user works in the office that owns the project, or is one of the unit's planners."""
     return access.may_write(year.unit) or project.owner in access.offices
 
 
 def reportable(uow: UnitOfWork, year: BudgetYear, project_ids: Collection[int]) -> None:
     """Raise `BudgetNotFound` or `NotAuthorized` unless the actor may report on all these projects."""
     access = access_of(uow)
-    projects = {one.id: one for one in uow.session.scalars(select(YearProject).where(YearProject.year_id == year.id))}
-    for key in project_ids:
-        if key not in projects:
-            raise BudgetNotFound(project_id=key)
-        if not may_report(access, year, projects[key]):
+    projects = {
+        project.id: project
+        for project in uow.session.scalars(select(YearProject).where(YearProject.year_id == year.id))
+    }
+    for project_id in project_ids:
+        if project_id not in projects:
+            raise BudgetNotFound(project_id=project_id)
+        if not may_report(access, year, projects[project_id]):
             message = "Only a project's owner and the planning office may report on it."
             raise NotAuthorized(message, act="keep_budget", unit=year.unit)
 
@@ -70,12 +73,14 @@ def reportable(uow: UnitOfWork, year: BudgetYear, project_ids: Collection[int]) 
 def record_reports(uow: UnitOfWork, year_id: int, reports: Sequence[NewReport]) -> list[int]:
     """Append reports and return their ids. A report that is empty or repeats that day's last one is skipped."""
     year = lock_year(uow, year_id)
-    reportable(uow, year, {one.project_id for one in reports})
-    tasks = {office: uow.tasks.get(one.task_id or "") for office, one in open_requests(uow.session, year_id).items()}
+    reportable(uow, year, {report.project_id for report in reports})
+    tasks = {
+        office: uow.tasks.get(request.task_id or "") for office, request in open_requests(uow.session, year_id).items()
+    }
     due = {
-        one.project.id: task.due_at
-        for one in (progress_of(uow.session, year_id, day_of(uow.now)) if tasks else ())
-        if one.waiting and (task := tasks.get(one.project.owner) or tasks.get(""))
+        row.project.id: task.due_at
+        for row in (progress_of(uow.session, year_id, day_of(uow.now)) if tasks else ())
+        if row.waiting and (task := tasks.get(row.project.owner) or tasks.get(""))
     }
     return append_reports(uow, year_id, reports, due)
 
@@ -93,18 +98,20 @@ def append_reports(
 ) -> list[int]:
     """Append reports to a locked year and mark those after their project's deadline. This checks no permission."""
     _check_spending(uow, year_id, reports)
-    same_days = select(Report).where(in_force([year_id]), Report.as_of.in_({one.as_of for one in reports}))
+    same_days = select(Report).where(in_force([year_id]), Report.as_of.in_({report.as_of for report in reports}))
     same_days = same_days.options(selectinload(Report.spending))
-    last = {_slot(row): _content(row) for row in uow.session.scalars(same_days.order_by(Report.id))}
+    last_content = {_slot(row): _content(row) for row in uow.session.scalars(same_days.order_by(Report.id))}
     added = []
-    for one in reports:
-        row = _checked(uow, year_id, one)
-        row.parts = json.dumps(dict(one.parts), ensure_ascii=False, sort_keys=True) if one.parts else None
-        deadline = due.get(one.project_id)
-        row.after_due = deadline is not None and one.as_of > day_of(deadline)
-        empty = one.source == Source.SHEET and not one.spending and all(value in (None, "") for value in _values(row))
-        if not empty and last.get(_slot(row)) != _content(row):
-            last[_slot(row)] = _content(row)
+    for report in reports:
+        row = _checked(uow, year_id, report)
+        row.parts = json.dumps(dict(report.parts), ensure_ascii=False, sort_keys=True) if report.parts else None
+        deadline = due.get(report.project_id)
+        row.after_due = deadline is not None and report.as_of > day_of(deadline)
+        empty = (
+            report.source == Source.SHEET and not report.spending and all(value in (None, "") for value in _values(row))
+        )
+        if not empty and last_content.get(_slot(row)) != _content(row):
+            last_content[_slot(row)] = _content(row)
             added.append(row)
     uow.session.add_all(added)
     _check_tasks(uow, year_id)
@@ -123,11 +130,11 @@ def withdraw_reports(uow: UnitOfWork, year_id: int, report_ids: Collection[int])
 
 
 def _withdraw_spending(uow: Context, year_id: int, report_ids: Collection[int]) -> None:
-    """Take back the amounts of reports, also where later reports repeated both amounts of an activity."""
+    """Withdraw the amounts of reports, and of later reports that repeated both amounts of an activity."""
     query = select(ReportedSpending).join(Report).where(in_force([year_id]))
     figures = uow.session.scalars(query.order_by(Report.as_of, Report.id)).all()
     withdrawn = {(figure.report_id, figure.activity_id) for figure in figures if figure.is_withdrawal}
-    is_wrong: dict[int, bool] = {}  # whether an activity's previous figure is taken back
+    is_wrong: dict[int, bool] = {}  # Whether each activity's previous figure is being withdrawn.
     previous: dict[int, Spending] = {}
     for figure in figures:
         if (figure.report_id, figure.activity_id) in withdrawn:
@@ -181,7 +188,10 @@ def _checked(uow: Context, year_id: int, report: NewReport) -> Report:
         raise InvalidEntry(field="percent")
     if report.milestone not in (None, *Milestone):
         raise InvalidEntry(field="milestone")
-    values = {name: checked_text(one, name) if isinstance(one, str) else one for name, one in asdict(report).items()}
+    values = {
+        name: checked_text(field_value, name) if isinstance(field_value, str) else field_value
+        for name, field_value in asdict(report).items()
+    }
     values["spending"] = [
         ReportedSpending(year_id=year_id, activity_id=activity_id, as_of=report.as_of, **spending._asdict())
         for activity_id, spending in report.spending.items()

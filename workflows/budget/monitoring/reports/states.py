@@ -7,7 +7,7 @@ from typing import Final
 
 
 class Milestone(StrEnum):
-    """How far the work has come, in order."""
+    """The stages of a project's work, in order."""
 
     NOT_STARTED = "not_started"
     PREPARED = "prepared"
@@ -15,7 +15,7 @@ class Milestone(StrEnum):
     CONTRACTED = "contracted"
     STARTED = "started"
     HALF = "half"
-    STOPPED = "stopped"  # for good, without being finished
+    STOPPED = "stopped"  # Stopped permanently without being finished.
     FINISHED = "finished"
 
 

@@ -1,4 +1,4 @@
-"""Says where projects stand, from all their reports."""
+"""Derives the reported state of each project from all of its progress reports."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ _OVERTAKEN: Final[dict[str | None, Milestone | None]] = {
     Milestone.PROCURING: None,
     Milestone.CONTRACTED: Milestone.STARTED,
 }
-"""What becomes of a milestone when a later sheet says that some of the work is done."""
+"""The replacement for a milestone when a later sheet states that some of the work is done."""
 REPORT_ORDER: Final = (Report.as_of, Report.source != Source.SHEET, Report.id)
 """The order in which reports replace each other. An office's report replaces a sheet of the same day."""
 _COLUMNS: Final = tuple(getattr(Report, name) for name in ("project_id", "id", "as_of", *FIELDS))
@@ -33,7 +33,7 @@ _COLUMNS: Final = tuple(getattr(Report, name) for name in ("project_id", "id", "
 
 @dataclass(slots=True)
 class Status:
-    """The reported state of a project. None means that no report has said it."""
+    """The reported state of a project. A field is None if no report has stated it."""
 
     report_id: int
     as_of: dt.date
@@ -73,13 +73,13 @@ class Status:
 
 
 def is_followed(project: YearProject, position: Position | None) -> bool:
-    """Tell whether a project is in force and has money, so that its progress matters."""
+    """Return whether a project is active and has money left, so that its progress is monitored."""
     funded = position is not None and (position.budget or 0) > position.lapsed + position.returned
     return funded and project.state == State.ACTIVE and not project.administration
 
 
 def accepts_reports(project: YearProject, position: Position) -> bool:
-    """Tell whether the report form offers a project.
+    """Return whether the report form offers a project.
 
     The administration budget and a project whose whole budget has lapsed may report, but are never asked to.
     """
@@ -88,20 +88,20 @@ def accepts_reports(project: YearProject, position: Position) -> bool:
 
 def in_force(year_ids: Collection[int]) -> ColumnElement[bool]:
     """Return the condition for the reports of these years that are not withdrawn."""
-    ours = Report.year_id.in_(year_ids)
-    withdrawn = select(Report.withdraws_id).where(ours, Report.withdraws_id.is_not(None)).correlate(None)
-    return ours & (Report.source != Source.WITHDRAWAL) & Report.id.not_in(withdrawn)
+    in_years = Report.year_id.in_(year_ids)
+    withdrawn = select(Report.withdraws_id).where(in_years, Report.withdraws_id.is_not(None)).correlate(None)
+    return in_years & (Report.source != Source.WITHDRAWAL) & Report.id.not_in(withdrawn)
 
 
 def statuses_of(session: Session, year_ids: Collection[int], today: dt.date) -> dict[int, Status]:
     """Return the status on a day by project id, with one query. A project without a report is absent."""
-    wanted = select(BudgetYear.fiscal_year, *_COLUMNS).select_from(Report).join(BudgetYear)
-    wanted = wanted.where(in_force(year_ids), Report.as_of <= today).order_by(*REPORT_ORDER)
-    found: dict[int, Status] = {}
+    query = select(BudgetYear.fiscal_year, *_COLUMNS).select_from(Report).join(BudgetYear)
+    query = query.where(in_force(year_ids), Report.as_of <= today).order_by(*REPORT_ORDER)
+    statuses: dict[int, Status] = {}
     years = {}
-    for year, project_id, report_id, as_of, milestone, percent, end, *texts in session.execute(wanted).all():
-        if (status := found.get(project_id)) is None:
-            status = found[project_id] = Status(report_id, as_of)
+    for year, project_id, report_id, as_of, milestone, percent, end, *texts in session.execute(query).all():
+        if (status := statuses.get(project_id)) is None:
+            status = statuses[project_id] = Status(report_id, as_of)
             years[project_id] = year
         status.report_id, status.as_of = report_id, as_of
         stage = status.milestone, status.percent
@@ -115,17 +115,17 @@ def statuses_of(session: Session, year_ids: Collection[int], today: dt.date) -> 
                 setattr(status, name, text)
         if milestone == Milestone.STOPPED:
             status.stop_reason = status.note
-    for project_id, status in found.items():
+    for project_id, status in statuses.items():
         if not status.closed:
             year_end = fiscal_year_end(years[project_id])
             status.due_on = due = min(filter(None, (status.first_end, status.expected_end, year_end)))
             status.days_late = max(0, (max(status.as_of, status.expected_end or due) - due).days)
             status.stale = status.as_of <= (status.expected_end or year_end) < today
-    return found
+    return statuses
 
 
 def _advance(status: Status, milestone: str | None, percent: int | None) -> None:
-    """Take the newer of milestone and percentage, and drop the older one where it may no longer be true."""
+    """Apply a report's milestone and percentage, and drop an older value that may no longer be true."""
     if milestone and milestone != status.milestone:
         status.milestone, status.percent = milestone, None
     if percent is not None:
@@ -153,6 +153,7 @@ def _date_outputs(status: Status, outputs: str | None, *, has_moved: bool) -> No
 
 
 def _set_end(status: Status, end: dt.date | None) -> None:
+    """Update the expected end, the number of postponements and the actual end from one report."""
     if end:
         status.postponements += end > (status.expected_end or end)
         status.first_end, status.expected_end = status.first_end or end, end

@@ -71,48 +71,50 @@ class ReportTasks(TimedDuty):
             return 0
         with uow.as_system():
             for request in _running_requests(uow, row.year_id):
-                uow.instances.hold(REPORT.instance_id(request))  # before the year, as when a task is completed
+                # Lock the instance before the year, as completing a task does.
+                uow.instances.hold(REPORT.instance_id(request))
             _update_tasks(uow, lock_year(uow, row.year_id))
         uow.session.flush()
         return 1
 
 
 def _update_tasks(uow: UnitOfWork, year: BudgetYear) -> None:
+    """Stop the requests that are outdated or no longer needed, and start the missing ones."""
     session = uow.session
     schedule = session.get_one(ReportSchedule, year.id, with_for_update=True, populate_existing=True)
     schedule.check_at = None
     schedule.last_event = session.scalar(select(func.max(YearEvent.id)).where(YearEvent.year_id == year.id))
-    wanted = _positions(uow, year)
+    to_request = _positions(uow, year)
     for request in _running_requests(uow, year.id):
         is_current = request.period_end == schedule.period_end
-        if REPORT.has_completed(uow, request, RECORD):  # only steps that the office added, or a return, are left
+        if REPORT.has_completed(uow, request, RECORD):  # Only customised steps or a returned task remain.
             if is_current and request.task_id:
-                wanted.pop(request.office, None)
-        elif is_current and request.office in wanted:
-            del wanted[request.office]
+                to_request.pop(request.office, None)
+        elif is_current and request.office in to_request:
+            del to_request[request.office]
         else:
-            REPORT.stop(uow, request, _REPLACED if request.office in wanted else _NOT_NEEDED)
-    for office, position in sorted(wanted.items()):
+            REPORT.stop(uow, request, _REPLACED if request.office in to_request else _NOT_NEEDED)
+    for office, position in sorted(to_request.items()):
         _start(uow, year, ReportRequest(year_id=year.id, period_end=schedule.period_end, office=office), position)
 
 
 def _running_requests(read: UnitOfWork, year_id: int) -> list[ReportRequest]:
-    of_year = select(ReportRequest).filter_by(year_id=year_id).order_by(ReportRequest.id)
-    return REPORT.running(read, read.session.scalars(of_year.execution_options(populate_existing=True)).all())
+    query = select(ReportRequest).filter_by(year_id=year_id).order_by(ReportRequest.id)
+    return REPORT.running(read, read.session.scalars(query.execution_options(populate_existing=True)).all())
 
 
 def _positions(uow: UnitOfWork, year: BudgetYear) -> dict[str, str]:
     """Return the positions that owe a report, by office."""
-    owners = {one.project.owner for one in progress_of(uow.session, year.id, day_of(uow.now)) if one.waiting}
+    owners = {row.project.owner for row in progress_of(uow.session, year.id, day_of(uow.now)) if row.waiting}
     staffed = staffed_positions(uow, owners)
     return staffed | ({"": planner_of(year.unit)} if owners - staffed.keys() else {})
 
 
 def staffed_positions(uow: UnitOfWork, owners: Collection[str]) -> dict[str, str]:
-    """Return the position of each of these offices that somebody holds."""
+    """Return each office's position by office code, omitting the positions that nobody holds."""
     offices = select(Unit).where(Unit.code.in_(owners), Unit.kind.in_(OWNER_ROLES), Unit.closed_at.is_(None))
-    positions = {group(OWNER_ROLES[one.kind], one.code): one.code for one in uow.session.scalars(offices)}
-    return {positions[one]: one for one in filled(uow.session, positions, uow.now)}
+    positions = {group(OWNER_ROLES[office.kind], office.code): office.code for office in uow.session.scalars(offices)}
+    return {positions[position]: position for position in filled(uow.session, positions, uow.now)}
 
 
 def _start(uow: UnitOfWork, year: BudgetYear, request: ReportRequest, position: str) -> None:

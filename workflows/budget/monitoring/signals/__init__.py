@@ -1,1 +1,1 @@
-"""Early warnings and opportunities: fixed rules, the decisions on them, and their outcomes."""
+"""Signals, which are early warnings and opportunities: their rules, decisions and outcomes."""

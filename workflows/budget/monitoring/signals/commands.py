@@ -66,7 +66,7 @@ class InvalidDate(DomainError):
 
 
 def may_decide(access: BudgetAccess, unit: str) -> bool:
-    """Tell whether a person is one of the unit's planners or leaders."""
+    """Return whether a user is one of the unit's planners or leaders."""
     return access.may_write(unit) or any(group(role, unit) in access.groups for role in LEADERS)
 
 
@@ -81,21 +81,21 @@ def decidable(uow: UnitOfWork, year_id: int, signal_id: int) -> Signal:
 
 
 def recipients(session: Session, unit: str, items: Sequence[SignalItem], now: dt.datetime) -> dict[str, list[str]]:
-    """Return the items' keys by the position of their owner. The planners stand in for an office without an account."""
+    """Return the items' keys by their owner's position. The planners get the items of offices without staff."""
     query = select(YearProject.id, Unit.kind, Unit.code).join(Unit, Unit.code == YearProject.owner)
     query = query.where(Unit.kind.in_(OWNER_ROLES), Unit.closed_at.is_(None))
-    query = query.where(YearProject.id.in_([one.project_id for one in items if one.project_id]))
-    owners = {key: group(OWNER_ROLES[kind], code) for key, kind, code in session.execute(query)}
-    staffed, found = filled(session, set(owners.values()), now), defaultdict(list)
+    query = query.where(YearProject.id.in_([item.project_id for item in items if item.project_id]))
+    owners = {project_id: group(OWNER_ROLES[kind], code) for project_id, kind, code in session.execute(query)}
+    staffed, keys_by_position = filled(session, set(owners.values()), now), defaultdict(list)
     subjects = [item for item in items if item.key != UNIT] or items
     for item in subjects:
         position = owners.get(item.project_id or 0, "")
-        found[position if position in staffed else planner_of(unit)].append(item.key)
+        keys_by_position[position if position in staffed else planner_of(unit)].append(item.key)
     # The whole budget is behind because of these projects, so it needs no task of its own.
     if len(subjects) < len(items):
-        for keys in found.values():
+        for keys in keys_by_position.values():
             keys.append(UNIT)
-    return found
+    return keys_by_position
 
 
 def assign(uow: UnitOfWork, year_id: int, signal_id: int, to: str, due_on: dt.date, *, instruction: str = "") -> None:
@@ -108,7 +108,7 @@ def assign(uow: UnitOfWork, year_id: int, signal_id: int, to: str, due_on: dt.da
     if not (items := _undecided(uow, signal, State.ASSIGNED)):
         return
     year = uow.session.get_one(BudgetYear, year_id)
-    tasks = {planner_of(year.unit): [one.key for one in items]}
+    tasks = {planner_of(year.unit): [item.key for item in items]}
     if to and not signal.is_opportunity:
         tasks = recipients(uow.session, year.unit, items, uow.now)
     subject = f"{_SUBJECTS[signal.rule]} พ.ศ. {year.fiscal_year}"
@@ -125,7 +125,7 @@ def set_aside(uow: UnitOfWork, year_id: int, signal_id: int, reason: str, until:
     if until:
         check_date(uow, until, "until")
     if items := _undecided(uow, signal, state):
-        _record(uow, signal, state, [one.key for one in items], comment=reason, until=until)
+        _record(uow, signal, state, [item.key for item in items], comment=reason, until=until)
 
 
 def reopen(uow: UnitOfWork, year_id: int, signal_id: int, *, seen: int | None = None) -> None:
@@ -133,16 +133,16 @@ def reopen(uow: UnitOfWork, year_id: int, signal_id: int, *, seen: int | None = 
     signal = decidable(uow, year_id, signal_id)
     if seen not in (None, len(signal.decisions)):
         raise BudgetChanged
-    for one in signal.decisions:
-        one.cancelled |= one.state in (State.POSTPONED, State.DISMISSED)
+    for decision in signal.decisions:
+        decision.cancelled |= decision.state in (State.POSTPONED, State.DISMISSED)
     summarize(signal, day_of(uow.now))
 
 
 def meet_need(uow: UnitOfWork, year_id: int, signal_id: int, key: str, project: str) -> None:
-    """Record the project that meets a voiced need. The published answer to the opinions does not change."""
+    """Record the project that meets a need raised in opinions. The published answer does not change."""
     signal = decidable(uow, year_id, signal_id)
     project = checked_text(project, "project", required=True)
-    item = next((one for one in signal.items if one.key == key and signal.rule == Rule.NEEDS), None)
+    item = next((candidate for candidate in signal.items if candidate.key == key and signal.rule == Rule.NEEDS), None)
     if item is None:
         raise BudgetNotFound(signal_id=signal_id)
     comment = f"{item.name}: {project}"
@@ -154,7 +154,7 @@ def meet_need(uow: UnitOfWork, year_id: int, signal_id: int, key: str, project: 
 
 
 def projects_to_report(session: Session, decision: SignalDecision, today: dt.date) -> list[ProjectProgress]:
-    """Return the projects whose facts a task asks for. An office is asked only about those that it still owns."""
+    """Return the projects that a task requests reports on. An office gets only the projects that it still owns."""
     signal = session.get_one(Signal, decision.signal_id)
     if signal.rule not in ANSWERED_BY_REPORT:
         return []
@@ -179,7 +179,7 @@ def hold_open_tasks(uow: UnitOfWork, year_ids: Collection[int]) -> Sequence[Sign
 
 
 def close_needless_tasks(uow: UnitOfWork, decisions: Sequence[SignalDecision]) -> None:
-    """End the tasks whose items are no longer flagged. A task that an office's own step has returned stays open."""
+    """End the tasks whose items are no longer flagged. A task that a customised step has returned stays open."""
     if not decisions:
         return
     query = select(SignalItem.signal_id, SignalItem.key).filter_by(active=True)
@@ -204,7 +204,7 @@ def _await_action(acting: Acting, decision: SignalDecision, _event: engine.event
 
 
 def _record_action(acting: Acting, decision: SignalDecision, event: engine.events.TaskCompleted) -> None:
-    """Record the reply and the facts that came with it. Only the rules decide whether the warning ends."""
+    """Record the reply and its progress reports. Only the rules decide whether the warning ends."""
     today = day_of(acting.now)
     if reports := answered_reports(projects_to_report(acting.session, decision, today), event, today, complete=False):
         append_reports(acting, acting.session.get_one(Signal, decision.signal_id).year_id, reports, {})
@@ -253,15 +253,18 @@ def check_date(uow: UnitOfWork, day: dt.date, field: str) -> None:
         raise InvalidDate(field=field)
 
 
-def _undecided(uow: UnitOfWork, signal: Signal, wanted: State) -> list[SignalItem]:
-    """Return the open items, or else those with a reply. Without any, only a repeated decision is not refused."""
+def _undecided(uow: UnitOfWork, signal: Signal, new_state: State) -> list[SignalItem]:
+    """Return the open items, or else the items whose task has a reply.
+
+    If there are none, this raises `BudgetChanged`, unless the actor is repeating a decision that they have just made.
+    """
     today = day_of(uow.now)
     states = item_states(signal, today)
     items = [item for item, state in states.items() if state == State.OPEN]
     last = signal.decisions[-1] if signal.decisions else None
     if (
         last
-        and (last.state, last.recorded_by) == (wanted, uow.actor.id)
+        and (last.state, last.recorded_by) == (new_state, uow.actor.id)
         and uow.now - last.recorded_at < _REPEAT_WITHIN
     ):
         return items

@@ -55,8 +55,8 @@ def topics_of(session: Session, units: Collection[str], today: dt.date) -> dict[
     """Return each unit's large topics. A unit without a recent consultation is absent."""
     recent = select(Consultation, Document).join(Document, Document.id == Consultation.document_id)
     recent = recent.where(Document.unit.in_(units), Consultation.published_at > end_of(today - _MAX_AGE))
-    rounds = {one.id: (one, plan) for one, plan in session.execute(recent)}
-    found: dict[str, list[Topic]] = {plan.unit: [] for _, plan in rounds.values()}
+    rounds = {consultation.id: (consultation, plan) for consultation, plan in session.execute(recent)}
+    topics: dict[str, list[Topic]] = {plan.unit: [] for _, plan in rounds.values()}
     large = (
         select(OpinionGroup, func.count())
         .join(Opinion, Opinion.group_id == OpinionGroup.id)
@@ -67,19 +67,24 @@ def topics_of(session: Session, units: Collection[str], today: dt.date) -> dict[
     recorded = select(SignalItem.key).filter_by(outcome=True).join(Signal).filter_by(rule=Rule.NEEDS)
     met = set(session.scalars(recorded))
     for group, count in session.execute(large).all():
-        one, plan = rounds[group.consultation_id]
-        has_project = str(group.id) in met or _has_project(session, group, one, plan)
-        day = day_of(one.published_at or one.opened_at)
-        found[plan.unit].append(Topic(group.id, group.topic, count, day, plan.plan_key, one.round, has_project))
-    return found
+        consultation, plan = rounds[group.consultation_id]
+        has_project = str(group.id) in met or _has_project(session, group, consultation, plan)
+        day = day_of(consultation.published_at or consultation.opened_at)
+        topics[plan.unit].append(
+            Topic(group.id, group.topic, count, day, plan.plan_key, consultation.round, has_project)
+        )
+    return topics
 
 
 def _has_project(session: Session, group: OpinionGroup, consultation: Consultation, plan: Document) -> bool:
-    """Tell whether a topic is about a project or changed one. A change to an uploaded plan may be a project too."""
+    """Return whether a topic concerns a project or has changed one.
+
+    A change to an uploaded plan counts too, because it may concern a project.
+    """
     effects = session.scalars(select(Effect).filter_by(group_id=group.id)).all()
-    if any(one.kind in (EffectKind.PROJECT, EffectKind.BOOK) for one in effects):
+    if any(effect.kind in (EffectKind.PROJECT, EffectKind.BOOK) for effect in effects):
         return True
-    uids = {uid for uid in (group.about, *(one.uid for one in effects)) if uid}
+    uids = {uid for uid in (group.about, *(effect.uid for effect in effects)) if uid}
     for number in {consultation.edition_number, consultation.amended_number} - {None} if uids else ():
         items = content.items if (content := find_sealed(session, plan, number)) else {}
         if any(isinstance(items[uid].body, PlanProject | Activity | ProjectSet) for uid in uids if uid in items):
@@ -96,12 +101,12 @@ class Project(NamedTuple):
     status: Status | None = None
     followed: bool = True
     spending_on: dt.date | None = None
-    spending_report_id: int | None = None  # if its office reported the figures
+    spending_report_id: int | None = None  # Set if the office reported the figures.
 
 
 @dataclass(slots=True)
 class Facts:
-    """A unit's year as it is known today."""
+    """The current data on a unit's budget year that the rules evaluate."""
 
     unit: str
     fiscal_year: int
@@ -121,7 +126,11 @@ class Facts:
     @property
     def running(self) -> list[Project]:
         """The funded projects that are neither finished nor stopped."""
-        return [one for one in self.projects.values() if one.followed and not (one.status and one.status.closed)]
+        return [
+            project
+            for project in self.projects.values()
+            if project.followed and not (project.status and project.status.closed)
+        ]
 
     def month_end(self, month: int) -> dt.date:
         """Return the last day of a month of the fiscal year. Month 1 is October."""
@@ -130,23 +139,36 @@ class Facts:
 
 def facts_of(session: Session, years: Sequence[BudgetYear], today: dt.date) -> dict[int, Facts]:
     """Return the facts by year id."""
-    found = {one.id: Facts(one.unit, one.fiscal_year, today) for one in years}
-    positions, statuses = positions_of(session, list(found)), statuses_of(session, list(found), today)
-    for one in session.scalars(select(YearProject).where(YearProject.year_id.in_(found)).order_by(YearProject.id)):
-        money = positions[one.year_id].projects.get(one.id, Position())
-        has_lapsed = status_of(one, positions[one.year_id], statuses.get(one.id)) == ProjectStatus.LAPSED
-        project = Project(one.id, one.name, money, statuses.get(one.id), is_followed(one, money) and not has_lapsed)
-        found[one.year_id].projects[one.id] = project
-    for year_id, facts in found.items():
+    facts_by_year = {year.id: Facts(year.unit, year.fiscal_year, today) for year in years}
+    positions, statuses = positions_of(session, list(facts_by_year)), statuses_of(session, list(facts_by_year), today)
+    for row in session.scalars(
+        select(YearProject).where(YearProject.year_id.in_(facts_by_year)).order_by(YearProject.id)
+    ):
+        money = positions[row.year_id].projects.get(row.id, Position())
+        has_lapsed = status_of(row, positions[row.year_id], statuses.get(row.id)) == ProjectStatus.LAPSED
+        project = Project(row.id, row.name, money, statuses.get(row.id), is_followed(row, money) and not has_lapsed)
+        facts_by_year[row.year_id].projects[row.id] = project
+    for year_id, facts in facts_by_year.items():
         _add_money(session, facts, year_id, positions[year_id])
-    for number in {one.fiscal_year for one in years}:
-        _add_context(session, {one.unit: one for one in found.values() if one.fiscal_year == number}, number, today)
-    statements = select(Statement.year_id, Statement.id).where(Statement.year_id.in_(found), ~is_valid())
-    reports = select(Report.year_id, Report.withdraws_id).where(Report.year_id.in_(found), Report.withdraws_id > 0)
+    for year_number in {year.fiscal_year for year in years}:
+        _add_context(
+            session,
+            {
+                year_facts.unit: year_facts
+                for year_facts in facts_by_year.values()
+                if year_facts.fiscal_year == year_number
+            },
+            year_number,
+            today,
+        )
+    statements = select(Statement.year_id, Statement.id).where(Statement.year_id.in_(facts_by_year), ~is_valid())
+    reports = select(Report.year_id, Report.withdraws_id).where(
+        Report.year_id.in_(facts_by_year), Report.withdraws_id > 0
+    )
     for sources, query in ((("statement_id",), statements), (("report_id", "spending_report_id"), reports)):
         for year_id, key in session.execute(query):
-            found[year_id].withdrawn.update((source, key) for source in sources)
-    return found
+            facts_by_year[year_id].withdrawn.update((source, key) for source in sources)
+    return facts_by_year
 
 
 def _add_money(session: Session, facts: Facts, year_id: int, position: YearPosition) -> None:
@@ -163,10 +185,11 @@ def _add_money(session: Session, facts: Facts, year_id: int, position: YearPosit
         )
     if facts.leftover:
         standby = standby_projects(session, year_id, position)
-        facts.standby = {one.project.id: sum(one.needs.values()) for one in standby}
+        facts.standby = {candidate.project.id: sum(candidate.needs.values()) for candidate in standby}
 
 
 def _add_context(session: Session, units: dict[str, Facts], year: int, today: dt.date) -> None:
+    """Add the national report, targets, indicators and consultation topics to each unit's facts."""
     reports, targets = figures.latest_reports(session, units, year, today), targets_for(session, units, year)
     plans = plans_in_force(session, units, year)
     indicators = indicators_of_plans(session, plans.values(), fiscal_year(today)) if plans else {}

@@ -14,14 +14,14 @@ from workflows.core.database.columns import Day, Key, Moment, Ref, Txt
 
 
 class SignalCheck(Base):
-    """The last check of a year. Whoever changes the year's signals locks this row."""
+    """The last evaluation of a year's rules. Every transaction that changes the year's signals locks this row."""
 
     __tablename__ = "signal_check"
 
     year_id: Mapped[Ref] = mapped_column(ForeignKey(BudgetYear.id), primary_key=True)
     checked_at: Mapped[Moment]
     due_at: Mapped[Moment | None] = mapped_column(index=True)  # None once the year is long over
-    revision: Mapped[int]  # of the data that was checked
+    revision: Mapped[int]  # The revision of the data that was checked.
     coverage: Mapped[dict[str, list[int]]] = mapped_column(JSON)  # by rule: subjects with data, and all subjects
 
     @property
@@ -31,7 +31,10 @@ class SignalCheck(Base):
 
 
 class Signal(Base):
-    """Everything that one rule has found in a year. The other columns summarize its items and decisions."""
+    """The warning or opportunity that one rule has found in a year.
+
+    The columns from `state` to `stale` summarize its items and decisions.
+    """
 
     __tablename__ = "signal"
     __table_args__ = (UniqueConstraint("year_id", "rule"),)
@@ -41,7 +44,7 @@ class Signal(Base):
     rule: Mapped[Txt]
     state: Mapped[Txt]
     as_of: Mapped[Day]
-    count: Mapped[int]  # without the item about the whole unit
+    count: Mapped[int]  # The number of items, excluding the item about the whole unit.
     amount: Mapped[Amount | None]
     stale: Mapped[bool]
     items: Mapped[list[SignalItem]] = relationship(cascade="all, delete-orphan", order_by="SignalItem.id")
@@ -49,7 +52,7 @@ class Signal(Base):
 
     @property
     def is_opportunity(self) -> bool:
-        """Whether it points to something to gain."""
+        """Whether the signal is an opportunity instead of a warning."""
         return self.rule in OPPORTUNITIES
 
     @property
@@ -84,7 +87,7 @@ class SignalItem(Base):
     active: Mapped[bool]
     stale: Mapped[bool]
     raised_on: Mapped[Day]
-    version: Mapped[int]  # of the rule on that day
+    version: Mapped[int]  # The rule's version on `raised_on`.
     first_evidence: Mapped[dict[str, Any]] = mapped_column(JSON)
     outcome: Mapped[bool | None]  # whether the problem occurred or the opportunity was used
 
@@ -99,7 +102,7 @@ class SignalDecision(Base):
     state: Mapped[Txt]
     item_keys: Mapped[list[str]] = mapped_column(JSON)
     comment: Mapped[Txt] = mapped_column(default="")  # the reason, or the answer to the task
-    instruction: Mapped[Txt] = mapped_column(default="", server_default="")  # for whoever gets the task
+    instruction: Mapped[Txt] = mapped_column(default="", server_default="")  # Shown to the task's assignee.
     until: Mapped[Day | None]  # when the items may need a decision again
     cancelled: Mapped[bool] = mapped_column(default=False)
     position: Mapped[Txt] = mapped_column(default="")

@@ -15,7 +15,7 @@ from workflows.budget.monitoring.signals.states import ACTIVE, Rule, State
 
 
 class Score(NamedTuple):
-    """What became of the items that one version of a rule flagged."""
+    """The outcomes of the items that one version of a rule flagged."""
 
     rule: str
     version: int
@@ -29,24 +29,26 @@ def open_signals(
     session: Session, year_ids: Collection[int], states: Collection[State] = ACTIVE, *, with_decisions: bool = False
 ) -> dict[int, list[Signal]]:
     """Return each year's signals, the most urgent first."""
-    found: dict[int, list[Signal]] = {key: [] for key in year_ids}
+    signals: dict[int, list[Signal]] = {year_id: [] for year_id in year_ids}
     query = select(Signal).where(Signal.year_id.in_(year_ids), Signal.state.in_(states))
     if with_decisions:
         query = query.options(selectinload(Signal.items), selectinload(Signal.decisions))
     rows = session.scalars(query)
     order: list[str] = [*State, *Rule]
-    for one in sorted(rows, key=lambda one: (order.index(one.state), order.index(one.rule))):
-        found[one.year_id].append(one)
-    return found
+    for signal in sorted(rows, key=lambda signal: (order.index(signal.state), order.index(signal.rule))):
+        signals[signal.year_id].append(signal)
+    return signals
 
 
 def checks_of(session: Session, year_ids: Collection[int]) -> dict[int, SignalCheck]:
     """Return each year's last check. A year that was never checked is absent."""
-    return {one.year_id: one for one in session.scalars(select(SignalCheck).where(SignalCheck.year_id.in_(year_ids)))}
+    return {
+        check.year_id: check for check in session.scalars(select(SignalCheck).where(SignalCheck.year_id.in_(year_ids)))
+    }
 
 
 def lock_check(session: Session, year_id: int) -> SignalCheck | None:
-    """Wait for other transactions that change a year's signals."""
+    """Lock and return a year's `SignalCheck` row, which serialises changes to the year's signals."""
     session.flush()
     return session.get(SignalCheck, year_id, with_for_update=True, populate_existing=True)
 
@@ -65,4 +67,4 @@ def scores_of(session: Session, unit: str) -> list[Score]:
     query = select(Signal.rule, SignalItem.version, func.count(), *counts).join_from(SignalItem, Signal)
     query = query.join(BudgetYear).where(BudgetYear.unit == unit).group_by(Signal.rule, SignalItem.version)
     scores = map(Score._make, session.execute(query))
-    return sorted(scores, key=lambda one: (list(Rule).index(Rule(one.rule)), one.version))
+    return sorted(scores, key=lambda score: (list(Rule).index(Rule(score.rule)), score.version))

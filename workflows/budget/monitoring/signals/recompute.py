@@ -38,16 +38,16 @@ from workflows.organization.models import Unit
 _FINAL_GAP: Final = 5  # percentage points; the units are closer together at the end of the year
 _LAST_WEEK: Final = dt.timedelta(days=7)
 
-_BATCH: Final = 10  # years in one transaction
+_BATCH: Final = 10
 _DAILY_AT: Final = dt.time(5)
 _SOURCES: Final = ("statement_id", "report_id", "spending_report_id", "national_id")
 
 
 def outcome_of(rule: str, item: SignalItem, facts: Facts) -> bool | None:
-    """Return the outcome of an item."""
+    """Return whether an item's problem occurred or its opportunity was used, or None if that is not known yet."""
     missed = False if facts.today > facts.month_end(12) else None
     if rule == Rule.NEEDS:
-        return item.outcome or missed  # a person records the project
+        return item.outcome or missed  # A user sets this outcome by recording a project.
     if rule == Rule.OFF_PACE:
         return _still_behind(item, facts)
     if item.key == UNIT:
@@ -61,12 +61,14 @@ def outcome_of(rule: str, item: SignalItem, facts: Facts) -> bool | None:
 
 
 def _money_left(rule: str, project: Project, budget: int) -> bool | None:
+    """Return whether a project ended the year with the unspent money that the rule warned about."""
     money = project.money
     if rule == Rule.CARRY_OVER:
         return True if money.carried or money.lapsed else None if money.paid is None else False
     if money.paid is None and not money.lapsed:
         return None
     used = (money.paid or 0) + (money.committed or 0) + money.lapsed_contract
+    # The problem occurred if more than a tenth of the budget was unused.
     return (budget - used) * 10 > budget
 
 
@@ -86,11 +88,11 @@ def _unfinished(project: Project, deadline: dt.date) -> bool | None:
 
 
 def _still_behind(item: SignalItem, facts: Facts) -> bool | None:
-    """Judge by the first value after the one that raised the warning."""
-    for one in (one for one in facts.indicators if one.uid == item.key):
-        for count, point in enumerate(one.actuals, 1):
+    """Return whether the indicator was also behind at its first value after the warning."""
+    for indicator in (indicator for indicator in facts.indicators if indicator.uid == item.key):
+        for count, point in enumerate(indicator.actuals, 1):
             if point.year > item.first_evidence["year"]:
-                state = replace(one, year=point.year, actuals=one.actuals[:count]).state
+                state = replace(indicator, year=point.year, actuals=indicator.actuals[:count]).state
                 return {indicators.State.BEHIND: True, indicators.State.ON_TRACK: False}.get(state)
     return None
 
@@ -129,7 +131,7 @@ class RecomputeSignals(TimedDuty):
 
     def run(self, uow: UnitOfWork) -> int:
         """Check one batch of years, after looking for the missing owners of their projects."""
-        year_ids = {year_id for at, year_id in uow.session.execute(_DUE.limit(_BATCH)) if at <= uow.now}
+        year_ids = {year_id for due_at, year_id in uow.session.execute(_DUE.limit(_BATCH)) if due_at <= uow.now}
         if not year_ids:
             return 0
         assignments = hold_open_tasks(uow, year_ids)
@@ -145,12 +147,12 @@ class RecomputeSignals(TimedDuty):
 def recompute(uow: UnitOfWork, year_ids: Collection[int]) -> None:
     """Bring the signals and outcomes of these years up to date. Repeating it changes nothing."""
     session, today = uow.session, day_of(uow.now)
-    checks = {key: lock_check(session, key) or _first_check(uow, key) for key in sorted(year_ids)}
+    checks = {year_id: lock_check(session, year_id) or _first_check(uow, year_id) for year_id in sorted(year_ids)}
     years = session.execute(select(BudgetYear, _REVISION).where(BudgetYear.id.in_(year_ids))).all()
     all_facts = facts_of(session, [year for year, _ in years], today)
     query = select(Signal).where(Signal.year_id.in_(year_ids)).execution_options(populate_existing=True)
     query = query.options(selectinload(Signal.items), selectinload(Signal.decisions))
-    stored = {(one.year_id, one.rule): one for one in session.scalars(query)}
+    stored = {(signal.year_id, signal.rule): signal for signal in session.scalars(query)}
     for year, revision in years:
         facts, check, unscored = all_facts[year.id], checks[year.id], False
         results = evaluate(facts)
@@ -159,11 +161,11 @@ def recompute(uow: UnitOfWork, year_ids: Collection[int]) -> None:
             _update(signal, results.get(rule, {}), facts)
             if signal.items:
                 session.add(signal)
-            unscored |= any(one.outcome is None for one in signal.items)
+            unscored |= any(item.outcome is None for item in signal.items)
         check.checked_at, check.revision, check.due_at = uow.now, revision, _next_check(facts, unscored=unscored)
         check.coverage = {
-            rule: [sum(one is not Verdict.UNKNOWN for one in some.values()), len(some)]
-            for rule, some in results.items()
+            rule: [sum(result is not Verdict.UNKNOWN for result in rule_results.values()), len(rule_results)]
+            for rule, rule_results in results.items()
         }
     session.flush()
 
@@ -178,7 +180,10 @@ def _first_check(uow: UnitOfWork, year_id: int) -> SignalCheck:
 
 
 def _next_check(facts: Facts, *, unscored: bool) -> dt.datetime | None:
-    """Check a year until one year after its end, or three while outcomes are missing."""
+    """Return the time of the next daily check.
+
+    Checks stop one year after the fiscal year ends, or three years after it while outcomes are missing.
+    """
     if facts.today > facts.month_end(48 if unscored else 24):
         return None
     return moment_of(max(facts.today, facts.month_end(0)) + dt.timedelta(days=1), _DAILY_AT)
@@ -189,16 +194,16 @@ def _is_withdrawn(evidence: dict[str, Any], facts: Facts) -> bool:
 
 
 def _update(signal: Signal, results: Results, facts: Facts) -> None:
-    items = {one.key: one for one in signal.items}
-    for key, found in results.items():
-        if isinstance(found, Finding):
+    items = {item.key: item for item in signal.items}
+    for key, finding in results.items():
+        if isinstance(finding, Finding):
             is_new = key not in items
             item = items[key] = SignalItem(key=key) if is_new else items[key]
             if is_new or _is_withdrawn(item.first_evidence, facts):
-                item.raised_on, item.first_evidence = facts.today, found.evidence
+                item.raised_on, item.first_evidence = facts.today, finding.evidence
                 item.version = RULES[signal.rule].version
-            item.name, item.as_of, item.evidence, item.amount, item.project_id = found
-    signal.items = [one for one in items.values() if not _is_withdrawn(one.first_evidence, facts)]
+            item.name, item.as_of, item.evidence, item.amount, item.project_id = finding
+    signal.items = [item for item in items.values() if not _is_withdrawn(item.first_evidence, facts)]
     for item in signal.items:
         result = results.get(item.key)
         item.stale = result is Verdict.UNKNOWN and item.active and not _is_withdrawn(item.evidence, facts)

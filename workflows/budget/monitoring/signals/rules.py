@@ -1,4 +1,7 @@
-"""The six rules, as pure functions of a year's facts. Raise a rule's version when you change what it flags."""
+"""The six early-warning rules, as pure functions of a year's facts.
+
+Increase a rule's version when you change what it flags.
+"""
 
 from __future__ import annotations
 
@@ -55,50 +58,53 @@ class _Benchmark(NamedTuple):
 def not_contracted(facts: Facts) -> Results:
     """Flag a unit or project that has paid or committed far less than others."""
     benchmark = _benchmark(facts, "used")
-    projects = {str(one.id): _uncontracted(facts, one, benchmark) for one in facts.running}
+    projects = {str(project.id): _uncontracted(facts, project, benchmark) for project in facts.running}
     return {UNIT: _unit_behind(facts, "used"), **projects}
 
 
 def carry_over(facts: Facts) -> Results:
     """Flag a unit or project whose payments are so far behind that money may be carried over or lapse."""
     benchmark = _benchmark(facts, "paid")
-    return {UNIT: _unit_behind(facts, "paid"), **{str(one.id): _unpaid(facts, one, benchmark) for one in facts.running}}
+    return {
+        UNIT: _unit_behind(facts, "paid"),
+        **{str(project.id): _unpaid(facts, project, benchmark) for project in facts.running},
+    }
 
 
 def slipping(facts: Facts) -> Results:
     """Flag the fifth of the projects whose reported end has slipped most. Ties are included."""
-    results: Results = {str(one.id): Verdict.UNKNOWN for one in facts.running}
+    results: Results = {str(project.id): Verdict.UNKNOWN for project in facts.running}
     slips = []
-    for one in facts.running:
-        if (status := _report(facts, one)) and status.first_end and status.expected_end:
+    for project in facts.running:
+        if (status := _report(facts, project)) and status.first_end and status.expected_end:
             slip = max(status.as_of, status.expected_end) - status.first_end
-            slips.append((slip.days, one, status))
-    places = max(3, sum(one.followed for one in facts.projects.values()) // 5)
-    worst = sorted((days for days, _, _ in slips), reverse=True)[:places]
-    for days, one, status in slips:
+            slips.append((slip.days, project, status))
+    flag_count = max(3, sum(project.followed for project in facts.projects.values()) // 5)
+    worst = sorted((days for days, _, _ in slips), reverse=True)[:flag_count]
+    for days, project, status in slips:
         evidence = {"days": status.days_late, "first_end": str(status.first_end), **_reported(status)}
         if status.due_on and status.due_on != status.first_end:
             evidence["due_on"] = str(status.due_on)
-        finding = Finding(one.name, status.as_of, evidence, project_id=one.id)
-        results[str(one.id)] = finding if days >= max(MIN_SLIP_DAYS, worst[-1]) else Verdict.PASSED
+        finding = Finding(project.name, status.as_of, evidence, project_id=project.id)
+        results[str(project.id)] = finding if days >= max(MIN_SLIP_DAYS, worst[-1]) else Verdict.PASSED
     return results
 
 
 def off_pace(facts: Facts) -> Results:
     """Flag indicators that are behind, and that moved at less than half of the pace that they now need."""
-    return {one.uid: _indicator(facts, one) for one in facts.indicators} or {UNIT: Verdict.UNKNOWN}
+    return {indicator.uid: _indicator(facts, indicator) for indicator in facts.indicators} or {UNIT: Verdict.UNKNOWN}
 
 
 def leftover(facts: Facts) -> Results:
     """Flag the Y2 projects that the released money can fund in full, in rank order."""
     results: Results = {}
     free = facts.leftover
-    for key, need in facts.standby.items():
+    for project_id, need in facts.standby.items():
         if need <= free:
             free -= need
-            project = facts.projects[key]
+            project = facts.projects[project_id]
             evidence = {"leftover": facts.leftover, "budget": project.money.budget or 0}
-            results[str(key)] = Finding(project.name, facts.today, evidence, need, key)
+            results[str(project_id)] = Finding(project.name, facts.today, evidence, need, project_id)
     return results
 
 
@@ -106,11 +112,13 @@ def needs(facts: Facts) -> Results:
     """Flag the largest topics of recent consultations that have no project."""
     if facts.topics is None:
         return {UNIT: Verdict.UNKNOWN}
-    unmet = sorted((one for one in facts.topics if not one.has_project), key=lambda one: (-one.opinions, one.id))
+    unmet = sorted(
+        (topic for topic in facts.topics if not topic.has_project), key=lambda topic: (-topic.opinions, topic.id)
+    )
     results: Results = {}
-    for one in unmet[:MAX_TOPICS]:
-        evidence = {"opinions": one.opinions, "plan_key": one.plan_key, "round": one.round}
-        results[str(one.id)] = Finding(one.name, one.published_on, evidence)
+    for topic in unmet[:MAX_TOPICS]:
+        evidence = {"opinions": topic.opinions, "plan_key": topic.plan_key, "round": topic.round}
+        results[str(topic.id)] = Finding(topic.name, topic.published_on, evidence)
     return results
 
 
@@ -136,9 +144,9 @@ RULES: Final[Mapping[str, Definition]] = {
 def evaluate(facts: Facts) -> dict[str, Results]:
     """Return the results of the rules that apply today."""
     return {
-        rule: one.check(facts)
-        for rule, one in RULES.items()
-        if facts.month_end(one.first_month - 1) < facts.today <= facts.month_end(one.last_month)
+        rule: definition.check(facts)
+        for rule, definition in RULES.items()
+        if facts.month_end(definition.first_month - 1) < facts.today <= facts.month_end(definition.last_month)
     }
 
 
@@ -169,6 +177,7 @@ def _percent(money: Position, measure: str) -> Decimal | None:
 
 
 def _unit_behind(facts: Facts, measure: str) -> Finding | Verdict:
+    """Flag a unit that is in the last tenth of its peers, far below their median and not on target."""
     report = facts.national
     standing = report.standing(facts.unit, measure) if report else None
     if not (report and standing and _is_recent(report.as_of, facts, NATIONAL_DATA_DAYS)) or standing.count < MIN_PEERS:
@@ -176,7 +185,7 @@ def _unit_behind(facts: Facts, measure: str) -> Finding | Verdict:
     money, target = report.units[facts.unit], facts.targets.at(report.as_of, measure)
     amount = money.uncommitted if measure == "used" else money.budget - money.paid
     on_target = target is not None and standing.percent >= target.percent
-    lower = sum(one < standing.percent for one in report.peers(facts.unit, measure).values())
+    lower = sum(percent < standing.percent for percent in report.peers(facts.unit, measure).values())
     in_last_tenth = lower * 10 < standing.count
     if on_target or not in_last_tenth or amount < MIN_SATANG or standing.median - standing.percent < UNIT_GAP:
         return Verdict.PASSED
@@ -195,12 +204,12 @@ def _benchmark(facts: Facts, measure: str) -> _Benchmark | None:
     comparable = report and abs((report.as_of - day).days) <= NATIONAL_DATA_DAYS
     kind, shares = "peers", list(report.peers(facts.unit, measure).values()) if report and comparable else []
     if len(shares) < MIN_PEERS:
-        own = (_percent(one.money, measure) for one in facts.projects.values() if one.followed)
-        kind, shares = "projects", [one for one in own if one is not None]
-    found = [_Benchmark(kind, statistics.median(shares))] if len(shares) >= MIN_PEERS else []
-    if target := facts.targets.at(day, measure) if found else facts.targets.last_due(day, measure):
-        found.append(_Benchmark("target", target.percent))
-    return min(found, key=lambda one: one.percent, default=None)
+        project_percents = (_percent(project.money, measure) for project in facts.projects.values() if project.followed)
+        kind, shares = "projects", [percent for percent in project_percents if percent is not None]
+    benchmarks = [_Benchmark(kind, statistics.median(shares))] if len(shares) >= MIN_PEERS else []
+    if target := facts.targets.at(day, measure) if benchmarks else facts.targets.last_due(day, measure):
+        benchmarks.append(_Benchmark("target", target.percent))
+    return min(benchmarks, key=lambda benchmark: benchmark.percent, default=None)
 
 
 def _compared(percent: Decimal, benchmark: _Benchmark) -> dict[str, Any]:
@@ -219,6 +228,7 @@ def _spending(facts: Facts, project: Project) -> dict[str, Any]:
 
 
 def _uncontracted(facts: Facts, project: Project, benchmark: _Benchmark | None) -> Finding | Verdict:
+    """Flag a project that has used far less than the benchmark, or nothing by the middle of the year."""
     money, day, status = project.money, _spending_day(facts, project), _report(facts, project)
     if (money.budget or 0) < MIN_SATANG:
         return Verdict.PASSED
@@ -237,7 +247,7 @@ def _uncontracted(facts: Facts, project: Project, benchmark: _Benchmark | None) 
 
 
 def _reported_uncontracted(facts: Facts, project: Project, status: Status) -> Finding | Verdict:
-    """Without spending figures, only the owner's report can say that a project has no contract."""
+    """Judge a project that has no spending figures by whether its owner reports that it has no contract."""
     if status.milestone and status.milestone not in BEFORE_CONTRACT:
         return Verdict.PASSED
     money = project.money
@@ -249,6 +259,7 @@ def _reported_uncontracted(facts: Facts, project: Project, status: Status) -> Fi
 
 
 def _unpaid(facts: Facts, project: Project, benchmark: _Benchmark | None) -> Finding | Verdict:
+    """Flag a project whose payments lag and that ends after the year, or that is far behind from month 9."""
     money, day, status = project.money, _spending_day(facts, project), _report(facts, project)
     if (money.budget or 0) - (money.paid or 0) < MIN_SATANG:
         return Verdict.PASSED
@@ -268,14 +279,19 @@ def _unpaid(facts: Facts, project: Project, benchmark: _Benchmark | None) -> Fin
     return finding if status.expected_end > facts.month_end(12) else Verdict.PASSED
 
 
-def _indicator(facts: Facts, one: indicators.IndicatorStatus) -> Finding | Verdict:
-    if one.state == indicators.State.ON_TRACK:
+def _indicator(facts: Facts, indicator: indicators.IndicatorStatus) -> Finding | Verdict:
+    if indicator.state == indicators.State.ON_TRACK:
         return Verdict.PASSED
-    actual, final, achieved, needed = one.actual, one.final_target, one.achieved_pace, one.needed_pace
-    if one.state != indicators.State.BEHIND or not (actual and final) or achieved is None or needed is None:
+    actual, final, achieved, needed = (
+        indicator.actual,
+        indicator.final_target,
+        indicator.achieved_pace,
+        indicator.needed_pace,
+    )
+    if indicator.state != indicators.State.BEHIND or not (actual and final) or achieved is None or needed is None:
         return Verdict.UNKNOWN
-    if not one.off_pace or (2 * achieved - needed) * one.sign >= 0:
+    if not indicator.off_pace or (2 * achieved - needed) * indicator.sign >= 0:
         return Verdict.PASSED
     values = {"actual": actual.value, "final": final.value, "achieved": achieved, "needed": needed}
-    years = {"year": actual.year, "final_year": final.year, "unit": one.body.unit}
-    return Finding(one.body.called, facts.today, {name: str(value) for name, value in values.items()} | years)
+    years = {"year": actual.year, "final_year": final.year, "unit": indicator.body.unit}
+    return Finding(indicator.body.called, facts.today, {name: str(value) for name, value in values.items()} | years)

@@ -7,7 +7,7 @@ from typing import Final
 
 
 class Rule(StrEnum):
-    """The most urgent rule comes first."""
+    """The early-warning rules, the most urgent first."""
 
     NOT_CONTRACTED = "not_contracted"
     CARRY_OVER = "carry_over"
@@ -18,7 +18,7 @@ class Rule(StrEnum):
 
 
 class State(StrEnum):
-    """Where a signal stands. A decision has any state but the first."""
+    """The state of a signal. A decision can have any of these states except `OPEN`."""
 
     OPEN = "open"
     ASSIGNED = "assigned"
@@ -29,7 +29,7 @@ class State(StrEnum):
 
 
 ACTIVE: Final = (State.OPEN, State.ASSIGNED, State.DONE)
-"""The states in which the fact still holds and nobody has set the warning aside."""
+"""The states in which a rule still flags items, and the warning is neither postponed nor dismissed."""
 ANSWERED_BY_REPORT: Final = (Rule.NOT_CONTRACTED, Rule.CARRY_OVER, Rule.SLIPPING)
 OPPORTUNITIES: Final = (Rule.LEFTOVER, Rule.NEEDS)
 UNIT: Final = "unit"

@@ -11,26 +11,30 @@ from workflows.budget.monitoring.signals.states import ACTIVE, UNIT, State
 
 def item_states(signal: Signal, today: dt.date) -> dict[SignalItem, str]:
     """Return the state of each flagged item. A postponement also covers items that were flagged after it."""
-    decisions = [one for one in signal.decisions if not one.cancelled and (one.until is None or today < one.until)]
-    default = State.POSTPONED if any(one.state == State.POSTPONED for one in decisions) else State.OPEN
-    decided = {key: one.state for one in decisions for key in one.item_keys}
-    return {one: decided.get(one.key, default) for one in signal.items if one.active}
+    decisions = [
+        decision
+        for decision in signal.decisions
+        if not decision.cancelled and (decision.until is None or today < decision.until)
+    ]
+    default = State.POSTPONED if any(decision.state == State.POSTPONED for decision in decisions) else State.OPEN
+    decided = {key: decision.state for decision in decisions for key in decision.item_keys}
+    return {item: decided.get(item.key, default) for item in signal.items if item.active}
 
 
 def totals_of(items: Sequence[SignalItem]) -> tuple[int, int | None]:
-    """Return the number of items and their satang. The national figure is never added to those of the projects."""
+    """Return the number of items and their satang. The whole unit's amount is never added to its projects'."""
     parts = [item for item in items if item.key != UNIT]
     return len(parts), sum(item.amount or 0 for item in parts or items) or None
 
 
 def summarize(signal: Signal, today: dt.date) -> None:
-    """Update a signal's own columns. A task or a reply changes its state, but not its totals."""
+    """Update a signal's summary columns. A task or a reply changes its state, but not its totals."""
     states = item_states(signal, today)
     signal.state = min(states.values(), key=list[str](State).index, default=State.CLEARED)
     counted = ACTIVE if signal.state in ACTIVE else (signal.state,)
-    shown = [item for item, state in states.items() if state in counted]
-    parts = [one for one in shown if one.key != UNIT]
-    signal.count, signal.amount = totals_of(shown)
-    signal.stale = any(one.stale for one in shown)
-    last_flagged = max((one.as_of for one in signal.items), default=today)
-    signal.as_of = min((one.as_of for one in parts or shown), default=last_flagged)
+    counted_items = [item for item, state in states.items() if state in counted]
+    parts = [item for item in counted_items if item.key != UNIT]
+    signal.count, signal.amount = totals_of(counted_items)
+    signal.stale = any(item.stale for item in counted_items)
+    last_flagged = max((item.as_of for item in signal.items), default=today)
+    signal.as_of = min((item.as_of for item in parts or counted_items), default=last_flagged)

@@ -1,4 +1,7 @@
-"""Derives the checks of finished projects from their reports, so that a corrected completion moves them."""
+"""Derives the checks that are due one and three years after a project is finished.
+
+The checks are calculated from the reports, so correcting the completion date moves them.
+"""
 
 from __future__ import annotations
 
@@ -32,44 +35,47 @@ class CompletionCheck:
 
     @property
     def key(self) -> str:
-        """Its name in a request and in the answers to it."""
+        """The check's identifier in a request and in the answers to that request."""
         return f"{self.project.id}-{self.years}"
 
     @property
     def opens_on(self) -> dt.date:
-        """The day of its task, which is the first after the quarter of its anniversary."""
+        """The day on which the check's task opens, which is the first day after the quarter of the anniversary."""
         years, month = divmod((self.anniversary.month + 2) // 3 * 3, 12)
         return dt.date(self.anniversary.year + years, month + 1, 1)
 
     def is_due(self, today: dt.date) -> bool:
-        """Tell whether it is asked for and has no answer."""
+        """Return whether the check has opened and has no answer yet."""
         return self.visit is None and self.opens_on <= today
 
     def accepts(self, day: dt.date) -> bool:
-        """Tell whether a visit on this day can answer it. The first check gives way to the second."""
+        """Return whether a visit on this day can answer the check.
+
+        The first check stops accepting visits when the second starts to accept them.
+        """
         superseded = self.years == YEARS[0] and day >= years_after(self.anniversary, YEARS[1] - YEARS[0]) - _EARLY
         return day >= self.anniversary - _EARLY and not superseded
 
 
 def years_after(day: dt.date, years: int) -> dt.date:
-    """Return an anniversary. That of 29 February is 1 March."""
+    """Return the anniversary of a day. In a common year, the anniversary of 29 February is 1 March."""
     return dt.date(day.year + years, day.month, 1) + dt.timedelta(days=day.day - 1)
 
 
 def checks_of(
     session: Session, year_ids: Collection[int], today: dt.date, statuses: Mapping[int, Status] | None = None
 ) -> list[CompletionCheck]:
-    """Return the past and future checks of these years. A caller that has the statuses passes them."""
+    """Return the past and future checks of these years. Pass `statuses` if they are already loaded."""
     statuses = statuses_of(session, year_ids, today) if statuses is None else statuses
     answers = select(Visit).where(Visit.year_id.in_(year_ids), Visit.check_years.is_not(None), ~Visit.withdrawn)
     visits = defaultdict(list)
     for visit in session.scalars(answers):
         visits[visit.project_id].append(visit)
     projects = select(YearProject).filter_by(state=State.ACTIVE, administration=False).order_by(YearProject.id)
-    found = []
+    checks = []
     for project in session.scalars(projects.where(YearProject.year_id.in_(year_ids))):
-        found += checks_from_visits(project, statuses.get(project.id), visits[project.id])
-    return found
+        checks += checks_from_visits(project, statuses.get(project.id), visits[project.id])
+    return checks
 
 
 def checks_from_visits(project: YearProject, status: Status | None, visits: Iterable[Visit]) -> list[CompletionCheck]:
@@ -88,4 +94,4 @@ def checks_from_visits(project: YearProject, status: Status | None, visits: Iter
 
 def project_checks(session: Session, project: YearProject, today: dt.date) -> list[CompletionCheck]:
     """Return the checks of one project."""
-    return [one for one in checks_of(session, [project.year_id], today) if one.project.id == project.id]
+    return [check for check in checks_of(session, [project.year_id], today) if check.project.id == project.id]

@@ -29,7 +29,7 @@ from workflows.organization.structure.installation_scope import planner_of
 
 @dataclass(frozen=True, slots=True)
 class NewVisit:
-    """What a visitor writes. A verdict answers the check after completion that is open on that day."""
+    """The entered details of a visit. A verdict answers the check after completion that is open on that day."""
 
     visited_on: dt.date
     visitors: str
@@ -38,17 +38,20 @@ class NewVisit:
 
 
 class Site(NamedTuple):
-    """A project that a person reads, and what they may do with its visits."""
+    """A project that a user may read, with the user's permissions for its visits."""
 
     year: BudgetYear
     project: YearProject
     access: BudgetAccess
 
     def may_edit(self, visit: Visit | None = None) -> bool:
-        """Planners, leaders and the owner record visits. Only planners change those of another position."""
-        records = may_report(self.access, self.year, self.project) or may_decide(self.access, self.year.unit)
-        own = visit is None or split_capacity(visit.capacity)[0] in self.access.groups
-        return records and (own or self.access.may_write(self.year.unit))
+        """Return whether the user may record a visit, or change the given visit.
+
+        Planners, leaders and the project's owner record visits. Only planners can change another position's visits.
+        """
+        may_record = may_report(self.access, self.year, self.project) or may_decide(self.access, self.year.unit)
+        is_own_visit = visit is None or split_capacity(visit.capacity)[0] in self.access.groups
+        return may_record and (is_own_visit or self.access.may_write(self.year.unit))
 
     def require_edit(self, visit: Visit | None = None) -> None:
         """Raise `NotAuthorized` unless the person may record a visit, or change this one."""
@@ -58,13 +61,13 @@ class Site(NamedTuple):
 
 
 def site_of(session: Session, year_id: int, project_id: int, access: BudgetAccess) -> Site:
-    """Return a project that the person reads, or raise `BudgetNotFound`."""
+    """Return the `Site` of a project that the user may read, or raise `BudgetNotFound`."""
     year = readable_year(session, year_id, access, whole=False)
     return Site(year, readable_project(session, year, project_id, access), access)
 
 
 def readable_visit(session: Session, year_id: int, visit_id: int, access: BudgetAccess) -> tuple[Site, Visit]:
-    """Return a visit that the person reads, or raise `BudgetNotFound`."""
+    """Return a visit that the user may read, with its site, or raise `BudgetNotFound`."""
     visit = session.get(Visit, visit_id, populate_existing=True) if 0 < visit_id < 2**63 else None
     if visit is None or visit.withdrawn:
         raise BudgetNotFound(visit_id=visit_id)
@@ -86,8 +89,10 @@ def record_visit(uow: UnitOfWork, year_id: int, project_id: int, new: NewVisit) 
     site.require_edit()
     lock_year(uow, year_id)
     values = {"project_id": project_id, **_checked(uow, new)}
-    if same := uow.session.scalar(select(Visit.id).filter_by(**values, recorded_by=uow.actor.id, withdrawn=False)):
-        return same
+    if existing_id := uow.session.scalar(
+        select(Visit.id).filter_by(**values, recorded_by=uow.actor.id, withdrawn=False)
+    ):
+        return existing_id
     visit = Visit(**stamp(uow, year_id), **values, check_years=_answered_check(uow, site, new))
     uow.session.add(visit)
     reschedule_checks(uow, year_id)
@@ -95,7 +100,7 @@ def record_visit(uow: UnitOfWork, year_id: int, project_id: int, new: NewVisit) 
 
 
 def correct_visit(uow: UnitOfWork, year_id: int, visit_id: int, new: NewVisit) -> None:
-    """Replace what a visit says, and note who did so."""
+    """Replace a visit's details, and record who changed them."""
     site, visit = editable_visit(uow, year_id, visit_id)
     values = _checked(uow, new)
     if (new.visited_on, bool(new.verdict)) != (visit.visited_on, bool(visit.verdict)):
@@ -141,6 +146,7 @@ def _checked(uow: UnitOfWork, new: NewVisit) -> dict[str, object]:
 
 
 def _answered_check(uow: UnitOfWork, site: Site, new: NewVisit, visit: Visit | None = None) -> int | None:
+    """Return the `years` of the check that a visit's verdict answers, or None without a verdict."""
     if not new.verdict:
         return None
     for check in project_checks(uow.session, site.project, day_of(uow.now)):

@@ -37,7 +37,7 @@ class Visit(Base):
 
     @property
     def is_from_report(self) -> bool:
-        """Whether it only holds the photographs of a progress report."""
+        """Whether the visit exists only to hold the photographs of a progress report."""
         return not (self.finding or self.verdict)
 
 
@@ -45,7 +45,8 @@ class Photo(Base):
     """A photograph in the file store. Its coordinates and its time of day are not kept."""
 
     __tablename__ = "site_photo"
-    __table_args__ = ({"sqlite_autoincrement": True},)  # an approval must never reach a later photograph with that id
+    # Ids are never reused, so that an approval cannot apply to a later photograph.
+    __table_args__ = ({"sqlite_autoincrement": True},)
 
     id: Mapped[Key]
     visit_id: Mapped[Ref] = mapped_column(ForeignKey(Visit.id), index=True)
@@ -62,12 +63,12 @@ class Photo(Base):
 
 
 class CheckRequest(Base):
-    """Asks one position for the checks of one budget year."""
+    """A request to one position for the completion checks of one budget year."""
 
     __tablename__ = "completion_request"
 
     process_instance_id: Mapped[Ref] = mapped_column(ForeignKey("bpm_process_instance.id"), primary_key=True)
     year_id: Mapped[Ref] = mapped_column(ForeignKey(BudgetYear.id), index=True)
     position: Mapped[Txt]
-    checks: Mapped[list[str]] = mapped_column(JSON)  # their keys
+    checks: Mapped[list[str]] = mapped_column(JSON)  # The `CompletionCheck.key` of each requested check.
     is_open: Mapped[bool] = mapped_column(default=True)

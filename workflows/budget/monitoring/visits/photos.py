@@ -33,15 +33,15 @@ _METRES_PER_DEGREE: Final = 111_000
 
 
 def add_photo(uow: UnitOfWork, files: FileStore, year_id: int, visit_id: int, picture: Photograph) -> int:
-    """Store a photograph and return its id. One that the visit already has is not added again."""
+    """Store a photograph and return its id. If the visit already has it, return the existing id."""
     site, visit = editable_visit(uow, year_id, visit_id)
     image = picture.image
-    if same := {one.sha256: one.id for one in visit.photos}.get(image.sha256):
-        return same
+    if existing_id := {existing.sha256: existing.id for existing in visit.photos}.get(image.sha256):
+        return existing_id
     if len(visit.photos) >= MAX_PHOTOS:
         raise ImageRefused(reason="quota")
-    for one in (image, picture.small):
-        files.receive(io.BytesIO(one.data), also=chosen_kinds(PHOTOGRAPHS)).keep()
+    for rendition in (image, picture.small):
+        files.receive(io.BytesIO(rendition.data), also=chosen_kinds(PHOTOGRAPHS)).keep()
     photo = Photo(sha256=image.sha256, small_sha256=picture.small.sha256, width=image.width, height=image.height)
     photo.taken_on, photo.location, photo.recorded_by = picture.taken_on, _locate(site, picture.place), uow.actor.id
     visit.photos.append(photo)
@@ -54,8 +54,8 @@ def add_report_photo(uow: UnitOfWork, files: FileStore, year_id: int, project_id
     site_of(uow.session, year_id, project_id, access_of(uow)).require_edit()
     lock_year(uow, year_id)
     values = {"project_id": project_id, "visited_on": day_of(uow.now), "visitors": "", "finding": "", "verdict": ""}
-    own = select(Visit).filter_by(recorded_by=uow.actor.id, capacity=uow.actor.capacity or "", withdrawn=False)
-    visit = uow.session.scalar(own.filter_by(**values)) or Visit(**stamp(uow, year_id), **values)
+    actor_visits = select(Visit).filter_by(recorded_by=uow.actor.id, capacity=uow.actor.capacity or "", withdrawn=False)
+    visit = uow.session.scalar(actor_visits.filter_by(**values)) or Visit(**stamp(uow, year_id), **values)
     uow.session.add(visit)
     uow.session.flush()
     return photo_of(visit, add_photo(uow, files, year_id, visit.id, picture))
@@ -75,7 +75,7 @@ def approve_photo(
     """Record that a planner has looked at a photograph, and that the public may see it with this caption.
 
     Raises:
-        BudgetChanged: A colleague has saved another caption than `seen`, which is the one that the planner saw.
+        BudgetChanged: A colleague has changed the caption since the planner saw it as `seen`.
     """
     site, visit = editable_visit(uow, year_id, visit_id)
     site.access.require_write(site.year.unit)
@@ -94,19 +94,22 @@ def withdraw_approval(uow: UnitOfWork, year_id: int, visit_id: int, photo_id: in
 
 
 def delete_photo(uow: UnitOfWork, year_id: int, visit_id: int, photo_id: int) -> None:
-    """Delete a photograph. The retention sweep removes its files."""
+    """Delete a photograph. The retention purge removes its files later."""
     _site, visit = editable_visit(uow, year_id, visit_id)
     visit.photos.remove(photo_of(visit, photo_id))
 
 
 def _locate(site: Site, place: Coordinates | None) -> Location:
+    """Compare a photograph's coordinates with the project's, or with its provinces if it has none."""
     if place is None:
         return Location.UNKNOWN
     brief = brief_of(site.project)
-    points = [point for one in brief.every(Project) for point in summary_of(brief, one).points] if brief else []
+    points = [point for project in brief.every(Project) for point in summary_of(brief, project).points] if brief else []
     if not points:
-        inside = any(is_in_province(one, *place) for one in provinces_around(site.year.unit))
+        inside = any(is_in_province(province, *place) for province in provinces_around(site.year.unit))
         return Location.IN_AREA if inside else Location.OUTSIDE_AREA
-    narrowing = math.cos(math.radians(place[0]))
-    degrees = min(math.hypot(float(north) - place[0], (float(east) - place[1]) * narrowing) for north, east in points)
+    longitude_scale = math.cos(math.radians(place[0]))
+    degrees = min(
+        math.hypot(float(north) - place[0], (float(east) - place[1]) * longitude_scale) for north, east in points
+    )
     return Location.AT_SITE if degrees * _METRES_PER_DEGREE <= _NEAR_METRES else Location.AWAY

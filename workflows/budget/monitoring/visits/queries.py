@@ -14,7 +14,7 @@ from workflows.core.personal_data.masking import PUBLIC_ANSWER
 
 
 class PublicPhoto(NamedTuple):
-    """What the public may learn about an approved photograph."""
+    """The public fields of an approved photograph."""
 
     id: int
     project_id: int
@@ -36,10 +36,10 @@ _APPROVED: Final = (
 
 def approved_photos(session: Session, project_ids: Collection[int]) -> dict[int, list[PublicPhoto]]:
     """Return the approved photographs by project id, those of the newest visit first."""
-    found: dict[int, list[PublicPhoto]] = {}
+    photos: dict[int, list[PublicPhoto]] = {}
     for row in session.execute(_APPROVED.where(Visit.project_id.in_(project_ids))):
-        found.setdefault(row.project_id, []).append(_masked(PublicPhoto(*row)))
-    return found
+        photos.setdefault(row.project_id, []).append(_masked(PublicPhoto(*row)))
+    return photos
 
 
 def approved_photo(session: Session, photo_id: int) -> PublicPhoto | None:
@@ -54,7 +54,7 @@ def _masked(photo: PublicPhoto) -> PublicPhoto:
 
 def unused_by_visits(session: Session, hashes: Collection[str]) -> set[str]:
     """Return the hashes that no photograph refers to."""
-    used = (session.scalars(select(one).where(one.in_(hashes))) for one in (Photo.sha256, Photo.small_sha256))
+    used = (session.scalars(select(column).where(column.in_(hashes))) for column in (Photo.sha256, Photo.small_sha256))
     return set(hashes).difference(*used)
 
 

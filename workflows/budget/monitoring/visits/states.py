@@ -6,7 +6,7 @@ from enum import StrEnum
 
 
 class Verdict(StrEnum):
-    """What became of a finished project's outputs."""
+    """Whether the outputs of a finished project are in use."""
 
     IN_USE = "in_use"
     PARTLY_USED = "partly_used"
@@ -15,7 +15,10 @@ class Verdict(StrEnum):
 
 
 class Location(StrEnum):
-    """Where a photograph says it was taken. A project without coordinates is compared with its provinces."""
+    """Where a photograph was taken according to its metadata, relative to the project.
+
+    If the project has no coordinates, the place is compared with the unit's provinces.
+    """
 
     UNKNOWN = "unknown"
     AT_SITE = "at_site"

@@ -56,20 +56,24 @@ _NEXT: Final = (
 
 
 class CheckTasks(TimedDuty):
-    """Opens and cancels the tasks. It does not depend on the year's own process, which ends earlier."""
+    """Opens and cancels completion check tasks, independently of the year's process, which ends earlier."""
 
     next_due = Prepared(_NEXT)
 
     def run(self, uow: UnitOfWork) -> int:
-        """Update one year's tasks. This runs after every report, so it also tells the year's process of payments."""
+        """Update one year's tasks.
+
+        This runs after every report, so it also notifies the year's process of new payments.
+        """
         row = uow.session.execute(_NEXT).first()
         if row is None:
             return 0
         requests = select(CheckRequest).filter_by(year_id=row.year_id, is_open=True)
         with uow.as_system():
             follow_up.hold_process(uow, row.year_id)
-            for key in uow.session.scalars(requests.with_only_columns(CheckRequest.process_instance_id)).all():
-                uow.instances.hold(str(key))  # before the year, as when a task is completed
+            for instance_id in uow.session.scalars(requests.with_only_columns(CheckRequest.process_instance_id)).all():
+                # Lock the instance before the year, as completing a task does.
+                uow.instances.hold(str(instance_id))
             year = lock_year(uow, row.year_id)
             _update_tasks(uow, year, uow.session.scalars(requests).all())
             if year.process_instance_id:
@@ -79,33 +83,33 @@ class CheckTasks(TimedDuty):
 
 
 def _update_tasks(uow: UnitOfWork, year: BudgetYear, requests: Sequence[CheckRequest]) -> None:
-    today, asked = day_of(uow.now), {key for one in requests for key in one.checks}
-    checks = [one for one in checks_of(uow.session, [year.id], today) if one.visit is None]
-    due = [one for one in checks if one.is_due(today) and one.accepts(today)]
-    due = [one for one in due if one.key in asked or today < years_after(one.opens_on, 1)]
-    positions, wanted = staffed_positions(uow, {one.project.owner for one in due}), defaultdict(list)
+    today, requested_keys = day_of(uow.now), {key for request in requests for key in request.checks}
+    checks = [check for check in checks_of(uow.session, [year.id], today) if check.visit is None]
+    due = [check for check in checks if check.is_due(today) and check.accepts(today)]
+    due = [check for check in due if check.key in requested_keys or today < years_after(check.opens_on, 1)]
+    positions, keys_by_position = staffed_positions(uow, {check.project.owner for check in due}), defaultdict(list)
     for check in due:
-        wanted[positions.get(check.project.owner) or planner_of(year.unit)].append(check.key)
+        keys_by_position[positions.get(check.project.owner) or planner_of(year.unit)].append(check.key)
     for request in requests:
-        if request.position in wanted:
-            request.checks = wanted.pop(request.position)
+        if request.position in keys_by_position:
+            request.checks = keys_by_position.pop(request.position)
         elif not CHECK_REQUEST.has_completed(uow, request, CHECK):  # a task that was returned stays open
             CHECK_REQUEST.stop(uow, request, _NOT_NEEDED)
             request.is_open = False
     subject, due_on = f"งบประมาณ พ.ศ. {year.fiscal_year}", today + _TIME_TO_ANSWER
-    for position, keys in sorted(wanted.items()):
+    for position, keys in sorted(keys_by_position.items()):
         request = CheckRequest(year_id=year.id, position=position, checks=keys)
         CHECK_REQUEST.start(uow, request, year.unit, subject, {"position": position, "due": due_on.isoformat()})
     # An open task is compared daily, because a project's owner can change or gain an account.
-    days = [today + dt.timedelta(days=1)] if due else [one.opens_on for one in checks if one.opens_on > today]
+    days = [today + dt.timedelta(days=1)] if due else [check.opens_on for check in checks if check.opens_on > today]
     uow.session.get_one(CheckSchedule, year.id).check_at = moment_of(min(days), dt.time(8, 30)) if days else None
 
 
 def requested_checks(session: Session, request: CheckRequest, today: dt.date) -> list[CompletionCheck]:
-    """Return the checks of a request. An open one leaves out those that were answered or moved in the meantime."""
+    """Return the checks of a request. An open request omits checks that have since been answered or moved."""
     keys = set(request.checks)
-    found = (one for one in checks_of(session, [request.year_id], today) if one.key in keys)
-    return [one for one in found if one.is_due(today) or not request.is_open]
+    checks = (check for check in checks_of(session, [request.year_id], today) if check.key in keys)
+    return [check for check in checks if check.is_due(today) or not request.is_open]
 
 
 def invalid_answers(checks: Sequence[CompletionCheck], answers: object) -> Iterator[tuple[CompletionCheck, str]]:
@@ -136,7 +140,7 @@ def _record(acting: Acting, request: CheckRequest, event: engine.events.TaskComp
     answers = event.variables.get(VARIABLE)
     lock_year(acting, request.year_id)
     today = day_of(acting.now)
-    checks = [one for one in requested_checks(acting.session, request, today) if one.is_due(today)]
+    checks = [check for check in requested_checks(acting.session, request, today) if check.is_due(today)]
     for check, field in invalid_answers(checks, answers):
         raise IncompleteCheck(project_id=check.project.id, field=field)
     for check in checks:

@@ -23,12 +23,15 @@ from workflows.core.calendar import day_of
 
 
 def may_release(access: BudgetAccess, year: BudgetYear, project: YearProject) -> bool:
-    """Tell whether a person is a planner or works in the project's office."""
+    """Return whether a user is a planner or works in the project's office."""
     return access.may_write(year.unit) or project.owner in access.offices
 
 
 def has_started(money: Position) -> bool:
-    """Tell whether an activity can have leftover money. Giving up any other is a change that a body decides."""
+    """Return whether an activity has a payment or a commitment, and so can have leftover money.
+
+    Giving up the money of any other activity is a project change, which a committee must approve.
+    """
     return (money.paid or 0) + (money.committed or 0) > 0
 
 
@@ -36,23 +39,23 @@ def release(uow: UnitOfWork, year_id: int, totals: Mapping[int, int], reason: st
     """Set the total that each activity releases. A lower total recovers leftover money that is still free."""
     session, year, access = uow.session, lock_year(uow, year_id), access_of(uow)
     position, pending, moves = position_of(session, year_id), pending_changes(session, year_id), []
-    for key, total in totals.items():
-        if key not in position.activities:
-            raise BudgetNotFound(activity_id=key)
-        project = session.get_one(YearProject, session.get_one(YearActivity, key).project_id)
+    for activity_id, total in totals.items():
+        if activity_id not in position.activities:
+            raise BudgetNotFound(activity_id=activity_id)
+        project = session.get_one(YearProject, session.get_one(YearActivity, activity_id).project_id)
         if not may_release(access, year, project):
             raise NotAuthorized("Only the planning office or a project's owner may do this.", act="change_project")
         if project.uid in pending:
             raise ChangePending(change_id=pending[project.uid])
         check_amount(total)
-    for key, total in totals.items():
-        if amount := total - position.of(key).released:
-            if amount > 0 and not has_started(position.of(key)):
-                raise NotLeftover(activity_id=key)
-            moves.append(Move(key, None, amount, MovementKind.RELEASE))
+    for activity_id, total in totals.items():
+        if amount := total - position.of(activity_id).released:
+            if amount > 0 and not has_started(position.of(activity_id)):
+                raise NotLeftover(activity_id=activity_id)
+            moves.append(Move(activity_id, None, amount, MovementKind.RELEASE))
     if not totals:
         raise NotLeftover
-    if position.leftover + sum(one.amount for one in moves) < 0:
+    if position.leftover + sum(movement.amount for movement in moves) < 0:
         raise FundsInUse
     move(uow, year_id, moves, basis=checked_text(reason, "reason", required=True))
 
@@ -65,7 +68,10 @@ def settle(
     seen: str | None = None,
     unknown_is_zero: bool = False,
 ) -> None:
-    """Record the list, with the suggestion for each row that has no decision. `seen` is the digest that was shown."""
+    """Record the year-end list, using the suggestion for each row that has no decision.
+
+    `seen` is the digest of the list that the user saw.
+    """
     year, settlement = _open(uow, year_id)
     decisions = decisions or {}
     if seen not in {None, settlement.digest} or decisions.keys() - {row.key for row in settlement.rows}:
@@ -77,7 +83,7 @@ def settle(
         if moves and row.is_unknown and not unknown_is_zero:
             raise SpendingUnknown
         entries.append((moves, checked_text(decision.reason, "reason")))
-    _keep_compensations(uow, year, settlement, [one for moves, _reason in entries for one in moves])
+    _keep_compensations(uow, year, settlement, [movement for moves, _reason in entries for movement in moves])
     for moves, reason in entries:
         append_moves(uow, year_id, moves, basis=reason)
     follow_up.synchronize(uow, year)
@@ -118,8 +124,15 @@ def _open(uow: UnitOfWork, year_id: int) -> tuple[BudgetYear, Settlement]:
 
 
 def _keep_compensations(uow: UnitOfWork, year: BudgetYear, settlement: Settlement, moves: Sequence[Move]) -> None:
-    changes = {one.source_id: one.amount for one in moves if one.kind == MovementKind.CONTRACT_LAPSE}
-    for key, change in compensations(uow.session, year.unit, year.fiscal_year).items():
-        given = change.proposal.compensation
-        if given and key in changes and settlement.position.of(key).lapsed_contract + changes[key] < given.amount:
-            raise AlreadyCompensated(activity_id=key)
+    """Raise `AlreadyCompensated` if the moves reduce a lapsed contract below its compensation in a later year."""
+    changes = {
+        movement.source_id: movement.amount for movement in moves if movement.kind == MovementKind.CONTRACT_LAPSE
+    }
+    for activity_id, change in compensations(uow.session, year.unit, year.fiscal_year).items():
+        compensation = change.proposal.compensation
+        if (
+            compensation
+            and activity_id in changes
+            and settlement.position.of(activity_id).lapsed_contract + changes[activity_id] < compensation.amount
+        ):
+            raise AlreadyCompensated(activity_id=activity_id)

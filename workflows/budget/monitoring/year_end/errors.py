@@ -1,4 +1,4 @@
-"""The reasons for which a year-end command is refused."""
+"""Errors that the year-end commands raise."""
 
 from __future__ import annotations
 

@@ -31,7 +31,7 @@ class Decision(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Row:
-    """An activity, or under the key None all money that belongs to no activity."""
+    """One activity in the year-end list. The row whose key is None holds the money outside all activities."""
 
     key: int | None
     money: Position
@@ -39,7 +39,7 @@ class Row:
 
     @property
     def unpaid(self) -> int:
-        """The amount to decide on. Money that a pending change holds waits for that change."""
+        """The amount to decide on. It excludes money that is reserved for a pending change."""
         return max(0, (self.money.budget or 0) - max(0, self.money.paid or 0) - self.money.reserved)
 
     @property
@@ -59,7 +59,7 @@ class Row:
 
     @property
     def is_outdated(self) -> bool:
-        """Whether later figures show payments or contracts in money that was recorded as lapsed without them."""
+        """Whether later figures show that money recorded as lapsed had in fact been paid or contracted."""
         lapsed = self.money.lapsed
         owed_in_lapse = min(lapsed, self.owed - self.kept)
         return bool(lapsed) and (self.money.outstanding < 0 or owed_in_lapse > self.money.lapsed_contract)
@@ -79,7 +79,7 @@ class Row:
 
     @property
     def suggestion(self) -> Decision:
-        """The earlier decision less later payments, or else the commitments."""
+        """The suggested decision: the earlier carry-over less later payments, or else the open commitments."""
         returned = min(self.money.returned, self.unpaid)
         carry = self.kept if self.is_recorded else min(self.owed, self.unpaid - returned)
         return Decision(0 if self.expired else carry, returned)
@@ -90,7 +90,7 @@ class Row:
 
 
 class Settlement:
-    """A year's list on one day."""
+    """The year-end list of a budget year on one day."""
 
     def __init__(self, session: Session, year: BudgetYear, today: dt.date) -> None:
         self.position = position = position_of(session, year.id)
@@ -100,9 +100,9 @@ class Settlement:
         self.is_closed = is_closed(year, position, today)
         self._is_first_period = today <= self.limits[0]
         self.rows = [
-            Row(key, one, self.expired)
-            for key, one in (*sorted(position.activities.items()), (None, position.outside_activities))
-            if one.outstanding or one.carried or one.lapsed or one.returned
+            Row(key, money, self.expired)
+            for key, money in (*sorted(position.activities.items()), (None, position.outside_activities))
+            if money.outstanding or money.carried or money.lapsed or money.returned
         ]
 
     @property
@@ -117,7 +117,7 @@ class Settlement:
         return hashlib.sha256(repr((self.is_over, self.rows)).encode()).hexdigest()
 
     def moves(self, row: Row, decision: Decision) -> list[Move]:
-        """Return what a decision appends to the ledger. Before the year is over, that is only a return."""
+        """Return the movements that a decision appends to the ledger. Until the year ends, only a return applies."""
         if not self.is_over:
             decision = decision._replace(carry=0)
         self._check(row, decision)
@@ -136,13 +136,16 @@ class Settlement:
             raise AmountTooHigh(activity_id=row.key)
         if decision.carry and self.expired:
             raise CarryOverExpired(activity_id=row.key)
-        usual = row.suggestion
-        differs = decision.returned != usual.returned or (self.is_over and decision.carry != usual.carry)
+        suggestion = row.suggestion
+        differs = decision.returned != suggestion.returned or (self.is_over and decision.carry != suggestion.carry)
         if differs and not decision.reason.strip():
             raise ReasonRequired(activity_id=row.key)
 
     def _carry_change(self, row: Row, decision: Decision) -> int:
-        """Keep on record what was carried over, even if it is later returned or expires."""
+        """Return the change to the recorded carry-over.
+
+        Money that was carried over stays on record as such, even if it is later returned or expires.
+        """
         if not self._is_first_period:
             return max(0, decision.carry - row.money.carried)
         change, returned = decision.carry - row.kept, decision.returned - row.money.returned
