@@ -50,7 +50,9 @@ class CopyEntry:
 
 def entries_of(session: Session, year: BudgetYear, projects: Sequence[YearProject]) -> list[CopyEntry]:
     """Return projects as they are now, after screening and changes. The caller checks the permission."""
-    position, style, entries = position_of(session, year.id), Style(digits=Digits.ARABIC), {}
+    position = position_of(session, year.id)
+    style = Style(digits=Digits.ARABIC)
+    entries = {}
     for project in projects:
         fields: Fields = {
             _NAME: project.name,

@@ -71,9 +71,14 @@ def result_lines(session: Session, document: Document, today: dt.date) -> list[L
     has_values = any(_values(indicator) for issue in figures.issues for indicator in _indicators(issue))
     if not (any(judgements.values()) or lessons or figures.money or has_values):
         return []
-    day, public = figures.as_of, public_values(session, scope)  # The public reads the chapter.
+    day = figures.as_of
+    # The public reads the chapter, so it must not state values that have not been released.
+    public = public_values(session, scope)
     private = {
-        (one.key, v.year) for one in figures.indicators for v in one.values if (one.key, v.year, v.actual) not in public
+        (indicator.key, measured.year)
+        for indicator in figures.indicators
+        for measured in indicator.values
+        if (indicator.key, measured.year, measured.actual) not in public
     }
     unreleased = [str(year.fiscal_year) for year in figures.years if not _is_released(session, year, today)]
     amounts = ("planned",) if unreleased else tuple(_AMOUNTS)
@@ -139,21 +144,24 @@ def _indicators(issue: IssueResult) -> list[IndicatorResult]:
 
 def _of_issue(issue: IssueResult, private: Collection[tuple[str, int]], amounts: Iterable[str]) -> Iterator[str]:
     for indicator in _indicators(issue):
-        yield f"{indicator.name}{f' ({indicator.unit})' if indicator.unit else ''}: {_values(indicator, private) or 'ไม่มีข้อมูลผล'}"
+        unit = f" ({indicator.unit})" if indicator.unit else ""
+        yield f"{indicator.name}{unit}: {_values(indicator, private) or 'ไม่มีข้อมูลผล'}"
     yield _projects(issue.counts, issue.money, amounts)
 
 
 def _values(indicator: IndicatorResult, private: Collection[tuple[str, int]] = ()) -> str:
-    return ", ".join(
-        (
-            f"พ.ศ. {year} ยังไม่เผยแพร่ผล"
-            if (indicator.key, year) in private
-            else f"พ.ศ. {year} ผล {format_trimmed(actual)}"
-        )
-        + ("" if target is None else f" (เป้าหมาย {format_trimmed(target)})")
-        for year, target, actual in indicator.values
-        if actual is not None
-    )
+    descriptions: list[str] = []
+    for year, target, actual in indicator.values:
+        if actual is None:
+            continue
+        if (indicator.key, year) in private:
+            description = f"พ.ศ. {year} ยังไม่เผยแพร่ผล"
+        else:
+            description = f"พ.ศ. {year} ผล {format_trimmed(actual)}"
+        if target is not None:
+            description += f" (เป้าหมาย {format_trimmed(target)})"
+        descriptions.append(description)
+    return ", ".join(descriptions)
 
 
 def _projects(counts: Mapping[str, int], money: Money, amount_names: Iterable[str]) -> str:

@@ -79,7 +79,9 @@ YEAR_EVALUATION: Final = replace(YEAR, effects={EVALUATE: Effects(completed=_con
 def store(uow: Context, row: Revised) -> None:
     """Save a row with the next revision number, and record the actor as its author."""
     row.revision = (row.revision or 0) + 1
-    row.recorded_by, row.capacity, row.recorded_at = uow.actor.id, uow.actor.capacity or "", uow.now
+    row.recorded_by = uow.actor.id
+    row.capacity = uow.actor.capacity or ""
+    row.recorded_at = uow.now
     uow.session.add(row)
     uow.session.flush()
 
@@ -106,7 +108,10 @@ def _save(uow: Context, scope: Scope, new_note: Note, seen: int) -> int:
         raise EvaluationChanged
     name = old_note.about_name if old_note and old_note.about == new_note.about else _subject_name(uow, scope, new_note)
     note = old_note or new_note
-    note.evaluation_id, note.about, note.about_name, note.text = evaluation.id, new_note.about, name, text
+    note.evaluation_id = evaluation.id
+    note.about = new_note.about
+    note.about_name = name
+    note.text = text
     store(uow, note)
     return note.id
 
@@ -148,5 +153,6 @@ def _locked(uow: Context, scope: Scope) -> Evaluation:
     """
     uow.session.get_one(Unit, scope.unit, with_for_update={"key_share": True})
     if (evaluation := find_evaluation(uow.session, scope)) is None:
-        store(uow, evaluation := Evaluation(unit=scope.unit, first_year=scope.first, last_year=scope.last))
+        evaluation = Evaluation(unit=scope.unit, first_year=scope.first, last_year=scope.last)
+        store(uow, evaluation)
     return evaluation

@@ -44,7 +44,9 @@ class Offered(NamedTuple):
 
 @cache
 def _offered() -> Select[Note, LessonAnswer, bool]:
-    answer, plan, cycle = aliased(LessonAnswer), aliased(Document), aliased(Cycle)
+    answer = aliased(LessonAnswer)
+    plan = aliased(Document)
+    cycle = aliased(Cycle)
     settled = (
         select(answer.id)
         .join(plan, plan.id == answer.document_id)

@@ -45,7 +45,10 @@ class Outline:
         normalized_name = _plain(name)
         title = _plain(without_number(name))
         if (issue := self.issues.get(uid) or self._issue_names.get(title)) is None:
-            issue = IssueResult(uid or (uid_of(normalized_name) if normalized_name else NO_ISSUE), name)
+            key = uid
+            if not key:
+                key = uid_of(normalized_name) if normalized_name else NO_ISSUE
+            issue = IssueResult(key, name)
             self.issues[issue.key] = self._issue_names[title] = issue
         return issue
 
@@ -87,14 +90,16 @@ class Outline:
 
 def read_plans(session: Session, scope: Scope, current_year: int, *, with_indicators: bool = True) -> Outline:
     """Return an outline of the latest revision, followed by the content that only earlier revisions had."""
-    outline, plans = Outline(), _plans(session, scope)
+    outline = Outline()
+    plans = _plans(session, scope)
     indicators = indicators_of_plans(session, plans, scope.last) if plans and with_indicators else {}
     seen: set[str] = set()
     for plan in plans:
         sealed = [file for edition, file in contents_of(session, plan) if edition.state != EditionState.DRAFT]
         if not sealed:
             continue
-        content, removed = with_issues(from_file(sealed_bytes(session, sealed[-1].sha256))), bool(outline.issues)
+        content = with_issues(from_file(sealed_bytes(session, sealed[-1].sha256)))
+        removed = bool(outline.issues)
         for issue in content.every(Issue):
             outline.issue(issue.uid, label_of(content, issue))
         for row in indicators.get(plan.id, ()):
@@ -107,9 +112,12 @@ def read_plans(session: Session, scope: Scope, current_year: int, *, with_indica
         seen.update(key for row in indicators.get(plan.id, ()) for key in (row.uid, _plain(row.body.called)))
         for item in outline.missing_projects(content):
             first_issue = next(iter(issues_of(content, item)), "")
-            uid, name = (
-                ("", first_issue) if isinstance(first_issue, str) else (first_issue.uid, label_of(content, first_issue))
-            )
+            if isinstance(first_issue, str):
+                uid = ""
+                name = first_issue
+            else:
+                uid = first_issue.uid
+                name = label_of(content, first_issue)
             outline.add(_project(content, item, scope, current_year, removed=removed), outline.issue(uid, name))
         if not removed:
             outline.latest_uids = set(outline.projects)

@@ -193,7 +193,11 @@ def _add_results(
     for year_id, year in fiscal_years_by_id.items():
         ledger = positions[year_id]
         years[year] = YearResult(
-            year, year_id, _money(ledger, ledger.total), ledger.dates.get("budget"), ledger.dates.get("paid")
+            fiscal_year=year,
+            year_id=year_id,
+            money=_money(ledger, ledger.total),
+            budget_on=ledger.dates.get("budget"),
+            paid_on=ledger.dates.get("paid"),
         )
         query = select(YearProject).filter_by(year_id=year_id).order_by(YearProject.state, YearProject.id)
         rows = [row for row in session.scalars(query) if _counts(row, ledger, statuses)]
@@ -240,10 +244,20 @@ def with_checks(
 
 
 def _project_year(row: YearProject, year: int, result: Result, status: Status | None) -> ProjectYear:
-    project_year = ProjectYear(year, row.year_id, row.id, result, None, "", owner=row.owner_name)
+    project_year = ProjectYear(
+        fiscal_year=year,
+        year_id=row.year_id,
+        project_id=row.id,
+        result=result,
+        reported_on=None,
+        outputs="",
+        owner=row.owner_name,
+    )
     if status:
-        project_year.reported_on, project_year.outputs = status.as_of, status.current_outputs
-        project_year.first_end, project_year.finished_on = status.first_end, status.finished_on
+        project_year.reported_on = status.as_of
+        project_year.outputs = status.current_outputs
+        project_year.first_end = status.first_end
+        project_year.finished_on = status.finished_on
         project_year.expected_end = status.expected_end if result in {Result.RUNNING, Result.LATE} else None
         project_year.stop_reason = status.stop_reason if status.milestone == Milestone.STOPPED else ""
     return project_year
@@ -276,9 +290,12 @@ def _result(project: ProjectResult, scope: Scope, budgeted: Collection[int], cur
         results.add(Result.DROPPED)
     else:
         for year in set(expected_years) - {project_year.fiscal_year for project_year in project.years}:
-            results.add(
-                Result.NOT_FUNDED if year in budgeted else Result.NOT_DUE if year > current_year else Result.NO_LEDGER
-            )
+            if year in budgeted:
+                results.add(Result.NOT_FUNDED)
+            elif year > current_year:
+                results.add(Result.NOT_DUE)
+            else:
+                results.add(Result.NO_LEDGER)
     result = min(results, key=_PRECEDENCE.index)
     return Result.RUNNING if result in {Result.FINISHED, Result.FINISHED_LATE} and Result.NOT_DUE in results else result
 

@@ -343,7 +343,8 @@ def _date_spending(year: YearPosition) -> dt.date | None:
         if amount or not replaced:
             amounts[assigned.line.as_of or year.statements[StatementKind.SPENDING].as_of] += abs(amount)
     days = year.spending_days = sorted(amounts)
-    sums, total = accumulate(amounts[day] for day in days), amounts.total()
+    sums = accumulate(amounts[day] for day in days)
+    total = amounts.total()
     return next((day for day, running_total in zip(days, sums, strict=True) if 2 * running_total >= total), None)
 
 
@@ -398,13 +399,16 @@ def _set_unreported(year: YearPosition) -> None:
 
     Shared and unassigned spending lines reduce the year's unreported total, but not that of any activity.
     """
-    unassigned, missing, covered = year.unassigned, 0, 0
+    unassigned = year.unassigned
+    missing = 0
+    covered = 0
     for position in year.activities.values():
         if position.paid is None:
             position.unreported = max(0, position.outstanding - (position.committed or 0))
             missing += position.unreported
     only_reported = sum(year.activities[key].budget or 0 for key in year.reported if key not in year.imported)
-    for line in year.lines.get(StatementKind.SPENDING, ()) if missing or unassigned.budget else ():
+    spending_lines = year.lines.get(StatementKind.SPENDING, ()) if missing or unassigned.budget else ()
+    for line in spending_lines:
         if line.line.paid is not None:
             overlap = max(0, min(only_reported, line.remainder))
             only_reported -= overlap

@@ -43,7 +43,8 @@ def issues_in(session: Session, year_id: int) -> dict[str, str]:
 
 def correct_project(uow: UnitOfWork, year_id: int, project_id: int, details: Details, *, revision: int | None) -> None:
     """Save corrected details. Later submissions of the action plan do not overwrite them."""
-    session, year = uow.session, writable_year(uow, year_id)
+    session = uow.session
+    year = writable_year(uow, year_id)
     project = readable_project(session, year, project_id, access_of(uow))
     session.refresh(project)
     for text in (details.issue_name, *details.codes.values()):
@@ -64,7 +65,8 @@ def correct_project(uow: UnitOfWork, year_id: int, project_id: int, details: Det
     before = _texts(project)
     for name, value in changes.items():
         setattr(project, name, value)
-    project.corrected, project.revision = sorted({*project.corrected, *changes}), project.revision + 1
+    project.corrected = sorted({*project.corrected, *changes})
+    project.revision += 1
     pairs = (f"{old or '–'} → {new or '–'}" for old, new in zip(before, _texts(project), strict=True) if old != new)
     log(uow, year_id, Action.PROJECT_CORRECTED, f"{project.name}: {'; '.join(pairs)}")
 

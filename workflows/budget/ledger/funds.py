@@ -127,10 +127,8 @@ def _require(uow: Context, position: YearPosition, needed: Mapping[int | None, i
             name = activity_name(uow, activity_id)
             raise InsufficientFunds(activity_id=activity_id, name=name, available=available, missing=amount - available)
     # Spending that belongs to no activity yet still limits what the year as a whole can give up.
-    total_needed, total_available = (
-        sum(max(0, amount) for amount in needed.values()),
-        max(0, position.total.available or 0),
-    )
+    total_needed = sum(max(0, amount) for amount in needed.values())
+    total_available = max(0, position.total.available or 0)
     if (position.unassigned.paid or position.unassigned.committed) and total_needed > total_available:
         raise InsufficientFunds(
             activity_id=None, name="", available=total_available, missing=total_needed - total_available

@@ -61,7 +61,9 @@ class BudgetReader(TableReader):
     kinds = (ImportKind.BUDGET.value,)
 
     def __init__(self, unit: str, fiscal_year: int, stage: str) -> None:
-        self._unit, self._year, self.options = unit, to_common_year(fiscal_year), {"stage": stage}
+        self._unit = unit
+        self._year = to_common_year(fiscal_year)
+        self.options = {"stage": stage}
 
     @override
     def read(self, opened: Opened, _kind: str, choices: Choices, /) -> Parsed:
@@ -125,7 +127,9 @@ def apply_statement(
     uow: UnitOfWork, stored: StoredImport, as_of: dt.date, reference: str = "", *, includes_transfers: bool = True
 ) -> None:
     """Record the file, unless the ledger has the same lines. A bill or act replaces the previous one."""
-    session, year_id, stage = uow.session, int(stored.scope), stage_of(stored)
+    session = uow.session
+    year_id = int(stored.scope)
+    stage = stage_of(stored)
     writable_year(uow, year_id)
     require_ready(stored)
     related = related_statements(session, year_id, stage)

@@ -99,9 +99,24 @@ def origin_of(session: Session, project: YearProject) -> ProjectOrigin:
         if row is None:
             return None
         document, cycle, number, file_id, sha256, announced, is_listed = row
-        uid = project.uid if is_listed else None if is_action_plan else _namesake(session, project, sha256)
+        uid: str | None = None
+        if is_listed:
+            uid = project.uid
+        elif not is_action_plan:
+            uid = _namesake(session, project, sha256)
+        if not uid:
+            return None
         submitted = day_of(document.submitted_at) if document.submitted_at and not document.is_registered else None
-        return PlanEntry(document, cycle, number, file_id, sha256, uid, submitted, announced) if uid else None
+        return PlanEntry(
+            document=document,
+            cycle=cycle,
+            edition=number,
+            file_id=file_id,
+            sha256=sha256,
+            uid=uid,
+            submitted_on=submitted,
+            announced_on=announced,
+        )
 
     return ProjectOrigin(find_entry(is_action_plan=False), find_entry(is_action_plan=True))
 

@@ -65,7 +65,8 @@ def _follow_merges(uow: Context, year_id: int) -> None:
 
     This includes projects whose owner a planner chose.
     """
-    duplicate, surviving = aliased(Unit), aliased(Unit)
+    duplicate = aliased(Unit)
+    surviving = aliased(Unit)
     owned = (
         select(YearProject, surviving)
         .where(YearProject.year_id == year_id)

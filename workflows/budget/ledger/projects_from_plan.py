@@ -34,7 +34,8 @@ def open_from_edition(uow: Context, document: Document, edition_number: int) -> 
     year = open_year(Acting(session, SYSTEM, uow.now), document.unit, fiscal_year, rows)
     if year.edition_number not in (None, edition_number):  # Screening results belong to one edition.
         set_screening(uow, year.id, dict.fromkeys(activities_of(session, year.id)), on=day_of(uow.now))
-    year.document_id, year.edition_number = document.id, edition_number
+    year.document_id = document.id
+    year.edition_number = edition_number
     session.flush()
     return year
 
@@ -55,8 +56,10 @@ def project_rows(content: Content) -> list[ProjectRow]:
 
 def project_row(content: Content, project: Item[Project]) -> ProjectRow:
     """Convert a project of a plan to a `ProjectRow` without a rank, using its request for the fiscal year."""
-    body, request = project.body, request_of(project.body)
-    activities, amounts = content.parts(project.uid, Activity), requested_by_activity(content, project)
+    body = project.body
+    request = request_of(project.body)
+    activities = content.parts(project.uid, Activity)
+    amounts = requested_by_activity(content, project)
     issue = next(iter(issues_of(content, project)), "")
     lead = next(iter(leads_of(body, activities)), None)
     places = [*body.places, *(place for activity in activities for place in activity.body.places)]

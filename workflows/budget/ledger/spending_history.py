@@ -37,7 +37,8 @@ def spending_history(session: Session, position: YearPosition, project: YearProj
     reported: dict[int, Figure] = {}
     events = []
     for day, statement_id in sorted(updates, key=lambda source: (source[0], source[1] is None)):
-        (imported if statement_id else reported).update(updates[day, statement_id])
+        source_figures = imported if statement_id else reported
+        source_figures.update(updates[day, statement_id])
         counted = imported | {key: reconcile(figure, imported.get(key)) for key, figure in reported.items()}
         contracted = known_sum(figure.contracted for figure in counted.values())
         paid = known_sum(figure.paid for figure in counted.values())

@@ -88,7 +88,8 @@ def duplicate_of(session: Session, year_id: int, new: NewStatement) -> Statement
 def record_statement(uow: UnitOfWork, year_id: int, new: NewStatement) -> Recorded:
     """Append a statement, unless the ledger already has it."""
     follow_up.hold_process(uow, year_id)
-    session, year = uow.session, writable_year(uow, year_id)
+    session = uow.session
+    year = writable_year(uow, year_id)
     total = _checked_total(new)
     if duplicate := duplicate_of(session, year_id, new):
         return Recorded(duplicate, created=False)
@@ -166,7 +167,8 @@ def _keys(lines: Sequence[NewLine]) -> list[str]:
     keys = []
     for line in lines:
         line_text = "".join(f"{line.umbrella}|{line.category}|{line.text}".split())
-        stem, key = hashlib.sha256(line_text.encode()).hexdigest()[:16], line.key
+        stem = hashlib.sha256(line_text.encode()).hexdigest()[:16]
+        key = line.key
         while not line.key and key in existing_keys:
             counts[stem] += 1
             key = f"{stem}-{counts[stem]}"

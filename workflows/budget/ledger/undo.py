@@ -39,7 +39,8 @@ class UndoBudgetImport(UndoImport):
         valid = select(Statement.id).where(Statement.id == _statement_id(uow, stored), is_valid())
         if not uow.session.scalar(valid):
             return [Dependency(Use.EDITED, stored.name)]
-        year_id, statement_id = int(stored.scope), _statement_id(uow, stored)
+        year_id = int(stored.scope)
+        statement_id = _statement_id(uow, stored)
         with dry_run(uow), keeping_funds(uow, year_id):  # Raises `FundsInUse` before the user confirms.
             uow.session.add(Withdrawal(**stamp(uow, year_id), statement_id=statement_id, reason=UNDO_REASON))
         return []

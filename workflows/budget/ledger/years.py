@@ -158,8 +158,10 @@ def _store(
         for name in _COLUMNS:
             if amending or name not in project.corrected:
                 setattr(project, name, getattr(row, name))
-        project.state, project.amended = state, amending
-        project.revision += session.is_modified(project)
+        project.state = state
+        project.amended = amending
+        if session.is_modified(project):
+            project.revision += 1
         session.add(project)
     _store_activities(session, year_id, rows, projects, State.CANCELLED if amending else State.DROPPED)
     return projects
@@ -183,11 +185,11 @@ def _store_activities(
         for position, activity_row in enumerate(_activity_rows(row)):
             check_amount(activity_row.requested or 0, "requested")
             activity = activities.get(activity_row.uid) or YearActivity(year_id=year_id, uid=activity_row.uid)
-            activity.project_id, activity.state, activity.position = project.id, project.state, position
-            activity.name, activity.requested, activity.district = (
-                activity_row.name or row.name,
-                activity_row.requested,
-                activity_row.district,
-            )
+            activity.project_id = project.id
+            activity.state = project.state
+            activity.position = position
+            activity.name = activity_row.name or row.name
+            activity.requested = activity_row.requested
+            activity.district = activity_row.district
             session.add(activity)
     session.flush()

@@ -54,12 +54,12 @@ def year_summaries(session: Session, indicator: IndicatorStatus) -> list[YearSum
     may_sum = aggregation_of(values.measure) in {"", Aggregation.SUM}
     return [
         YearSummary(
-            int(year),
-            mean.periods,
-            mean.expected,
-            sums[year].number if may_sum else None,
-            mean.number,
-            lasts[year].number,
+            year=int(year),
+            periods=mean.periods,
+            expected=mean.expected,
+            total=sums[year].number if may_sum else None,
+            mean=mean.number,
+            last=lasts[year].number,
         )
         for year, mean in reversed(means.items())
         if indicator.first_year - 1 <= int(year) <= indicator.year

@@ -123,7 +123,9 @@ class IndicatorStatus:
         rise = final.value - self.targets[min(self.targets)]
         if len(self.targets) == 1 and self.body.baseline:  # Equal yearly targets can be a minimum or a maximum.
             rise = final.value - self.body.baseline.value
-        return (rise > 0) - (rise < 0)
+        if rise > 0:
+            return 1
+        return -1 if rise < 0 else 0
 
     @property
     def achieved_pace(self) -> Decimal | None:
@@ -139,7 +141,8 @@ class IndicatorStatus:
     @cached_property
     def state(self) -> State:
         """The result of comparing the actual value with its year's target, or else with the needed pace."""
-        actual, target = self.actual, self.target
+        actual = self.actual
+        target = self.target
         if target is None or actual is None:
             missing = State.NOT_YEARLY if self.shorter_series_id else State.NO_ACTUAL
             return missing if target else State.NO_TARGET
@@ -157,7 +160,8 @@ class IndicatorStatus:
     @property
     def off_pace(self) -> bool:
         """Whether the indicator is behind, and its pace so far would also miss the final target."""
-        achieved, needed = self.achieved_pace, self.needed_pace
+        achieved = self.achieved_pace
+        needed = self.needed_pace
         if self.state != State.BEHIND or achieved is None or needed is None:
             return False
         return (achieved - needed) * self.sign < 0
@@ -244,18 +248,22 @@ def indicators_of_plans(
             shorter = next((source for source in series[plan.id, row.uid] if not source.is_yearly), None)
             points.update((point.year, point) for source in sources for point in values[source.id])
             actuals = sorted(point for point in points.values() if point.year <= year)
-            link = (sources[-1].measure_id, sources[-1].id) if sources else (None, None)
-            direction = next((one.direction for one in (*sources[-1:], shorter) if one and one.direction in _SIGNS), "")
+            direction = next(
+                (source.direction for source in (*sources[-1:], shorter) if source and source.direction in _SIGNS), ""
+            )
             statuses[plan.id].append(
                 IndicatorStatus(
-                    *row[:4],
-                    editions[plan][0],
-                    year,
-                    actuals,
-                    link[0],
-                    link[1],
-                    direction,
-                    shorter.id if shorter else None,
+                    uid=row.uid,
+                    body=row.body,
+                    issue_uid=row.issue_uid,
+                    issue_name=row.issue_name,
+                    first_year=editions[plan][0],
+                    year=year,
+                    actuals=actuals,
+                    measure_id=sources[-1].measure_id if sources else None,
+                    series_id=sources[-1].id if sources else None,
+                    measure_direction=direction,
+                    shorter_series_id=shorter.id if shorter else None,
                 )
             )
     return statuses

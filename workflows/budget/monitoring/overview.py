@@ -158,14 +158,18 @@ def overviews_of(
         for unit in units
     }
     query = select(BudgetYear).filter_by(fiscal_year=fiscal_year).where(BudgetYear.unit.in_(units), is_in_use())
-    years, by_year_id = session.scalars(query).all(), {}
+    years = session.scalars(query).all()
+    by_year_id = {}
     for year in years:
         by_year_id[year.id] = overviews[year.unit]
         overviews[year.unit].year = year
-    positions, statuses = positions_of(session, by_year_id), statuses_of(session, by_year_id, today)
+    positions = positions_of(session, by_year_id)
+    statuses = statuses_of(session, by_year_id, today)
     for year in years:
-        overview, position = by_year_id[year.id], positions[year.id]
-        overview.own, overview.carry_over = own_money(position), _carry_over(year, position)
+        overview = by_year_id[year.id]
+        position = positions[year.id]
+        overview.own = own_money(position)
+        overview.carry_over = _carry_over(year, position)
         overview.awaits_year_end = today > last_day(year) and position.basis is not None and not position.settled
         overview.is_settled = today > last_day(year) and position.settled
         overview.outdated_lapses = _outdated_lapses(position)

@@ -43,7 +43,8 @@ class UndoProgressImport(UndoImport):
 
     @override
     def dependencies(self, uow: UnitOfWork, stored: StoredImport, /) -> Iterable[Dependency]:
-        session, record = uow.session, record_of(stored, SheetRecord)
+        session = uow.session
+        record = record_of(stored, SheetRecord)
         if not (record.projects or record.statements or record.reports):
             raise NothingToUndo
         targets = Targets(session, record.year_id)

@@ -35,7 +35,8 @@ def send(uow: UnitOfWork, request: Request, *, shown: str = "", replaces: int | 
     `shown` is the digest of the previewed proposal. Sending the same preview twice makes one change.
     `replaces` is the id of an unsuccessful change that this one corrects.
     """
-    session, access = uow.session, access_of(uow)
+    session = uow.session
+    access = access_of(uow)
     if replaces:
         earlier = _managed(uow, replaces)
         if earlier.year_id != request.year_id or earlier.state == ChangeState.PENDING:
@@ -96,7 +97,8 @@ def _managed(uow: UnitOfWork, change_id: int) -> ProjectChange:
 
 def _start(uow: UnitOfWork, year: BudgetYear, change: ProjectChange) -> None:
     """Start the approval process. The planners get the tasks of bodies that have no staff in this installation."""
-    planner, proposal = planner_of(year.unit), change.proposal
+    planner = planner_of(year.unit)
+    proposal = change.proposal
     variables = table_inputs(year.unit, proposal.case, proposal.moved)
     variables |= {"authority": authority_of(proposal.route), "requester": change.requester, "sha256": change.sha256}
     for step in BODIES:

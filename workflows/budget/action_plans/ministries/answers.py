@@ -79,7 +79,8 @@ class RecordAnswer(Command):
 
     @override
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
-        session, document = uow.session, uow.session.get_one(Document, self.document_id)
+        session = uow.session
+        document = uow.session.get_one(Document, self.document_id)
         answer = MinistryAnswer(
             document_id=document.id,
             request_id=request.id,

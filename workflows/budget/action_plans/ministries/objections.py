@@ -212,8 +212,10 @@ class RecordObjectionReply(_WithFile):
                 uow.tasks.complete(task.id, answers, outcome=self.outcome, comment=self.letter)
             else:
                 raise PlanMovedOn
-        objection.outcome, objection.reply = self.outcome, self.reply
-        objection.replied_on, objection.reply_request_id = self.dated, request.id
+        objection.outcome = self.outcome
+        objection.reply = self.reply
+        objection.replied_on = self.dated
+        objection.reply_request_id = request.id
         uow.session.flush()
 
     def _objection(self, uow: UnitOfWork) -> Objection:

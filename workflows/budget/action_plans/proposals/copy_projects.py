@@ -89,13 +89,15 @@ def pick(uow: UnitOfWork, plan_key: str, uids: Collection[str]) -> int:
         PlanNotFound: One of the projects is not in the development plan.
         NotAuthorized: A project belongs to another office, or the office is not being asked for proposals.
     """
-    document, selected_uids = open_proposals(uow, plan_key), set(uids)
+    document = open_proposals(uow, plan_key)
+    selected_uids = set(uids)
     edition = source_of(uow.session, document)
     source = edition.content(uow.session) if edition else None
     if source is None or not selected_uids <= {project.uid for project in source.every(Project)}:
         raise PlanNotFound("Expected projects of the development plan, but got others.", plan=plan_key)
     add_missing_issues(uow, document, source)
-    batch, plan = Batch(uow, plan_key), content_of(uow.session, document)
+    batch = Batch(uow, plan_key)
+    plan = content_of(uow.session, document)
     chosen = [candidate for candidate in candidates(source, plan) if candidate.item.uid in selected_uids]
     if not all(candidate.is_open_to(batch.share) for candidate in chosen):
         raise NotAuthorized("Expected this office's projects, but got another's.", act="write_content")
@@ -111,19 +113,28 @@ def _name_key(_content: Content, project: Item[Project]) -> str:
 
 def _candidate(source: Content, project: Item[Project], year: int, namesake: Item[Project] | None) -> Candidate:
     activities = source.parts(project.uid, Activity)
-    own, ministries = (
-        [one for one in requested(activities, year) if one.satang and funder_of(one.source, source.frame.level) is who]
-        for who in (Funder.OWN, Funder.MINISTRY)
+    amounts = [money for money in requested(activities, year) if money.satang]
+    level = source.frame.level
+    unit_amounts = [money for money in amounts if funder_of(money.source, level) is Funder.OWN]
+    ministry_amounts = [money for money in amounts if funder_of(money.source, level) is Funder.MINISTRY]
+    satang = sum(money.satang for money in unit_amounts or ministry_amounts)
+    ministry = ministry_amounts[0].source.strip() if ministry_amounts and not unit_amounts else ""
+    is_due = bool(satang) or not requested(activities) or any(_is_unread(part, year) for part in (project, *activities))
+    return Candidate(
+        item=project,
+        leads=leads_of(project.body, activities),
+        satang=satang,
+        ministry=ministry,
+        is_due=is_due,
+        namesake=namesake,
+        unit=source.frame.unit,
     )
-    satang = sum(one.satang for one in own or ministries)
-    ministry = ministries[0].source.strip() if ministries and not own else ""
-    is_due = bool(satang) or not requested(activities) or any(_is_unread(one, year) for one in (project, *activities))
-    return Candidate(project, leads_of(project.body, activities), satang, ministry, is_due, namesake, source.frame.unit)
 
 
 def _proposal(source: Content, candidate: Candidate, year: int, share: Share | None) -> Iterator[Item[Body]]:
     """Yield the project and its parts for one year, or the filled-in proposal of the same name."""
-    project, project_set = candidate.item, source.above(candidate.item)
+    project = candidate.item
+    project_set = source.above(candidate.item)
     links = (*project.body.links, *(project_set.body.links if project_set else ()))
     is_administration = share is None and not candidate.ministry and names_administration(project.body.name)
     body = replace(

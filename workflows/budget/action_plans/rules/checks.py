@@ -62,14 +62,17 @@ def record_of(session: Session, frame: Frame, rows: Sequence[ContentObject]) -> 
     """Return the version and results for a content file. Only projects that changed are parsed again."""
     tables = tables_at(session, pinned_version(session, get_document(session, frame.plan).cycle_id))
     hashes = {table.key: table.sha256 for table in (tables.eligibility, tables.readiness, tables.envelope)}
-    context, parts, projects = f"{hashes}{frame}", by_parent(rows), {}
+    context = f"{hashes}{frame}"
+    parts = by_parent(rows)
+    projects = {}
     for row in (content_row for content_row in rows if content_row.kind == Kind.PROJECT):
         project_rows = (row, *parts[row.uid])
         key = hashlib.sha256("".join((context, *(part.body for part in project_rows))).encode()).digest()
         if (entry := _entries.get(key)) is None:
             content = Content(frame, map(item_of, project_rows))
             check = evaluate(tables, content, content.every(Project)[0])
-            _entries.put(key, entry := encoded(plain(check)) if check else b"")
+            entry = encoded(plain(check)) if check else b""
+            _entries.put(key, entry)
         if entry:
             projects[row.uid] = orjson.Fragment(entry)
     return {"version": tables.version, "tables": hashes, "projects": projects}
@@ -82,7 +85,8 @@ def objections(session: Session, file: PlanFile, step: SendingStep) -> Iterator[
     is_broken = any(isinstance(error, SealBroken) for error in general_errors)
     if step.process_id != ACTION_PLAN or step.element_id in _BEFORE_SEALING or is_broken:
         return
-    document, edition = session.get_one(Document, file.document_id), session.get_one(Edition, file.edition_id)
+    document = session.get_one(Document, file.document_id)
+    edition = session.get_one(Edition, file.edition_id)
     checks = checks_of(session, document, from_file(bytes_of(session, file)), edition.number)
     if count := sum(check.status == "blocked" for check in checks.values()):
         yield RulesBlock(count=count)

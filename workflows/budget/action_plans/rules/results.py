@@ -107,7 +107,8 @@ def evaluate(tables: Tables, content: Content, project: Item[Project]) -> Check 
         "level": str(content.frame.level),
     }
     supplied_topics = frozenset(evidence.topic for evidence in request.evidence)
-    amount, facts = requested_amount(content, project), tuple(inputs.items())
+    amount = requested_amount(content, project)
+    facts = tuple(inputs.items())
     eligibility, readiness = (
         _results(table, facts, amount if "amount" in table.mentioned else 0)
         for table in (tables.eligibility, tables.readiness)
@@ -137,6 +138,7 @@ def _results(table: Table, facts: tuple[tuple[str, object], ...], amount: int) -
 def _result(table: Table, hit: Hit, inputs: Mapping[str, object], remedy: str = "") -> Result:
     facts = {name: str(inputs.get(name)) for name in (table.names[hit.rule.id] if hit.rule else inputs)}
     conditions = sorted(cell for cell in hit.rule.inputs if cell not in {"", "-"}) if hit.rule else []
-    message, blocks = hit.row["message"], hit.row["blocks"]
+    message = hit.row["message"]
+    blocks = hit.row["blocks"]
     key = hashlib.sha256(encoded([table.key, message, blocks, conditions, facts])).hexdigest()[:16]
     return Result(key=key, message=message, remedy=str(hit.row.get("remedy") or remedy), blocks=blocks)

@@ -54,11 +54,13 @@ def newer_tables(session: Session, cycle_id: int) -> Tables | None:
 
 def preview(session: Session, cycle_id: int, newer: Tables) -> dict[int, list[Change]]:
     """Return the projects whose results would change, by the document id of each draft in the cycle."""
-    current, changes_by_document = tables_at(session, pinned_version(session, cycle_id)), {}
+    current = tables_at(session, pinned_version(session, cycle_id))
+    changes_by_document = {}
     drafts = select(Edition.document_id).filter_by(state=EditionState.DRAFT)
     for document in session.scalars(select(Document).filter_by(cycle_id=cycle_id).where(Document.id.in_(drafts))).all():
         content = Content(frame_of(session, document), map(item_of, rows_of(session, document)))
-        before, after = checks_by(current, content), checks_by(newer, content)
+        before = checks_by(current, content)
+        after = checks_by(newer, content)
         changes_by_document[document.id] = [
             Change(content.items[uid].body.name, check, after[uid])
             for uid, check in before.items()

@@ -60,7 +60,8 @@ def record_results(
     `edition` and `revision` identify the state that the user saw. A result that a colleague has changed since then is
     rejected.
     """
-    session, document = uow.session, lock_for_screening(uow, document_id)
+    session = uow.session
+    document = lock_for_screening(uow, document_id)
     submission = get_submission(session, document, edition)
     current_results = results_in(session, submission.edition)
     seen_results = current_results if revision is None else results_in(session, submission.edition, revision)

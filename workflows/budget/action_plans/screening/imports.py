@@ -63,7 +63,8 @@ class ScreeningReader(TableReader):
     kinds = (ImportKind.SCREENING.value,)
 
     def __init__(self, submission: Submission) -> None:
-        self._edition, self._projects = submission.edition.number, submission.projects
+        self._edition = submission.edition.number
+        self._projects = submission.projects
         self._unit = submission.content.frame.unit
 
     @override
@@ -81,7 +82,8 @@ def load_results(stored: StoredImport) -> StoredResults:
 
 def apply_results(uow: UnitOfWork, stored: StoredImport, revision: int | None) -> None:
     """Record the valid rows, unless the results have changed since the previewed revision."""
-    document, file_results = lock_for_screening(uow, int(stored.scope)), load_results(stored)
+    document = lock_for_screening(uow, int(stored.scope))
+    file_results = load_results(stored)
     before = revision_of(uow.session, get_submission(uow.session, document, file_results.edition).edition)
     if revision != before:
         raise PreviewOutdated(target=True)

@@ -126,7 +126,9 @@ class Match(NamedTuple):
     @property
     def activities(self) -> Sequence[RequestedActivity]:
         """The activities that the row covers."""
-        return [self.activity] if self.activity else self.project.activities if self.project else []
+        if self.activity:
+            return [self.activity]
+        return self.project.activities if self.project else []
 
 
 class Matcher:
@@ -179,7 +181,9 @@ class Matcher:
 
 
 def _only(matches: Sequence[Match]) -> Match:
-    return matches[0] if len(matches) == 1 else Match(problem=Problem.AMBIGUOUS if matches else Problem.UNKNOWN)
+    if len(matches) == 1:
+        return matches[0]
+    return Match(problem=Problem.AMBIGUOUS if matches else Problem.UNKNOWN)
 
 
 def _key(name: str) -> str:
@@ -229,7 +233,8 @@ def results_from(lines: Sequence[Line]) -> dict[str, Result]:
 
 def _without_repeats(lines: Sequence[Line]) -> list[Line]:
     """Reject rows that contradict each other, or that may be parts of one amount because they share a sheet."""
-    stated, sheets = defaultdict(set), defaultdict(list)
+    stated = defaultdict(set)
+    sheets = defaultdict(list)
     for line in lines:
         for uid, result in line.results.items():
             stated[uid].add((result.outcome, result.satang))
@@ -244,7 +249,8 @@ class _Rows:
     """Reads the screening results from one table of a sheet."""
 
     def __init__(self, table: Table, interpreter: Interpreter) -> None:
-        self._table, self._interpreter = table, interpreter
+        self._table = table
+        self._interpreter = interpreter
         self._columns = {column.field: column for column in table.columns if column.field and not column.is_hidden}
         self._amount = "supported" if "supported" in self._columns else "money"
         self._merged = filled_down(table.sheet)
@@ -285,7 +291,8 @@ class _Rows:
         """Yield the data rows with their matches. Also record each row's role and collect the total rows."""
         has_outcomes = not {"result", *OUTCOME_COLUMNS}.isdisjoint(self._columns)
         titles = (*reversed(self._table.above), self._table.sheet.name or "")
-        section, province = next(filter(None, map(outcome_in, titles)), ""), unit
+        section = next(filter(None, map(outcome_in, titles)), "")
+        province = unit
         for row in self._table.rows:
             texts = [text for value in row.values if (text := tidy(shown(value)))] or [""]
             uid, name, activity, rank = (
@@ -296,7 +303,9 @@ class _Rows:
                 province = province_code(province_name) or ("" if "กลุ่ม" in province_name else unit)
             should_match = province == unit and (uid or name or activity)
             match = matcher.match(uid, name, activity, rank) if should_match else Match(problem=Problem.UNKNOWN)
-            role = self._interpreter.chosen_role(self._place(row)) or (_role(texts) if match.problem else RowRole.DATA)
+            role = self._interpreter.chosen_role(self._place(row))
+            if not role:
+                role = _role(texts) if match.problem else RowRole.DATA
             self._interpreter.roles[self._place(row)] = role
             if role is RowRole.DATA:
                 yield _Record(row, match, "" if has_outcomes else section)
@@ -307,16 +316,19 @@ class _Rows:
 
     def _line(self, record: _Record) -> Line:
         """Return the results for the activities that a row covers, or the row's problem."""
-        row, activities = record.row, record.match.activities
+        row = record.row
+        activities = record.match.activities
         names = dict.fromkeys(filter(None, (self._text(row, "name"), self._text(row, "activity"))))
         line = Line(self._place(row), " · ".join(names))
         stated = record.match.problem or self._stated(record)
         if isinstance(stated, Problem):
             return replace(line, problem=stated)
-        (outcome, column), reason = stated, self._text(row, "remark")
+        outcome, column = stated
+        reason = self._text(row, "remark")
         results = {activity.uid: as_requested(activity, outcome, reason) for activity in activities}
         if outcome != UNSUPPORTED and self._text(row, column):
-            satang, requested = self._money(row, column), sum(activity.satang for activity in activities)
+            satang = self._money(row, column)
+            requested = sum(activity.satang for activity in activities)
             if satang is None:
                 return replace(line, problem=Problem.AMOUNT)
             if abs(satang - requested) > self._rounding(row, column):
@@ -328,7 +340,8 @@ class _Rows:
 
     def _stated(self, record: _Record) -> tuple[str, str] | Problem:
         """Return a row's outcome, and the column that has its amount."""
-        row, result_text = record.row, self._text(record.row, "result")
+        row = record.row
+        result_text = self._text(record.row, "result")
         filled_fields = [name for name in ("funded", "reserve") if self._is_filled(row, name)]
         outcome = outcome_in(result_text) if result_text else record.section
         if filled_fields:
@@ -348,7 +361,8 @@ class _Rows:
 
         The preview asks the user about the unit if the amounts would be far below the requests.
         """
-        table, column = self._table, self._columns[name]
+        table = self._table
+        column = self._columns[name]
         notes = [*(self._text(row, name) for row in table.rows[:1]), *table.above]  # A row of units may come first.
         stated_scale = named_scale(column.heading) or next(filter(None, map(declared_scale, notes)), None)
         scale = stated_scale or 1

@@ -53,7 +53,8 @@ class Submission:
     @cached_property
     def projects(self) -> list[RequestedProject]:
         """The projects that request money from the unit's own budget, in rank order."""
-        ranked, projects = ranked_list(self.content), []
+        ranked = ranked_list(self.content)
+        projects = []
         for row in (*ranked.rows, *ranked.administration):
             name = row.item.body.name
             activities = [

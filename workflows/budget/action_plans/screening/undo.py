@@ -70,7 +70,8 @@ class UndoScreeningImport(UndoImport):
 
 
 def _changes(uow: UnitOfWork, stored: StoredImport) -> list[_Change]:
-    record, session = record_of(stored, ScreeningRecord), uow.session
+    record = record_of(stored, ScreeningRecord)
+    session = uow.session
     submission = get_submission(session, session.get_one(Document, int(stored.scope)))
     if record.before == record.after or record.edition != submission.edition.number:
         raise NothingToUndo

@@ -39,15 +39,18 @@ class AnnualPrinter:
     """Prints one edition in one template version. Amounts are always in baht, so that they stay exact."""
 
     def __init__(self, file: bytes, imprint: Imprint, facts: AnnualFacts, style: Style) -> None:
-        self._file, self._style = file, replace(style, money=MoneyUnit.BAHT)
+        self._file = file
+        self._style = replace(style, money=MoneyUnit.BAHT)
         content = from_file(file)
         self._lists = Lists(Wording(content, self._style, style.number(imprint.unit)), facts)
         self._forms = Forms(imprint=imprint, foot=[*footer_of(imprint, style), PROVISIONAL], summary=[], briefs=[])
-        self._level, self._year = content.frame.level, f"ปีงบประมาณ พ.ศ. {style.year(content.frame.fiscal_year)}"
+        self._level = content.frame.level
+        self._year = f"ปีงบประมาณ พ.ศ. {style.year(content.frame.fiscal_year)}"
 
     def print(self, document_kind: AnnualPaper, suffix: str, project: str = "") -> bytes:
         """Return a document, or raise `NotPrinted`. A `project` uid limits the briefs to that project."""
-        lists, style = self._lists, self._style
+        lists = self._lists
+        style = self._style
         blocks: list[Block]
         if document_kind is AnnualPaper.BOOK:
             if suffix != "xlsx":
@@ -71,11 +74,15 @@ class AnnualPrinter:
         return self._style.number(paper.label(self._level))
 
     def _report(self, document_kind: AnnualPaper, blocks: Sequence[Block]) -> Report:
-        subtitle, day = f"{self._lists.words.unit} {self._year}", self._forms.imprint.day
+        subtitle = f"{self._lists.words.unit} {self._year}"
+        day = self._forms.imprint.day
         return Report(title=self._title(document_kind), subtitle=subtitle, day=day, blocks=blocks, wide=True)
 
     def _book(self, suffix: str) -> bytes:
-        lists, style, imprint, briefs = self._lists, self._style, self._forms.imprint, briefs_of(self._lists)
+        lists = self._lists
+        style = self._style
+        imprint = self._forms.imprint
+        briefs = briefs_of(self._lists)
         chapters = {"เป้าหมายและประเด็นการพัฒนา": lists.direction(), "โครงการและงบประมาณ": lists.ranking()}
         if lists.to_ministries.rows:
             chapters[self._title(AnnualPaper.MINISTRIES)] = lists.ministries()
@@ -130,17 +137,24 @@ def briefs_of(lists: Lists, project_uid: str = "") -> list[Sheet]:
 
     A `project_uid` limits the result to that project.
     """
-    wording, layout, sheets = lists.words, layout_of(lists.words.style.layout), []
+    wording = lists.words
+    layout = layout_of(lists.words.style.layout)
+    sheets = []
     for row in (*lists.ranked.rows, *lists.ranked.administration, *lists.to_ministries.rows):
         if project_uid and row.uid != project_uid:
             continue
         number = wording.style.number(f"{wording.letter}.3-{row.rank}" if row.request.ministry else row.rank or NOTHING)
         sheet = brief_of(layout, Subject(wording, row.item.body.name, number, [row.item], row.item))
-        kind = row.request.ministry or (
-            wording.style.number(f"ส่วนที่ {row.request.part}") if row.rank else ADMINISTRATION
-        )
+        if row.request.ministry:
+            kind = row.request.ministry
+        elif row.rank:
+            kind = wording.style.number(f"ส่วนที่ {row.request.part}")
+        else:
+            kind = ADMINISTRATION
+        if row.request.flagship:
+            kind += " (โครงการสำคัญ)"
         extra_cells = {
-            "ประเภทคำขอ": Cell(kind + " (โครงการสำคัญ)" * row.request.flagship),
+            "ประเภทคำขอ": Cell(kind),
             "วงเงินที่ขอในปีนี้ (บาท)": Cell(wording.style.number(to_fixed_baht(row.satang)), to_fixed_baht(row.satang)),
             "ความพร้อม": Cell(joined(_readiness(lists, row)) or NOTHING),
             "ผลการตรวจหลักเกณฑ์": Cell(joined(_findings(lists, row)) or NOTHING),
@@ -183,7 +197,8 @@ def _findings(lists: Lists, row: Ranked) -> Iterator[str]:
         yield "ยังไม่ได้ระบุลักษณะโครงการ จึงยังตรวจไม่ครบ"
     for result in check.results:
         if override := result.override:
-            name, day = lists.facts.names.get(override.by, override.by), lists.words.style.day(override.on)
+            name = lists.facts.names.get(override.by, override.by)
+            day = lists.words.style.day(override.on)
             yield f"ยกเว้น: {result.message} เหตุผล: {override.reason} ({name}, {day})"
         else:
             yield f"{'ไม่ผ่าน' if result.blocks else 'ควรตรวจสอบ'}: {result.message}"

@@ -35,7 +35,8 @@ class AnnualFacts:
 
 def facts_of(session: Session, document: Document, edition: Edition, content: Content) -> AnnualFacts:
     """Return the facts that belong to the edition itself."""
-    checks, basis = checks_of(session, document, content, edition.number), basis_of(content)
+    checks = checks_of(session, document, content, edition.number)
+    basis = basis_of(content)
     people = {result.override.by for check in checks.values() for result in check.results if result.override}
     allowed = envelope_of(session, document, basis.envelope if basis else None, edition.number)
     return AnnualFacts(checks, names_of(session, people), allowed)

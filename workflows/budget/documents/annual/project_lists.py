@@ -36,7 +36,8 @@ class Lists:
     """Builds the report sections of one edition."""
 
     def __init__(self, words: Wording, facts: AnnualFacts) -> None:
-        self.words, self.facts = words, facts
+        self.words = words
+        self.facts = facts
         self.ranked = ranked_list(words.content)
         self.own = [*self.ranked.administration, *self.ranked.rows]
         self.to_ministries = ranked_list(words.content, ministries=True)
@@ -49,8 +50,13 @@ class Lists:
         yield Heading("บัญชีลำดับความสำคัญ")
         rows: list[list[Value]] = [
             [
-                *(row.rank, row.item.body.name, self._office(row), row.request.part if row.rank else None),
-                *(to_fixed_baht(row.satang), to_fixed_baht(row.running), self._remarks(row)),
+                row.rank,
+                row.item.body.name,
+                self._office(row),
+                row.request.part if row.rank else None,
+                to_fixed_baht(row.satang),
+                to_fixed_baht(row.running),
+                self._remarks(row),
             ]
             for row in self.own
         ]
@@ -65,7 +71,9 @@ class Lists:
 
     def ministries(self) -> Iterator[Block]:
         """Yield the requests to ministries, with their answers once there are any."""
-        requests, answers, style = self.to_ministries.rows, self.facts.answers, self.words.style
+        requests = self.to_ministries.rows
+        answers = self.facts.answers
+        style = self.words.style
         columns = [_RANK, _PROJECT, Column("กระทรวง/กรม", 20), _OFFICE, _REQUESTED]
         total: list[Value] = ["", _TOTAL, "", "", to_fixed_baht(self.to_ministries.total)]
         rows: list[list[Value]] = []
@@ -89,7 +97,8 @@ class Lists:
 
     def direction(self) -> Iterator[Block]:
         """Yield the development targets, the request by issue, and the year's indicator targets."""
-        wording, content = self.words, with_issues(self.words.content)
+        wording = self.words
+        content = with_issues(self.words.content)
         if wording.targets:
             yield Heading(f"เป้าหมายการพัฒนา{wording.area}")
             yield joined(map(name_of, wording.targets))
@@ -136,7 +145,8 @@ class Lists:
             yield Grid([*columns, Column(f"ค่าเป้าหมายปี {wording.style.year(content.frame.fiscal_year)}")], indicators)
 
     def _totals(self) -> Iterator[Block]:
-        ranked, counts = self.ranked, Counter(row.request.part for row in self.ranked.rows)
+        ranked = self.ranked
+        counts = Counter(row.request.part for row in self.ranked.rows)
         rows: list[list[Value]] = [
             [self.words.style.number(f"ส่วนที่ {part}"), counts[part], to_fixed_baht(satang)]
             for part, satang in ranked.by_part.items()
@@ -149,7 +159,8 @@ class Lists:
         if self._basis is None or self._envelope is None:
             yield "ยังไม่ได้ระบุกรอบวงเงิน"
             return
-        excess, provisional = ranked.total - self._envelope, " (ชั่วคราว)" * self._basis.envelope_provisional
+        excess = ranked.total - self._envelope
+        provisional = " (ชั่วคราว)" if self._basis.envelope_provisional else ""
         yield self.words.style.number(
             f"กรอบวงเงิน{provisional} {format_fixed_baht(self._envelope)} บาท "
             f"{'คำขอเกินกรอบ' if excess > 0 else 'คงเหลือ'} {format_fixed_baht(abs(excess))} บาท "
@@ -180,7 +191,8 @@ class Lists:
         return joined(text for text, applies in remarks.items() if applies)
 
     def _overrides(self) -> Iterator[Block]:
-        checks, names = self.facts.checks, self.facts.names
+        checks = self.facts.checks
+        names = self.facts.names
         rows: list[list[Value]] = [
             [
                 row.rank,
@@ -204,7 +216,8 @@ class Lists:
         rows: list[list[Value]] = []
         total = Counter[str]()
         for row in self.own:
-            sums, reasons = Counter[str](), []
+            sums = Counter[str]()
+            reasons = []
             for uid, requested in requested_by_activity(self.words.content, row.item).items():
                 result = self.facts.results.get(uid, NO_RESULT)
                 sums[result.outcome] += result.satang

@@ -51,7 +51,9 @@ class Compared:
         """The kind of difference."""
         if self.before is None or self.after is None:
             return Change.NEW if self.before is None else Change.DROPPED
-        return Change.CUT if self.difference < 0 else Change.RAISED if self.difference else Change.UNCHANGED
+        if self.difference < 0:
+            return Change.CUT
+        return Change.RAISED if self.difference else Change.UNCHANGED
 
 
 def compare(before: Sequence[AnyLine], after: Sequence[AnyLine]) -> list[Compared]:
@@ -82,8 +84,10 @@ class _Side:
     """The normalised fields by which a line is paired."""
 
     def __init__(self, line: AnyLine) -> None:
-        self.name, self.umbrella = Name(line.text), Name(line.umbrella).key
-        self.code, self.amount = line.code, line.amount
+        self.name = Name(line.text)
+        self.umbrella = Name(line.umbrella).key
+        self.code = line.code
+        self.amount = line.amount
         self.identity = (self.umbrella, line.category, self.name.key)
 
 
@@ -118,7 +122,8 @@ def _equal(
 
 def _similar(old: dict[int, _Side], new: dict[int, _Side]) -> Iterator[tuple[int, int]]:
     """Pair nearly equal lines that fit no other. A wrong pair would move money, so doubtful lines stay unpaired."""
-    positions, index = list(old), Index([line.name.terms for line in old.values()])
+    positions = list(old)
+    index = Index([line.name.terms for line in old.values()])
     pairs = []
     for new_position, line in new.items():
         fitting = [

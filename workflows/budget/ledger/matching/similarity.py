@@ -88,7 +88,8 @@ class Index:
     def candidates(self, terms: set[str]) -> list[int]:
         """Return the positions of the items that share most terms, and of those with the rarest term."""
         lists = sorted((self._positions[term] for term in sorted(terms) if term in self._positions), key=len)
-        votes, visits = Counter[int](), 0
+        votes = Counter[int]()
+        visits = 0
         for positions in lists:
             if visits and visits + len(positions) > _MOST_VISITS:
                 break

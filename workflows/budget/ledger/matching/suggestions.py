@@ -26,7 +26,10 @@ _BUNDLE: Final = re.compile(r"ตอหนวยตากวา(\d{1,3})ลา�
 _POOLED: Final = re.compile("วัสดุ|คา(?:วัสดุ|ตอบแทน|ใชสอย|จางเหมา|เบิยเลิยง|เชา|สาธารณุปโภค|โฆษณา|รับรอง|ใชจายในการสัมมนา)")
 _ADMINISTRATION: Final = re.compile("บริหารงาน(?:กลุม)?จังหวัดแบบบุรณาการ")
 _WEIGHTS: Final = {"code": 2.0, "administration": 1.0, "number": 0.2, "place": 0.15, "amount": 0.2}
-_RELATED, _LEAST, _CLEAR, _LEAD = 0.25, 0.45, 0.9, 0.15
+_RELATED = 0.25
+_LEAST = 0.45
+_CLEAR = 0.9
+_LEAD = 0.15
 _MOST_SUGGESTIONS: Final = 3
 
 
@@ -148,7 +151,8 @@ class Matcher:
         for assigned in lines:
             if assigned.shares or not assigned.remainder or not (suggestions := self.suggest(assigned.line)):
                 continue
-            best, second_score = suggestions[0], suggestions[1].score if suggestions[1:] else 0
+            best = suggestions[0]
+            second_score = suggestions[1].score if suggestions[1:] else 0
             claims[best.target].append((best.score, assigned.line.id))
             is_named = kind_of(assigned.line) is LineKind.NAMED or "code" in best.reasons
             is_untouched = not assigned.version and not assigned.previous and not best.target.assigned
@@ -164,7 +168,8 @@ class Matcher:
 
 def _target_keys(target: Target) -> set[tuple[str, object]]:
     """Return the codes, amounts and administration flag on which a line can match an activity exactly."""
-    project, activity = target.project, target.activity
+    project = target.project
+    activity = target.activity
     keys: list[tuple[str, object]] = [("code", code) for code in (project.code, *project.codes.values())]
     keys += [("amount", activity.requested), ("amount", activity.supported), ("administration", project.administration)]
     return {key for key in keys if key[1]}
@@ -172,7 +177,8 @@ def _target_keys(target: Target) -> set[tuple[str, object]]:
 
 def _score(name: Name, keys: set[tuple[str, object]], target: Target) -> Suggestion:
     other = max(target.names, key=name.likeness)
-    likeness, evidence = name.likeness(other), {kind for kind, _value in keys & _target_keys(target)}
+    likeness = name.likeness(other)
+    evidence = {kind for kind, _value in keys & _target_keys(target)}
     is_other_work = name.key != other.key and any(map(name.contradicts, target.names))
     if evidence <= {"amount"} and (likeness < _RELATED or is_other_work):
         return Suggestion(target, 0, ())

@@ -95,11 +95,9 @@ def record_report(
             report_id=report.id, unit=code, budget=figures.budget, committed=figures.committed, paid=figures.paid
         )
         if capital := figures.capital:
-            row.capital_budget, row.capital_committed, row.capital_paid = (
-                capital.budget,
-                capital.committed,
-                capital.paid,
-            )
+            row.capital_budget = capital.budget
+            row.capital_committed = capital.committed
+            row.capital_paid = capital.paid
         session.add(row)
     session.flush()
     return report

@@ -30,10 +30,8 @@ def read_report(content: bytes, scope: str, now: dt.datetime) -> Parsed:
         raise refusal("no_date")
     if not is_possible_date(file.as_of, to_buddhist_year(file.fiscal_year), now):
         raise refusal("date")
-    if (scope == NATION and "missing_units" in file.notices) or scope not in {
-        NATION,
-        *(one.unit for one in file.lines),
-    }:
+    is_incomplete = scope == NATION and "missing_units" in file.notices
+    if is_incomplete or scope not in {NATION, *(line.unit for line in file.lines)}:
         raise refusal("missing_units", file.notices.get("missing_units", "") if scope == NATION else scope)
     return Parsed(dump(file), rows=len(file.lines))
 

@@ -77,12 +77,14 @@ class SheetReader(TableReader):
     """Reads a progress sheet, or else a project list, for one unit and fiscal year (B.E.)."""
 
     def __init__(self, unit: str, fiscal_year: int, kind: str = "") -> None:
-        self._unit, self._year = unit, to_common_year(fiscal_year)
+        self._unit = unit
+        self._year = to_common_year(fiscal_year)
         self.kinds = (kind,) if kind else ("progress", "projects")
 
     @override
     def read(self, opened: Opened, kind: str, choices: Choices, /) -> Parsed:
-        unit, year = self._unit, self._year
+        unit = self._unit
+        year = self._year
         if kind == "progress":
             reading = read_progress(opened, province=unit, fiscal_year=year, choices=choices)
         else:
@@ -168,12 +170,13 @@ def _add_projects(uow: UnitOfWork, review: Review) -> BudgetYear:
         return review.year
     existing_rows = [row_of(uow.session, project) for project in review.targets.projects]
     year = open_year(uow, review.unit, review.fiscal_year, [*existing_rows, *review.projects])
-    results = {
-        key: (Outcome(one.result), 0 if one.result == Outcome.UNSUPPORTED else one.allotted or 0)
-        if one.result
-        else None
-        for key, one in review.new.items()
-    }
+    results: dict[str, tuple[Outcome, int] | None] = {}
+    for key, line in review.new.items():
+        if line.result:
+            supported = 0 if line.result == Outcome.UNSUPPORTED else line.allotted or 0
+            results[key] = (Outcome(line.result), supported)
+        else:
+            results[key] = None
     set_screening(uow, year.id, results, on=review.answers.as_of)
     return year
 
@@ -182,13 +185,15 @@ def reports_of(
     session: Session, year_id: int, review: Review, targets: Targets, matched: Mapping[str, Target]
 ) -> Iterator[NewReport]:
     """Yield a report for each project whose progress the sheet states."""
-    projects, history = defaultdict(list), defaultdict(list)
+    projects = defaultdict(list)
+    history = defaultdict(list)
     for key, target in matched.items():
         projects[target.project.id].append(key)
     for report in session.scalars(select(Report).where(in_force([year_id])).order_by(*REPORT_ORDER)):
         history[report.project_id].append(report)
     for project_id, keys in projects.items():
-        day, rows = max(map(review.day, keys)), [_weighted(review.lines[key]) for key in keys]
+        day = max(map(review.day, keys))
+        rows = [_weighted(review.lines[key]) for key in keys]
         by_activity = defaultdict(list)
         for key, row in zip(keys, rows, strict=True):
             for activity in matched[key].activities:
@@ -227,7 +232,8 @@ def _part(percent: float | None, end: dt.date | str | None, note: str | None, ob
 
 
 def _weighted(line: ProgressLine) -> tuple[_Part, int]:
-    end, note = line.expected_end.last if line.expected_end else None, line.note if line.remark is None else line.remark
+    end = line.expected_end.last if line.expected_end else None
+    note = line.note if line.remark is None else line.remark
     return _part(line.progress, end, note, line.obstacles), line.allotted or 1
 
 
@@ -275,7 +281,8 @@ def budget_lines(review: Review, targets: Targets, matched: Mapping[str, Target]
         for key, line in review.lines.items()
         if (amount := budget_of(line)) is not None and (key in review.new or matched.get(key) in updated)
     ]
-    replaced, basis = {activity_id for line in lines for activity_id in line.shares or ()}, targets.position.basis
+    replaced = {activity_id for line in lines for activity_id in line.shares or ()}
+    basis = targets.position.basis
     earlier = targets.position.lines[basis.kind] if basis and lines and not review.registers else ()
     return [*(remaining for earlier_line in earlier if (remaining := _without(earlier_line, replaced))), *lines]
 
@@ -317,7 +324,11 @@ def _line(key: str, line: ProgressLine, money: Portion, target: Target | None, t
         for activity_id, amount, committed, paid in zip(weights, *parts, strict=True)
     }
     is_current = any(word in line.category for word in ("ประจำ", "ดำเนินงาน"))
-    expense = Expense.CAPITAL if "ลงทุน" in line.category else Expense.CURRENT if is_current else None
+    expense: Expense | None = None
+    if "ลงทุน" in line.category:
+        expense = Expense.CAPITAL
+    elif is_current:
+        expense = Expense.CURRENT
     return NewLine(
         line.title,
         money.amount,
@@ -342,7 +353,8 @@ def _divided(amount: int | None, weights: list[int]) -> list[int | None]:
 
 def _without(assigned: AssignedLine, activities: Collection[int]) -> NewLine | None:
     """Return an earlier line without the shares of some activities, unless nothing remains."""
-    line, remaining = assigned.line, {key: part for key, part in assigned.portions.items() if key not in activities}
+    line = assigned.line
+    remaining = {key: part for key, part in assigned.portions.items() if key not in activities}
     removed = [part for key, part in assigned.portions.items() if key in activities]
     if removed and not remaining and not assigned.remainder:
         return None

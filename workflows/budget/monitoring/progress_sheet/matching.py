@@ -31,7 +31,8 @@ class Target:
 
 def keyed(lines: Iterable[ProgressLine]) -> dict[str, ProgressLine]:
     """Return the rows by a key that stays the same in later versions of the sheet."""
-    seen, lines_by_key = Counter[str](), {}
+    seen = Counter[str]()
+    lines_by_key = {}
     for line in lines:
         identity = line.identity + line.mark
         seen[identity] += 1
@@ -80,7 +81,8 @@ class Targets:
     def _add_ledger_lines(self) -> None:
         """Index the ledger lines that are already assigned, so that users need not match the same row again."""
         by_ids = {frozenset(activity.id for activity in target.activities): target for target in self.by_key.values()}
-        codes, names = set(self._codes), set(self._names)
+        codes = set(self._codes)
+        names = set(self._names)
         for assigned in (assigned for _kind, lines in sorted(self.position.lines.items()) for assigned in lines):
             if not assigned.remainder and (target := by_ids.get(frozenset(assigned.portions))):
                 self._earlier[assigned.line.key] = target
@@ -95,10 +97,8 @@ class Targets:
 
     def find(self, key: str, line: ProgressLine) -> Target | None:
         """Match a row by its code and then by its name. Return None if there is no unambiguous match."""
-        code_matches, name_matches = (
-            self._codes.get(plain_heading(line.code), set()),
-            self._names.get(key_of(line.name), set()),
-        )
+        code_matches = self._codes.get(plain_heading(line.code), set())
+        name_matches = self._names.get(key_of(line.name), set())
         projects = {candidate.project for candidate in code_matches}
         agreed = {candidate for candidate in name_matches if candidate.project in projects}
         candidates = {self._part(candidate, line) for candidate in agreed or code_matches or name_matches}

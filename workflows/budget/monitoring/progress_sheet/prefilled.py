@@ -31,10 +31,14 @@ _HEADINGS: Final = (
 
 def prefilled_sheet(session: Session, year: BudgetYear, today: dt.date) -> Sheet:
     """Return a row for each activity that may have money, and for spending that is not assigned yet."""
-    targets, statuses, rows = Targets(session, year.id), statuses_of(session, [year.id], today), []
+    targets = Targets(session, year.id)
+    statuses = statuses_of(session, [year.id], today)
+    rows = []
     for target in (candidate for candidate in targets.by_key.values() if len(candidate.activities) == 1):
-        project, activity = target.project, target.activities[0]
-        money, status = targets.position.of(activity.id), statuses.get(project.id)
+        project = target.project
+        activity = target.activities[0]
+        money = targets.position.of(activity.id)
+        status = statuses.get(project.id)
         if project.state == State.ACTIVE and (money.budget != 0 or money.paid):
             names = project.code, project.name, "" if activity.name == project.name else activity.name
             baht = [to_baht(satang) for satang in (money.budget, money.committed, money.paid)]

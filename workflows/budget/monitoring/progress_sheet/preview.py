@@ -22,7 +22,9 @@ from workflows.budget.monitoring.progress_sheet.projects import new_projects
 from workflows.budget.readers.progress.records import ProgressLine, added, latest
 from workflows.core.fiscal_years import to_common_year
 
-NEW, SKIP, UNASSIGNED = "new", "skip", "unassigned"
+NEW = "new"
+SKIP = "skip"
+UNASSIGNED = "unassigned"
 _JUMP: Final = 10
 
 
@@ -57,7 +59,10 @@ class Review:
     def __init__(
         self, session: Session, unit: str, fiscal_year: int, lines: Sequence[ProgressLine], answers: Answers
     ) -> None:
-        self._session, self.unit, self.fiscal_year, self.answers = session, unit, fiscal_year, answers
+        self._session = session
+        self.unit = unit
+        self.fiscal_year = fiscal_year
+        self.answers = answers
         self.year = find_year(session, unit, fiscal_year)
         self.targets = Targets(session, self.year.id if self.year else None)
         self.may_add = self.year is None or self.year.document_id is None
@@ -66,7 +71,8 @@ class Review:
         rows = keyed(
             line if line.result and budget_of(line) is None else line.with_zeros() for line in latest(year_lines)
         )
-        self.other_years, self.earlier_rows = len(lines) - len(year_lines), len(year_lines) - len(rows)
+        self.other_years = len(lines) - len(year_lines)
+        self.earlier_rows = len(year_lines) - len(rows)
         self.has_figures = any(line.has_figures for line in year_lines)
         self.lines: dict[str, ProgressLine] = {}
         self.matched: dict[str, Target] = {}
@@ -107,7 +113,8 @@ class Review:
 
     def _outdated(self) -> set[str]:
         """Return the rows for which the ledger, or another row, has newer spending."""
-        position, days = self.targets.position, defaultdict[object, dt.date](lambda: dt.date.min)
+        position = self.targets.position
+        days = defaultdict[object, dt.date](lambda: dt.date.min)
         for assigned in position.lines.get(StatementKind.SPENDING, ()):
             for holder in (assigned.line.key, *assigned.portions):
                 days[holder] = max(
@@ -211,7 +218,8 @@ class Review:
 
     def _doubts(self, target: Target | None, lines: Sequence[ProgressLine]) -> Iterator[Doubt]:
         known = self._known(target, lines[0].as_of or self.answers.as_of)
-        paid, sheet_budget = added(*(line.paid for line in lines)), added(*map(budget_of, lines))
+        paid = added(*(line.paid for line in lines))
+        sheet_budget = added(*map(budget_of, lines))
         spent = (paid or 0) + sum(line.unpaid or 0 for line in lines)
         budget = min((amount for amount in (sheet_budget, known.budget) if amount is not None), default=None)
         if sheet_budget and known.budget and max(sheet_budget, known.budget) >= _JUMP * min(sheet_budget, known.budget):

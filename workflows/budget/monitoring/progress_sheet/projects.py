@@ -29,7 +29,8 @@ def new_projects(
     groups: dict[object, dict[str, ProgressLine]] = {}
     for key, line in lines.items():  # Each office reports on its own part of a shared project.
         groups.setdefault((key_of(line.name), line.unit) if line.activity else key, {})[key] = line
-    surroundings, source = Surroundings.of(session, unit), source_for_year(session, unit, fiscal_year)
+    surroundings = Surroundings.of(session, unit)
+    source = source_for_year(session, unit, fiscal_year)
     find_office = cache(surroundings.office)
     rows = [_project(group, surroundings) for group in groups.values()]
     rows = [replace(row, owner=find_office(row.owner_name) or "") if row.owner_name else row for row in rows]
@@ -52,10 +53,8 @@ def new_projects(
         plan_row = project_row(content, planned[name])
         if row.district and plan_row.district not in ("", row.district):
             return row
-        issue_source, owner_source = (
-            row if row.issue_uid or not plan_row.issue_name else plan_row,
-            row if row.owner_name else plan_row,
-        )
+        issue_source = row if row.issue_uid or not plan_row.issue_name else plan_row
+        owner_source = row if row.owner_name else plan_row
         from_plan = tuple(
             field
             for field, origin in (("issue_name", issue_source), ("owner_name", owner_source))

@@ -26,8 +26,10 @@ from workflows.plans.content.objects.name_matching import Surroundings
 
 def preview(session: Session, year: BudgetYear, today: dt.date) -> Snapshot:
     """Return the funded and cancelled projects with masked texts. Requests without money stay private."""
-    position, statuses = position_of(session, year.id), statuses_of(session, [year.id], today)
-    areas, days = Surroundings.of(session, year.unit).areas, position.activity_dates()
+    position = position_of(session, year.id)
+    statuses = statuses_of(session, [year.id], today)
+    areas = Surroundings.of(session, year.unit).areas
+    days = position.activity_dates()
     money = {
         activity_id: breakdown_of(position, activity_position)
         for activity_id, activity_position in position.activities.items()
@@ -36,7 +38,8 @@ def preview(session: Session, year: BudgetYear, today: dt.date) -> Snapshot:
     for activity in session.scalars(select(YearActivity).filter_by(year_id=year.id).order_by("position", "id")):
         activities[activity.project_id].append(activity)
     query = select(YearProject).filter_by(year_id=year.id, administration=False).options(undefer(YearProject.brief))
-    projects, mask = [], PUBLIC_ANSWER.mask
+    projects = []
+    mask = PUBLIC_ANSWER.mask
     for row in session.scalars(query.order_by(YearProject.id)):
         project_activities = activities[row.id]
         if listed := [
@@ -49,21 +52,19 @@ def preview(session: Session, year: BudgetYear, today: dt.date) -> Snapshot:
             spending_on = min((days[activity.id] for activity in listed if activity.id in days), default=None)
             status = status_of(row, position, statuses.get(row.id))
             project = Project(
-                row.id,
-                row.uid,
-                mask(row.name),
-                mask(row.owner_name),
-                parts,
-                spending_on,
-                status,
-                row.state == State.CANCELLED,
+                id=row.id,
+                uid=row.uid,
+                name=mask(row.name),
+                owner=mask(row.owner_name),
+                activities=parts,
+                spending_on=spending_on,
+                status=status,
+                cancelled=row.state == State.CANCELLED,
             )
             projects.append(_with_progress(project, statuses.get(row.id)))
     rest = breakdown_of(position, position.outside_activities)
-    outside, dates = (
-        total_of(breakdown for breakdown in (rest, *money.values()) if holds_money(breakdown)),
-        position.dates,
-    )
+    outside = total_of(breakdown for breakdown in (rest, *money.values()) if holds_money(breakdown))
+    dates = position.dates
     leftover = max(0, min(position.leftover, rest.uncommitted or 0))
     return Snapshot(
         tuple(projects), outside, dates.get("budget"), dates.get("paid") or dates.get("committed"), leftover
@@ -102,5 +103,6 @@ def _districts(project: YearProject, activities: Sequence[YearActivity], areas: 
         codes = {place.area[:DISTRICT] for place in places.get(activity.uid, ()) if place.area}
         if not codes and (area := areas.certain_area(f"{title} {activity.name}", may_be_bare=False)):
             codes = {area[:DISTRICT]}
-        districts[activity.uid] = code if len(codes) == 1 and (code := codes.pop()).isdecimal() else SHARED
+        code = codes.pop() if len(codes) == 1 else ""
+        districts[activity.uid] = code if code.isdecimal() else SHARED
     return districts

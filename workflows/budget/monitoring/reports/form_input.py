@@ -20,7 +20,8 @@ from workflows.imports.readers.values.holiday_dates import read_date
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.rule_facts import Works
 
-SAME, CHANGED = "same", "changed"
+SAME = "same"
+CHANGED = "changed"
 TEXTS: Final = ("outputs", "obstacles", "risks", "note")
 INPUTS: Final = ("answer", "milestone", "percent", "expected_end", *TEXTS)
 MAX_LENGTH: Final = 1000
@@ -137,7 +138,8 @@ def _percent_problem(report: NewReport) -> str:
 
 def _changed(project_id: int, values: Mapping[str, str], today: dt.date) -> NewReport:
     """Build a report from the form. An end date without a day means the last day of that month."""
-    end_text, milestone = values["expected_end"][:100], values["milestone"]
+    end_text = values["expected_end"][:100]
+    milestone = values["milestone"]
     end = read_date(end_text)
     if end is None and end_text and (first_of_month := read_date(f"1 {end_text}") or read_date(f"1/{end_text}")):
         end = next_month(first_of_month) - dt.timedelta(days=1)
@@ -180,7 +182,8 @@ def _needs_reason(milestone: str, last: Status | None) -> bool:
 
 
 def _end_problem(report: NewReport) -> str:
-    end, today = report.expected_end, report.as_of
+    end = report.expected_end
+    today = report.as_of
     if end is None or abs(end.year - today.year) > _MAX_YEARS:
         return "" if report.milestone == Milestone.STOPPED else "no_date"
     if report.milestone == Milestone.FINISHED:

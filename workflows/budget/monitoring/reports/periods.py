@@ -40,7 +40,8 @@ def request_reports(context: HandlerContext) -> dict[str, object]:
 
     The variable is None once no more reports are needed.
     """
-    session, today = context.session, day_of(context.now)
+    session = context.session
+    today = day_of(context.now)
     year = session.scalar(select(BudgetYear).filter_by(process_instance_id=int(context.instance_id)))
     if year is not None:  # The year is linked to the instance only after the process has started.
         opened = day_of(year.opened_at)

@@ -53,7 +53,8 @@ def open_period(session: Session, year_id: int) -> dt.date | None:
 
 def spending_dates(session: Session, year_id: int, position: YearPosition) -> dict[int, dt.date]:
     """Return the date of each project's oldest spending figure."""
-    days, paid_on = position.activity_dates(), dict[int, dt.date]()
+    days = position.activity_dates()
+    paid_on = dict[int, dt.date]()
     for activity_id, project_id in session.execute(
         select(YearActivity.id, YearActivity.project_id).filter_by(year_id=year_id)
     ):
@@ -97,11 +98,11 @@ def _progress(
         ledger=position,
         activities=[
             FundedActivity(
-                activity_id,
-                position.activity_names[activity_id],
-                position.of(activity_id),
-                position.figures.get(activity_id),
-                activity_id in position.disagreements,
+                id=activity_id,
+                name=position.activity_names[activity_id],
+                money=position.of(activity_id),
+                figure=position.figures.get(activity_id),
+                is_disputed=activity_id in position.disagreements,
             )
             for activity_id in activity_ids
             if position.of(activity_id).budget
@@ -126,8 +127,6 @@ def projects_of(session: Session, request: ReportRequest, today: dt.date) -> lis
     if request.office:
         return [row for row in rows if row.project.owner == request.office]
     same_period = select(ReportRequest.office).filter_by(year_id=request.year_id, period_end=request.period_end)
-    asked_offices, open_offices = (
-        set(session.scalars(same_period)) - {""},
-        open_requests(session, request.year_id).keys() - {""},
-    )
+    asked_offices = set(session.scalars(same_period)) - {""}
+    open_offices = open_requests(session, request.year_id).keys() - {""}
     return [row for row in rows if row.project.owner not in (open_offices if row.waiting else asked_offices)]

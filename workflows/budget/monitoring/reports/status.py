@@ -103,7 +103,8 @@ def statuses_of(session: Session, year_ids: Collection[int], today: dt.date) -> 
         if (status := statuses.get(project_id)) is None:
             status = statuses[project_id] = Status(report_id, as_of)
             years[project_id] = year
-        status.report_id, status.as_of = report_id, as_of
+        status.report_id = report_id
+        status.as_of = as_of
         stage = status.milestone, status.percent
         _advance(status, milestone, percent)
         _date_outputs(status, texts[0], has_moved=stage != (status.milestone, status.percent))
@@ -127,7 +128,8 @@ def statuses_of(session: Session, year_ids: Collection[int], today: dt.date) -> 
 def _advance(status: Status, milestone: str | None, percent: int | None) -> None:
     """Apply a report's milestone and percentage, and drop an older value that may no longer be true."""
     if milestone and milestone != status.milestone:
-        status.milestone, status.percent = milestone, None
+        status.milestone = milestone
+        status.percent = None
     if percent is not None:
         status.percent = percent
         if percent == COMPLETE:
@@ -155,9 +157,13 @@ def _date_outputs(status: Status, outputs: str | None, *, has_moved: bool) -> No
 def _set_end(status: Status, end: dt.date | None) -> None:
     """Update the expected end, the number of postponements and the actual end from one report."""
     if end:
-        status.postponements += end > (status.expected_end or end)
-        status.first_end, status.expected_end = status.first_end or end, end
+        if status.expected_end and end > status.expected_end:
+            status.postponements += 1
+        status.first_end = status.first_end or end
+        status.expected_end = end
     if status.milestone != Milestone.FINISHED:
         status.finished_on = None
+    elif end and end <= status.as_of:
+        status.finished_on = end
     else:
-        status.finished_on = end if end and end <= status.as_of else status.finished_on or status.as_of
+        status.finished_on = status.finished_on or status.as_of

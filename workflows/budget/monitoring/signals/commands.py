@@ -86,7 +86,8 @@ def recipients(session: Session, unit: str, items: Sequence[SignalItem], now: dt
     query = query.where(Unit.kind.in_(OWNER_ROLES), Unit.closed_at.is_(None))
     query = query.where(YearProject.id.in_([item.project_id for item in items if item.project_id]))
     owners = {project_id: group(OWNER_ROLES[kind], code) for project_id, kind, code in session.execute(query)}
-    staffed, keys_by_position = filled(session, set(owners.values()), now), defaultdict(list)
+    staffed = filled(session, set(owners.values()), now)
+    keys_by_position = defaultdict(list)
     subjects = [item for item in items if item.key != UNIT] or items
     for item in subjects:
         position = owners.get(item.project_id or 0, "")
@@ -121,7 +122,8 @@ def assign(uow: UnitOfWork, year_id: int, signal_id: int, to: str, due_on: dt.da
 def set_aside(uow: UnitOfWork, year_id: int, signal_id: int, reason: str, until: dt.date | None = None) -> None:
     """Postpone a signal until a day. Without a day, dismiss its undecided items for the rest of the budget year."""
     signal = decidable(uow, year_id, signal_id)
-    reason, state = checked_text(reason, "reason", required=True), State.POSTPONED if until else State.DISMISSED
+    reason = checked_text(reason, "reason", required=True)
+    state = State.POSTPONED if until else State.DISMISSED
     if until:
         check_date(uow, until, "until")
     if items := _undecided(uow, signal, state):
@@ -134,7 +136,8 @@ def reopen(uow: UnitOfWork, year_id: int, signal_id: int, *, seen: int | None = 
     if seen not in (None, len(signal.decisions)):
         raise BudgetChanged
     for decision in signal.decisions:
-        decision.cancelled |= decision.state in (State.POSTPONED, State.DISMISSED)
+        if decision.state in (State.POSTPONED, State.DISMISSED):
+            decision.cancelled = True
     summarize(signal, day_of(uow.now))
 
 
@@ -147,7 +150,8 @@ def meet_need(uow: UnitOfWork, year_id: int, signal_id: int, key: str, project: 
         raise BudgetNotFound(signal_id=signal_id)
     comment = f"{item.name}: {project}"
     if not item.outcome:
-        item.outcome, item.active = True, False
+        item.outcome = True
+        item.active = False
         _record(uow, signal, State.DONE, [key], comment=comment)
     elif all(decision.comment != comment for decision in signal.decisions):
         raise BudgetChanged

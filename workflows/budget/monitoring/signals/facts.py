@@ -71,7 +71,15 @@ def topics_of(session: Session, units: Collection[str], today: dt.date) -> dict[
         has_project = str(group.id) in met or _has_project(session, group, consultation, plan)
         day = day_of(consultation.published_at or consultation.opened_at)
         topics[plan.unit].append(
-            Topic(group.id, group.topic, count, day, plan.plan_key, consultation.round, has_project)
+            Topic(
+                id=group.id,
+                name=group.topic,
+                opinions=count,
+                published_on=day,
+                plan_key=plan.plan_key,
+                round=consultation.round,
+                has_project=has_project,
+            )
         )
     return topics
 
@@ -85,8 +93,11 @@ def _has_project(session: Session, group: OpinionGroup, consultation: Consultati
     if any(effect.kind in (EffectKind.PROJECT, EffectKind.BOOK) for effect in effects):
         return True
     uids = {uid for uid in (group.about, *(effect.uid for effect in effects)) if uid}
-    for number in {consultation.edition_number, consultation.amended_number} - {None} if uids else ():
-        items = content.items if (content := find_sealed(session, plan, number)) else {}
+    if not uids:
+        return False
+    for number in {consultation.edition_number, consultation.amended_number} - {None}:
+        content = find_sealed(session, plan, number)
+        items = content.items if content else {}
         if any(isinstance(items[uid].body, PlanProject | Activity | ProjectSet) for uid in uids if uid in items):
             return True
     return False
@@ -140,7 +151,8 @@ class Facts:
 def facts_of(session: Session, years: Sequence[BudgetYear], today: dt.date) -> dict[int, Facts]:
     """Return the facts by year id."""
     facts_by_year = {year.id: Facts(year.unit, year.fiscal_year, today) for year in years}
-    positions, statuses = positions_of(session, list(facts_by_year)), statuses_of(session, list(facts_by_year), today)
+    positions = positions_of(session, list(facts_by_year))
+    statuses = statuses_of(session, list(facts_by_year), today)
     for row in session.scalars(
         select(YearProject).where(YearProject.year_id.in_(facts_by_year)).order_by(YearProject.id)
     ):
@@ -172,7 +184,8 @@ def facts_of(session: Session, years: Sequence[BudgetYear], today: dt.date) -> d
 
 
 def _add_money(session: Session, facts: Facts, year_id: int, position: YearPosition) -> None:
-    facts.leftover, facts.settled = position.leftover, position.settled
+    facts.leftover = position.leftover
+    facts.settled = position.settled
     facts.spending_on = position.dates.get("paid")
     if statement := position.statements.get(StatementKind.SPENDING):
         facts.spending_on = facts.spending_on or statement.as_of
@@ -190,13 +203,16 @@ def _add_money(session: Session, facts: Facts, year_id: int, position: YearPosit
 
 def _add_context(session: Session, units: dict[str, Facts], year: int, today: dt.date) -> None:
     """Add the national report, targets, indicators and consultation topics to each unit's facts."""
-    reports, targets = figures.latest_reports(session, units, year, today), targets_for(session, units, year)
+    reports = figures.latest_reports(session, units, year, today)
+    targets = targets_for(session, units, year)
     plans = plans_in_force(session, units, year)
     indicators = indicators_of_plans(session, plans.values(), fiscal_year(today)) if plans else {}
     topics = topics_of(session, units, today) if year == fiscal_year(today) else {}
     undone = select(SpendingReport.id).filter_by(fiscal_year=year).where(SpendingReport.withdrawn_at.is_not(None))
     withdrawn = {("national_id", key) for key in session.scalars(undone)}
     for unit, facts in units.items():
-        facts.national, facts.targets, facts.topics = reports.get(unit), targets[unit], topics.get(unit)
+        facts.national = reports.get(unit)
+        facts.targets = targets[unit]
+        facts.topics = topics.get(unit)
         facts.indicators = indicators[plans[unit].id] if unit in plans else ()
         facts.withdrawn |= withdrawn

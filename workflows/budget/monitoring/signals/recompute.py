@@ -64,7 +64,9 @@ def _money_left(rule: str, project: Project, budget: int) -> bool | None:
     """Return whether a project ended the year with the unspent money that the rule warned about."""
     money = project.money
     if rule == Rule.CARRY_OVER:
-        return True if money.carried or money.lapsed else None if money.paid is None else False
+        if money.carried or money.lapsed:
+            return True
+        return None if money.paid is None else False
     if money.paid is None and not money.lapsed:
         return None
     used = (money.paid or 0) + (money.committed or 0) + money.lapsed_contract
@@ -73,7 +75,8 @@ def _money_left(rule: str, project: Project, budget: int) -> bool | None:
 
 
 def _ended_behind(facts: Facts, measure: str) -> bool | None:
-    report, end = facts.national, facts.month_end(12)
+    report = facts.national
+    end = facts.month_end(12)
     if report is None or facts.today <= end or report.as_of < end - _LAST_WEEK:
         return None
     standing = report.standing(facts.unit, measure)
@@ -146,7 +149,8 @@ class RecomputeSignals(TimedDuty):
 
 def recompute(uow: UnitOfWork, year_ids: Collection[int]) -> None:
     """Bring the signals and outcomes of these years up to date. Repeating it changes nothing."""
-    session, today = uow.session, day_of(uow.now)
+    session = uow.session
+    today = day_of(uow.now)
     checks = {year_id: lock_check(session, year_id) or _first_check(uow, year_id) for year_id in sorted(year_ids)}
     years = session.execute(select(BudgetYear, _REVISION).where(BudgetYear.id.in_(year_ids))).all()
     all_facts = facts_of(session, [year for year, _ in years], today)
@@ -154,7 +158,9 @@ def recompute(uow: UnitOfWork, year_ids: Collection[int]) -> None:
     query = query.options(selectinload(Signal.items), selectinload(Signal.decisions))
     stored = {(signal.year_id, signal.rule): signal for signal in session.scalars(query)}
     for year, revision in years:
-        facts, check, unscored = all_facts[year.id], checks[year.id], False
+        facts = all_facts[year.id]
+        check = checks[year.id]
+        unscored = False
         results = evaluate(facts)
         for rule in RULES:
             signal = stored.get((year.id, rule)) or Signal(year_id=year.id, rule=rule)
@@ -162,7 +168,9 @@ def recompute(uow: UnitOfWork, year_ids: Collection[int]) -> None:
             if signal.items:
                 session.add(signal)
             unscored |= any(item.outcome is None for item in signal.items)
-        check.checked_at, check.revision, check.due_at = uow.now, revision, _next_check(facts, unscored=unscored)
+        check.checked_at = uow.now
+        check.revision = revision
+        check.due_at = _next_check(facts, unscored=unscored)
         check.coverage = {
             rule: [sum(result is not Verdict.UNKNOWN for result in rule_results.values()), len(rule_results)]
             for rule, rule_results in results.items()
@@ -200,7 +208,8 @@ def _update(signal: Signal, results: Results, facts: Facts) -> None:
             is_new = key not in items
             item = items[key] = SignalItem(key=key) if is_new else items[key]
             if is_new or _is_withdrawn(item.first_evidence, facts):
-                item.raised_on, item.first_evidence = facts.today, finding.evidence
+                item.raised_on = facts.today
+                item.first_evidence = finding.evidence
                 item.version = RULES[signal.rule].version
             item.name, item.as_of, item.evidence, item.amount, item.project_id = finding
     signal.items = [item for item in items.values() if not _is_withdrawn(item.first_evidence, facts)]

@@ -156,7 +156,8 @@ def _is_recent(day: dt.date | None, facts: Facts, days: int = OWN_DATA_DAYS) -> 
 
 def _spending_day(facts: Facts, project: Project) -> dt.date | None:
     """Return the date of a project's figures, unless they are too old to compare with the other projects' figures."""
-    day, latest = project.spending_on or facts.spending_on, facts.spending_on
+    day = project.spending_on or facts.spending_on
+    latest = facts.spending_on
     return day if day and latest and (latest - day).days <= NATIONAL_DATA_DAYS else None
 
 
@@ -166,7 +167,7 @@ def _report(facts: Facts, project: Project) -> Status | None:
 
 def _reported(status: Status) -> dict[str, Any]:
     end = status.expected_end
-    return {"report_id": status.report_id, "reported_on": str(status.as_of), "expected_end": end and str(end)}
+    return {"report_id": status.report_id, "reported_on": str(status.as_of), "expected_end": str(end) if end else None}
 
 
 def _percent(money: Position, measure: str) -> Decimal | None:
@@ -182,7 +183,8 @@ def _unit_behind(facts: Facts, measure: str) -> Finding | Verdict:
     standing = report.standing(facts.unit, measure) if report else None
     if not (report and standing and _is_recent(report.as_of, facts, NATIONAL_DATA_DAYS)) or standing.count < MIN_PEERS:
         return Verdict.UNKNOWN
-    money, target = report.units[facts.unit], facts.targets.at(report.as_of, measure)
+    money = report.units[facts.unit]
+    target = facts.targets.at(report.as_of, measure)
     amount = money.uncommitted if measure == "used" else money.budget - money.paid
     on_target = target is not None and standing.percent >= target.percent
     lower = sum(percent < standing.percent for percent in report.peers(facts.unit, measure).values())
@@ -198,16 +200,20 @@ def _unit_behind(facts: Facts, measure: str) -> Finding | Verdict:
 
 def _benchmark(facts: Facts, measure: str) -> _Benchmark | None:
     """Return the lower of the target and the peers' median. Without national figures, other projects are the peers."""
-    day, report = facts.spending_on, facts.national
+    day = facts.spending_on
+    report = facts.national
     if day is None:
         return None
     comparable = report and abs((report.as_of - day).days) <= NATIONAL_DATA_DAYS
-    kind, shares = "peers", list(report.peers(facts.unit, measure).values()) if report and comparable else []
+    kind = "peers"
+    shares = list(report.peers(facts.unit, measure).values()) if report and comparable else []
     if len(shares) < MIN_PEERS:
         project_percents = (_percent(project.money, measure) for project in facts.projects.values() if project.followed)
-        kind, shares = "projects", [percent for percent in project_percents if percent is not None]
+        kind = "projects"
+        shares = [percent for percent in project_percents if percent is not None]
     benchmarks = [_Benchmark(kind, statistics.median(shares))] if len(shares) >= MIN_PEERS else []
-    if target := facts.targets.at(day, measure) if benchmarks else facts.targets.last_due(day, measure):
+    target = facts.targets.at(day, measure) if benchmarks else facts.targets.last_due(day, measure)
+    if target:
         benchmarks.append(_Benchmark("target", target.percent))
     return min(benchmarks, key=lambda benchmark: benchmark.percent, default=None)
 
@@ -229,7 +235,9 @@ def _spending(facts: Facts, project: Project) -> dict[str, Any]:
 
 def _uncontracted(facts: Facts, project: Project, benchmark: _Benchmark | None) -> Finding | Verdict:
     """Flag a project that has used far less than the benchmark, or nothing by the middle of the year."""
-    money, day, status = project.money, _spending_day(facts, project), _report(facts, project)
+    money = project.money
+    day = _spending_day(facts, project)
+    status = _report(facts, project)
     if (money.budget or 0) < MIN_SATANG:
         return Verdict.PASSED
     percent = _percent(money, "used")
@@ -260,7 +268,9 @@ def _reported_uncontracted(facts: Facts, project: Project, status: Status) -> Fi
 
 def _unpaid(facts: Facts, project: Project, benchmark: _Benchmark | None) -> Finding | Verdict:
     """Flag a project whose payments lag and that ends after the year, or that is far behind from month 9."""
-    money, day, status = project.money, _spending_day(facts, project), _report(facts, project)
+    money = project.money
+    day = _spending_day(facts, project)
+    status = _report(facts, project)
     if (money.budget or 0) - (money.paid or 0) < MIN_SATANG:
         return Verdict.PASSED
     percent = _percent(money, "paid")
@@ -282,12 +292,10 @@ def _unpaid(facts: Facts, project: Project, benchmark: _Benchmark | None) -> Fin
 def _indicator(facts: Facts, indicator: indicators.IndicatorStatus) -> Finding | Verdict:
     if indicator.state == indicators.State.ON_TRACK:
         return Verdict.PASSED
-    actual, final, achieved, needed = (
-        indicator.actual,
-        indicator.final_target,
-        indicator.achieved_pace,
-        indicator.needed_pace,
-    )
+    actual = indicator.actual
+    final = indicator.final_target
+    achieved = indicator.achieved_pace
+    needed = indicator.needed_pace
     if indicator.state != indicators.State.BEHIND or not (actual and final) or achieved is None or needed is None:
         return Verdict.UNKNOWN
     if not indicator.off_pace or (2 * achieved - needed) * indicator.sign >= 0:

@@ -107,7 +107,8 @@ def correct_visit(uow: UnitOfWork, year_id: int, visit_id: int, new: NewVisit) -
         visit.check_years = _answered_check(uow, site, new, visit)
     for name, value in values.items():
         setattr(visit, name, value)
-    visit.changed_by, visit.changed_at = uow.actor.id, uow.now
+    visit.changed_by = uow.actor.id
+    visit.changed_at = uow.now
     reschedule_checks(uow, year_id)
 
 
@@ -117,7 +118,9 @@ def withdraw_visit(uow: UnitOfWork, year_id: int, visit_id: int) -> None:
     if visit.process_instance_id and uow.tasks.find(TaskFilter(instance_id=str(visit.process_instance_id)), limit=1):
         with uow.as_system():
             uow.instances.cancel(str(visit.process_instance_id), reason="บันทึกการลงพื้นที่ถูกถอนแล้ว")
-    visit.withdrawn, visit.changed_by, visit.changed_at = True, uow.actor.id, uow.now
+    visit.withdrawn = True
+    visit.changed_by = uow.actor.id
+    visit.changed_at = uow.now
     visit.photos.clear()
     reschedule_checks(uow, year_id)
 

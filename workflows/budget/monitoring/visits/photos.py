@@ -43,7 +43,9 @@ def add_photo(uow: UnitOfWork, files: FileStore, year_id: int, visit_id: int, pi
     for rendition in (image, picture.small):
         files.receive(io.BytesIO(rendition.data), also=chosen_kinds(PHOTOGRAPHS)).keep()
     photo = Photo(sha256=image.sha256, small_sha256=picture.small.sha256, width=image.width, height=image.height)
-    photo.taken_on, photo.location, photo.recorded_by = picture.taken_on, _locate(site, picture.place), uow.actor.id
+    photo.taken_on = picture.taken_on
+    photo.location = _locate(site, picture.place)
+    photo.recorded_by = uow.actor.id
     visit.photos.append(photo)
     uow.session.flush()
     return photo.id
@@ -79,12 +81,15 @@ def approve_photo(
     """
     site, visit = editable_visit(uow, year_id, visit_id)
     site.access.require_write(site.year.unit)
-    photo, caption = photo_of(visit, photo_id), checked_text(caption, "caption")
+    photo = photo_of(visit, photo_id)
+    caption = checked_text(caption, "caption")
     if len(caption) > MAX_CAPTION:
         raise InvalidEntry(field="caption")
     if seen is not None and photo.caption.split() not in (seen.split(), caption.split()):
         raise BudgetChanged
-    photo.caption, photo.approved_by, photo.approved_at = caption, uow.actor.id, uow.now
+    photo.caption = caption
+    photo.approved_by = uow.actor.id
+    photo.approved_at = uow.now
 
 
 def withdraw_approval(uow: UnitOfWork, year_id: int, visit_id: int, photo_id: int) -> None:

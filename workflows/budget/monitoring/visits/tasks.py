@@ -83,11 +83,13 @@ class CheckTasks(TimedDuty):
 
 
 def _update_tasks(uow: UnitOfWork, year: BudgetYear, requests: Sequence[CheckRequest]) -> None:
-    today, requested_keys = day_of(uow.now), {key for request in requests for key in request.checks}
+    today = day_of(uow.now)
+    requested_keys = {key for request in requests for key in request.checks}
     checks = [check for check in checks_of(uow.session, [year.id], today) if check.visit is None]
     due = [check for check in checks if check.is_due(today) and check.accepts(today)]
     due = [check for check in due if check.key in requested_keys or today < years_after(check.opens_on, 1)]
-    positions, keys_by_position = staffed_positions(uow, {check.project.owner for check in due}), defaultdict(list)
+    positions = staffed_positions(uow, {check.project.owner for check in due})
+    keys_by_position = defaultdict(list)
     for check in due:
         keys_by_position[positions.get(check.project.owner) or planner_of(year.unit)].append(check.key)
     for request in requests:
@@ -96,7 +98,8 @@ def _update_tasks(uow: UnitOfWork, year: BudgetYear, requests: Sequence[CheckReq
         elif not CHECK_REQUEST.has_completed(uow, request, CHECK):  # a task that was returned stays open
             CHECK_REQUEST.stop(uow, request, _NOT_NEEDED)
             request.is_open = False
-    subject, due_on = f"งบประมาณ พ.ศ. {year.fiscal_year}", today + _TIME_TO_ANSWER
+    subject = f"งบประมาณ พ.ศ. {year.fiscal_year}"
+    due_on = today + _TIME_TO_ANSWER
     for position, keys in sorted(keys_by_position.items()):
         request = CheckRequest(year_id=year.id, position=position, checks=keys)
         CHECK_REQUEST.start(uow, request, year.unit, subject, {"position": position, "due": due_on.isoformat()})
@@ -146,7 +149,9 @@ def _record(acting: Acting, request: CheckRequest, event: engine.events.TaskComp
     for check in checks:
         verdict, finding = _answer(answers, check)
         visit = Visit(**stamp(acting, request.year_id), project_id=check.project.id, visited_on=today, visitors="")
-        visit.check_years, visit.verdict, visit.finding = check.years, verdict, checked_text(finding, "finding")
+        visit.check_years = check.years
+        visit.verdict = verdict
+        visit.finding = checked_text(finding, "finding")
         acting.session.add(visit)
     reschedule_checks(acting, request.year_id)
     request.is_open = False

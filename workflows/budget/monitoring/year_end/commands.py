@@ -37,8 +37,12 @@ def has_started(money: Position) -> bool:
 
 def release(uow: UnitOfWork, year_id: int, totals: Mapping[int, int], reason: str) -> None:
     """Set the total that each activity releases. A lower total recovers leftover money that is still free."""
-    session, year, access = uow.session, lock_year(uow, year_id), access_of(uow)
-    position, pending, moves = position_of(session, year_id), pending_changes(session, year_id), []
+    session = uow.session
+    year = lock_year(uow, year_id)
+    access = access_of(uow)
+    position = position_of(session, year_id)
+    pending = pending_changes(session, year_id)
+    moves = []
     for activity_id, total in totals.items():
         if activity_id not in position.activities:
             raise BudgetNotFound(activity_id=activity_id)

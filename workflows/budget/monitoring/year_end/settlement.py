@@ -67,10 +67,8 @@ class Row:
     @property
     def is_unknown(self) -> bool:
         """Whether a first decision would rest on missing figures."""
-        return bool(self.key and self.unpaid and not self.is_recorded) and None in {
-            self.money.paid,
-            self.money.committed,
-        }
+        needs_first_decision = bool(self.key and self.unpaid and not self.is_recorded)
+        return needs_first_decision and None in {self.money.paid, self.money.committed}
 
     @property
     def is_overspent(self) -> bool:
@@ -94,9 +92,11 @@ class Settlement:
 
     def __init__(self, session: Session, year: BudgetYear, today: dt.date) -> None:
         self.position = position = position_of(session, year.id)
-        self.last_day, self.limits = last_day(year), carry_over_limits(year)
+        self.last_day = last_day(year)
+        self.limits = carry_over_limits(year)
         self.until = position.extended_until or self.limits[0]
-        self.is_over, self.expired = today > self.last_day, today > self.until
+        self.is_over = today > self.last_day
+        self.expired = today > self.until
         self.is_closed = is_closed(year, position, today)
         self._is_first_period = today <= self.limits[0]
         self.rows = [
@@ -148,7 +148,8 @@ class Settlement:
         """
         if not self._is_first_period:
             return max(0, decision.carry - row.money.carried)
-        change, returned = decision.carry - row.kept, decision.returned - row.money.returned
+        change = decision.carry - row.kept
+        returned = decision.returned - row.money.returned
         if change < 0:
             return min(0, change + max(0, returned))
         return max(0, change + min(0, returned), decision.carry - row.money.carried)
@@ -156,6 +157,7 @@ class Settlement:
 
 def _lapsed_contract(row: Row, decision: Decision) -> int:
     """Return the part of the lapse that is still owed. Statements stop showing a commitment once it has lapsed."""
-    money, lapse = row.money, row.lapse(decision)
+    money = row.money
+    lapse = row.lapse(decision)
     owed = row.kept if money.committed is None and row.expired else row.owed
     return min(lapse, max(0, owed - decision.carry, money.lapsed_contract + min(0, lapse - money.lapsed)))
