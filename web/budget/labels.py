@@ -1,4 +1,4 @@
-"""The words for the parts of a budget and for a project's status, which all pages and files share."""
+"""The labels for the parts of a budget and for a project's status, which all pages and files share."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The tabs that the pages of a fiscal year share, and the place where other features extend a project's page."""
+"""Defines the tabs of a fiscal year's pages, and lets other features add sections to a project's page."""
 
 from __future__ import annotations
 
@@ -18,7 +18,10 @@ from workflows.core.calendar import day_of
 
 
 class YearPage(NamedTuple):
-    """A page whose endpoint takes `year_id`. Offices that read only their own projects need `for_agencies`."""
+    """A page whose endpoint takes `year_id`.
+
+    An office that may read only its own projects sees the page only if `for_agencies` is set.
+    """
 
     endpoint: str
     label: LazyString
@@ -63,7 +66,7 @@ _LOCATIONS: Final = {page.endpoint: (tab, page) for tab in TABS for page in (tab
 
 @dataclass(slots=True)
 class YearFrame:
-    """A year, and what the user may do with it. The parts of one page share its figures."""
+    """A budget year with the user's permissions. It caches the figures that a page's sections share."""
 
     year: BudgetYear
     access: BudgetAccess
@@ -72,12 +75,12 @@ class YearFrame:
 
     @property
     def may_write(self) -> bool:
-        """Whether the user keeps the ledger."""
+        """Whether the user may edit the ledger."""
         return self.access.may_write(self.year.unit)
 
     @property
     def reads_all(self) -> bool:
-        """Whether the user reads more than their office's projects."""
+        """Whether the user may read the whole year, not only their office's projects."""
         return self.access.may_read(self.year.unit)
 
     def visible(self, pages: tuple[YearPage, ...] = TABS) -> list[YearPage]:
@@ -90,13 +93,13 @@ class YearFrame:
         return _LOCATIONS.get(endpoint, _LOCATIONS["budget.projects"])
 
     def ledger(self, read: Reading) -> YearPosition:
-        """Return the year's money, which is read only once."""
+        """Return the year's balances, loading them on first use."""
         if self._ledger is None:
             self._ledger = position_of(read.session, self.year.id)
         return self._ledger
 
     def progress(self, read: Reading) -> dict[int, Status]:
-        """Return what the reports say about each project, which is read only once."""
+        """Return each project's reported status, loading the statuses on first use."""
         if self._progress is None:
             self._progress = statuses_of(read.session, [self.year.id], day_of(read.now))
         return self._progress
@@ -107,13 +110,13 @@ _SECTIONS: Final[dict[str, Loader]] = {}
 
 
 def year_frame(read: Reading, year_id: int, *, whole: bool = True) -> YearFrame:
-    """Return the frame of a year that the user may read. Any other gives 404."""
+    """Return the frame of a year that the user may read. Any other year results in a 404."""
     access = current_access(BudgetAccess)
     return YearFrame(readable_year(read.session, year_id, access, whole=whole), access)
 
 
 def writable_frame(read: Reading, year_id: int) -> YearFrame:
-    """Return the frame of a year whose ledger the user keeps. Its other readers get 403."""
+    """Return the frame of a year whose ledger the user may edit. Read-only users get a 403."""
     frame = year_frame(read, year_id)
     frame.access.require_write(frame.year.unit)
     return frame

@@ -30,8 +30,8 @@ def _find(search: Search) -> list[tuple[Rank, Hit]]:
 
 def _describe(search: Search, hits: Sequence[Hit]) -> Iterator[Result]:
     session = search.read.session
-    wanted = select(YearProject, BudgetYear).join(BudgetYear).where(YearProject.id.in_([hit.record for hit in hits]))
-    projects = {project.id: (project, year) for project, year in session.execute(wanted)}
+    query = select(YearProject, BudgetYear).join(BudgetYear).where(YearProject.id.in_([hit.record for hit in hits]))
+    projects = {project.id: (project, year) for project, year in session.execute(query)}
     year_ids = {year.id for _project, year in projects.values()}
     ledgers = positions_of(session, year_ids)
     progress = statuses_of(session, year_ids, bangkok_date(search.read.now))

@@ -33,7 +33,7 @@ def _current_year(search: Search) -> Target | None:
 
 
 def _all_units(_search: Search) -> Target | None:
-    """Lead national staff, who have no year of their own, to the list in which they choose a unit."""
+    """Return a target for national staff, who have no budget year and choose a unit from a list."""
     return Target({}) if position_unit() == NATION else None
 
 

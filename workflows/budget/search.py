@@ -23,15 +23,15 @@ if TYPE_CHECKING:
 
 
 def search_projects(session: Session, terms: Terms, access: BudgetAccess, *, limit: int) -> list[Hit]:
-    """Return the matching projects that the user reads, those of their own unit and the latest years first."""
+    """Return the matching projects that the user may read, with their own unit and latest years first."""
     if not may_match(session, terms, "budget"):
         return []
     order = (BudgetYear.unit.not_in(access.homes), BudgetYear.fiscal_year.desc(), BudgetYear.id)
     years = session.execute(select(BudgetYear.id, BudgetYear.unit).where(access.years()).order_by(*order)).all()
     units = set(filter(access.may_read, {unit for _year_id, unit in years}))
-    in_part = [str(year_id) for year_id, unit in years if unit not in units]
+    partly_readable = [str(year_id) for year_id, unit in years if unit not in units]
     owned = select(YearProject.id).where(YearProject.owner.in_(access.offices))
-    conditions = [SearchEntry.scope.not_in(in_part) | SearchEntry.record.in_(owned)] if in_part else []
+    conditions = [SearchEntry.scope.not_in(partly_readable) | SearchEntry.record.in_(owned)] if partly_readable else []
     return find_entries(session, terms, "budget", [year_id for year_id, _unit in years], *conditions, limit=limit)
 
 

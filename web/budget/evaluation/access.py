@@ -1,4 +1,7 @@
-"""Whoever reads a unit's ledger reads its evaluations. Only the unit sees how its next plan answers them."""
+"""The access table's entries for evaluations.
+
+Users who may read a unit's ledger may read its evaluations. Only the unit sees how its next plan responds to them.
+"""
 
 from __future__ import annotations
 

@@ -30,23 +30,23 @@ class Offer:
     uid: str
     name: str
     satang: int
-    years: list[int]  # in which the new plan would request the money (B.E.)
+    years: list[int]  # The years (B.E.) in which the new plan would request the money.
     result: ProjectResult | None
-    is_contracted: bool  # a one-off work that a running contract completes before the new period
+    is_contracted: bool  # Whether a running contract completes this one-off work before the new period.
 
     @property
     def is_done(self) -> bool:
-        """Whether it is a finished one-off work."""
+        """Whether the project is a finished one-off work."""
         return self.result is not None and is_finished_one_off(self.result)
 
     @property
     def is_funded(self) -> bool:
-        """Whether a new period would request its money a second time."""
+        """Whether the project is already funded, so that a new plan would request its money twice."""
         return self.is_done or self.is_contracted
 
 
 class CarryForm(Form):
-    """Copies the ticked projects. An empty plan also gets everything else of the previous plan."""
+    """Copies the selected projects. An empty plan also gets the rest of the previous plan's content."""
 
     uid = Checklist[str](_l("Projects"), required=False)
 
@@ -77,13 +77,13 @@ class CarryForm(Form):
         self.change("uid", choices=names, required=not self.begins_plan)
 
     def ticked(self) -> set[str]:
-        """Return the projects that the user ticked, or else those that a plan begins with by default."""
+        """Return the uids of the projects that the user selected, or the default selection for an empty plan."""
         if request.method == "POST" or not self.begins_plan:
             return set(request.form.getlist("uid"))
         return {offer.uid for offer in self.offers if not (offer.is_funded and self.is_new_period)}
 
     def offers_by_group(self) -> dict[str, list[Offer]]:
-        """Return the offers under their headings. Within a group, projects with the same result stand together."""
+        """Return the candidate projects by heading, each group sorted by result."""
         offers = sorted(self.offers, key=lambda offer: OUTCOMES.index(offer.result.outcome) if offer.result else 0)
         return {
             _("Finished one-off works"): [offer for offer in offers if offer.is_done],

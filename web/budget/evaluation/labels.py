@@ -42,19 +42,19 @@ _REMOVED: Final = _l("Removed by a revision of the plan")
 
 
 def title(scope: Scope) -> str:
-    """Name an evaluation."""
+    """Return the title of an evaluation."""
     if scope.is_year:
         return str(_("Evaluation of fiscal year %(year)s", year=scope.first))
     return str(_("Evaluation of the plan for %(first)s–%(last)s", first=scope.first, last=scope.last))
 
 
 def issue_name(name: str) -> str:
-    """Name an issue, or the group of entries that have none."""
+    """Return an issue's name, or the label for entries without an issue."""
     return name or _("Not under any development issue")
 
 
 def year_note(year: YearResult) -> str:
-    """Give the dates of a year's figures and its carry-over, which is not a further part of the budget."""
+    """Return a note with the dates of a year's figures and the carry-over that they already include."""
     days = {_("Budget as of"): year.budget_on, _("Spending as of"): year.paid_on}
     notes = [f"{label} {short_date(day)}" for label, day in days.items() if day]
     if carried := year.money.get("carried"):
@@ -63,17 +63,17 @@ def year_note(year: YearResult) -> str:
 
 
 def subject(note: Note) -> str:
-    """Say what a lesson is about."""
+    """Return the subject of a lesson: the whole evaluation or one issue."""
     return _("The whole evaluation") if note.about == OVERALL else issue_name(note.about_name)
 
 
 def origin(note: Note) -> str:
-    """Name the evaluation in which a note was written."""
+    """Return the title of the evaluation in which a note was written."""
     return title(Scope(note.evaluation.unit, note.evaluation.first_year, note.evaluation.last_year))
 
 
 def indicator_name(indicator: IndicatorResult) -> str:
-    """Name an indicator with its unit."""
+    """Return an indicator's name with its unit."""
     return f"{indicator.name} ({indicator.unit})" if indicator.unit else indicator.name
 
 
@@ -84,37 +84,53 @@ def indicator_state(indicator: IndicatorResult) -> str:
 
 def measured(value: Measured) -> str:
     """Return a year's actual value and its target."""
-    return " / ".join("–" if one is None else number(one) for one in (value.actual, value.target))
+    return " / ".join("–" if figure is None else number(figure) for figure in (value.actual, value.target))
 
 
 def details(project: ProjectResult, scope: Scope) -> Iterator[str]:
     """Yield a project's owner, dates, outputs, obstacles, risks, later checks and own indicators."""
     if project.removed:
         yield str(_REMOVED)
-    for part in project.years:
-        year = "" if scope.is_year else f"{part.fiscal_year} · "
-        if part.owner:
-            yield f"{year}{_('Office in charge')}: {part.owner}"
-        if dates := " · ".join(_dates(part)):
+    for project_year in project.years:
+        year = "" if scope.is_year else f"{project_year.fiscal_year} · "
+        if project_year.owner:
+            yield f"{year}{_('Office in charge')}: {project_year.owner}"
+        if dates := " · ".join(_dates(project_year)):
             yield year + dates
-        if part.stop_reason:
-            yield f"{year}{_('Reason for stopping')}: {part.stop_reason}"
-        texts = ((_("Outputs"), [part.outputs]), (_("Obstacles"), part.obstacles), (_("Risks"), part.risks))
-        yield from (f"{year}{label}: {text}" for label, some in texts for text in some if text)
+        if project_year.stop_reason:
+            yield f"{year}{_('Reason for stopping')}: {project_year.stop_reason}"
+        texts = (
+            (_("Outputs"), [project_year.outputs]),
+            (_("Obstacles"), project_year.obstacles),
+            (_("Risks"), project_year.risks),
+        )
+        yield from (f"{year}{label}: {text}" for label, entries in texts for text in entries if text)
     for check in project.checks:
         name = _("Check in year %(number)s after completion", number=check.years)
         verdict = VERDICTS.get(check.verdict) or _("Due, but not done")
         yield f"{name} ({short_date(check.on)}): {verdict} {check.finding}".strip()
-    for one in project.indicators:
-        values = (f"{v.year}: {measured(v)}" for v in one.values if (v.actual, v.target) != (None, None))
-        yield " · ".join((indicator_name(one), str(STATES[one.state]), *values))
+    for indicator in project.indicators:
+        values = (
+            f"{measurement.year}: {measured(measurement)}"
+            for measurement in indicator.values
+            if (measurement.actual, measurement.target) != (None, None)
+        )
+        yield " · ".join((indicator_name(indicator), str(STATES[indicator.state]), *values))
 
 
-def _dates(part: ProjectYear) -> Iterator[str]:
-    first = None if part.first_end in (part.expected_end, part.finished_on) else part.first_end
-    ends = {_("Original end date"): first, _("Expected end"): part.expected_end, _("Finished as of"): part.finished_on}
+def _dates(project_year: ProjectYear) -> Iterator[str]:
+    original_end = (
+        None
+        if project_year.first_end in (project_year.expected_end, project_year.finished_on)
+        else project_year.first_end
+    )
+    ends = {
+        _("Original end date"): original_end,
+        _("Expected end"): project_year.expected_end,
+        _("Finished as of"): project_year.finished_on,
+    }
     yield from (f"{label} {short_date(day)}" for label, day in ends.items() if day)
-    if part.result == Result.FINISHED_LATE:
-        yield str(FILTERS[part.result])
-    if part.reported_on:
-        yield _("Last reported on %(date)s", date=short_date(part.reported_on))
+    if project_year.result == Result.FINISHED_LATE:
+        yield str(FILTERS[project_year.result])
+    if project_year.reported_on:
+        yield _("Last reported on %(date)s", date=short_date(project_year.reported_on))

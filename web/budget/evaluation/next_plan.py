@@ -47,7 +47,7 @@ def show(cycle: str, unit: str) -> str:
             view=load(read, scope, latest=True) if scope else None,
             has_content=bool(contents_of(read.session, document)),
             lessons=lessons,
-            opened=int_cursor("lesson") or next((one.lesson.id for one in lessons if one.is_open), None),
+            opened=int_cursor("lesson") or next((entry.lesson.id for entry in lessons if entry.is_open), None),
             may_write=current_access(BudgetAccess).may_write(unit) and document.state not in FINAL_STATES,
         )
 
@@ -66,12 +66,14 @@ def projects(cycle: str, unit: str) -> ResponseReturnValue:
 def answer(cycle: str, unit: str) -> Response:
     """Use or decline a lesson."""
     form = request.form
-    lesson, seen = int_cursor("lesson", form) or 0, int_cursor("seen", form) or 0
+    lesson_id, seen_revision = int_cursor("lesson", form) or 0, int_cursor("seen", form) or 0
     with unit_of_work() as uow:
         key = _plan(uow, cycle, unit).plan_key
-        answer_lesson(uow, key, lesson, used=form.get("answer") == "use", reason=form.get("reason", ""), seen=seen)
+        answer_lesson(
+            uow, key, lesson_id, used=form.get("answer") == "use", reason=form.get("reason", ""), seen=seen_revision
+        )
     flash(_("The answer to the lesson is saved."), "done")
-    return redirect(url_for(".show", cycle=cycle, unit=unit, _anchor=f"lesson-{lesson}"), 303)
+    return redirect(url_for(".show", cycle=cycle, unit=unit, _anchor=f"lesson-{lesson_id}"), 303)
 
 
 @blueprint.post("/chapter")
@@ -95,7 +97,7 @@ def ledger_entries_of(document: Document, content: Content | None = None) -> dic
 
 @blueprint.app_template_global()
 def previous_results_of(document: Document, uids: Iterable[str]) -> dict[str, ProjectResult]:
-    """Return what became of these projects in the previous plan, if the user reads the unit's ledger."""
+    """Return these projects' results in the previous plan, if the user may read the unit's ledger."""
     if not current_access(BudgetAccess).may_read(document.unit):
         return {}
     with reading_at_hand() as read:
@@ -107,12 +109,15 @@ def previous_results_of(document: Document, uids: Iterable[str]) -> dict[str, Pr
 
 @blueprint.app_template_filter()
 def outcome_name(outcome: str) -> str:
-    """Name a project's result as the evaluation does."""
+    """Return the evaluation's label for a project's result."""
     return str(labels.OUTCOMES[outcome])
 
 
 def _plan(read: Reading, cycle: str, unit: str) -> Document:
-    """Return a development plan to its own unit, because the answers belong to its draft."""
+    """Return a development plan of the user's own unit, or abort with 404.
+
+    Other units have no access, because the answers to lessons are part of the plan's draft.
+    """
     document = find_document(read.session, f"{cycle}/{unit}")
     if document is None or document.is_action_plan or unit not in current_access(BudgetAccess).homes:
         abort(404)

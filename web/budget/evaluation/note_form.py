@@ -30,8 +30,8 @@ class NoteForm(EditForm[Note | None]):
         self.scope = view.scope
         self.key = key
         self.is_lesson = is_lesson
-        own = (note for note in view.notes if note.evaluation is view.evaluation)
-        note = next((note for note in own if (note.key, note.is_lesson) == (key, is_lesson)), None)
+        evaluation_notes = (note for note in view.notes if note.evaluation is view.evaluation)
+        note = next((note for note in evaluation_notes if (note.key, note.is_lesson) == (key, is_lesson)), None)
         super().__init__(note)
         if note:
             self.change("text", required=False, hint=_("To remove it, save it without text."))
@@ -54,15 +54,18 @@ class NoteForm(EditForm[Note | None]):
         return commands.lock_note(uow, self.scope, self.key, is_lesson=self.is_lesson)
 
     def save(self, uow: UnitOfWork) -> None:
-        """Store the entries. Those of a current page are already merged with the present revision."""
-        seen = self.seen
-        if seen is None:
+        """Save the note.
+
+        A form without a legacy revision field is already merged with the stored note, so it uses that note's revision.
+        """
+        revision = self.seen
+        if revision is None:
             note = self.lock(uow)
-            seen = note.revision if note else 0
+            revision = note.revision if note else 0
         if self.is_lesson:
-            commands.save_lesson(uow, self.scope, self.key, self.about, self.text, seen=seen)
+            commands.save_lesson(uow, self.scope, self.key, self.about, self.text, seen=revision)
         else:
-            commands.save_judgement(uow, self.scope, self.key, self.text, seen=seen)
+            commands.save_judgement(uow, self.scope, self.key, self.text, seen=revision)
 
 
 def _subjects(view: View, note: Note | None) -> dict[str, str]:

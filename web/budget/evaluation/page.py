@@ -33,7 +33,7 @@ class View:
     evaluation: Evaluation | None
     figures: Figures
     notes: list[Note]
-    latest: bool  # current figures replace frozen interim ones
+    latest: bool  # Whether current figures replace the frozen figures of an interim evaluation.
 
     @property
     def concluded(self) -> bool:
@@ -43,7 +43,7 @@ class View:
 
     @property
     def status(self) -> str:
-        """Says how final the figures are, and their date."""
+        """A sentence that states the date of the figures and whether they are final."""
         day = long_date(self.figures.as_of)
         state = (
             _("Concluded, with the figures of %(date)s.", date=day)
@@ -54,14 +54,14 @@ class View:
 
     @property
     def lessons(self) -> list[Note]:
-        """Its lessons, and for a plan those of its years."""
-        return [one for one in self.notes if one.is_lesson]
+        """The lessons of the evaluation. A plan's evaluation includes the lessons of its years."""
+        return [note for note in self.notes if note.is_lesson]
 
     @property
     def columns(self) -> list[str]:
         """The budget and each of its parts that any row has, so that every row adds up."""
-        known = total([self.figures.money, *(project.money for project in self.figures.projects)])
-        return ["budget", *(name for name in PARTS if name in MAIN_PARTS or name in known)]
+        totals = total([self.figures.money, *(project.money for project in self.figures.projects)])
+        return ["budget", *(name for name in PARTS if name in MAIN_PARTS or name in totals)]
 
     @property
     def chart(self) -> BarChart:
@@ -74,26 +74,28 @@ class View:
         return breakdown_from(money)
 
     def judgement(self, key: str) -> Note | None:
-        """Return its own judgement of an issue."""
-        return next((one for one in self.judgements(key) if one.evaluation is self.evaluation), None)
+        """Return this evaluation's own judgement of an issue."""
+        return next((note for note in self.judgements(key) if note.evaluation is self.evaluation), None)
 
     def judgements(self, key: str) -> list[Note]:
-        """Return the judgements of an issue, including those of a plan's years."""
+        """Return the judgements of an issue. A plan's evaluation includes the judgements of its years."""
         return judgements_by_issue(self.notes, self.figures).get(key, [])
 
     def url(self, endpoint: str = "show", **query: Any) -> str:
-        """Return the URL of one of its routes."""
+        """Return the URL of one of the evaluation's routes."""
         return scope_url(self.scope, endpoint, latest=1 if self.latest else None, **query)
 
     def gaps(self) -> Iterator[tuple[str, str]]:
-        """Yield everything that is missing, each with a link to its rows or an empty text."""
+        """Yield a description of each gap in the evaluation, with a URL for its rows or an empty string."""
         figures = self.figures
         if not figures.has_plan:
             yield _("No development plan with content is recorded, so targets and unfunded projects are unknown."), ""
-        begun = [one for one in figures.years if one.fiscal_year <= fiscal_year(figures.as_of)]
-        if years := [str(one.fiscal_year) for one in begun if "budget" not in one.money]:
+        started_years = [year for year in figures.years if year.fiscal_year <= fiscal_year(figures.as_of)]
+        if years := [str(year.fiscal_year) for year in started_years if "budget" not in year.money]:
             yield _("Years without budget data: %(years)s", years=", ".join(years)), ""
-        if years := [str(one.fiscal_year) for one in begun if "budget" in one.money and "paid" not in one.money]:
+        if years := [
+            str(year.fiscal_year) for year in started_years if "budget" in year.money and "paid" not in year.money
+        ]:
             yield _("Years without spending data: %(years)s", years=", ".join(years)), ""
         missing = Counter((project.result, project.outcome) for project in figures.projects if project.result.is_gap)
         for (result, outcome), count in missing.items():
@@ -102,15 +104,16 @@ class View:
         if count := sum(project.lacks_spending for project in figures.projects):
             text = _("Projects marked “%(gap)s”: %(count)s", gap=labels.FILTERS["no_spending"], count=count)
             yield text, self.url("projects", show="no_spending")
-        if count := sum(one.is_gap for one in figures.indicators):
+        if count := sum(indicator.is_gap for indicator in figures.indicators):
             yield _("Indicators that cannot be compared with a target: %(count)s", count=count), ""
-        if count := sum(not check.verdict for one in figures.projects for check in one.checks):
+        if count := sum(not check.verdict for project in figures.projects for check in project.checks):
             yield (
                 _("Later checks that are due but not done: %(count)s", count=count),
                 self.url("projects", show="checks"),
             )
-        written = self.judgements if self.latest else self.judgement  # The next plan also accepts those of years.
-        if count := sum(not written(key) for key in (OVERALL, *(one.key for one in figures.issues))):
+        # The next plan also accepts the judgements of single years.
+        find_judgement = self.judgements if self.latest else self.judgement
+        if count := sum(not find_judgement(key) for key in (OVERALL, *(issue.key for issue in figures.issues))):
             yield _("Judgements not written: %(count)s", count=count), ""
 
 
@@ -120,7 +123,7 @@ def scope_url(scope: Scope, endpoint: str = "show", **query: Any) -> str:
 
 
 def readable_scope(read: Reading, key: str) -> Scope:
-    """Return the scope that a URL names. It gives 404 unless it exists and the user reads the unit's ledger."""
+    """Return the scope that a URL names. Abort with 404 if it is unknown or the user may not read it."""
     unit = key.partition("_")[0]
     for scope in scopes_of(read.session, unit) if current_access(BudgetAccess).may_read(unit) else ():
         if scope.key == key:
@@ -131,5 +134,5 @@ def readable_scope(read: Reading, key: str) -> Scope:
 def load(read: Reading, scope: Scope, *, latest: bool = False) -> View:
     """Return an evaluation's view."""
     figures = figures_of(read.session, scope, day_of(read.now), latest=latest)
-    notes = [one for one in notes_of(read.session, scope) if one.text]
+    notes = [note for note in notes_of(read.session, scope) if note.text]
     return View(scope, find_evaluation(read.session, scope), figures, notes, latest)

@@ -19,7 +19,7 @@ from workflows.plans.documents.reports.model import Block, Column, Grid, Heading
 def evaluation_report(view: View, today: dt.date) -> Report:
     """Return the report, which lists every indicator and project."""
     blocks = [*_summary(view), *(block for issue in view.figures.issues for block in _issue(view, issue))]
-    lessons = [[f"{words.subject(one)}\n{words.origin(one)}", one.text] for one in view.lessons]
+    lessons = [[f"{words.subject(lesson)}\n{words.origin(lesson)}", lesson.text] for lesson in view.lessons]
     blocks.append(Heading(_("Lessons")))
     blocks.append(
         Grid([Column(_("Lesson about")), Column(_("Lesson"), 20)], lessons)
@@ -27,9 +27,14 @@ def evaluation_report(view: View, today: dt.date) -> Report:
         else _("No lessons are recorded.")
     )
     return Report(
-        title=words.title(view.scope), subtitle=area_label(view.scope.unit), day=today, blocks=blocks,
-        wide=True, draft=not view.concluded, provisional=True,
-    )  # fmt: skip
+        title=words.title(view.scope),
+        subtitle=area_label(view.scope.unit),
+        day=today,
+        blocks=blocks,
+        wide=True,
+        draft=not view.concluded,
+        provisional=True,
+    )
 
 
 def _summary(view: View) -> Iterator[Block]:
@@ -67,8 +72,8 @@ def _money_table(view: View, heading: str, rows: Sequence[tuple[str, Money]]) ->
 
 def _amounts(money: Money, names: Sequence[str]) -> list[Value]:
     breakdown = breakdown_from(money)
-    known = {name: getattr(breakdown, name) for name in PARTS} if "budget" in money else {}
-    return [to_fixed_baht((known | money).get(name)) for name in names]
+    parts = {name: getattr(breakdown, name) for name in PARTS} if "budget" in money else {}
+    return [to_fixed_baht((parts | money).get(name)) for name in names]
 
 
 def _issue(view: View, issue: IssueResult) -> Iterator[Block]:
@@ -77,8 +82,8 @@ def _issue(view: View, issue: IssueResult) -> Iterator[Block]:
     if issue.indicators:
         years = (Column(f"{year}\n{_('actual / target')}") for year in view.scope.years)
         values = [
-            [words.indicator_name(one), *map(words.measured, one.values), words.indicator_state(one)]
-            for one in issue.indicators
+            [words.indicator_name(indicator), *map(words.measured, indicator.values), words.indicator_state(indicator)]
+            for indicator in issue.indicators
         ]
         yield Grid([Column(_("Indicator"), 25), *years, Column(_("Status"), 14)], values)
     if issue.projects:
@@ -88,11 +93,11 @@ def _issue(view: View, issue: IssueResult) -> Iterator[Block]:
         amounts = (Column(f"{words.AMOUNTS[name]} ({_('baht')})") for name in names)
         rows: list[list[Value]] = [
             [
-                "\n".join((one.name, *words.details(one, view.scope))),
-                str(words.OUTCOMES[one.outcome]),
-                *_amounts(one.money, names),
+                "\n".join((project.name, *words.details(project, view.scope))),
+                str(words.OUTCOMES[project.outcome]),
+                *_amounts(project.money, names),
             ]
-            for one in issue.projects
+            for project in issue.projects
         ]
         total: list[Value] = [_("Total"), "", *_amounts(money, names)]
         yield Grid([Column(_("Project"), 36), Column(_("Project result"), 14), *amounts], rows, total)

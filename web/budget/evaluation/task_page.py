@@ -45,12 +45,14 @@ def _plan_slots(read: Reading, task: Task) -> Contribution | None:
     if (scope := previous_scope(read.session, document)) is None:
         return None
     figures = load(read, scope, latest=True).figures
-    gaps = sum(one.is_gap for one in figures.indicators) + sum(one.result.is_gap for one in figures.projects)
+    gaps = sum(indicator.is_gap for indicator in figures.indicators) + sum(
+        project.result.is_gap for project in figures.projects
+    )
     context = {
         "url": url_for("previous_plan.show", cycle=document.plan_key.partition("/")[0], unit=document.unit),
         "counts": {"indicators": len(figures.indicators), "projects": len(figures.projects), "gaps": gaps},
         "has_plan": figures.has_plan,
-        "years": ", ".join(str(one.fiscal_year) for one in figures.years if one.year_id),
+        "years": ", ".join(str(year.fiscal_year) for year in figures.years if year.year_id),
         "open": open_lessons(read.session, document.plan_key),
     }
     return Contribution("evaluation/slots/previous.html", context)

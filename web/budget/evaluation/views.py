@@ -34,8 +34,8 @@ blueprint.context_processor(lambda: {"evaluation_words": labels, "scope_url": sc
 def year(year_id: int) -> str:
     """Show the evaluation of a budget year."""
     with reading() as read:
-        found = year_frame(read, year_id).year
-        return _page(read, Scope(found.unit, found.fiscal_year, found.fiscal_year))
+        budget_year = year_frame(read, year_id).year
+        return _page(read, Scope(budget_year.unit, budget_year.fiscal_year, budget_year.fiscal_year))
 
 
 @blueprint.get("/evaluations/<scope>")
@@ -52,8 +52,10 @@ def projects(scope: str) -> str:
     """List the projects with their results."""
     with reading() as read:
         view = load(read, readable_scope(read, scope), latest="latest" in request.args)
-        issues = (one for one in view.figures.issues if request.args.get("issue", "") in {"", one.key})
-        rows = [one for issue in issues for one in issue.projects if _matches(one, request.args.get("show", ""))]
+        issues = (issue for issue in view.figures.issues if request.args.get("issue", "") in {"", issue.key})
+        rows = [
+            project for issue in issues for project in issue.projects if _matches(project, request.args.get("show", ""))
+        ]
         rows = [project for project in rows if request.args.get("status", "") in {"", project.outcome}]
         page = offset_page("page", len(rows))
         return render_template("evaluation/projects.html", view=view, rows=page.slice(rows), page=page)
@@ -75,14 +77,14 @@ def save(scope: str) -> Response | tuple[str, int]:
     is_lesson = "lesson" in request.form
     key = request.form.get("lesson" if is_lesson else "about", OVERALL)
     with reading() as read:
-        found = readable_scope(read, scope)
-        current_access(BudgetAccess).require_write(found.unit)
-        form = NoteForm(load(read, found), key, is_lesson=is_lesson)
+        evaluation_scope = readable_scope(read, scope)
+        current_access(BudgetAccess).require_write(evaluation_scope.unit)
+        form = NoteForm(load(read, evaluation_scope), key, is_lesson=is_lesson)
     if not form.submit(form.save):
         with reading() as read:
-            return _page(read, found, form), form.status
+            return _page(read, evaluation_scope, form), form.status
     flash(_("The evaluation is saved."), "done")
-    return redirect(scope_url(found, _anchor="lessons" if is_lesson else f"judgement-{key}"), 303)
+    return redirect(scope_url(evaluation_scope, _anchor="lessons" if is_lesson else f"judgement-{key}"), 303)
 
 
 @blueprint.post("/evaluations/<scope>/conclusion")
@@ -90,10 +92,10 @@ def save(scope: str) -> Response | tuple[str, int]:
 def conclude(scope: str) -> Response:
     """Conclude or reopen an evaluation."""
     with unit_of_work() as uow:
-        found = readable_scope(uow, scope)
-        (commands.reopen if "reopen" in request.form else commands.conclude)(uow, found)
+        evaluation_scope = readable_scope(uow, scope)
+        (commands.reopen if "reopen" in request.form else commands.conclude)(uow, evaluation_scope)
     flash(_("The evaluation is saved."), "done")
-    return redirect(scope_url(found), 303)
+    return redirect(scope_url(evaluation_scope), 303)
 
 
 def _page(read: Reading, scope: Scope, form: NoteForm | None = None) -> str:
@@ -102,7 +104,7 @@ def _page(read: Reading, scope: Scope, form: NoteForm | None = None) -> str:
     if form is None and key and access.may_write(scope.unit) and not view.concluded:
         form = NoteForm(view, key, is_lesson="lesson" in request.args)
     budget_year = find_year(read.session, scope.unit, scope.first) if scope.is_year else None
-    others = (one for one in scopes_of(read.session, scope.unit) if one != scope)
+    others = (other_scope for other_scope in scopes_of(read.session, scope.unit) if other_scope != scope)
     return render_template(
         "evaluation/show.html",
         view=view,
@@ -110,12 +112,15 @@ def _page(read: Reading, scope: Scope, form: NoteForm | None = None) -> str:
         frame=YearFrame(budget_year, access) if budget_year else None,
         tab="evaluation.year",
         may_write=access.may_write(scope.unit),
-        related=[one for one in others if one.first <= scope.last and scope.first <= one.last],
-        names=directory().names_of(read.session, {one.recorded_by for one in view.notes}),
+        related=[
+            other_scope for other_scope in others if other_scope.first <= scope.last and scope.first <= other_scope.last
+        ],
+        names=directory().names_of(read.session, {note.recorded_by for note in view.notes}),
         new_key=secrets.token_hex(8),
     )
 
 
-def _matches(project: ProjectResult, wanted: str) -> bool:
+def _matches(project: ProjectResult, filter_name: str) -> bool:
+    """Return whether a project passes a filter. An unknown filter matches every project."""
     special = {"no_spending": project.lacks_spending, "problems": project.has_problems, "checks": bool(project.checks)}
-    return wanted not in {*special, *Result} or special.get(wanted, project.result == wanted)
+    return filter_name not in {*special, *Result} or special.get(filter_name, project.result == filter_name)

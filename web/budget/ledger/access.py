@@ -1,4 +1,8 @@
-"""A unit's staff and those above it read its ledger, and its planners keep it. Offices read their own projects."""
+"""The access table's entries for the budget ledger.
+
+A unit's staff and the levels above it may read its ledger, and its planners may edit it. Other offices may read only
+their own projects.
+"""
 
 from __future__ import annotations
 
@@ -25,11 +29,11 @@ READERS: Final = PROVINCE | CLUSTER | REGION | NATION
 READER_ROLES: Final = READERS | set(OWNER_ROLES.values())
 _UNKNOWN: Final = Line(Thing.UNKNOWN, {}, Answer.UNKNOWN)
 READ_LINES: Final = (Line(Thing.KNOWN, {Answer.YES: READERS}, Answer.UNKNOWN), _UNKNOWN)
-"""The answers about a province's year in which the asking office owns no project."""
+"""The expected responses for a province's year in which the user's office owns no project."""
 
 
 def write_lines(answer: Answer = Answer.YES, roles: frozenset[str] = PLANNERS) -> tuple[Line, ...]:
-    """Return the answers to a request that only these roles of the province may make."""
+    """Return the expected responses to a request that only these roles of the province may make."""
     return (Line(Thing.KNOWN, {answer: roles, Answer.FORBIDDEN: READERS - roles}, Answer.UNKNOWN), _UNKNOWN)
 
 

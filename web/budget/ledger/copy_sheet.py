@@ -43,5 +43,5 @@ def copy_sheet(year_id: int) -> Response:
 
 
 def _active(frame: YearFrame) -> Select[YearProject]:
-    wanted = select(YearProject).where(frame.access.projects(frame.year), YearProject.state == State.ACTIVE)
-    return wanted.order_by(YearProject.rank.nulls_last(), YearProject.id)
+    query = select(YearProject).where(frame.access.projects(frame.year), YearProject.state == State.ACTIVE)
+    return query.order_by(YearProject.rank.nulls_last(), YearProject.id)

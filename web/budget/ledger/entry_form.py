@@ -38,12 +38,15 @@ MAX_ROWS: Final = 600
 
 
 class EntryForm:
-    """An allotment letter adds to the earlier ones. Any other entry replaces the current statement of its kind."""
+    """The form for entering a budget statement by hand.
+
+    An allotment letter adds to the earlier letters. Any other entry replaces the current statement of its kind.
+    """
 
     def __init__(self, read: Reading, year: BudgetYear) -> None:
         self._read = read
         self._fiscal_year = year.fiscal_year
-        self.kind = next((one for one in DOCUMENTS if one == request.args.get("kind")), StatementKind.ALLOTMENT)
+        self.kind = next((kind for kind in DOCUMENTS if kind == request.args.get("kind")), StatementKind.ALLOTMENT)
         self.previous, self.rows = entry_rows(read.session, year.id, self.kind)
         self.previous_id = self.previous.id if self.previous else 0
         self.is_letter = self.kind == StatementKind.ALLOTMENT and not (self.previous and "correct" in request.args)
@@ -57,8 +60,8 @@ class EntryForm:
         self._transfer = last_transfer(read.session, year.id) if self.kind == StatementKind.ALLOTMENT else 0
         self._was_ticked = bool(self.corrected and self._included == self._transfer)
         self._form = page_form(read, schema("statement", *self._fields()))
-        old = self.corrected
-        values = {"as_of": old.as_of.isoformat(), "reference": old.reference} if old else {}
+        corrected = self.corrected
+        values = {"as_of": corrected.as_of.isoformat(), "reference": corrected.reference} if corrected else {}
         self.form = self._form.open({**values, "includes_transfers": self._was_ticked})
 
     def submit(self) -> NewStatement | None:
@@ -75,7 +78,8 @@ class EntryForm:
         if form.errors:
             return None
         lines += [
-            NewLine(text(one, "text"), _satang(text(one, "amount")) or 0) for one in rows(form.values.get("lines"))
+            NewLine(text(extra_line, "text"), _satang(text(extra_line, "amount")) or 0)
+            for extra_line in rows(form.values.get("lines"))
         ]
         as_of, total = as_day(form.values["as_of"]), sum(line.amount for line in lines)
         stated = _satang(text(form.values, "stated_total"))
@@ -97,7 +101,7 @@ class EntryForm:
             return None
         if not self.is_letter and request.form.get("revision", type=int) != self.previous_id:
             raise BudgetChanged
-        new = NewStatement(
+        statement = NewStatement(
             self.kind,
             as_of,
             lines,
@@ -107,35 +111,38 @@ class EntryForm:
             last_movement=self._last_movement(as_of),
         )
         if self.corrected:
-            ensure_counted_once(self._read.session, self.corrected, new)
-        totals = after_letter(self._read.session, self.previous, self.rows, new) if self.is_letter else new
-        require_answers(form, self._questions(new))
+            ensure_counted_once(self._read.session, self.corrected, statement)
+        totals = after_letter(self._read.session, self.previous, self.rows, statement) if self.is_letter else statement
+        require_answers(form, self._questions(statement))
         return totals
 
-    def _questions(self, typed: NewStatement) -> list[str]:
-        large = large_amounts(self._read.session, self._year_id, self.rows, typed.lines, adds=self.is_letter)
-        texts = [amount_question(one.line or _("Total"), one.satang, one.reference) for one in large]
-        is_new_date = self.corrected is None or self.corrected.as_of != typed.as_of
-        if is_new_date and is_far_from_year(typed.as_of, self._fiscal_year):
-            values = {"date": long_date(typed.as_of), "year": self._fiscal_year}
-            texts.append(_("%(date)s is more than a year away from fiscal year %(year)s. Check the year.", **values))
-        return texts
+    def _questions(self, statement: NewStatement) -> list[str]:
+        large = large_amounts(self._read.session, self._year_id, self.rows, statement.lines, adds=self.is_letter)
+        questions = [amount_question(amount.line or _("Total"), amount.satang, amount.reference) for amount in large]
+        is_new_date = self.corrected is None or self.corrected.as_of != statement.as_of
+        if is_new_date and is_far_from_year(statement.as_of, self._fiscal_year):
+            values = {"date": long_date(statement.as_of), "year": self._fiscal_year}
+            questions.append(
+                _("%(date)s is more than a year away from fiscal year %(year)s. Check the year.", **values)
+            )
+        return questions
 
     def _last_movement(self, as_of: dt.date) -> int:
+        """Return the id of the last movement that the statement's amounts already include."""
         if self.form.values.get("includes_transfers"):
             return max(self._included, last_transfer(self._read.session, self._year_id, as_of))
         return 0 if self._was_ticked else self._included
 
     def _amount(self, row: EntryRow) -> int | None:
-        typed, before = self.typed[row.name], (row.recorded or 0) if self.is_letter else 0
-        if not typed and self.form.values.get("in_full"):
-            return max(0, (row.expected or 0) - before) or None
-        if says_nothing(typed):
+        amount_text, already_recorded = self.typed[row.name], (row.recorded or 0) if self.is_letter else 0
+        if not amount_text and self.form.values.get("in_full"):
+            return max(0, (row.expected or 0) - already_recorded) or None
+        if says_nothing(amount_text):
             return None
-        amount = _satang(typed)
+        amount = _satang(amount_text)
         if amount is None:
             self.problems[row.name] = _("Enter an amount in baht, such as 1,250,000.50.")
-        elif before + amount < 0:
+        elif already_recorded + amount < 0:
             self.problems[row.name] = _("A line's total cannot fall below zero. Check the amount.")
         return amount
 
@@ -153,18 +160,18 @@ class EntryForm:
 
     def _check_other_amounts(self) -> None:
         for control in self.form.walk():
-            if control.field.key in {"amount", "stated_total"} and (typed := control.value().strip()):
-                amount = _satang(typed)
+            if control.field.key in {"amount", "stated_total"} and (amount_text := control.value().strip()):
+                amount = _satang(amount_text)
                 if amount is None or (amount < 0 and control.field.key == "amount"):
                     mark(self.form, control, _("Enter an amount in baht, such as 1,250,000.50."))
 
 
 def transfers_field() -> dict[str, object]:
-    """Return the question that keeps a transfer from counting twice."""
+    """Return the checkbox that prevents a transfer from being counted twice."""
     label = _("The allotted amounts already reflect the recorded transfers")
     return {"type": "checkbox", "key": "includes_transfers", "label": label}
 
 
-def _satang(typed: str) -> int | None:
-    amount = typed_money(typed)
+def _satang(amount_text: str) -> int | None:
+    amount = typed_money(amount_text)
     return None if amount is None or abs(amount) > MAX_SATANG else amount

@@ -64,5 +64,5 @@ ACTIONS: Final[Mapping[str, LazyString]] = {
 
 
 def detail(event: YearEvent) -> str:
-    """Return what an entry of the audit trail is about."""
+    """Return the subject of an audit entry as a label."""
     return str(KINDS.get(event.detail, event.detail))

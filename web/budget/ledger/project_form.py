@@ -1,4 +1,4 @@
-"""The form that corrects a project's owner, district, issue and outside codes."""
+"""The form that corrects a project's owner, district, issue and external codes."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ class ProjectForm(EditForm[YearProject]):
 
     @override
     def state_of(self, project: YearProject, /) -> object:
-        return project.issue_name  # A typed issue replaces it, although the choice itself is untouched.
+        return project.issue_name  # A typed issue replaces this value even if the choice is unchanged.
 
     @override
     def lock(self, uow: UnitOfWork) -> YearProject:

@@ -1,4 +1,7 @@
-"""The page of a project, from the need to the result. Other features add their cards with `add_project_section`."""
+"""The page that follows a project from its origin to its results.
+
+Other features add their cards with `add_project_section`.
+"""
 
 from __future__ import annotations
 
@@ -34,13 +37,15 @@ def project(year_id: int, project_id: int) -> str:
     """Show a project."""
     with reading() as read:
         frame = year_frame(read, year_id, whole=False)
-        shown = readable_project(read.session, frame.year, project_id, frame.access)
-        return _page(read, frame, shown, ProjectForm(read, frame.year, shown) if frame.may_write else None)
+        year_project = readable_project(read.session, frame.year, project_id, frame.access)
+        return _page(
+            read, frame, year_project, ProjectForm(read, frame.year, year_project) if frame.may_write else None
+        )
 
 
 @signed_in
 def correct(year_id: int, project_id: int) -> Response | tuple[str, int]:
-    """Save a project's owner, issue, district and outside codes."""
+    """Save a project's owner, issue, district and external codes."""
     with reading() as read:
         frame = writable_frame(read, year_id)
         form = ProjectForm(read, frame.year, readable_project(read.session, frame.year, project_id, frame.access))
@@ -49,8 +54,8 @@ def correct(year_id: int, project_id: int) -> Response | tuple[str, int]:
         return redirect(url_for(".project", year_id=year_id, project_id=project_id), 303)
     with reading() as read:
         frame = writable_frame(read, year_id)
-        shown = readable_project(read.session, frame.year, project_id, frame.access)
-        return _page(read, frame, shown, form), form.status
+        year_project = readable_project(read.session, frame.year, project_id, frame.access)
+        return _page(read, frame, year_project, form), form.status
 
 
 def _page(read: Reading, frame: YearFrame, shown: YearProject, form: ProjectForm | None) -> str:
@@ -83,26 +88,28 @@ def _page(read: Reading, frame: YearFrame, shown: YearProject, form: ProjectForm
     )
 
 
-def _readable_origin(read: Reading, frame: YearFrame, shown: YearProject) -> ProjectOrigin:
+def _readable_origin(read: Reading, frame: YearFrame, year_project: YearProject) -> ProjectOrigin:
     """Return the plans that contain a project. Only the planners get a link to a plan that is not yet announced."""
-    entries = origin_of(read.session, shown)
+    entries = origin_of(read.session, year_project)
     return ProjectOrigin(*(entry if entry and (entry.announced_on or frame.may_write) else None for entry in entries))
 
 
 def _budget_lines(ledger: YearPosition, activity_ids: Collection[int]) -> list[tuple[Statement, Line, int]]:
     """Return the lines of the current statements in which the activities have a share, with that share."""
     return [
-        (ledger.statements[kind], assigned.line, sum(assigned.portions[key].amount for key in own))
+        (ledger.statements[kind], assigned.line, sum(assigned.portions[key].amount for key in matching_ids))
         for kind, lines in ledger.lines.items()
         for assigned in lines
-        if (own := assigned.portions.keys() & activity_ids)
+        if (matching_ids := assigned.portions.keys() & activity_ids)
     ]
 
 
-def _other_years(read: Reading, frame: YearFrame, shown: YearProject) -> Sequence[Row[int, int, int]]:
+def _other_years(read: Reading, frame: YearFrame, year_project: YearProject) -> Sequence[Row[int, int, int]]:
     """Return the same project in the unit's other fiscal years, where the user may read it."""
     query = select(BudgetYear.fiscal_year, YearProject.year_id, YearProject.id).join_from(YearProject, BudgetYear)
-    query = query.where(YearProject.uid == shown.uid, YearProject.id != shown.id, BudgetYear.unit == frame.year.unit)
+    query = query.where(
+        YearProject.uid == year_project.uid, YearProject.id != year_project.id, BudgetYear.unit == frame.year.unit
+    )
     if not frame.reads_all:
         query = query.where(YearProject.owner.in_(frame.access.offices))
     return read.session.execute(query.order_by(BudgetYear.fiscal_year)).all()

@@ -1,4 +1,4 @@
-"""Puts the dated facts about a project in order."""
+"""Builds the timeline of a project."""
 
 from __future__ import annotations
 

@@ -49,9 +49,9 @@ class ProjectTable:
         self.query = request.args.get("q", "")[:_QUERY_LENGTH].strip()
         self.status = request.args.get("status") if request.args.get("status") in STATUSES else None
         self.readable = project_rows(read.session, frame.access.projects(frame.year), self.ledger, frame.progress(read))
-        found = [row for row in self.readable if not self.query or row.matches(self.query)]
-        self.counts = Counter(row.status for row in found)
-        self.rows = [row for row in found if self.status in (None, row.status)]
+        matching_rows = [row for row in self.readable if not self.query or row.matches(self.query)]
+        self.counts = Counter(row.status for row in matching_rows)
+        self.rows = [row for row in matching_rows if self.status in (None, row.status)]
         self.is_whole_year = frame.reads_all and not self.query and not self.status
 
     @property
@@ -72,7 +72,7 @@ def projects(year_id: int) -> str:
         ledger = table.ledger
         page = offset_page("page", len(table.rows))
         others = [(name, breakdown_of(ledger, position)) for name, position in table.outside_projects]
-        whole = breakdown_of(ledger) if frame.reads_all else total_of(row.money for row in table.readable)
+        overall_total = breakdown_of(ledger) if frame.reads_all else total_of(row.money for row in table.readable)
         return render_template(
             "budget/projects.html",
             frame=frame,
@@ -81,8 +81,8 @@ def projects(year_id: int) -> str:
             names=short_names((row.project.name for row in table.readable), _NAME_LENGTH),
             others=[(name, money) for name, money in others if money.shares],
             disputed=ledger.disputed_projects,
-            whole=whole,
-            total=whole if table.is_whole_year else total_of(row.money for row in table.rows),
+            whole=overall_total,
+            total=overall_total if table.is_whole_year else total_of(row.money for row in table.rows),
             page=page,
         )
 

@@ -1,4 +1,4 @@
-"""Lists, shows, types and withdraws the statements of a year."""
+"""The pages that list, show, record and withdraw the statements of a year."""
 
 from __future__ import annotations
 
@@ -43,21 +43,21 @@ def statement(year_id: int, statement_id: int) -> str:
     """Show a statement's lines with their shares and remainders."""
     with reading() as read:
         session, frame = read.session, year_frame(read, year_id)
-        shown = statement_of(session, year_id, statement_id)
-        lines = lines_of(session, shown)
+        stored_statement = statement_of(session, year_id, statement_id)
+        lines = lines_of(session, stored_statement)
         page = offset_page("page", len(lines), size=100)
         return render_template(
             "budget/statement.html",
             frame=frame,
-            statement=shown,
+            statement=stored_statement,
             lines=page.slice(lines),
             page=page,
-            remainder=sum(one.remainder for one in lines),
-            activities={one.id: one for one in activities_of(session, year_id).values()},
+            remainder=sum(line.remainder for line in lines),
+            activities={activity.id: activity for activity in activities_of(session, year_id).values()},
             current=current_statements(session, [year_id])[year_id],
             withdrawal=session.scalar(select(Withdrawal).filter_by(statement_id=statement_id)),
-            author=directory().names_of(session, {shown.recorded_by}).get(shown.recorded_by),
-            is_document=shown.kind in DOCUMENTS,
+            author=directory().names_of(session, {stored_statement.recorded_by}).get(stored_statement.recorded_by),
+            is_document=stored_statement.kind in DOCUMENTS,
         )
 
 
@@ -71,20 +71,20 @@ def entry(year_id: int) -> str:
 
 @signed_in
 def record(year_id: int) -> Response | tuple[str, int]:
-    """Record a typed statement, unless the one that it builds on has changed."""
+    """Record a manually entered statement, unless the statement that it builds on has changed."""
     with reading() as read:
         frame = writable_frame(read, year_id)
         form = EntryForm(read, frame.year)
-        new, previous_id = form.submit(), form.previous_id
-        if new is None:
+        new_statement, previous_id = form.submit(), form.previous_id
+        if new_statement is None:
             return render_template("budget/entry.html", frame=frame, entry=form), 422
     with unit_of_work() as uow:
         hold_process(uow, year_id)
         lock_year(uow, year_id)
-        current = current_statements(uow.session, [year_id])[year_id].get(new.kind)
+        current = current_statements(uow.session, [year_id])[year_id].get(new_statement.kind)
         if (current.id if current else 0) != previous_id:
             raise BudgetChanged
-        recorded, created = record_statement(uow, year_id, new)
+        recorded, created = record_statement(uow, year_id, new_statement)
         url = url_for(".statement", year_id=year_id, statement_id=recorded.id)
     flash(_("The statement was recorded.") if created else _("This statement is already recorded."), "done")
     return redirect(url, 303)

@@ -40,23 +40,23 @@ def index() -> Response | str:
     """List the units' budgets of one fiscal year. Someone who sees only one unit goes straight to its current year."""
     access = current_access(BudgetAccess)
     with reading() as read:
-        visible = read.session.scalars(select(BudgetYear).where(access.years()).order_by(BudgetYear.unit)).all()
-        numbers = sorted({one.fiscal_year for one in visible}, reverse=True)
-        wanted = int_cursor("year") or fiscal_year(day_of(read.now))
-        chosen = min(numbers, key=lambda number: abs(number - wanted), default=None)
-        is_alone = len({one.unit for one in visible}) == 1
-        years = [one for one in visible if one.fiscal_year == chosen]
+        visible_years = read.session.scalars(select(BudgetYear).where(access.years()).order_by(BudgetYear.unit)).all()
+        fiscal_years = sorted({year.fiscal_year for year in visible_years}, reverse=True)
+        requested_year = int_cursor("year") or fiscal_year(day_of(read.now))
+        selected_year = min(fiscal_years, key=lambda number: abs(number - requested_year), default=None)
+        has_single_unit = len({year.unit for year in visible_years}) == 1
+        years = [year for year in visible_years if year.fiscal_year == selected_year]
         urls = {
-            one.id: url_for(".overview" if access.may_read(one.unit) else ".projects", year_id=one.id)
-            for one in visible
+            year.id: url_for(".overview" if access.may_read(year.unit) else ".projects", year_id=year.id)
+            for year in visible_years
         }
-        if is_alone and "year" not in request.args:
+        if has_single_unit and "year" not in request.args:
             return redirect(urls[years[0].id], 303)
-        if is_alone:
-            years, numbers = sorted(visible, key=lambda one: -one.fiscal_year), []
-        positions = positions_of(read.session, [one.id for one in years if access.may_read(one.unit)])
+        if has_single_unit:
+            years, fiscal_years = sorted(visible_years, key=lambda year: -year.fiscal_year), []
+        positions = positions_of(read.session, [year.id for year in years if access.may_read(year.unit)])
         return render_template(
-            "budget/index.html", years=years, numbers=numbers, chosen=chosen, positions=positions, urls=urls
+            "budget/index.html", years=years, numbers=fiscal_years, chosen=selected_year, positions=positions, urls=urls
         )
 
 
@@ -90,11 +90,11 @@ def history(year_id: int) -> str:
     """List who changed a year's records, newest first."""
     with reading() as read:
         frame = year_frame(read, year_id)
-        wanted = select(YearEvent).where(YearEvent.year_id == year_id).order_by(YearEvent.id.desc())
+        query = select(YearEvent).where(YearEvent.year_id == year_id).order_by(YearEvent.id.desc())
         if before := int_cursor("before"):
-            wanted = wanted.where(YearEvent.id < before)
-        events, page = cursor_page("before", read.session.scalars(wanted.limit(51)).all(), 50, lambda one: one.id)
-        names = directory().names_of(read.session, {one.recorded_by for one in events})
+            query = query.where(YearEvent.id < before)
+        events, page = cursor_page("before", read.session.scalars(query.limit(51)).all(), 50, lambda event: event.id)
+        names = directory().names_of(read.session, {event.recorded_by for event in events})
         return render_template("budget/history.html", frame=frame, events=events, page=page, names=names)
 
 
@@ -105,6 +105,7 @@ def install_panels(panels: Panels) -> None:
 
 
 def _added_step_slots(read: Reading, task: Task) -> Contribution | None:
+    """Link a task that an office added to the diagram to its budget year."""
     year = YEAR.of_task(read.session, task)
     if year is None or YEAR.action_of(read, task) or not current_access(BudgetAccess).may_read(year.unit):
         return None

@@ -35,11 +35,13 @@ def _values(read: Reading, command: SubmitValues) -> Description:
         changes = dict(enumerate(command.preview(read).items))
     except DomainError:  # A measure has changed since. The page must still open, so that the planner can refuse.
         changes = {}
-    for index, one in enumerate(command.entries):
-        measure = session.get_one(Measure, one.measure_id)
-        area = series_label(session.get_one(Series, one.series_id)) if one.series_id else area_label(measure.catalogue)
-        label = f"{measure.name} · {area} · {period_label(one.period, one.period_kind(session))}"
-        lines = [f"{with_unit(one.number, measure.unit)} · {status_label(one.status)}"]
+    for index, entry in enumerate(command.entries):
+        measure = session.get_one(Measure, entry.measure_id)
+        area = (
+            series_label(session.get_one(Series, entry.series_id)) if entry.series_id else area_label(measure.catalogue)
+        )
+        label = f"{measure.name} · {area} · {period_label(entry.period, entry.period_kind(session))}"
+        lines = [f"{with_unit(entry.number, measure.unit)} · {status_label(entry.status)}"]
         if change := changes.get(index):
             if change.before is not None:
                 lines.append(_("The catalogue now has %(number)s.", number=number_text(change.before)))
@@ -51,32 +53,35 @@ def _values(read: Reading, command: SubmitValues) -> Description:
 
 
 def _warnings(change: Change) -> list[str]:
-    found = []
+    warnings = []
     if change.jump_from is not None:
-        found.append(_("This differs more than tenfold from %(number)s.", number=number_text(change.jump_from)))
+        warnings.append(_("This differs more than tenfold from %(number)s.", number=number_text(change.jump_from)))
     if change.outcome is Outcome.REVISED and change.before not in {None, change.observation.number}:
-        found.append(_("This replaces the catalogue's number %(number)s.", number=number_text(change.before)))
+        warnings.append(_("This replaces the catalogue's number %(number)s.", number=number_text(change.before)))
     if change.outcome is Outcome.DISAGREES:
-        found.append(_("Another source's number stays in use until someone chooses between them."))
-    return found
+        warnings.append(_("Another source's number stays in use until someone chooses between them."))
+    return warnings
 
 
 def _progress(read: Reading, command: SubmitProgress) -> Description:
     facts, statuses = [], statuses_of(read.session, [command.year_id], day_of(read.now))
-    for one in command.entries:
-        lines = [_stage(one)]
-        if one.expected_end:
+    for entry in command.entries:
+        lines = [_stage(entry)]
+        if entry.expected_end:
             label = _("Expected or actual end")
-            lines.append(f"{label}: {short_date(one.expected_end)}")
-        lines += [f"{TEXTS[name]}: {text or '–'}" for name in TEXTS if (text := getattr(one, name)) is not None]
-        if (status := statuses.get(one.project_id)) and (stage := _stage(status)):
+            lines.append(f"{label}: {short_date(entry.expected_end)}")
+        lines += [f"{TEXTS[name]}: {text or '–'}" for name in TEXTS if (text := getattr(entry, name)) is not None]
+        if (status := statuses.get(entry.project_id)) and (stage := _stage(status)):
             lines.append(_("Currently recorded: %(stage)s, as of %(date)s", stage=stage, date=short_date(status.as_of)))
-        facts.append((read.session.get_one(YearProject, one.project_id).name, "\n".join(lines)))
+        facts.append((read.session.get_one(YearProject, entry.project_id).name, "\n".join(lines)))
     url = url_for("progress.index", year_id=command.year_id)
     effect, labels = _("The progress will be recorded in your name."), [label for label, _text in facts]
     return Description([(_("Date"), short_date(command.as_of)), *facts], effect, url, entries=labels)
 
 
-def _stage(one: ProgressEntry | Status) -> str:
-    parts = str(MILESTONES.get(one.milestone or "", "")), "" if one.percent is None else f"{one.percent}%"
+def _stage(progress: ProgressEntry | Status) -> str:
+    parts = (
+        str(MILESTONES.get(progress.milestone or "", "")),
+        "" if progress.percent is None else f"{progress.percent}%",
+    )
     return " · ".join(filter(None, parts))

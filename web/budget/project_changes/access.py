@@ -1,4 +1,7 @@
-"""A year's readers read its changes. Its planners request them, and so do offices for their own projects."""
+"""The access table's entries for project changes.
+
+A year's readers may read its changes. Planners may request them, and so may offices for their own projects.
+"""
 
 from __future__ import annotations
 

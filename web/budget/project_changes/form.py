@@ -1,4 +1,4 @@
-"""The one form for every kind of change, and the request that its answers make."""
+"""The form for every kind of project change, which turns its answers into a change request."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ NEW = "new"
 
 
 class ChangeForm(Form):
-    """The form for a project, or without one for spending the year's free funds."""
+    """The form that changes a project or, if no project is given, spends the year's free funds."""
 
     name_prefix = "v:"
 
@@ -61,11 +61,15 @@ class ChangeForm(Form):
         self.project = snapshot_of(session, project, self.position) if project else None
         self.seen = digest(self.project) if self.project else ""
         self.offices = offices_of(session, year.unit)
-        wanted = select(YearProject).where(access.projects(year), YearProject.state == State.ACTIVE)
-        self.others = {one.id: one for one in session.scalars(wanted) if one is not project}
+        query = select(YearProject).where(access.projects(year), YearProject.state == State.ACTIVE)
+        self.others = {
+            other_project.id: other_project for other_project in session.scalars(query) if other_project is not project
+        }
         waiting = standby_projects(session, year.id, self.position)
-        self.standby = {f"y2:{one.project.uid}": one for one in waiting if one.project.id in self.others}
-        self.lapsed = {f"lapse:{key}": one for key, one in lapsed_contracts(session, year, access).items()}
+        self.standby = {
+            f"y2:{standby.project.uid}": standby for standby in waiting if standby.project.id in self.others
+        }
+        self.lapsed = {f"lapse:{key}": contract for key, contract in lapsed_contracts(session, year, access).items()}
         self.may_skip = len(waiting) > 1
         values: dict[str, object] = {"new_owner": min(access.offices, default=None)}
         values |= _values_of(self.project) if self.project else {}
@@ -76,7 +80,7 @@ class ChangeForm(Form):
             self.add(key, field)
 
     def request(self, seen: str) -> Request:
-        """Return the request of a form without errors."""
+        """Return the request of a valid form. `seen` is the digest of the project as the form showed it."""
         values = self.values
         edits = [replace(_edit_of(self.project, values), seen=seen)] if self.project else []
         edits += self._receiver(values)
@@ -86,13 +90,16 @@ class ChangeForm(Form):
 
     @override
     def show_refusal(self, error: DomainError) -> None:
-        """Put an error at its field, with the amounts if money is missing."""
+        """Attach an error to its field. A shortage of funds is reported with its amounts."""
         if not isinstance(error, InsufficientFunds):
             show_refusal(self, error)
             return
         facts = {name: format_baht(int(str(error.facts[name]))) for name in ("available", "missing")}
-        own = {one.uid: f"budget_{index}" for index, one in enumerate(self.project.activities if self.project else ())}
-        if key := own.get(str(error.facts.get("uid"))):
+        budget_fields = {
+            activity.uid: f"budget_{index}"
+            for index, activity in enumerate(self.project.activities if self.project else ())
+        }
+        if key := budget_fields.get(str(error.facts.get("uid"))):
             message = _("At most %(available)s baht can be taken from this activity. Enter a higher budget.", **facts)
         elif self.project is None:
             key = "amount"
@@ -102,11 +109,11 @@ class ChangeForm(Form):
                 **facts,
             )
         else:
-            budgets = {own[one.uid]: one.budget for one in self.project.activities}
-            raised = (
+            budgets = {budget_fields[activity.uid]: activity.budget for activity in self.project.activities}
+            raised_fields = (
                 key for key in ("added_budget", *budgets) if (self.values.get(key) or 0) > (budgets.get(key) or 0)
             )
-            key = next(raised, "amount")
+            key = next(raised_fields, "amount")
             message = _("%(missing)s baht are missing. Ask for less, or lower another activity's budget.", **facts)
         self.add_error(key, message)
 
@@ -143,13 +150,13 @@ class ChangeForm(Form):
         yield "added_budget", _amount(_("Budget of the new activity"), group)
 
     def _budget_fields(self, project: Snapshot, group: Group) -> Iterator[Keyed]:
-        for index, one in enumerate(project.activities):
-            activity_id = self.activities[one.uid].id
+        for index, activity in enumerate(project.activities):
+            activity_id = self.activities[activity.uid].id
             money, day = self.position.of(activity_id), self.position.spending_date([activity_id])
             free = max(0, money.available or 0)
             hint = _(
                 "Now %(budget)s baht, of which %(free)s can be moved.",
-                budget=format_baht(one.budget),
+                budget=format_baht(activity.budget),
                 free=format_baht(free),
             )
             if day and (money.paid, money.committed) != (None, None):
@@ -157,11 +164,11 @@ class ChangeForm(Form):
             else:
                 hint = _(
                     "Now %(budget)s baht. No spending is recorded, so less than %(free)s may be free to move.",
-                    budget=format_baht(one.budget),
+                    budget=format_baht(activity.budget),
                     free=format_baht(free),
                 )
-            hint = hint if one.budget else _("It has no budget yet.")
-            yield f"budget_{index}", _amount(f"{index + 1}. {one.name}", group, hint)
+            hint = hint if activity.budget else _("It has no budget yet.")
+            yield f"budget_{index}", _amount(f"{index + 1}. {activity.name}", group, hint)
 
     def _brief_fields(self, prefix: str, brief: Brief, group: Group) -> Iterator[Keyed]:
         offices = self.offices | (
@@ -178,11 +185,11 @@ class ChangeForm(Form):
                 yield prefix + name, kind(label, limit=limit, required=False, group=group)
 
     def _targets(self) -> Iterator[tuple[str, str]]:
-        for key, one in self.standby.items():
+        for key, y2_project in self.standby.items():
             facts = {
-                "rank": one.project.rank or "–",
-                "name": one.project.name,
-                "amount": format_baht(sum(one.needs.values())),
+                "rank": y2_project.project.rank or "–",
+                "name": y2_project.project.name,
+                "amount": format_baht(sum(y2_project.needs.values())),
             }
             yield key, _("Y2, rank %(rank)s: %(name)s (needs %(amount)s baht)", **facts)
         for key, contract in self.lapsed.items():
@@ -200,6 +207,7 @@ class ChangeForm(Form):
                     yield f"activity:{uid}", " › ".join(dict.fromkeys((project.name, activity.name)))
 
     def _receiver(self, values: Mapping[str, Any]) -> list[Edit]:
+        """Return the edit for the project that receives money, or an empty list if there is none."""
         texts, amount = _texts("new_", values), values["amount"]
         target = text(values, "target") or (NEW if texts["name"] else "")
         if (amount and not target) or (texts["name"] and target != NEW):
@@ -227,24 +235,24 @@ class ChangeForm(Form):
         return {"target": target} if target in self.lapsed else {}
 
     def _earlier_values(self, earlier: Proposal) -> dict[str, object]:
-        """Repeat only the earlier request's edits, on top of the project as it is now."""
+        """Return the form values that repeat an earlier request's edits on the project as it is now."""
         values: dict[str, object] = {"reason": earlier.reason, "skip_reason": earlier.skip_reason}
-        for one in earlier.projects:
-            if self.project and one.after.uid == self.project.uid:
-                values |= {f"brief_{name}": new for name, (_old, new) in one.texts.items()}
-                values["cancel"] = not one.after.active
+        for difference in earlier.projects:
+            if self.project and difference.after.uid == self.project.uid:
+                values |= {f"brief_{name}": new for name, (_old, new) in difference.texts.items()}
+                values["cancel"] = not difference.after.active
                 indexes = {activity.uid: index for index, activity in enumerate(self.project.activities)}
-                for _old, new in one.activities if one.after.active else ():
+                for _old, new in difference.activities if difference.after.active else ():
                     key = f"%s_{indexes[new.uid]}" if new.uid in indexes else "added_%s"
                     values |= {key % "name": new.name, key % "budget": new.budget}
                 continue
-            if given := earlier.compensation:
-                values |= {"target": f"lapse:{given.activity_id}", "amount": given.amount}
+            if compensation := earlier.compensation:
+                values |= {"target": f"lapse:{compensation.activity_id}", "amount": compensation.amount}
                 continue
-            single = f"activity:{''.join(one.amounts)}"
-            target = single if single in dict(self._targets()) else f"y2:{one.after.uid}"
-            values |= {"target": NEW if one.is_new else target, "amount": sum(one.amounts.values())}
-            values |= {f"new_{name}": new for name, (_old, new) in one.texts.items()}
+            activity_target = f"activity:{''.join(difference.amounts)}"
+            target = activity_target if activity_target in dict(self._targets()) else f"y2:{difference.after.uid}"
+            values |= {"target": NEW if difference.is_new else target, "amount": sum(difference.amounts.values())}
+            values |= {f"new_{name}": new for name, (_old, new) in difference.texts.items()}
         return values
 
 
@@ -260,13 +268,13 @@ def _texts(prefix: str, values: Mapping[str, object]) -> dict[str, str]:
 
 def _values_of(project: Snapshot) -> dict[str, object]:
     values: dict[str, object] = {f"brief_{name}": value for name, value in asdict(project.brief).items()}
-    for index, one in enumerate(project.activities):
-        values |= {f"name_{index}": one.name, f"budget_{index}": one.budget}
+    for index, activity in enumerate(project.activities):
+        values |= {f"name_{index}": activity.name, f"budget_{index}": activity.budget}
     return values | {"cancel": not project.active} | ({"brief_owner_name": ""} if project.brief.owner else {})
 
 
 def _edit_of(project: Snapshot, values: Mapping[str, Any]) -> Edit:
-    uids = list(enumerate(one.uid for one in project.activities))
+    uids = list(enumerate(activity.uid for activity in project.activities))
     added = text(values, "added_name"), values["added_budget"] or 0
     return Edit(
         project.uid,

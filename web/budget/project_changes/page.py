@@ -1,4 +1,4 @@
-"""What the change page and the pages of its tasks show."""
+"""Loads a project change for its own page and for the pages of its tasks."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ from workflows.plans.paper_records.recording import subject_of
 
 @dataclass(frozen=True, slots=True)
 class PaperRoute:
-    """How a person records a body's resolution if they do not work for that body."""
+    """The link with which a user who does not work for a body records its resolution from paper."""
 
     url: str  #: Empty if they may not record it at all.
     awaits_confirmation: bool
@@ -49,7 +49,7 @@ class ChangePage:
         self.decisions = decisions_of(read.session, change.id)
         self.may_manage = may_manage(change, year, access)
         self.reads_scans = may_read(access.groups, year.unit)
-        people = {change.recorded_by, *(one.recorded_by for one in self.decisions.values())}
+        people = {change.recorded_by, *(decision.recorded_by for decision in self.decisions.values())}
         self.names = directory().names_of(read.session, people)
 
     @property
@@ -74,7 +74,7 @@ class ChangePage:
         return PaperRoute(url, waiting_for(self._read.session, subject_of(task.id)) is not None)
 
     def waiting(self) -> WaitingBlock:
-        """Return what the change waits for."""
+        """Return the block that shows what the change is waiting for."""
         return waiting_block(self._read, CHANGE, self.change)
 
 
@@ -86,7 +86,9 @@ def install_panels(panels: Panels) -> None:
 
 def _subjects(_read: Reading, keys: Sequence[str], /, *, linked: bool) -> Mapping[str, Subject]:  # noqa: ARG001
     return {
-        key: Subject(*map(translated, found)) for key in keys if key.startswith(SUBJECT) and (found := read_key(key))
+        key: Subject(*map(translated, key_parts))
+        for key in keys
+        if key.startswith(SUBJECT) and (key_parts := read_key(key))
     }
 
 

@@ -27,7 +27,7 @@ def _describe(read: Reading, command: RecordChangeDecision) -> Description:
     change = CHANGE.of_task(read.session, task)
     assert change is not None
     answered = task_letter_form.task_form(read, task, RecordChangeDecision).answered(command.variables)
-    projects = "\n".join(one.after.brief.name for one in change.proposal.projects)
+    projects = "\n".join(difference.after.brief.name for difference in change.proposal.projects)
     moved = [(_("Amount moved (baht)"), format_baht(change.proposal.moved))] if change.proposal.moved else []
     return Description(
         [(_("Task"), translated(task.name)), (_("Project name"), projects), *moved, *told(answered, recorded=True)],

@@ -63,7 +63,9 @@ def print_changes(year_id: int) -> Response:
         year = frame.year
         if (quarter := _QUARTERS.get(request.args.get("quarter", ""))) is None:
             abort(404)
-        entries = [one for one in queries.report(read.session, year_id) if quarter in {0, _quarter(one.change, year)}]
+        entries = [
+            entry for entry in queries.report(read.session, year_id) if quarter in {0, _quarter(entry.change, year)}
+        ]
         with force_locale("th"):
             blocks = [*_changes(entries, frame)]
         title = f"รายงานการเปลี่ยนแปลงโครงการ {f'ไตรมาสที่ {quarter}' if quarter else 'ทั้งปี'}"
@@ -77,7 +79,10 @@ def _report(read: Reading, year: BudgetYear, title: str, blocks: Sequence[Block]
 
 
 def _quarter(change: ProjectChange, year: BudgetYear) -> int:
-    """Return when a change took effect or else was sent. A day outside the year counts for the nearest quarter."""
+    """Return the fiscal quarter in which a change took effect, or else in which it was submitted.
+
+    A day outside the fiscal year counts for the nearest quarter.
+    """
     day = change.effective_on or day_of(change.recorded_at)
     nearest_day = min(max(day, fiscal_year_start(year.fiscal_year)), fiscal_year_end(year.fiscal_year))
     return fiscal_quarter(nearest_day.month)
@@ -86,7 +91,9 @@ def _quarter(change: ProjectChange, year: BudgetYear) -> int:
 def _request(page: ChangePage) -> Iterator[Block]:
     change, proposal = page.change, page.change.proposal
     yield str(CASES[proposal.case])
-    offices = dict.fromkeys(one.before.brief.owner_name or one.after.brief.owner_name for one in page.projects)
+    offices = dict.fromkeys(
+        difference.before.brief.owner_name or difference.after.brief.owner_name for difference in page.projects
+    )
     yield f"หน่วยงานรับผิดชอบ: {', '.join(filter(None, offices)) or _BLANK}"
     yield f"ผู้บันทึกคำขอ: {page.names.get(change.recorded_by, '')} วันที่ {_day(day_of(change.recorded_at))}"
     yield f"สถานะ: {_state(change)}"
@@ -98,8 +105,8 @@ def _request(page: ChangePage) -> Iterator[Block]:
         yield Grid(_MONEY, [*_funding(proposal, page.projects, page.sources)], ["รวม", "", moved, moved, ""])
     rows: list[list[Value]] = []
     for step, name in _steps(page.year.unit).items():
-        if made := page.decisions.get(step):
-            rows.append([name, _outcome(made), made.reference, made.dated, made.comment])
+        if decision := page.decisions.get(step):
+            rows.append([name, _outcome(decision), decision.reference, decision.dated, decision.comment])
         elif step in proposal.route:
             rows.append([name, None, None, None, None])
     yield Heading("การพิจารณา")
@@ -112,13 +119,13 @@ def _request(page: ChangePage) -> Iterator[Block]:
 
 def _changes(entries: Sequence[queries.ReportEntry], frame: YearFrame) -> Iterator[Block]:
     unit = frame.year.unit
-    applied = [one for one in entries if one.change.state == ChangeState.APPLIED]
-    proposals = {one.change.number: one.change.proposal for one in applied}
-    moved = to_fixed_baht(sum(one.moved for one in proposals.values()))
+    applied = [entry for entry in entries if entry.change.state == ChangeState.APPLIED]
+    proposals = {entry.change.number: entry.change.proposal for entry in applied}
+    moved = to_fixed_baht(sum(proposal.moved for proposal in proposals.values()))
     columns = [_NUMBER, Column("โครงการ", 30), Column("กรณีและเหตุผล", 30), Column("การพิจารณา", 42)]
     columns += [Column("สถานะ", 17), Column("วงเงินที่โอน (บาท)", 15)]
     yield Heading("การเปลี่ยนแปลงที่มีผลแล้ว")
-    yield Grid(columns, [_summary(one, unit) for one in applied], ["", "รวม", "", "", "", moved])
+    yield Grid(columns, [_summary(entry, unit) for entry in applied], ["", "รวม", "", "", "", moved])
     money = [
         [number, *row]
         for number, proposal in proposals.items()
@@ -126,15 +133,15 @@ def _changes(entries: Sequence[queries.ReportEntry], frame: YearFrame) -> Iterat
     ]
     if money:
         yield from (Heading("งบประมาณและแหล่งเงิน"), Grid([_NUMBER, *_MONEY], money, ["", "รวม", "", moved, moved, ""]))
-    if texts := [[number, *row] for number, one in proposals.items() for row in _texts(one.projects)]:
+    if texts := [[number, *row] for number, proposal in proposals.items() for row in _texts(proposal.projects)]:
         yield from (Heading("รายละเอียดที่เปลี่ยนแปลง"), Grid([_NUMBER, *_TEXTS], texts))
-    if others := [_summary(one, unit) for one in entries if one.change.state != ChangeState.APPLIED]:
+    if others := [_summary(entry, unit) for entry in entries if entry.change.state != ChangeState.APPLIED]:
         yield from (Heading("คำขอที่รอผลหรือยุติแล้ว"), Grid([*columns[:-1], Column("วงเงินที่ขอโอน (บาท)", 15)], others))
 
 
 def _summary(entry: queries.ReportEntry, unit: str) -> list[Value]:
     change, proposal = entry.change, entry.change.proposal
-    names = "\n".join(one.after.brief.name for one in proposal.projects)
+    names = "\n".join(difference.after.brief.name for difference in proposal.projects)
     reason = f"{CASES[proposal.case]}\n{_reason(proposal, proposal.projects)}"
     return [
         change.number,
@@ -150,16 +157,16 @@ def _funding(
     proposal: Proposal, projects: Sequence[Difference], sources: Sequence[tuple[str, int]]
 ) -> Iterator[list[Value]]:
     """Yield every gain and loss, so that both columns add up to the amount moved."""
-    rest = dict(proposal.amounts)
+    remaining = dict(proposal.amounts)
     for project in projects:
         for old, new in project.activities:
-            if gain := rest.pop(new.uid, 0):
+            if gain := remaining.pop(new.uid, 0):
                 name = " / ".join(dict.fromkeys((project.after.brief.name, new.name)))
                 yield [name, to_fixed_baht(old.budget), *_loss_and_gain([gain]), to_fixed_baht(new.budget)]
     for name, satang in sources:
         yield [f"เงินเหลือจ่ายจาก {name}" if name else "เงินเหลือจ่าย", None, *_loss_and_gain([-satang]), None]
-    freed = max(0, rest.pop(None))
-    for name, gains in (("เงินเหลือจ่าย", [freed]), ("โครงการของหน่วยงานอื่น", [*rest.values()])):
+    freed = max(0, remaining.pop(None))
+    for name, gains in (("เงินเหลือจ่าย", [freed]), ("โครงการของหน่วยงานอื่น", [*remaining.values()])):
         if any(gains):
             yield [name, None, *_loss_and_gain(gains), None]
 
@@ -169,16 +176,16 @@ def _loss_and_gain(gains: Sequence[int]) -> list[Value]:
 
 
 def _texts(projects: Sequence[Difference]) -> Iterator[list[Value]]:
-    for one in projects:
-        name = one.before.brief.name or one.after.brief.name
-        if one.is_new:
+    for difference in projects:
+        name = difference.before.brief.name or difference.after.brief.name
+        if difference.is_new:
             yield [name, "สถานะ", None, "เพิ่มเป็นโครงการใหม่"]
-        elif not one.after.active:
+        elif not difference.after.active:
             yield [name, "สถานะ", "อยู่ในแผน", "ยกเลิกโครงการ"]
-        for field, pair in one.texts.items():
+        for field, pair in difference.texts.items():
             if field != "owner":
                 yield [name, str(FIELDS[field]), *(map(full_name, pair) if field == "district" else pair)]
-        for old, new in one.activities:
+        for old, new in difference.activities:
             if old.name not in {"", new.name}:
                 yield [name, "ชื่อกิจกรรม", old.name, new.name]
 
@@ -189,8 +196,11 @@ def _steps(unit: str) -> dict[Step, str]:
 
 
 def _decisions(decisions: Mapping[str, ChangeDecision], unit: str) -> str:
-    made = ((name, decisions[step]) for step, name in _steps(unit).items() if step in decisions)
-    return "\n".join(f"{name}: {_outcome(one)} ({one.reference}, {_day(one.dated)})" for name, one in made)
+    named_decisions = ((name, decisions[step]) for step, name in _steps(unit).items() if step in decisions)
+    return "\n".join(
+        f"{name}: {_outcome(decision)} ({decision.reference}, {_day(decision.dated)})"
+        for name, decision in named_decisions
+    )
 
 
 def _outcome(decision: ChangeDecision) -> str:
@@ -208,8 +218,10 @@ def _reason(proposal: Proposal, projects: Sequence[Difference]) -> str:
         lines.append(f"ข้ามโครงการ Y2 ลำดับที่ {ranks}: {proposal.skip_reason}")
     if proposal.leftover:
         lines.append(f"ใช้เงินเหลือจ่าย {format_fixed_baht(proposal.leftover)} บาท")
-    if (given := proposal.compensation) and proposal.projects[-1] in projects:
-        lines.append(f"ชดเชยงบประมาณปี {given.fiscal_year} ที่พับไป: {given.name} ({format_fixed_baht(given.lapsed)} บาท)")
+    if (compensation := proposal.compensation) and proposal.projects[-1] in projects:
+        lines.append(
+            f"ชดเชยงบประมาณปี {compensation.fiscal_year} ที่พับไป: {compensation.name} ({format_fixed_baht(compensation.lapsed)} บาท)"
+        )
     return "\n".join(lines)
 
 

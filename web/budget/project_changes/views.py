@@ -48,12 +48,12 @@ def index(year_id: int) -> str:
     """List the changes of a year."""
     with reading() as read:
         frame = year_frame(read, year_id, whole=False)
-        wanted = queries.readable_changes(frame.year, frame.access).limit(PAGE_SIZE + 1)
+        query = queries.readable_changes(frame.year, frame.access).limit(PAGE_SIZE + 1)
         if request.args.get("state") == ChangeState.PENDING:
-            wanted = wanted.where(ProjectChange.state == ChangeState.PENDING)
+            query = query.where(ProjectChange.state == ChangeState.PENDING)
         if before := int_cursor("before"):
-            wanted = wanted.where(ProjectChange.id < before)
-        changes, page = cursor_page("before", read.session.scalars(wanted).all(), PAGE_SIZE, lambda one: one.id)
+            query = query.where(ProjectChange.id < before)
+        changes, page = cursor_page("before", read.session.scalars(query).all(), PAGE_SIZE, lambda change: change.id)
         return render_template(
             "project_changes/index.html",
             frame=frame,
@@ -69,34 +69,38 @@ def index(year_id: int) -> str:
 @signed_in
 @takes_long_form
 def new(year_id: int) -> ResponseReturnValue:
-    """Show the form, then the route and the funds, and send the request once that is confirmed."""
+    """Show the form, then a preview of the route and funds, and submit the request once it is confirmed."""
     with reading() as read:
         frame = year_frame(read, year_id, whole=False)
         if not requester_of(frame.year, frame.access):
             abort(403)
-        project_id, again = int_cursor("project"), int_cursor("again")
+        project_id, earlier_id = int_cursor("project"), int_cursor("again")
         project = readable_project(read.session, frame.year, project_id, frame.access) if project_id else None
-        earlier = _page(read, again) if again else None
+        earlier = _page(read, earlier_id) if earlier_id else None
         if earlier and not earlier.may_manage:
             abort(403)
         form = ChangeForm(read, frame.year, frame.access, project, earlier.change.proposal if earlier else None)
-    seen, shown = request.form.get("seen", form.seen), request.form.get("shown", "")
+    project_digest, previewed_digest = request.form.get("seen", form.seen), request.form.get("shown", "")
     if form.validate():
         try:
-            wanted = form.request(seen)
-            if shown:
-                change_id = transact(lambda uow: commands.send(uow, wanted, shown=shown, replaces=again).id)
+            change_request = form.request(project_digest)
+            if previewed_digest:
+                change_id = transact(
+                    lambda uow: commands.send(uow, change_request, shown=previewed_digest, replaces=earlier_id).id
+                )
                 flash(_("The change request is sent."), "done")
                 return redirect(url_for(".show", change_id=change_id), code=303)
             with reading() as read:
-                proposal = propose(read.session, frame.access, wanted)
-            sent = sent_again({"shown": digest(proposal)})
+                proposal = propose(read.session, frame.access, change_request)
+            hidden_fields = sent_again({"shown": digest(proposal)})
             sources = readable_sources(proposal, frame.year, frame.access)
-            return render_template("project_changes/preview.html", proposal=proposal, sources=sources, sent=sent)
+            return render_template(
+                "project_changes/preview.html", proposal=proposal, sources=sources, sent=hidden_fields
+            )
         except DomainError as error:
             form.show_refusal(error)
-            seen = form.seen if isinstance(error, FormOutdated) else seen
-    return form.render("project_changes/form.html", seen=seen, year_id=year_id)
+            project_digest = form.seen if isinstance(error, FormOutdated) else project_digest
+    return form.render("project_changes/form.html", seen=project_digest, year_id=year_id)
 
 
 @blueprint.get("/project-changes/<int:change_id>")
@@ -125,17 +129,19 @@ def record(change_id: int) -> ResponseReturnValue:
         page = _page(read, change_id)
         page.access.require_write(page.year.unit)
         tasks = read.tasks.find(TaskFilter(instance_id=page.change.instance_id), limit=20)
-        found = [
-            one.id for one in tasks if step_of(read, one) in BODIES and request.values.get("task", one.id) == one.id
+        task_ids = [
+            candidate.id
+            for candidate in tasks
+            if step_of(read, candidate) in BODIES and request.values.get("task", candidate.id) == candidate.id
         ]
-        if not found:
+        if not task_ids:
             raise ChangeClosed
-        task = read.tasks.get(found[0])
+        task = read.tasks.get(task_ids[0])
         if request.method != "POST" and (waiting := waiting_for(read.session, subject_of(task.id))):
             return redirect(url_for("confirmations.show", number=waiting.id), code=303)
         form = paper_form.form_of(read, task)
-    if sent := send_for_confirmation(form, form.command):
-        return sent
+    if response := send_for_confirmation(form, form.command):
+        return response
     return form.render("project_changes/record.html", page=page, task=task)
 
 

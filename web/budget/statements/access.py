@@ -1,4 +1,7 @@
-"""Everyone who reads a ledger sees its comparison and matches. Only its planners import and confirm."""
+"""The access table's entries for budget statements.
+
+Users who may read a ledger see its comparison and matches. Only its planners may import and confirm.
+"""
 
 from __future__ import annotations
 

@@ -19,16 +19,19 @@ def statement_label(statement: Statement) -> str:
 
 
 class Comparison:
-    """The totals of each kind of change, and one page of lines. Money that is not allotted yet has not been cut."""
+    """The differences between two statements by kind of change, with one page of lines.
+
+    For an instalment, a missing amount is labelled as not yet allotted instead of as cut.
+    """
 
     def __init__(self, before: Sequence[AnyLine], after: Sequence[AnyLine], *, is_instalment: bool) -> None:
         rows = compare(before, after)
-        self.before, self.after = (sum(one.amount for one in lines) for lines in (before, after))
+        self.before, self.after = (sum(line.amount for line in lines) for lines in (before, after))
         self.pairs = len(before) + len(after) - len(rows)
-        self.largest = max((max(one.before or 0, one.after or 0) for one in rows), default=0)
-        self.differences = {change: [one.difference for one in rows if one.change is change] for change in Change}
+        self.largest = max((max(row.before or 0, row.after or 0) for row in rows), default=0)
+        self.differences = {change: [row.difference for row in rows if row.change is change] for change in Change}
         self.labels = {change: (str(label), style) for change, (label, style) in CHANGES.items()}
         if is_instalment:
             self.labels |= {Change.DROPPED: (_("Not allotted yet"), ""), Change.CUT: (_("Partly allotted"), "")}
         self.page = offset_page("page", len(rows))
-        self.rows = self.page.slice(rows if before else sorted(rows, key=lambda one: one.line.umbrella))
+        self.rows = self.page.slice(rows if before else sorted(rows, key=lambda row: row.line.umbrella))

@@ -62,8 +62,10 @@ class BudgetImporter(TableImporter):
 
     @override
     def form(self, _read: Reading, /) -> Page:
-        chosen = request.form.get("stage") or request.args.get("kind")
-        return Page("budget/statements/upload.html", {"stages": imports.STAGES, "chosen": chosen, "words": labels})
+        selected_stage = request.form.get("stage") or request.args.get("kind")
+        return Page(
+            "budget/statements/upload.html", {"stages": imports.STAGES, "chosen": selected_stage, "words": labels}
+        )
 
     @override
     def reader(self, _name: str, options: Mapping[str, Any], /) -> imports.BudgetReader:
@@ -75,25 +77,30 @@ class BudgetImporter(TableImporter):
     def preview(self, read: Reading, stored: StoredImport, /) -> Page:
         stage = imports.stage_of(stored)
         related = imports.related_statements(read.session, self.year_id, stage)
-        base = next((one for one in related if one.kind in imports.STAGES[: imports.STAGES.index(stage) + 1]), None)
+        base = next(
+            (statement for statement in related if statement.kind in imports.STAGES[: imports.STAGES.index(stage) + 1]),
+            None,
+        )
         replaces = base is not None and base.kind == stage
         compared = Comparison(
-            [one.line for one in lines_of(read.session, base)] if base else [],
+            [assigned.line for assigned in lines_of(read.session, base)] if base else [],
             imports.paired_lines(read.session, stored, related),
             is_instalment=stage is StatementKind.ALLOTMENT and not replaces,
         )
-        asks = stage is StatementKind.ALLOTMENT and bool(last_transfer(read.session, self.year_id))
+        has_transfers = stage is StatementKind.ALLOTMENT and bool(last_transfer(read.session, self.year_id))
         values = {"as_of": bangkok_date(read.now), "includes_transfers": True}
         context = {
-            "compared": compared, "base": statement_label(base) if base else "", "replaces": replaces,
-            "details": self._details or _details_form(read, asks=asks).open(values),
-        }  # fmt: skip
+            "compared": compared,
+            "base": statement_label(base) if base else "",
+            "replaces": replaces,
+            "details": self._details or _details_form(read, asks=has_transfers).open(values),
+        }
         return Page("budget/statements/preview.html", context | _about(stored))
 
     def accepts_details(self, read: Reading) -> bool:
         """Validate the preview's fields, which `apply` or the next `preview` then uses."""
-        asks = bool(last_transfer(read.session, self.year_id))
-        self._details = _details_form(read, asks=asks).submit({}, request.form.to_dict(flat=False))
+        has_transfers = bool(last_transfer(read.session, self.year_id))
+        self._details = _details_form(read, asks=has_transfers).submit({}, request.form.to_dict(flat=False))
         return not self._details.errors
 
     @override
@@ -115,17 +122,19 @@ class BudgetImporter(TableImporter):
 
     @override
     def rejected(self, _read: Reading, stored: StoredImport, /) -> bytes:
-        findings = (one for one in imports.file_of(stored).findings if one.code in _REJECTED)
-        return reasons_workbook((one.at, one.text, finding_words(one)) for one in findings if one.at)
+        findings = (finding for finding in imports.file_of(stored).findings if finding.code in _REJECTED)
+        return reasons_workbook(
+            (finding.at, finding.text, finding_words(finding)) for finding in findings if finding.at
+        )
 
 
 def _about(stored: StoredImport) -> dict[str, Any]:
-    findings = sorted(imports.file_of(stored).findings, key=lambda one: one.code is Code.COLUMN_UNUSED)
+    findings = sorted(imports.file_of(stored).findings, key=lambda finding: finding.code is Code.COLUMN_UNUSED)
     return {
         "stage": imports.stage_of(stored),
         "words": labels,
         "notices": notices(findings),
-        "has_rejected": any(one.code in _REJECTED for one in findings),
+        "has_rejected": any(finding.code in _REJECTED for finding in findings),
     }
 
 

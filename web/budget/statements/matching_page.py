@@ -40,13 +40,13 @@ def sent_versions() -> dict[int, int]:
 
 
 def matching_page(year_id: int) -> str:
-    """Render the page. After a refused save, it keeps the planner's ticks."""
+    """Render the matching page. After a rejected save, the planner's selection is kept."""
     with reading() as read:
         frame = year_frame(read, year_id)
         current = current_statements(read.session, [year_id])[year_id]
         kinds = [kind for kind in MATCHED_KINDS if kind in current]
-        wanted = (request.values.get("kind", ""), StatementKind.ACT, StatementKind.ALLOTMENT, *kinds)
-        statement = next((current[kind] for kind in wanted if kind in kinds), None)
+        preferred_kinds = (request.values.get("kind", ""), StatementKind.ACT, StatementKind.ALLOTMENT, *kinds)
+        statement = next((current[kind] for kind in preferred_kinds if kind in kinds), None)
         lines = lines_of(read.session, statement) if statement else []
         targets = targets_of(read.session, year_id, lines)
         offered = [target for target in targets if frame.may_write and target.activity.state == State.ACTIVE]

@@ -38,7 +38,7 @@ blueprint: Final = Blueprint("budget_statements", __name__, url_prefix="/budget/
 
 
 class SplitForm:
-    """The typed or prefilled amounts by activity id, their errors, and what they leave of the line."""
+    """The form that divides a budget line among activities, with its errors and the line's remainder."""
 
     def __init__(
         self,
@@ -52,7 +52,9 @@ class SplitForm:
         self.reasons: dict[int, Sequence[str]] = {}
         if sent is None:
             matcher = Matcher(targets)
-            self.reasons = {found.target.activity.id: found.reasons for found in matcher.suggest(one.line)}
+            self.reasons = {
+                suggestion.target.activity.id: suggestion.reasons for suggestion in matcher.suggest(one.line)
+            }
             sent = {f"share-{key}": format_baht(satang) for key, satang in proposed_shares(one, lines, targets).items()}
         self.typed = {key: text for key in self._targets if not says_nothing(text := sent.get(f"share-{key}", ""))}
         self.query, self.version = sent.get("q", "")[:100], sent.get("version", str(one.version))
@@ -65,29 +67,39 @@ class SplitForm:
         }
         total = sum(share.amount for share in self.shares.values())
         self.remainder, self.excess = one.line.amount - total, max(0, abs(total) - abs(one.line.amount))
-        wrong = _("Enter an amount in baht, such as 1,250,000.50.")
-        self.errors = {key: wrong for key, satang in amounts.items() if satang is None}
+        invalid_message = _("Enter an amount in baht, such as 1,250,000.50.")
+        self.errors = {key: invalid_message for key, satang in amounts.items() if satang is None}
         if self.excess:
             excess = _("The shares exceed the line by %(amount)s baht. Reduce them.", amount=format_baht(self.excess))
             self.errors[max(self.shares, key=lambda key: abs(self.shares[key].amount))] = excess
 
     def rows(self) -> tuple[list[Target], int]:
-        """Return the filled and suggested activities, then others that fit the search, and how many more there are."""
-        first = dict.fromkeys([*self.typed, *self.assigned.shares, *self.reasons])
-        wanted = [folded(word) for word in self.query.split()]
-        others = [one for key, one in self._targets.items() if key not in first and _has_words(one, wanted)]
-        others.sort(key=lambda one: (not one.open, not one.is_planned))
-        return [*(self._targets[key] for key in first), *others[:_MOST_OTHERS]], len(others[_MOST_OTHERS:])
+        """Return the activities to list, and the number of further matches that are omitted.
+
+        The filled and suggested activities come first, followed by others that match the search.
+        """
+        leading_ids = dict.fromkeys([*self.typed, *self.assigned.shares, *self.reasons])
+        search_terms = [folded(word) for word in self.query.split()]
+        others = [
+            target
+            for key, target in self._targets.items()
+            if key not in leading_ids and _has_words(target, search_terms)
+        ]
+        others.sort(key=lambda target: (not target.open, not target.is_planned))
+        return [*(self._targets[key] for key in leading_ids), *others[:_MOST_OTHERS]], len(others[_MOST_OTHERS:])
 
 
-def _has_words(target: Target, words: Sequence[str]) -> bool:
+def _has_words(target: Target, search_terms: Sequence[str]) -> bool:
     project = target.project
-    text = folded(f"{target.activity.name} {project.name} {project.code} {project.owner_name}") if words else ""
-    return all(word in text for word in words)
+    text = folded(f"{target.activity.name} {project.name} {project.code} {project.owner_name}") if search_terms else ""
+    return all(word in text for word in search_terms)
 
 
 def _satang(text: str, line_amount: int) -> int | None:
-    """Return a share. Only those of a reversal are negative, with or without a typed minus sign."""
+    """Parse a share in satang, or return None if it is invalid.
+
+    The shares of a reversal are always negative, even if typed without a minus sign. Other shares cannot be.
+    """
     satang = typed_money(text)
     if satang is None or satang < 0 <= line_amount:
         return None
@@ -112,7 +124,7 @@ def read_file(year_id: int) -> Response | tuple[str, int]:
 @blueprint.post("/import/<int:import_id>")
 @signed_in
 def apply(year_id: int, import_id: int) -> Response | tuple[str, int]:
-    """Record a previewed file in the ledger, and go on to its unmatched lines."""
+    """Record a previewed file in the ledger, and redirect to its unmatched lines."""
     importer = _importer(year_id)
     with reading() as read:
         is_valid = not importer.find(read, import_id).is_preview or importer.accepts_details(read)
@@ -138,16 +150,21 @@ def comparison(year_id: int) -> str:
         frame, compared = year_frame(read, year_id), None
         statements = stage_statements(read.session, year_id)
         pair = [
-            next((one for one in statements if one.id == int_cursor(name)), default)
+            next((statement for statement in statements if statement.id == int_cursor(name)), default)
             for name, default in zip(("before", "after"), statements[-2:], strict=False)
         ]
         if pair[1:]:
-            before, after = ([one.line for one in lines_of(read.session, statement)] for statement in pair)
+            before, after = ([assigned.line for assigned in lines_of(read.session, statement)] for statement in pair)
             compared = Comparison(before, after, is_instalment=pair[0].kind != pair[1].kind == StatementKind.ALLOTMENT)
         return render_template(
-            "budget/statements/comparison.html", frame=frame, tab=request.endpoint, words=words, compared=compared,
-            pair=pair, names={one.id: statement_label(one) for one in statements},
-        )  # fmt: skip
+            "budget/statements/comparison.html",
+            frame=frame,
+            tab=request.endpoint,
+            words=words,
+            compared=compared,
+            pair=pair,
+            names={statement.id: statement_label(statement) for statement in statements},
+        )
 
 
 @blueprint.get("/matching")
@@ -203,7 +220,7 @@ def save_split(year_id: int, line_id: int) -> Response | str | tuple[str, int]:
 @blueprint.post("/lines/<int:line_id>/project")
 @signed_in
 def add_project(year_id: int, line_id: int) -> Response:
-    """Make a project of a line that the action plan does not have."""
+    """Create a project for a budget line that the action plan does not have."""
     with reading() as read:
         kind = _split_form(read, year_id, line_id, {})[1]
     transact(lambda uow: add_project_for(uow, year_id, line_id, request.form.get("name", "")))
@@ -211,21 +228,29 @@ def add_project(year_id: int, line_id: int) -> Response:
     return _to_matching(year_id, kind)
 
 
-def _split_form(read: Reading, year_id: int, line_id: int, sent: Mapping[str, str] | None) -> tuple[SplitForm, str]:
+def _split_form(
+    read: Reading, year_id: int, line_id: int, form_data: Mapping[str, str] | None
+) -> tuple[SplitForm, str]:
     """Return the form of a line, and the kind of its statement."""
     writable_frame(read, year_id)
     statement, by_id = statement_around(read.session, year_id, line_id)
     lines = list(by_id.values())
-    return SplitForm(by_id[line_id], lines, targets_of(read.session, year_id, lines), sent), statement.kind
+    return SplitForm(by_id[line_id], lines, targets_of(read.session, year_id, lines), form_data), statement.kind
 
 
-def _split_page(year_id: int, line_id: int, sent: Mapping[str, str] | None) -> str:
+def _split_page(year_id: int, line_id: int, form_data: Mapping[str, str] | None) -> str:
     with reading() as read:
-        form, kind = _split_form(read, year_id, line_id, sent)
+        form, kind = _split_form(read, year_id, line_id, form_data)
         return render_template(
-            "budget/statements/split.html", frame=year_frame(read, year_id), tab="budget_statements.matching",
-            words=words, form=form, kind=kind, is_sent=sent is not None, longest=MAX_TEXT,
-        )  # fmt: skip
+            "budget/statements/split.html",
+            frame=year_frame(read, year_id),
+            tab="budget_statements.matching",
+            words=words,
+            form=form,
+            kind=kind,
+            is_sent=form_data is not None,
+            longest=MAX_TEXT,
+        )
 
 
 def _to_matching(year_id: int, kind: str) -> Response:

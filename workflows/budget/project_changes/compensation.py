@@ -39,45 +39,54 @@ def compensation_options(
     session: Session, year: BudgetYear, access: BudgetAccess, today: dt.date
 ) -> CompensationOptions:
     """Return the compensations that were requested for a year, and the year in which a person can request more."""
-    paying = max(year.fiscal_year + 1, fiscal_years.fiscal_year(today))
+    paying_year = max(year.fiscal_year + 1, fiscal_years.fiscal_year(today))
     year_id = None
     if access.may_write(year.unit) or access.offices:
         year_id = session.scalar(
-            select(BudgetYear.id).filter_by(unit=year.unit, fiscal_year=paying).where(access.years())
+            select(BudgetYear.id).filter_by(unit=year.unit, fiscal_year=paying_year).where(access.years())
         )
-    return CompensationOptions(compensations(session, year.unit, year.fiscal_year), paying, year_id)
+    return CompensationOptions(compensations(session, year.unit, year.fiscal_year), paying_year, year_id)
 
 
 def compensations(session: Session, unit: str, after: int) -> dict[int, ProjectChange]:
     """Return the pending and applied compensations of the years after a fiscal year, by the lapsed activity's id."""
-    wanted = select(ProjectChange).join(BudgetYear).where(BudgetYear.unit == unit, BudgetYear.fiscal_year > after)
-    changes = session.scalars(wanted.where(ProjectChange.state.in_((ChangeState.PENDING, ChangeState.APPLIED))))
-    return {one.proposal.compensation.activity_id: one for one in changes if one.proposal.compensation}
+    query = select(ProjectChange).join(BudgetYear).where(BudgetYear.unit == unit, BudgetYear.fiscal_year > after)
+    changes = session.scalars(query.where(ProjectChange.state.in_((ChangeState.PENDING, ChangeState.APPLIED))))
+    return {change.proposal.compensation.activity_id: change for change in changes if change.proposal.compensation}
 
 
 def lapsed_contracts(
     session: Session, year: BudgetYear, access: BudgetAccess | None = None
 ) -> dict[int, LapsedContract]:
-    """Return the uncompensated contracts of a unit's earlier years by activity id. An office gets only its own."""
-    earlier = select(BudgetYear.id).where(BudgetYear.unit == year.unit, BudgetYear.fiscal_year < year.fiscal_year)
-    lapsed = select(Movement.source_id).filter_by(kind=MovementKind.CONTRACT_LAPSE).where(Movement.year_id.in_(earlier))
-    wanted = (
+    """Return the uncompensated lapsed contracts of a unit's earlier years, by activity id.
+
+    An office that may not read the whole year gets only the contracts of its own projects.
+    """
+    earlier_year_ids = select(BudgetYear.id).where(
+        BudgetYear.unit == year.unit, BudgetYear.fiscal_year < year.fiscal_year
+    )
+    lapsed_activity_ids = (
+        select(Movement.source_id)
+        .filter_by(kind=MovementKind.CONTRACT_LAPSE)
+        .where(Movement.year_id.in_(earlier_year_ids))
+    )
+    query = (
         select(BudgetYear.fiscal_year, YearProject, YearActivity)
         .join_from(BudgetYear, YearProject)
         .join(YearActivity, YearActivity.project_id == YearProject.id)
-        .where(YearActivity.id.in_(lapsed))
+        .where(YearActivity.id.in_(lapsed_activity_ids))
     )
     if access and not access.may_read(year.unit):
-        wanted = wanted.where(YearProject.owner.in_(access.offices))
-    rows = session.execute(wanted.order_by(BudgetYear.fiscal_year, YearActivity.id)).all()
+        query = query.where(YearProject.owner.in_(access.offices))
+    rows = session.execute(query.order_by(BudgetYear.fiscal_year, YearActivity.id)).all()
     if not rows:
         return {}
     positions = positions_of(session, {project.year_id for _year, project, _activity in rows})
-    taken = compensations(session, year.unit, rows[0].fiscal_year)
+    compensated = compensations(session, year.unit, rows[0].fiscal_year)
     return {
-        one.id: LapsedContract(fiscal_year, project, one, amount)
-        for fiscal_year, project, one in rows
-        if one.id not in taken and (amount := positions[one.year_id].of(one.id).lapsed_contract)
+        activity.id: LapsedContract(fiscal_year, project, activity, amount)
+        for fiscal_year, project, activity in rows
+        if activity.id not in compensated and (amount := positions[activity.year_id].of(activity.id).lapsed_contract)
     }
 
 

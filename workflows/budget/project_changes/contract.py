@@ -1,4 +1,7 @@
-"""The actions of the process `project-change`, and what its diagram must keep because the process moves money."""
+"""Declares the actions of the process `project-change` and the rules that its diagram must satisfy.
+
+The rules limit how the diagram can be edited, because the process moves money.
+"""
 
 from __future__ import annotations
 

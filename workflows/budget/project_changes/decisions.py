@@ -1,4 +1,7 @@
-"""The effects of a change's actions. The diagram chooses the route, and money moves only with the sealed approvals."""
+"""Stores the decisions on a project change and binds them to the tasks of its process.
+
+The diagram chooses the next task, but money moves only after every step of the change's sealed route is approved.
+"""
 
 from __future__ import annotations
 
@@ -77,6 +80,7 @@ def record(
 
 
 def _lock(uow: Context, change: ProjectChange) -> BudgetYear:
+    """Lock the change's budget year, reload the change and return the year."""
     year = lock_year(uow, change.year_id)
     uow.session.refresh(change)
     return year
@@ -111,6 +115,7 @@ def _unapproved(session: Session, change: ProjectChange, step: Step) -> Step | N
 
 
 def _ensure_order(session: Session, change: ProjectChange, decision: ChangeDecision) -> None:
+    """Refuse an approval if an earlier step is not approved or has a later date."""
     step = Step(decision.step)
     if missing := _unapproved(session, change, step):
         raise DecisionMissing(step=str(missing), missing_step=CONTRACT.title(RECORDED[missing]))
@@ -121,20 +126,22 @@ def _ensure_order(session: Session, change: ProjectChange, decision: ChangeDecis
 
 
 def _missing(session: Session, change: ProjectChange, action: Action) -> Action | None:
+    """Return the first action that must still be approved before `action`, if there is one."""
     missing = _unapproved(session, change, _STEPS[action]) if action in _STEPS else None
     return RECORDED[missing] if missing else None
 
 
 def _decide(step: Step, acting: Acting, change: ProjectChange, event: engine.events.TaskCompleted) -> None:
+    """Store the decision of a completed task. Only a body's own position may decide without a letter."""
     session = acting.session
-    if is_paper_decision(session, event.task_id):  # the confirmed record has stored the decision
+    if is_paper_decision(session, event.task_id):  # The confirmed paper record has already stored the decision.
         return
     expire(session, subject_of(event.task_id), acting.now)
     unit = session.get_one(BudgetYear, change.year_id).unit
     if step in BODIES and position_for(step, unit) not in Directory().groups_of(session, acting.actor, acting.now):
         raise LetterRequired
-    given = {name: value for name, value in (("outcome", event.outcome), ("comment", event.comment)) if value}
-    record(acting, change, step, event.task_id, {**given, **event.variables})
+    task_result = {name: value for name, value in (("outcome", event.outcome), ("comment", event.comment)) if value}
+    record(acting, change, step, event.task_id, {**task_result, **event.variables})
 
 
 def _expire_paper_record(acting: Acting, _change: ProjectChange, event: engine.events.TaskCancelled) -> None:
@@ -143,7 +150,10 @@ def _expire_paper_record(acting: Acting, _change: ProjectChange, event: engine.e
 
 
 def _return_to_requester(acting: Acting, change: ProjectChange, _event: engine.events.TaskEvent) -> None:
-    """Close a change that reaches its requester without a refusal on record, as from an office's own approval."""
+    """Mark a change as returned if its revision task opens without a recorded refusal.
+
+    This happens when an approval step that an office added to the diagram returns the change.
+    """
     if change.state == ChangeState.PENDING:
         funding.close(acting, change, ChangeState.RETURNED, "")
 
@@ -178,7 +188,7 @@ def _reinstate(acting: Acting, change: ProjectChange) -> None:
 
 
 def _undo_own_step(_acting: Acting, change: ProjectChange, _event: engine.events.TaskReopened) -> None:
-    """Keep a closed change closed. Its requester can send it again."""
+    """Refuse to undo a custom step of a change that was closed. The requester can submit it again."""
     if change.state not in (ChangeState.PENDING, ChangeState.APPLIED):
         raise ChangeClosed
 

@@ -16,7 +16,10 @@ from workflows.budget.project_changes.values import ChangeState, FundSource, Pro
 
 
 def trace_sources(session: Session, year_id: int, amount: int, preferred: Collection[str]) -> tuple[FundSource, ...]:
-    """Take an amount first from the preferred projects' unused money, and then from the oldest."""
+    """Attribute an amount to the projects whose leftover money pays for it.
+
+    The unused money of the preferred projects is used first, and then the oldest money.
+    """
     if amount <= 0:
         return ()
     query = select(YearProject, Movement.amount).select_from(Movement)
@@ -24,17 +27,20 @@ def trace_sources(session: Session, year_id: int, amount: int, preferred: Collec
     query = query.where(Movement.year_id == year_id, Movement.kind.in_(TRANSFERS), Movement.target_id.is_(None))
     donors = {}
     unused: Counter[str] = Counter()
-    for project, given in session.execute(query.order_by(Movement.id)):
+    for project, released in session.execute(query.order_by(Movement.id)):
         donors[project.uid] = project
-        unused[project.uid] += given
+        unused[project.uid] += released
     _deduct_other_changes(session, year_id, unused)
     unused = Counter({uid: unused[uid] for uid in sorted(donors, key=lambda uid: uid not in preferred)})
-    taken = _take(unused, amount)
-    return tuple(FundSource(uid, donors[uid].name, donors[uid].owner, satang) for uid, satang in taken.items())
+    shares = _take(unused, amount)
+    return tuple(FundSource(uid, donors[uid].name, donors[uid].owner, satang) for uid, satang in shares.items())
 
 
 def readable_sources(proposal: Proposal, year: BudgetYear, access: BudgetAccess) -> list[tuple[str, int]]:
-    """Return the names and amounts of the sources. The rest, which is unknown or not for this reader, has no name."""
+    """Return the names and amounts of the sources that a user may read.
+
+    Money from unknown or hidden sources is added up in a last entry with an empty name.
+    """
     reads_all = access.may_read(year.unit)
     named = [(source.name, source.amount) for source in proposal.sources if reads_all or source.owner in access.offices]
     rest = proposal.drawn - sum(amount for _name, amount in named)
@@ -54,9 +60,10 @@ def _deduct_other_changes(session: Session, year_id: int, unused: Counter[str]) 
 
 
 def _take(unused: Counter[str], amount: int) -> dict[str, int]:
-    taken = {}
-    for uid, left in unused.items():
-        if (share := min(left, amount)) > 0:
-            taken[uid] = share
+    """Spread an amount over the projects' unused money in order, and return each project's share."""
+    shares = {}
+    for uid, available in unused.items():
+        if (share := min(available, amount)) > 0:
+            shares[uid] = share
             amount -= share
-    return taken
+    return shares

@@ -22,15 +22,15 @@ from workflows.plans.content.errors import SealBroken
 
 def hold_contract(uow: Context, year: BudgetYear, proposal: Proposal) -> None:
     """Lock the earlier year of a compensation and check it again, just before its change becomes pending."""
-    if wanted := proposal.compensation:
-        lock_year(uow, wanted.year_id)
-        checked_compensation(uow.session, year, wanted.activity_id, wanted.amount)
+    if compensation := proposal.compensation:
+        lock_year(uow, compensation.year_id)
+        checked_compensation(uow.session, year, compensation.activity_id, compensation.amount)
 
 
 def reserve(uow: Context, change: ProjectChange) -> None:
     """Make a change pending, and hold all the money that it takes."""
-    taken = {key: -gain for key, gain in _by_id(uow, change).items() if gain < 0}
-    funds.reserve(uow, change.year_id, change.reference, taken)
+    losses = {activity_id: -gain for activity_id, gain in _by_id(uow, change).items() if gain < 0}
+    funds.reserve(uow, change.year_id, change.reference, losses)
     change.state, change.note = ChangeState.PENDING, ""
 
 
@@ -62,33 +62,37 @@ def ensure_current(uow: Context, change: ProjectChange) -> None:
             raise ChangeOutdated
 
 
-def _conflicts(difference: Difference, now: Snapshot) -> bool:
+def _conflicts(difference: Difference, snapshot: Snapshot) -> bool:
+    """Return whether the project was altered, since the request, in a way that affects the change."""
     before = difference.before
-    current = {one.uid: (one.name, one.budget or 0) for one in now.activities}
+    current = {activity.uid: (activity.name, activity.budget or 0) for activity in snapshot.activities}
     return (
-        (now.active, now.flagship) != (before.active, before.flagship)
-        or (not difference.after.active and now.budget != before.budget)
-        or any(getattr(now.brief, name) not in values for name, values in difference.texts.items())
+        (snapshot.active, snapshot.flagship) != (before.active, before.flagship)
+        or (not difference.after.active and snapshot.budget != before.budget)
+        or any(getattr(snapshot.brief, name) not in values for name, values in difference.texts.items())
         or any(current.get(old.uid, ("", 0)) != (old.name, old.budget or 0) for old, _new in difference.activities)
     )
 
 
 def _by_id(uow: Context, change: ProjectChange) -> dict[int | None, int]:
     """Return the gains and losses of the free funds and of the activities that exist."""
-    ids: dict[str | None, int | None] = {uid: one.id for uid, one in activities_of(uow.session, change.year_id).items()}
+    ids: dict[str | None, int | None] = {
+        uid: activity.id for uid, activity in activities_of(uow.session, change.year_id).items()
+    }
     ids[None] = None
     return {ids[uid]: gain for uid, gain in change.proposal.amounts.items() if uid in ids}
 
 
 def _moves(amounts: Mapping[int | None, int]) -> Iterator[funds.Move]:
-    needs = {key: gain for key, gain in amounts.items() if gain > 0}
+    """Pair the losses with the gains in order, and yield a transfer for each pair."""
+    needs = {activity_id: gain for activity_id, gain in amounts.items() if gain > 0}
     for source, gain in amounts.items():
-        left = -gain
-        while left > 0:
+        remaining = -gain
+        while remaining > 0:
             target = next(iter(needs))
-            amount = min(left, needs[target])
+            amount = min(remaining, needs[target])
             yield funds.Move(source, target, amount)
-            left -= amount
+            remaining -= amount
             needs[target] -= amount
             if not needs[target]:
                 del needs[target]

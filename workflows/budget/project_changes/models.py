@@ -16,7 +16,7 @@ from workflows.organization.approvals.models import ApprovalRequest
 
 
 class ProjectChange(Base):
-    """A request as it was sent. A corrected request is a new row."""
+    """A submitted request to change projects. A corrected request is stored as a new row."""
 
     __tablename__ = "project_change"
     __table_args__ = (UniqueConstraint("year_id", "number"),)
@@ -25,13 +25,13 @@ class ProjectChange(Base):
     year_id: Mapped[Ref] = mapped_column(ForeignKey(BudgetYear.id))
     number: Mapped[int]
     content: Mapped[Txt]
-    sha256: Mapped[Txt]  # of the content; the process's audit trail has a copy
+    sha256: Mapped[Txt]  # The hash of `content`. The process's audit trail has a copy.
     state: Mapped[Txt]
     instance_id: Mapped[Txt] = mapped_column(index=True)
-    requester: Mapped[Txt]  # a position
+    requester: Mapped[Txt]  # The position from which the request was submitted.
     recorded_by: Mapped[Txt]
     recorded_at: Mapped[Moment]
-    note: Mapped[Txt] = mapped_column(default="")  # why it was closed
+    note: Mapped[Txt] = mapped_column(default="")  # The reason why the change was closed.
     effective_on: Mapped[Day | None]
 
     @cached_property
@@ -41,7 +41,7 @@ class ProjectChange(Base):
 
     @property
     def reference(self) -> str:
-        """The name under which the ledger reserves and moves its money."""
+        """The name under which the ledger reserves and moves the change's money."""
         return f"change:{self.id}"
 
 
@@ -67,7 +67,8 @@ class ChangeDecision(Base):
     reference: Mapped[Txt]
     dated: Mapped[Day]
     comment: Mapped[Txt]
-    request_id: Mapped[Ref | None] = mapped_column(ForeignKey(ApprovalRequest.id))  # if it was recorded from paper
+    # Set if recorded from paper.
+    request_id: Mapped[Ref | None] = mapped_column(ForeignKey(ApprovalRequest.id))
     recorded_by: Mapped[Txt]
     capacity: Mapped[Txt]
     recorded_at: Mapped[Moment]

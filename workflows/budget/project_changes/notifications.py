@@ -31,7 +31,7 @@ def business_key(session: Session, change: ProjectChange) -> str:
 
 
 def notify_requester(uow: Context, change: ProjectChange) -> None:
-    """Send the outcome, unless the requester has just recorded it."""
+    """Notify the requester of the outcome, unless the requester has just recorded it."""
     if change.recorded_by == uow.actor.id or uow.session.get(Person, change.recorded_by) is None:
         return
     facts = {

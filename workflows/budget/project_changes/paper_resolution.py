@@ -23,7 +23,10 @@ from workflows.plans.paper_records.task_letters import TaskLetter
 
 @dataclass(frozen=True)
 class RecordChangeDecision(TaskLetter):
-    """A planner records the unit's own committee, or a higher body that does not work in this installation."""
+    """Records a resolution on a project change from an official letter.
+
+    A planner can do this for the unit's own committee, or for a higher body that does not use this installation.
+    """
 
     kind = "change_decision"
 
@@ -45,6 +48,7 @@ class RecordChangeDecision(TaskLetter):
         uow.tasks.complete(task.id, self.variables | {"paper": evidence}, outcome=text(self.answers, "outcome"))
 
     def _open(self, uow: UnitOfWork) -> tuple[Task, ProjectChange, Step]:
+        """Lock the task and return it with its change and step, if it still awaits a body's resolution."""
         try:
             task = uow.tasks.hold(self.task_id)
         except TaskNotActive as ended:

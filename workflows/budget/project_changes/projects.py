@@ -34,8 +34,8 @@ def level_of(unit: str) -> str:
 
 def find_project(session: Session, year_id: int, uid: str) -> YearProject | None:
     """Return a project as it is stored now."""
-    wanted = select(YearProject).filter_by(year_id=year_id, uid=uid)
-    return session.scalar(wanted.execution_options(populate_existing=True))
+    query = select(YearProject).filter_by(year_id=year_id, uid=uid)
+    return session.scalar(query.execution_options(populate_existing=True))
 
 
 def snapshot_of(session: Session, project: YearProject, position: YearPosition) -> Snapshot:
@@ -45,11 +45,13 @@ def snapshot_of(session: Session, project: YearProject, position: YearPosition) 
         values |= {name: getattr(content.every(Project)[0].body, name) for name in TEXTS}
         places = (place for item in content.items.values() for place in getattr(item.body, "places", ()))
         values["place"] = "\n".join(dict.fromkeys(filter(None, map(_place_name, places))))
-    stored = session.scalars(select(YearActivity).filter_by(project_id=project.id).order_by(YearActivity.position))
+    stored_activities = session.scalars(
+        select(YearActivity).filter_by(project_id=project.id).order_by(YearActivity.position)
+    )
     activities = tuple(
-        ActivityState(one.uid, one.name, position.of(one.id).budget, one.outcome)
-        for one in stored
-        if one.state == project.state or position.of(one.id).budget
+        ActivityState(activity.uid, activity.name, position.of(activity.id).budget, activity.outcome)
+        for activity in stored_activities
+        if activity.state == project.state or position.of(activity.id).budget
     )
     return Snapshot(project.uid, Brief(**values), activities, project.flagship, project.state == State.ACTIVE)
 
@@ -59,7 +61,7 @@ def store_difference(uow: Context, year: BudgetYear, difference: Difference) -> 
     after = difference.after
     project = find_project(uow.session, year.id, after.uid)
     row = row_of(uow.session, project) if project else ProjectRow(after.uid, "", ())
-    activities = {one.uid: one for one in row.activities}
+    activities = {activity.uid: activity for activity in row.activities}
     for _old, new in difference.activities:
         if new.uid in activities or new.budget:
             activities[new.uid] = replace(activities.get(new.uid, ActivityRow(new.uid, "")), name=new.name)
@@ -80,12 +82,14 @@ def _activity_uid(project_uid: str, uid: str) -> str:
 
 def _first_brief(year: BudgetYear, project: Snapshot) -> Content:
     """Return a brief for a new or registered project, which has none."""
-    common, brief = to_common_year(year.fiscal_year), project.brief
-    years = {"first_year": common, "last_year": common, "fiscal_year": common}
+    common_year, brief = to_common_year(year.fiscal_year), project.brief
+    years = {"first_year": common_year, "last_year": common_year, "fiscal_year": common_year}
     items: list[Item[Body]] = [Item(uid=project.uid, body=Project(name=brief.name, parties=_lead(brief)))]
-    for one in project.activities:
-        body = Activity(name=one.name, money=(Money(year=common, satang=one.budget),) if one.budget else ())
-        items.append(Item(uid=_activity_uid(project.uid, one.uid), body=body, parent=project.uid))
+    for activity in project.activities:
+        body = Activity(
+            name=activity.name, money=(Money(year=common_year, satang=activity.budget),) if activity.budget else ()
+        )
+        items.append(Item(uid=_activity_uid(project.uid, activity.uid), body=body, parent=project.uid))
     return Content(Frame(plan="", unit=year.unit, level=level_of(year.unit), **years), items)
 
 
@@ -94,6 +98,7 @@ def _lead(brief: Brief) -> tuple[Party, ...]:
 
 
 def _edited_brief(content: Content, difference: Difference) -> str:
+    """Apply a change to the content of a project brief, and return the serialised result."""
     items: dict[str, Item[Any]] = dict(content.items)
     uid, brief, texts = content.every(Project)[0].uid, difference.after.brief, difference.texts
 
@@ -101,23 +106,23 @@ def _edited_brief(content: Content, difference: Difference) -> str:
         items[key] = replace(items[key], body=replace(items[key].body, **values))
 
     edit(uid, **{name: new for name, (_old, new) in texts.items() if name in {"name", *TEXTS}})
-    parts = [uid, *(one.uid for one in content.every(Activity))]
+    item_uids = [uid, *(activity.uid for activity in content.every(Activity))]
     if "place" in texts:
         old_lines, lines = (text.splitlines() for text in texts["place"])
-        for key in parts:
-            edit(key, places=tuple(one for one in items[key].body.places if _place_name(one) in lines))
+        for key in item_uids:
+            edit(key, places=tuple(place for place in items[key].body.places if _place_name(place) in lines))
         added = (Place(text=line, area=brief.district or None) for line in lines if line and line not in old_lines)
         edit(uid, places=(*items[uid].body.places, *added))
     if "owner_name" in texts:
-        for key in parts:
-            edit(key, parties=tuple(one for one in items[key].body.parties if one.part != Part.LEADS))
+        for key in item_uids:
+            edit(key, parties=tuple(party for party in items[key].body.parties if party.part != Part.LEADS))
         edit(uid, parties=(*_lead(brief), *items[uid].body.parties))
     year = content.frame.fiscal_year
     for old, new in difference.activities:
         key = _activity_uid(uid, new.uid)
         money = items.setdefault(key, Item(uid=key, body=Activity(), parent=uid)).body.money
         if old.budget != new.budget:
-            current = next((one for one in money if one.year == year), Money(year=year, satang=0))
-            money = (*(one for one in money if one.year != year), replace(current, satang=new.budget or 0))
+            current = next((entry for entry in money if entry.year == year), Money(year=year, satang=0))
+            money = (*(entry for entry in money if entry.year != year), replace(current, satang=new.budget or 0))
         edit(key, name=new.name, money=money)
     return file_of_items(content.frame, list(items.values())).decode()

@@ -1,4 +1,4 @@
-"""Checks what a person asks for and turns it into a proposal, without writing anything."""
+"""Validates a request for a project change and turns it into a proposal, without writing anything."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ MAX_BRIEF_TEXT: Final = 20_000
 
 @dataclass(frozen=True, slots=True)
 class Edit:
-    """What a person wants for one project. Without a uid, it adds a project outside the plan."""
+    """The requested edits to one project. An edit without a uid adds a project outside the plan."""
 
     uid: str = ""
     texts: Mapping[str, str] = field(default_factory=dict)  # by field of `Brief`
@@ -67,29 +67,33 @@ def requester_of(year: BudgetYear, access: BudgetAccess) -> str:
     """Return the position in which a reader of the year may request changes, or an empty text."""
     if access.may_write(year.unit):
         return planner_of(year.unit)
-    return min((one for one in access.groups if split_group(one)[1] in access.offices), default="")
+    return min((group for group in access.groups if split_group(group)[1] in access.offices), default="")
 
 
 def offices_of(session: Session, unit: str) -> dict[str, str]:
     """Return the names of the offices that can own a unit's projects, by code."""
-    return {one.code: one.name_th for one in units_below(session, provinces_around(unit))}
+    return {office.code: office.name_th for office in units_below(session, provinces_around(unit))}
 
 
 def district_codes(unit: str) -> list[str]:
     """Return the districts in which a unit's projects can lie."""
-    return [one.code.rpartition("-")[2] for province in provinces_around(unit) for one in districts_of(province)]
+    return [
+        district.code.rpartition("-")[2] for province in provinces_around(unit) for district in districts_of(province)
+    ]
 
 
 def propose(session: Session, access: BudgetAccess, request: Request) -> Proposal:
-    """Return what sending a request would seal, or raise what prevents it."""
+    """Return the proposal that submitting a request would seal, or raise an error if it is invalid."""
     year = readable_year(session, request.year_id, access, whole=False)
     if not requester_of(year, access):
         raise NotAuthorized("Only the planning office or a project's owner may request a change.", act="change_project")
     builder = _Builder(session, year, access)
-    differences = tuple(one for one in map(builder.difference, request.edits) if one.before != one.after)
+    differences = tuple(
+        difference for difference in map(builder.difference, request.edits) if difference.before != difference.after
+    )
     if not differences:
         raise NothingChanged
-    if len({one.after.uid for one in differences}) < len(differences):
+    if len({difference.after.uid for difference in differences}) < len(differences):
         raise InvalidEntry(field="target")
     ensure_not_pending(session, year.id, differences)
     draft = Proposal(differences, checked_text(request.reason, "reason", required=True), Case.EDIT, ())
@@ -110,35 +114,40 @@ def propose(session: Session, access: BudgetAccess, request: Request) -> Proposa
 def ensure_not_pending(session: Session, year_id: int, differences: Sequence[Difference]) -> None:
     """Allow one pending change per project, so that no body decides on values that another change replaces."""
     pending = pending_changes(session, year_id)
-    for one in differences:
-        if one.after.uid in pending:
-            raise ChangePending(change_id=pending[one.after.uid])
+    for difference in differences:
+        if difference.after.uid in pending:
+            raise ChangePending(change_id=pending[difference.after.uid])
 
 
 class _Builder:
+    """Checks requested edits against the current projects and balances of a budget year."""
+
     def __init__(self, session: Session, year: BudgetYear, access: BudgetAccess) -> None:
         self.session, self.year, self.access = session, year, access
         self.activities = activities_of(session, year.id)
         self.position = position_of(session, year.id)
 
     def difference(self, edit: Edit) -> Difference:
+        """Validate an edit, and return the project as it is before and after the edit."""
         before = self._before(edit)
         if edit.cancel and edit.uid:
-            kept = (
-                replace(one, budget=one.budget and one.budget - self._available(one.uid)) for one in before.activities
+            # A cancelled project gives up its available money and keeps the rest.
+            remaining_activities = (
+                replace(activity, budget=activity.budget and activity.budget - self._available(activity.uid))
+                for activity in before.activities
             )
-            return Difference(before, replace(before, activities=tuple(kept), active=False))
-        if not before.active or not {*edit.budgets, *edit.names} <= {one.uid for one in before.activities}:
+            return Difference(before, replace(before, activities=tuple(remaining_activities), active=False))
+        if not before.active or not {*edit.budgets, *edit.names} <= {activity.uid for activity in before.activities}:
             raise FormOutdated
         for amount in (*edit.budgets.values(), *(amount for _name, amount in edit.added)):
             check_amount(amount)
         activities = [
             replace(
-                one,
-                name=_edited(one.name, edit.names.get(one.uid) or one.name),
-                budget=edit.budgets.get(one.uid, one.budget),
+                activity,
+                name=_edited(activity.name, edit.names.get(activity.uid) or activity.name),
+                budget=edit.budgets.get(activity.uid, activity.budget),
             )
-            for one in before.activities
+            for activity in before.activities
         ]
         for name, amount in edit.added:
             uid = self._new_uid(f"{before.uid}/{len(activities)}")
@@ -148,19 +157,21 @@ class _Builder:
         return Difference(before, replace(before, brief=self._brief(before.brief, edit), activities=tuple(activities)))
 
     def check_funds(self, amounts: Mapping[str | None, int]) -> None:
+        """Raise `InsufficientFunds` if an activity or the free funds would lose more than is available."""
         for uid, gain in amounts.items():
             if gain < 0 and -gain > (available := self._available(uid)):
                 name = self.activities[uid].name if uid else ""
                 raise InsufficientFunds(uid=uid, name=name, available=available, missing=-gain - available)
 
     def skipped_ranks(self, amounts: Mapping[str | None, int]) -> tuple[int, ...]:
+        """Return the ranks of the Y2 projects that stay underfunded while a lower-ranked one gets money."""
         waiting: list[int] = []
         skipped: tuple[int, ...] = ()
-        for one in standby_projects(self.session, self.year.id, self.position):
-            if any(amounts.get(uid, 0) > 0 for uid in one.needs):
+        for standby in standby_projects(self.session, self.year.id, self.position):
+            if any(amounts.get(uid, 0) > 0 for uid in standby.needs):
                 skipped = tuple(waiting)
-            if one.project.rank and any(amounts.get(uid, 0) < need for uid, need in one.needs.items()):
-                waiting.append(one.project.rank)
+            if standby.project.rank and any(amounts.get(uid, 0) < need for uid, need in standby.needs.items()):
+                waiting.append(standby.project.rank)
         return skipped
 
     def _available(self, uid: str | None) -> int:
@@ -168,10 +179,14 @@ class _Builder:
         return max(0, min(position.available or 0, position.budget or 0))
 
     def _new_uid(self, name: str) -> str:
-        """Return the same uid for the preview and for sending. Every applied addition changes the count."""
+        """Derive a uid that is the same in the preview and on submission.
+
+        Later changes get different uids, because every applied addition changes the number of activities.
+        """
         return str(uuid.uuid5(uuid.NAMESPACE_OID, f"{self.year.id}/{len(self.activities)}/{name}"))
 
     def _before(self, edit: Edit) -> Snapshot:
+        """Return the project's current state, after checking the permission and that the form is current."""
         is_planner = self.access.may_write(self.year.unit)
         if not edit.uid:
             if not is_planner and edit.texts.get("owner") not in self.access.offices:

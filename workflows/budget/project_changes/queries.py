@@ -19,18 +19,21 @@ from workflows.budget.project_changes.values import ChangeState, Difference
 
 @dataclass(frozen=True, slots=True)
 class Standby:
-    """A Y2 project with what its activities still need, by uid."""
+    """A Y2 project with the amounts that its activities still need, by activity uid."""
 
     project: YearProject
     needs: dict[str, int]
 
     def split(self, amount: int | None) -> dict[str, int]:
-        """Fill the activities in their order, by default in full. The last one gets any excess."""
-        left = sum(self.needs.values()) if amount is None else amount
+        """Divide an amount among the activities in order.
+
+        Without an amount, each activity gets all that it needs. The last activity gets any excess.
+        """
+        remaining = sum(self.needs.values()) if amount is None else amount
         gains = {}
         for index, (uid, need) in enumerate(self.needs.items(), 1):
-            gains[uid] = left if index == len(self.needs) else min(left, need)
-            left -= gains[uid]
+            gains[uid] = remaining if index == len(self.needs) else min(remaining, need)
+            remaining -= gains[uid]
         return {uid: gain for uid, gain in gains.items() if gain}
 
 
@@ -43,13 +46,16 @@ class ReportEntry:
 
 
 def readable_changes(year: BudgetYear, access: BudgetAccess, project_uid: str = "") -> Select[ProjectChange]:
-    """Select a year's changes, newest first. An office reads those that it sent or that concern its projects."""
-    wanted = select(ProjectChange).filter_by(year_id=year.id).order_by(ProjectChange.number.desc())
+    """Select a year's changes, newest first.
+
+    An office may read only the changes that it submitted or that concern its projects.
+    """
+    query = select(ProjectChange).filter_by(year_id=year.id).order_by(ProjectChange.number.desc())
     linked = select(ChangedProject.change_id)
     if not access.may_read(year.unit):
-        own = linked.where(ChangedProject.uid.in_(select(YearProject.uid).where(access.projects(year))))
-        wanted = wanted.where(ProjectChange.id.in_(own) | ProjectChange.requester.in_(access.groups))
-    return wanted.where(ProjectChange.id.in_(linked.filter_by(uid=project_uid))) if project_uid else wanted
+        office_change_ids = linked.where(ChangedProject.uid.in_(select(YearProject.uid).where(access.projects(year))))
+        query = query.where(ProjectChange.id.in_(office_change_ids) | ProjectChange.requester.in_(access.groups))
+    return query.where(ProjectChange.id.in_(linked.filter_by(uid=project_uid))) if project_uid else query
 
 
 def readable_change(session: Session, change_id: int, access: BudgetAccess) -> tuple[ProjectChange, BudgetYear]:
@@ -62,59 +68,59 @@ def readable_change(session: Session, change_id: int, access: BudgetAccess) -> t
 
 
 def readable_projects(change: ProjectChange, year: BudgetYear, access: BudgetAccess) -> list[Difference]:
-    """Return a change's differences without those of other offices' projects, which an office may not read."""
-    whole = access.may_read(year.unit)
+    """Return the differences of a change that a user may read. An office sees only its own projects."""
+    reads_all = access.may_read(year.unit)
     return [
-        one
-        for one in change.proposal.projects
-        if whole or access.offices & {one.before.brief.owner, one.after.brief.owner}
+        difference
+        for difference in change.proposal.projects
+        if reads_all or access.offices & {difference.before.brief.owner, difference.after.brief.owner}
     ]
 
 
 def pending_changes(session: Session, year_id: int) -> dict[str, int]:
     """Return the ids of a year's pending changes by project uid."""
-    wanted = select(ChangedProject.uid, ChangedProject.change_id).join(ProjectChange)
-    wanted = wanted.where(ProjectChange.year_id == year_id, ProjectChange.state == ChangeState.PENDING)
-    return {row.uid: row.change_id for row in session.execute(wanted)}
+    query = select(ChangedProject.uid, ChangedProject.change_id).join(ProjectChange)
+    query = query.where(ProjectChange.year_id == year_id, ProjectChange.state == ChangeState.PENDING)
+    return {row.uid: row.change_id for row in session.execute(query)}
 
 
 def decisions_of(session: Session, change_id: int) -> dict[str, ChangeDecision]:
     """Return the last decision of each step."""
-    wanted = select(ChangeDecision).filter_by(change_id=change_id).order_by(ChangeDecision.id)
-    return {one.step: one for one in session.scalars(wanted)}
+    query = select(ChangeDecision).filter_by(change_id=change_id).order_by(ChangeDecision.id)
+    return {decision.step: decision for decision in session.scalars(query)}
 
 
 def is_paper_decision(session: Session, task_id: str) -> bool:
-    """Tell whether a confirmed paper record completes a task."""
+    """Return whether a task's decision was stored from a confirmed paper record."""
     return session.scalar(select(ChangeDecision.request_id).filter_by(task_id=task_id)) is not None
 
 
 def standby_projects(session: Session, year_id: int, position: YearPosition) -> list[Standby]:
     """Return the Y2 projects that need funds in rank order, counting what pending changes will give them."""
     pending = session.scalars(select(ProjectChange).filter_by(year_id=year_id, state=ChangeState.PENDING))
-    promised = {uid: gain for one in pending for uid, gain in one.proposal.amounts.items() if gain > 0}
-    wanted = (
+    promised = {uid: gain for change in pending for uid, gain in change.proposal.amounts.items() if gain > 0}
+    query = (
         select(YearProject, YearActivity)
         .join(YearActivity, YearActivity.project_id == YearProject.id)
         .where(YearActivity.year_id == year_id, YearActivity.outcome == Outcome.Y2, YearActivity.state == State.ACTIVE)
         .order_by(YearProject.rank.nulls_last(), YearProject.id, YearActivity.position)
     )
-    found: dict[int, Standby] = {}
-    for project, activity in session.execute(wanted):
+    standby_by_id: dict[int, Standby] = {}
+    for project, activity in session.execute(query):
         money = position.of(activity.id)
         need = (activity.supported or 0) - (money.budget or 0) - money.released - promised.get(activity.uid, 0)
         if need > 0:
-            found.setdefault(project.id, Standby(project, {})).needs[activity.uid] = need
-    return list(found.values())
+            standby_by_id.setdefault(project.id, Standby(project, {})).needs[activity.uid] = need
+    return list(standby_by_id.values())
 
 
 def report(session: Session, year_id: int, states: Collection[ChangeState] = tuple(ChangeState)) -> list[ReportEntry]:
     """Return a year's changes in the order of their numbers. The caller checks the permission."""
-    matches = (ProjectChange.year_id == year_id, ProjectChange.state.in_(states))
-    changes = session.scalars(select(ProjectChange).where(*matches).order_by(ProjectChange.number))
-    entries = {one.id: ReportEntry(one, {}) for one in changes}
-    for one in session.scalars(
+    conditions = (ProjectChange.year_id == year_id, ProjectChange.state.in_(states))
+    changes = session.scalars(select(ProjectChange).where(*conditions).order_by(ProjectChange.number))
+    entries = {change.id: ReportEntry(change, {}) for change in changes}
+    for decision in session.scalars(
         select(ChangeDecision).where(ChangeDecision.change_id.in_(entries)).order_by(ChangeDecision.id)
     ):
-        entries[one.change_id].decisions[one.step] = one
+        entries[decision.change_id].decisions[decision.step] = decision
     return list(entries.values())

@@ -1,4 +1,7 @@
-"""What a change says: its projects before and after, its case and its route. Amounts are in satang."""
+"""Defines the content of a project change. Amounts are in satang.
+
+A change consists of the projects before and after, the official case and the approval route.
+"""
 
 from __future__ import annotations
 
@@ -11,7 +14,7 @@ from workflows.core.database.payloads import dump_payload
 
 
 class Case(IntEnum):
-    """The six official cases."""
+    """The six official categories of project change."""
 
     EDIT = 1
     REPLACE = 2  # cancel a project, or add one outside the plan
@@ -35,14 +38,14 @@ BODIES: Final = (Step.COMMITTEE, Step.REGIONAL, Step.NATIONAL)
 
 
 class ChangeState(StrEnum):
-    """Only a pending change holds funds."""
+    """The state of a project change. Only a pending change reserves funds."""
 
     PENDING = "pending"
     APPLIED = "applied"
     RETURNED = "returned"
     REJECTED = "rejected"
     WITHDRAWN = "withdrawn"
-    STOPPED = "stopped"  # its process ended without a result
+    STOPPED = "stopped"  # The process ended without a result.
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,7 +71,7 @@ class ActivityState:
     uid: str
     name: str
     budget: int | None
-    outcome: str | None = None  # of the screening
+    outcome: str | None = None  # The result of the national screening.
 
 
 @dataclass(frozen=True, slots=True)
@@ -84,7 +87,7 @@ class Snapshot:
     @property
     def budget(self) -> int:
         """The sum of the known budgets."""
-        return sum(one.budget or 0 for one in self.activities)
+        return sum(activity.budget or 0 for activity in self.activities)
 
 
 @dataclass(frozen=True, slots=True)
@@ -103,19 +106,21 @@ class Difference:
     def texts(self) -> dict[str, tuple[str, str]]:
         """The old and new values of the changed fields of the brief."""
         briefs = self.before.brief, self.after.brief
-        pairs = {one.name: (getattr(briefs[0], one.name), getattr(briefs[1], one.name)) for one in fields(Brief)}
+        pairs = {
+            field.name: (getattr(briefs[0], field.name), getattr(briefs[1], field.name)) for field in fields(Brief)
+        }
         return {name: (old, new) for name, (old, new) in pairs.items() if old != new}
 
     @property
     def activities(self) -> list[tuple[ActivityState, ActivityState]]:
-        """The changed activities before and after. A new one had no name."""
-        known = {one.uid: one for one in self.before.activities}
-        pairs = ((known.get(new.uid, ActivityState(new.uid, "", 0)), new) for new in self.after.activities)
+        """The changed activities as (before, after) pairs. A new activity's `before` has an empty name."""
+        old_activities = {activity.uid: activity for activity in self.before.activities}
+        pairs = ((old_activities.get(new.uid, ActivityState(new.uid, "", 0)), new) for new in self.after.activities)
         return [(old, new) for old, new in pairs if old != new]
 
     @property
     def amounts(self) -> dict[str, int]:
-        """What activities gain or lose, by uid."""
+        """The amounts that the activities gain or lose, by activity uid."""
         return {new.uid: gain for old, new in self.activities if (gain := (new.budget or 0) - (old.budget or 0))}
 
 
@@ -149,26 +154,28 @@ class Proposal:
     reason: str
     case: Case
     route: tuple[Step, ...]
-    skipped: tuple[int, ...] = ()  # the ranks of the Y2 projects that it passes over
+    skipped: tuple[int, ...] = ()  # The ranks of the Y2 projects that the change skips.
     skip_reason: str = ""
-    leftover: int = 0  # the released money that it uses
-    compensation: Compensation | None = None  # which the last project receives
+    leftover: int = 0  # The released money that the change uses.
+    compensation: Compensation | None = None  # The last project receives this compensation.
     sources: tuple[FundSource, ...] = ()
 
     @property
     def amounts(self) -> dict[str | None, int]:
         """Gains and losses by activity uid. The year's free funds, under None, balance them to zero."""
-        found: dict[str | None, int] = {uid: gain for one in self.projects for uid, gain in one.amounts.items()}
-        return found | {None: -sum(found.values())}
+        gains: dict[str | None, int] = {
+            uid: gain for difference in self.projects for uid, gain in difference.amounts.items()
+        }
+        return gains | {None: -sum(gains.values())}
 
     @property
     def drawn(self) -> int:
-        """The amount that it takes from the year's free funds."""
+        """The amount that the change takes from the year's free funds."""
         return max(0, -self.amounts[None])
 
     @property
     def moved(self) -> int:
-        """The total that changes hands."""
+        """The total amount that the change transfers."""
         return sum(gain for gain in self.amounts.values() if gain > 0)
 
 

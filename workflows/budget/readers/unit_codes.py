@@ -15,9 +15,12 @@ _BUDGET_CODE: Final = re.compile(r"(\d{5})(?:[0-9A-Z]{5}|[0-9A-Z]{11}|[0-9A-Z]{1
 
 
 def rows_of_other_units(codes: Mapping[int, str], unit: str, proposals: Proposals) -> set[int]:
-    """Ask about the rows whose code names another unit, and return those to leave out. `codes` are by row."""
-    coded = {row: found[1] for row, code in codes.items() if (found := _BUDGET_CODE.fullmatch(code))}
-    rows = [row for row, prefix in coded.items() if gfmis_codes().get(prefix, unit) != unit]
+    """Ask about the rows whose budget code names another unit, and return the row numbers to skip.
+
+    `codes` maps row numbers to budget codes.
+    """
+    prefixes = {row: match[1] for row, code in codes.items() if (match := _BUDGET_CODE.fullmatch(code))}
+    rows = [row for row, prefix in prefixes.items() if gfmis_codes().get(prefix, unit) != unit]
     if not rows:
         return set()
     answer = proposals.ask(

@@ -20,8 +20,8 @@ ROUTES: Final = under(
     Route("GET", "ministry_answers.page", _l("Requests to ministries"), READING),
     Route("GET", "objections.page", _l("Agencies' plans and objections"), READING),
     *(
-        Route(method, endpoint, does, restricted_lines(who, answer))
-        for endpoint, does, who in _FORMS
+        Route(method, endpoint, description, restricted_lines(roles, answer))
+        for endpoint, description, roles in _FORMS
         for method, answer in (("GET", Answer.YES), ("POST", Answer.CHECKED))
     ),
 )

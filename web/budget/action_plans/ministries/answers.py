@@ -42,26 +42,31 @@ blueprint = Blueprint("ministry_answers", __name__, url_prefix="/action-plans/<i
 @blueprint.get("")
 @signed_in
 def page(document_id: int) -> str:
-    """List the submitted requests. Until then, the plan's own unit sees those of the draft."""
+    """List the submitted requests. Before submission, the plan's own unit sees the draft's requests."""
     with reading() as read:
         document, actor = action_plan(read, document_id), current_user.actor
         submission, is_own = find_submission(read.session, document), reader_of(actor.capacity, document) is Reader.OWN
         content = submission.content if submission else content_of(read.session, document) if is_own else None
         rows = ranked_list(content, ministries=True).rows if content else ()
         answers = answers_of(read.session, document)
-        granted = sum(answers[one.uid].satang or 0 for one in rows if one.uid in answers)
+        granted = sum(answers[row.uid].satang or 0 for row in rows if row.uid in answers)
         bars = (
-            Bar(_("Requested"), to_baht(sum(one.satang for one in rows))),
+            Bar(_("Requested"), to_baht(sum(row.satang for row in rows))),
             Bar(str(ANSWERS[ACCEPTED]), to_baht(granted), highlighted=True),
         )
         return render_template(
-            "action_plans/ministries/answers.html", document=document, rows=rows, answers=answers, words=ANSWERS,
-            part=offset_page("page", len(rows)), is_submitted=bool(submission),
+            "action_plans/ministries/answers.html",
+            document=document,
+            rows=rows,
+            answers=answers,
+            words=ANSWERS,
+            part=offset_page("page", len(rows)),
+            is_submitted=bool(submission),
             edition=submission.edition.number if submission else None,
             is_planner=drafts_for(actor.groups, document.level, document.unit),
             reads_letters=may_read(actor.groups, document.unit),
             totals=BarChart(_("Requests to ministries"), bars, unit=_("Baht"), heading=_("Budget")),
-        )  # fmt: skip
+        )
 
 
 @blueprint.route("/<uid>", methods=["GET", "POST"])
@@ -81,12 +86,15 @@ def record(document_id: int, uid: str) -> Answer:
 
 def _describe(_read: Reading, command: RecordAnswer) -> Description:
     facts = {
-        _("Ministry's answer"): ANSWERS[command.answer], _("Supported (baht)"): format_baht(command.satang),
-        _("Fiscal year"): command.fiscal_year, _("Reason"): command.reason, _("Letter number"): command.letter,
+        _("Ministry's answer"): ANSWERS[command.answer],
+        _("Supported (baht)"): format_baht(command.satang),
+        _("Fiscal year"): command.fiscal_year,
+        _("Reason"): command.reason,
+        _("Letter number"): command.letter,
         _("Letter date"): long_date(command.dated),
-    }  # fmt: skip
-    result = url_for("ministry_answers.page", document_id=command.document_id)
-    return Description([(name, str(value)) for name, value in facts.items() if value], "", result)
+    }
+    result_url = url_for("ministry_answers.page", document_id=command.document_id)
+    return Description([(name, str(value)) for name, value in facts.items() if value], "", result_url)
 
 
 describes(RecordAnswer, _l("Ministry's answer"), _describe)

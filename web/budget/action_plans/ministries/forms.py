@@ -146,14 +146,14 @@ class ReplyForm(Form):
 
 
 def require_position(*positions: str) -> None:
-    """Answer 403 unless the user works in one of these positions."""
+    """Abort with 403 unless the user works in one of these positions."""
     if not any(position in current_user.actor.groups for position in positions):
         abort(403)
 
 
 def handle(document_id: int, form: Form, command: Callable[[], Command], **context: object) -> Answer:
     """Send the command of a valid form, or else show the form."""
-    if sent := send_for_confirmation(form, command):
-        return sent
+    if response := send_for_confirmation(form, command):
+        return response
     with reading() as read:
         return form.render("action_plans/ministries/form.html", document=action_plan(read, document_id), **context)

@@ -57,27 +57,38 @@ def page(document_id: int) -> str:
     with reading() as read:
         session, document, groups = read.session, action_plan(read, document_id), current_user.actor.groups
         offices, reads_all = offices_for(read, document, groups), may_read(groups, document.unit)
-        wanted = select(AgencyPlan).filter_by(document_id=document.id)
+        query = select(AgencyPlan).filter_by(document_id=document.id)
         if not reads_all:
-            wanted = wanted.where(AgencyPlan.office.in_([one.code for one in offices]))
-        part = offset_page("page", session.scalars(select(func.count()).select_from(wanted.subquery())).one())
+            query = query.where(AgencyPlan.office.in_([office.code for office in offices]))
+        pagination = offset_page("page", session.scalars(select(func.count()).select_from(query.subquery())).one())
         plans = session.execute(
-            wanted.add_columns(Unit.name_th, ApprovalFile)
+            query.add_columns(Unit.name_th, ApprovalFile)
             .join(Unit, Unit.code == AgencyPlan.office)
             .outerjoin(ApprovalFile, ApprovalFile.request_id == AgencyPlan.request_id)
             .order_by(AgencyPlan.id.desc())
-            .offset(part.offset)
+            .offset(pagination.offset)
             .limit(PAGE_SIZE)
         ).all()
-        of_page = select(Objection).where(Objection.agency_plan_id.in_([row[0].id for row in plans]))
-        objections = session.scalars(of_page.order_by(Objection.id)).all()
+        objections_query = select(Objection).where(Objection.agency_plan_id.in_([row[0].id for row in plans]))
+        objections = session.scalars(objections_query.order_by(Objection.id)).all()
         return render_template(
-            "action_plans/ministries/agency_plans.html", document=document, plans=plans, objections=objections,
-            tasks={one.id: OBJECTION.open_task(read, one, REPLY) for one in objections if not one.outcome},
-            now=read.now, words=REPLIES,
-            may_add=bool(offices), reads_all=reads_all, is_planner=drafts_for(groups, document.level, document.unit),
-            part=part, is_governor=governor_of(document) in groups,
-        )  # fmt: skip
+            "action_plans/ministries/agency_plans.html",
+            document=document,
+            plans=plans,
+            objections=objections,
+            tasks={
+                objection.id: OBJECTION.open_task(read, objection, REPLY)
+                for objection in objections
+                if not objection.outcome
+            },
+            now=read.now,
+            words=REPLIES,
+            may_add=bool(offices),
+            reads_all=reads_all,
+            is_planner=drafts_for(groups, document.level, document.unit),
+            part=pagination,
+            is_governor=governor_of(document) in groups,
+        )
 
 
 @blueprint.route("/new", methods=["GET", "POST"])
@@ -154,17 +165,19 @@ def _slots(read: Reading, task: Task) -> Contribution | None:
     if not (objection := OBJECTION.of_task(read.session, task)):
         return None
     plan, document = plan_with_document(read.session, objection.agency_plan_id)
-    records = drafts_for(current_user.actor.groups, document.level, document.unit) and not objection.outcome
-    records = records and OBJECTION.action_of(read, task) is not None
+    may_record = drafts_for(current_user.actor.groups, document.level, document.unit) and not objection.outcome
+    may_record = may_record and OBJECTION.action_of(read, task) is not None
     context = {
-        "about": _about(read, document, plan.id), "reason": objection.reason, "letter": objection.letter,
-        "record": records and url_for("objections.record_reply", document_id=document.id, agency_plan_id=plan.id),
-    }  # fmt: skip
+        "about": _about(read, document, plan.id),
+        "reason": objection.reason,
+        "letter": objection.letter,
+        "record": may_record and url_for("objections.record_reply", document_id=document.id, agency_plan_id=plan.id),
+    }
     return Contribution("action_plans/ministries/slots/objection.html", context)
 
 
 def _about(read: Reading, document: Document, agency_plan_id: int) -> list[str]:
-    """Return the office and title of an agency's plan, or answer 404 if it belongs to another action plan."""
+    """Return the office and title of an agency's plan. Abort with 404 if it is in another action plan."""
     plan = read.session.scalar(select(AgencyPlan).filter_by(id=agency_plan_id, document_id=document.id)) or abort(404)
     return [translated(get_unit(read.session, plan.office).name_th), plan.reference]
 
@@ -179,12 +192,12 @@ def _describe_letter(read: Reading, command: RaiseObjection | RecordObjectionRep
     facts = [(_("Agency's annual plan"), " · ".join(_about(read, document, plan.id)))]
     if command.dated:
         facts += [(_("Letter number"), command.letter), (_("Letter date"), long_date(command.dated))]
-    result = url_for("objections.page", document_id=document.id)
+    result_url = url_for("objections.page", document_id=document.id)
     if isinstance(command, RecordObjectionReply):
-        return Description([*facts, (str(REPLIES[command.outcome]), command.reply)], "", result)
+        return Description([*facts, (str(REPLIES[command.outcome]), command.reply)], "", result_url)
     facts += [(_("Reason"), command.reason), (_("Reply due"), long_date(command.due_on))]
-    form = url_for("objections.raise_objection", document_id=document.id, agency_plan_id=plan.id)
-    return Description(facts, _("The agency gets a task to reply."), result, form)
+    form_url = url_for("objections.raise_objection", document_id=document.id, agency_plan_id=plan.id)
+    return Description(facts, _("The agency gets a task to reply."), result_url, form_url)
 
 
 describes(AddAgencyPlan, _l("Agency's annual plan"), _describe_plan)

@@ -1,4 +1,4 @@
-"""Opening an action plan, its envelope, and the tabs that its pages share."""
+"""The pages that open an action plan and set its envelope, and the tabs of all action plan pages."""
 
 from __future__ import annotations
 

@@ -30,7 +30,7 @@ def read_envelope(text: str) -> int:
 
 
 class Envelope(Money[int | None]):
-    """An amount above zero that a plan can hold."""
+    """A form field for an envelope, which must be an amount above zero that a plan can store."""
 
     @override
     def schema_field(self, numbers: Iterator[int], name_prefix: str) -> Field:
@@ -41,7 +41,7 @@ class EnvelopeForm(EditForm[Document]):
     """The envelope of a plan's draft."""
 
     name_prefix = "v:"
-    merges = False  # The tick confirms the amount beside it.
+    merges = False  # The checkbox confirms this amount, so concurrent edits are not merged.
 
     envelope = Envelope(_l("Budget envelope (baht)"), required=False)
     final = Checkbox(_l("This is the officially announced amount"))

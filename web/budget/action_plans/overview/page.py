@@ -1,4 +1,4 @@
-"""What all pages of an action plan share."""
+"""Provides the lookup, tabs and totals that all pages of an action plan share."""
 
 from __future__ import annotations
 

@@ -54,7 +54,7 @@ blueprint.add_app_template_global(action_plan_request)
 
 
 class _Opening:
-    """The opening form, for a user who may open cycles."""
+    """The page that opens a year's action plans. Only users who may open cycles can use it."""
 
     def __init__(self, read: Reading) -> None:
         if not may_open_cycle(read.session, current_user.actor.groups):
@@ -62,9 +62,9 @@ class _Opening:
         unit = own_unit() or NATION
         self.country = read_country(read.session, read.now)
         self.form = opening_form(read, {code: area_name(code) for code in sorted(self.country.codes)})
-        days_off = read_calendar(read.session, areas_of(read.session, unit)).days_off
+        holidays = read_calendar(read.session, areas_of(read.session, unit)).days_off
         dates = proposed_calendar(
-            unit, CycleKind.ACTION_PLAN, "", today=day_of(read.now), days_off=days_off, notice_days=0
+            unit, CycleKind.ACTION_PLAN, "", today=day_of(read.now), days_off=holidays, notice_days=0
         )
         self.defaults: dict[str, object] = {"calendar": dates}
 
@@ -90,31 +90,37 @@ def new() -> str:
 @signed_in
 def create() -> tuple[str, int] | Response:
     """Open the action plans of a fiscal year."""
-    typed = request.form.to_dict(flat=False)
+    form_data = request.form.to_dict(flat=False)
     with reading() as read:
         opening = _Opening(read)
-        chosen = opening.country.chosen(typed.get("unit", ()), [NATION] if own_unit() else typed.get("area", ()))
-        form = opening.form.submit(opening.defaults, typed)
-        envelopes = {unit: satang_in(form, envelope_key(unit)) for unit in chosen}
+        selected_units = opening.country.chosen(
+            form_data.get("unit", ()), [NATION] if own_unit() else form_data.get("area", ())
+        )
+        form = opening.form.submit(opening.defaults, form_data)
+        envelopes = {unit: satang_in(form, envelope_key(unit)) for unit in selected_units}
         year = int(str(form.values.get("fiscal_year") or 0))
         if find_cycle(read.session, action_cycle(year).code):
             add_error(form, "fiscal_year", _("This fiscal year already has an action plan. Find it under Plans."))
         if form.values.get("number") and not form.values.get("date"):
             add_error(form, "date", _("Enter the date of the circular too."))
-        if not chosen:
+        if not selected_units:
             form.errors = (*form.errors, none_chosen())
         if form.errors:
-            return opening.page(form, chosen), 422
-        large = {unit: satang for unit, satang in envelopes.items() if satang and is_implausible(satang)}
-        require_answers(form, [amount_question(area_name(unit), satang) for unit, satang in large.items()])
-        units = units_for_cycle(read.session, chosen, read.now)
+            return opening.page(form, selected_units), 422
+        implausible_envelopes = {
+            unit: satang for unit, satang in envelopes.items() if satang and is_implausible(satang)
+        }
+        require_answers(
+            form, [amount_question(area_name(unit), satang) for unit, satang in implausible_envelopes.items()]
+        )
+        units = units_for_cycle(read.session, selected_units, read.now)
     calendar, circular = form.values["calendar"], {key: form.values.get(key) for key in ("number", "date")}
     code = transact(
         lambda uow: open_action_plans(uow, year, units, envelopes=envelopes, calendar=calendar, circular=circular)
     )
     flash(_("The action plan for fiscal year %(year)s is open.", year=year), "done")
-    if len(chosen) == 1:
-        return redirect(url_for("plans.plan", cycle=code, unit=chosen[0]), code=303)
+    if len(selected_units) == 1:
+        return redirect(url_for("plans.plan", cycle=code, unit=selected_units[0]), code=303)
     return redirect(url_for("cycles.cycle", code=code), code=303)
 
 
@@ -151,34 +157,37 @@ def envelope_key(unit: str) -> str:
 
 
 def opening_form(read: Reading, units: Mapping[str, str]) -> TaskForm:
-    """Return the form that opens a fiscal year for some units, which are given with their names."""
+    """Return the form that opens a fiscal year. `units` maps unit codes to names."""
     if len(units) == 1:
         hint = _("Last year's amount is enough for now. You can change it later.")
-        near, further = [_amount(envelope_key(code), _("Budget envelope (baht)"), hint) for code in units], []
+        main_fields, collapsed_fields = (
+            [_amount(envelope_key(code), _("Budget envelope (baht)"), hint) for code in units],
+            [],
+        )
     else:
         amounts = [_amount(envelope_key(code), name) for code, name in units.items()]
-        near, further = (
+        main_fields, collapsed_fields = (
             [],
             [folded({"type": "group", "label": _("Envelope of each unit (baht)"), "components": amounts})],
         )
     fields = (
         year_field("fiscal_year", _("Fiscal year (B.E.)")),
-        *near,
+        *main_fields,
         calendar_field(_("Due dates"), A_DUE_DATE),
         folded(text_field("number", _("Number of the circular"), longest=80, required=False)),
         folded(date_field("date", _("Date of the circular"), required=False, within=ON_A_PAPER)),
-        *further,
+        *collapsed_fields,
     )
     return page_form(read, schema("action-opening", *fields))
 
 
 def satang_in(form: BoundForm, key: str) -> int | None:
     """Return the amount in a field. An unreadable amount becomes an error of that field."""
-    typed = str(form.values.get(key) or "").strip()
+    text = str(form.values.get(key) or "").strip()
     try:
-        return read_envelope(typed) if typed else None
-    except Wrong as wrong:
-        add_error(form, key, str(wrong))
+        return read_envelope(text) if text else None
+    except Wrong as error:
+        add_error(form, key, str(error))
         return None
 
 

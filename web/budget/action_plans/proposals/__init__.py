@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from web.budget.action_plans.proposals import evidence, proposal, views  # noqa: F401  # each adds its pages
+# importing them adds their routes
+from web.budget.action_plans.proposals import evidence, proposal, views  # noqa: F401
 from web.budget.action_plans.proposals import project_picker as picking  # noqa: F401
 from web.budget.action_plans.proposals.loading import blueprint
 from web.budget.action_plans.proposals.task_page import install_panels

@@ -10,7 +10,7 @@ from web.core.permissions.access_terms import PLANNERS, PROVINCE, SEES, Answer, 
 
 _UNKNOWN: Final = Line(Thing.UNKNOWN, {}, Answer.UNKNOWN)
 _PLANS: Final = (Thing.OWN_PLAN, Thing.FAR_PLAN)
-_LIST: Final = (*(Line(one, {Answer.YES: SEES[one]}, Answer.UNKNOWN) for one in _PLANS), _UNKNOWN)
+_LIST: Final = (*(Line(plan, {Answer.YES: SEES[plan]}, Answer.UNKNOWN) for plan in _PLANS), _UNKNOWN)
 _IN_A_DRAFT: Final = (
     Line(Thing.OWN_PLAN, {Answer.YES: PROVINCE}, Answer.UNKNOWN),
     Line(Thing.FAR_PLAN, {}, Answer.UNKNOWN),
@@ -19,9 +19,9 @@ _IN_A_DRAFT: Final = (
 
 
 def _lines(answer: Answer, *, writes: bool = True) -> tuple[Line, ...]:
-    own = PLANNERS if writes else PROVINCE
+    roles = PLANNERS if writes else PROVINCE
     return (
-        Line(Thing.OWN_PLAN, {answer: own, Answer.FORBIDDEN: SEES[Thing.OWN_PLAN] - own}, Answer.UNKNOWN),
+        Line(Thing.OWN_PLAN, {answer: roles, Answer.FORBIDDEN: SEES[Thing.OWN_PLAN] - roles}, Answer.UNKNOWN),
         Line(Thing.FAR_PLAN, {Answer.FORBIDDEN: SEES[Thing.FAR_PLAN]}, Answer.UNKNOWN),
         _UNKNOWN,
     )

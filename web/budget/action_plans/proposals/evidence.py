@@ -1,4 +1,4 @@
-"""Sends an evidence file to those who may read a proposal that cites it."""
+"""Serves an evidence file to users who may read a proposal that cites it."""
 
 from __future__ import annotations
 
@@ -49,6 +49,7 @@ def evidence_url(plan_key: str, sha256: str) -> str:
 
 
 def _readable(read: Reading, document_id: int) -> Iterator[Content]:
+    """Yield the content that the user may read: the working copy first, and then the sealed editions."""
     with suppress(NotAuthorized):
         yield proposals_of(read, document_id)[0].content
     for edition, file in reversed(readable_contents(read, visible(read, current_user, known_plan(read, document_id)))):

@@ -36,7 +36,10 @@ class Form:
         self.errors.append(UploadProblem(field, message))
 
     def show_conflict(self, conflict: RequestChanged, seen: Request) -> Request:
-        """Put a colleague's value at its field, and return `seen` with that value, so that saving again counts."""
+        """Show a colleague's conflicting value as an error at its field.
+
+        Return `seen` updated with that value, so that the next save no longer conflicts.
+        """
         field, stored = str(conflict.facts["field"]), str(conflict.facts["stored"] or "")
         value = translated(PROJECT_INPUTS["works"].choices.get(stored, "")) if field == "works" else stored
         self.refuse(field, conflict_message(value))
@@ -74,9 +77,13 @@ class Form:
 
 def changed_fields(old: Any, new: Any) -> dict[str, Any]:
     """Return the new values of the fields in which two dataclasses differ."""
-    return {one.name: getattr(new, one.name) for one in fields(new) if getattr(old, one.name) != getattr(new, one.name)}
+    return {
+        field.name: getattr(new, field.name)
+        for field in fields(new)
+        if getattr(old, field.name) != getattr(new, field.name)
+    }
 
 
 def ministries_in(content: Content) -> list[str]:
     """Return the ministries that are named already, so that people spell them the same way."""
-    return sorted({request_of(one.body).ministry for one in content.every(Project)} - {""})
+    return sorted({request_of(project.body).ministry for project in content.every(Project)} - {""})

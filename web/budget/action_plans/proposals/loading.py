@@ -21,7 +21,7 @@ blueprint.add_app_template_global(administration_name)
 
 
 def known_plan(read: Reading, document_id: int) -> Document:
-    """Return an action plan that the person sees, or for which their office was asked."""
+    """Return an action plan that the user may see, or for which their office was asked to propose."""
     document = read.session.get(Document, document_id)
     if document is None or not document.is_action_plan:
         abort(404)
@@ -38,10 +38,14 @@ def proposals_of(read: Reading, document_id: int) -> tuple[Workspace, Office | N
     return project_space(read, **place_of(known_plan(read, document_id).plan_key))
 
 
-def open_candidates(read: Reading, space: Workspace, office: Office | None) -> list[Candidate]:
-    """Return what the person can still pick from the development plan, with their own office's projects first."""
-    source, share = source_of(read.session, space.document), office.writes if office else None
-    if source is None or not space.may_write:
+def open_candidates(read: Reading, workspace: Workspace, office: Office | None) -> list[Candidate]:
+    """Return the development plan's projects that the user can still pick, their own office's first."""
+    source, share = source_of(read.session, workspace.document), office.writes if office else None
+    if source is None or not workspace.may_write:
         return []
-    found = (one for one in candidates(source.content(read.session), space.whole) if one.is_open_to(share))
-    return sorted(found, key=lambda one: not one.is_led_by(share))
+    available = (
+        candidate
+        for candidate in candidates(source.content(read.session), workspace.whole)
+        if candidate.is_open_to(share)
+    )
+    return sorted(available, key=lambda candidate: not candidate.is_led_by(share))

@@ -1,4 +1,4 @@
-"""The page on which projects of the development plan are ticked."""
+"""The page on which users select projects from the development plan."""
 
 from __future__ import annotations
 
@@ -40,17 +40,22 @@ def pick_projects(document_id: int) -> Response | tuple[str, int]:
 def _page(document_id: int, errors: Sequence[UploadProblem] = ()) -> str:
     with reading() as read:
         key_to_write(read, document_id)
-        space, office = proposals_of(read, document_id)
-        found = list(filter(_matches, open_candidates(read, space, office)))
-        page = offset_page("page", len(found), size=_ROWS)
+        workspace, office = proposals_of(read, document_id)
+        candidates = list(filter(_matches, open_candidates(read, workspace, office)))
+        page = offset_page("page", len(candidates), size=_ROWS)
         return render_template(
-            "action_plans/proposals/pick.html", document=space.document, rows=page.slice(found), page=page,
-            year=space.content.frame.fiscal_year, office=office, errors=errors,
-        )  # fmt: skip
+            "action_plans/proposals/pick.html",
+            document=workspace.document,
+            rows=page.slice(candidates),
+            page=page,
+            year=workspace.content.frame.fiscal_year,
+            office=office,
+            errors=errors,
+        )
 
 
-def _matches(one: Candidate) -> bool:
-    body, scope = one.item.body, request.args.get("scope")
-    text = fold(" ".join((body.name, *(lead.name for lead in one.leads), *(place.text for place in body.places))))
-    is_listed = one.namesake is not None if scope == "namesakes" else scope == "all" or one.is_due
+def _matches(candidate: Candidate) -> bool:
+    body, scope = candidate.item.body, request.args.get("scope")
+    text = fold(" ".join((body.name, *(lead.name for lead in candidate.leads), *(place.text for place in body.places))))
+    is_listed = candidate.namesake is not None if scope == "namesakes" else scope == "all" or candidate.is_due
     return is_listed and all(word in text for word in fold(request.args.get("q", "")).split())

@@ -47,19 +47,19 @@ def show(document_id: int, uid: str) -> str:
 @signed_in
 @takes_files
 def save(document_id: int, uid: str) -> Response | tuple[str, int]:
-    """Save the request and its evidence: all of it, or nothing."""
+    """Save the request and its evidence in one transaction."""
     with reading() as read:
         key = key_to_write(read, document_id)
         project = project_of(proposals_of(read, document_id)[0], uid).uid
     form = Form()
-    seen, typed = form.seen(), form.typed()
-    fields = {name: value for name, value in changed_fields(seen, typed).items() if name in editing.FIELDS}
-    facts, status = changed_fields(seen.facts, typed.facts), 422
-    edit = editing.Edit(fields, facts, removed=request.form.getlist("remove"), shown={project: seen})
+    original, submitted = form.seen(), form.typed()
+    fields = {name: value for name, value in changed_fields(original, submitted).items() if name in editing.FIELDS}
+    facts, status = changed_fields(original.facts, submitted.facts), 422
+    edit = editing.Edit(fields, facts, removed=request.form.getlist("remove"), shown={project: original})
     try:
         _save_with_evidence(form, key, project, edit)
     except editing.RequestChanged as conflict:
-        seen, status = form.show_conflict(conflict, seen), 409
+        original, status = form.show_conflict(conflict, original), 409
     except editing.AdministrationToMinistry as error:
         form.refuse("ministry", str(ERROR_MESSAGES[error.code]))
     except editing.TooMuchEvidence as error:
@@ -67,31 +67,31 @@ def save(document_id: int, uid: str) -> Response | tuple[str, int]:
     except FileRefused as error:
         form.refuse("evidence", told_refusal(error, ""))
     if form.errors:
-        return _page(document_id, uid, form.errors, (seen, typed)), status
+        return _page(document_id, uid, form.errors, (original, submitted)), status
     flash(_("The request is saved and checked."), "done")
     return redirect(url_for(".show", document_id=document_id, uid=uid), code=303)
 
 
 def _save_with_evidence(form: Form, key: str, uid: str, edit: editing.Edit) -> None:
     topics = [name.removeprefix("note.") for name in request.form if name.startswith("note.")]
-    added = {one: Evidence(topic=one, note=form.text(f"note.{one}", editing.MAX_NOTE)) for one in topics}
-    sent = {one: upload for one in topics if (upload := request.files.get(f"file.{one}"))}
-    with receiving(composition().files, list(sent.values()), photographs=True) as coming:
-        for problem in coming.problems:
+    added = {topic: Evidence(topic=topic, note=form.text(f"note.{topic}", editing.MAX_NOTE)) for topic in topics}
+    uploads = {topic: upload for topic in topics if (upload := request.files.get(f"file.{topic}"))}
+    with receiving(composition().files, list(uploads.values()), photographs=True) as incoming:
+        for problem in incoming.problems:
             form.refuse("evidence", problem.message)
         if form.errors:
             return
-        for topic, (name, file) in zip(sent, coming.files, strict=True):
+        for topic, (name, file) in zip(uploads, incoming.files, strict=True):
             added[topic] = _with_file(added[topic], name, file.stored)
 
-        def act(uow: UnitOfWork) -> None:
-            if stored := [file.stored for _name, file in coming.files]:
+        def save_request(uow: UnitOfWork) -> None:
+            if stored := [file.stored for _name, file in incoming.files]:
                 editing.record_uploads(uow, key, stored, quota=composition().settings.plan_quota)
             editing.edit_requests(uow, key, [uid], replace(edit, added=list(added.values())))
-            coming.keep()
+            incoming.keep()
 
-        transact(act)
-        coming.stay()
+        transact(save_request)
+        incoming.stay()
 
 
 def _with_file(evidence: Evidence, name: str, file: StoredFile) -> Evidence:
@@ -110,20 +110,34 @@ def _amount_question(content: Content, project: Item[Project]) -> str:
 def _page(
     document_id: int, uid: str, errors: Sequence[UploadProblem] = (), refused: tuple[Request, Request] | None = None
 ) -> str:
+    """Render a proposal. After a failed save, `refused` holds the original and the submitted request."""
     with reading() as read:
-        space, office = proposals_of(read, document_id)
-        project, whole = project_of(space, uid), space.whole
-        saved, check = request_of(project.body), checks_of(read.session, space.document, whole).get(project.uid)
-        suggested = saved.facts.works or (works_named(project.body.name) if space.may_write else None)
-        seen, typed = refused or (saved, replace(saved, facts=replace(saved.facts, works=suggested)))
-        pairs = [] if office else [one for one in waiting_in(whole, among=[project.uid]) if one.finding.other]
+        workspace, office = proposals_of(read, document_id)
+        project, full_content = project_of(workspace, uid), workspace.whole
+        saved, check = (
+            request_of(project.body),
+            checks_of(read.session, workspace.document, full_content).get(project.uid),
+        )
+        suggested = saved.facts.works or (works_named(project.body.name) if workspace.may_write else None)
+        original, submitted = refused or (saved, replace(saved, facts=replace(saved.facts, works=suggested)))
+        pairs = (
+            []
+            if office
+            else [pending for pending in waiting_in(full_content, among=[project.uid]) if pending.finding.other]
+        )
         context: dict[str, Any] = {
-            "saved": saved, "typed": typed, "seen": to_json(replace(seen, evidence=())).decode(), "errors": errors,
-            "check": check, "amount": requested_amount(whole, project), "ministries": ministries_in(space.content),
-            "question": _amount_question(whole, project), "evidence_key": editing.evidence_key,
-            "pairs": [one for one in pairs if project.uid in (one.finding.uid, one.finding.other)],
-        }  # fmt: skip
+            "saved": saved,
+            "typed": submitted,
+            "seen": to_json(replace(original, evidence=())).decode(),
+            "errors": errors,
+            "check": check,
+            "amount": requested_amount(full_content, project),
+            "ministries": ministries_in(workspace.content),
+            "question": _amount_question(full_content, project),
+            "evidence_key": editing.evidence_key,
+            "pairs": [pending for pending in pairs if project.uid in (pending.finding.uid, pending.finding.other)],
+        }
         if office is None:
-            own = whole.around_project(uid)
-            space = replace(space, content=own, whole=own)
-        return page(read, space, office, project, focus=uid, template="action_plans/proposals/show.html", **context)
+            project_content = full_content.around_project(uid)
+            workspace = replace(workspace, content=project_content, whole=project_content)
+        return page(read, workspace, office, project, focus=uid, template="action_plans/proposals/show.html", **context)

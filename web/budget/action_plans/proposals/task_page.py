@@ -29,18 +29,18 @@ def _proposals(read: Reading, task: Task) -> Contribution | None:
         return None
     if set(task.candidate_groups).isdisjoint(current_user.actor.groups):
         return None
-    space, office = project_space(read, **place_of(key))
-    projects, checks = space.content.every(Project), checks_of(read.session, space.document, space.whole)
+    workspace, office = project_space(read, **place_of(key))
+    projects, checks = workspace.content.every(Project), checks_of(read.session, workspace.document, workspace.whole)
     share = office.writes if office else None
-    due = [candidate for candidate in open_candidates(read, space, office) if candidate.is_due]
+    due = [candidate for candidate in open_candidates(read, workspace, office) if candidate.is_due]
     context = {
-        "document_id": space.document.id,
+        "document_id": workspace.document.id,
         "count": len(projects),
-        "satang": sum(requested_amount(space.whole, one) for one in projects),
+        "satang": sum(requested_amount(workspace.whole, project) for project in projects),
         "to_pick": sum(candidate.is_led_by(share) for candidate in due),
         "can_pick": bool(due),
         "to_complete": sum(
-            checks[one.uid].status not in ("passed", "overridden") for one in projects if one.uid in checks
+            checks[project.uid].status not in ("passed", "overridden") for project in projects if project.uid in checks
         ),
     }
     return Contribution("action_plans/proposals/slots/propose.html", context)

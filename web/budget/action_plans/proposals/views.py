@@ -71,15 +71,15 @@ def change_many(document_id: int) -> Response | tuple[str, int]:
         transact(lambda uow: withdraw(uow, key, uids))
         flash(_("Proposals withdrawn: %(count)s. “Undo my changes” restores them.", count=len(uids)), "done")
     else:
-        shown = {uid: Request(ministry=request.form[f"was:{uid}"]) for uid in uids if f"was:{uid}" in request.form}
+        originals = {uid: Request(ministry=request.form[f"was:{uid}"]) for uid in uids if f"was:{uid}" in request.form}
         try:
-            transact(lambda uow: edit_requests(uow, key, uids, replace(edit, shown=shown)))
+            transact(lambda uow: edit_requests(uow, key, uids, replace(edit, shown=originals)))
         except RequestChanged as conflict:
             form.refuse("proposals", str(ERROR_MESSAGES[conflict.code]))
             return _list_page(document_id, form.errors), 409
         flash(_("The projects are saved."), "done")
-    words, page = request.args.get("q") or None, request.args.get("page")
-    return redirect(url_for(".index", document_id=document_id, q=words, page=page), code=303)
+    search_text, page = request.args.get("q") or None, request.args.get("page")
+    return redirect(url_for(".index", document_id=document_id, q=search_text, page=page), code=303)
 
 
 @blueprint.post("/source")
@@ -92,6 +92,7 @@ def adopt_source(document_id: int) -> Response:
 
 
 def _bulk_edit(form: Form, change: str) -> Edit | None:
+    """Return the edit for the chosen bulk action, or None for a withdrawal or an unknown action."""
     if change in _SETTINGS:
         return Edit(_SETTINGS[change])
     if change == "ministry":
@@ -108,27 +109,45 @@ def _list_page(document_id: int, errors: Sequence[UploadProblem] = ()) -> str:
     with reading() as read:
         document, session = known_plan(read, document_id), read.session
         try:
-            space, office = proposals_of(read, document_id)
+            workspace, office = proposals_of(read, document_id)
         except NotAuthorized:
             return render_template("action_plans/proposals/not_shared.html", document=document)
-        summaries, amounts = space.whole.of_projects(summary_of), space.whole.of_projects(requested_amount)
-        requests = {one.uid: request_of(one.body) for one in space.content.every(Project)}
-        words = fold(request.args.get("q", "")).split()
-        found = [uid for uid in requests if all(word in summaries[uid].words for word in words)]
-        page, source = offset_page("page", len(found), size=ROWS), source_of(session, document)
-        shown, checks = page.slice(found), checks_of(session, document, space.whole)
-        pairs = [one.finding for one in waiting_in(space.whole, among=shown) if one.finding.other]
-        done = done_by_others(session, document, space.whole, office.reads) if office else []
+        summaries, amounts = workspace.whole.of_projects(summary_of), workspace.whole.of_projects(requested_amount)
+        requests = {project.uid: request_of(project.body) for project in workspace.content.every(Project)}
+        search_terms = fold(request.args.get("q", "")).split()
+        matching_uids = [uid for uid in requests if all(word in summaries[uid].words for word in search_terms)]
+        page, source = offset_page("page", len(matching_uids), size=ROWS), source_of(session, document)
+        page_uids, checks = page.slice(matching_uids), checks_of(session, document, workspace.whole)
+        pair_findings = [
+            pending.finding for pending in waiting_in(workspace.whole, among=page_uids) if pending.finding.other
+        ]
+        others_changes = done_by_others(session, document, workspace.whole, office.reads) if office else []
         return render_template(
-            "action_plans/proposals/index.html", document=document, space=space, office=office, errors=errors,
-            page=page, rows=[summaries[uid] for uid in shown], requests=requests, amounts=amounts, checks=checks,
-            administration_count=sum(requests[uid].administration for uid in found),
-            own_total=sum(amounts[uid] for uid in found if not requests[uid].ministry),
-            ministry_total=sum(amounts[uid] for uid in found if requests[uid].ministry),
-            alike={uid for one in pairs for uid in (one.uid, one.other)}, ministries=ministries_in(space.content),
-            topics={one.kind: one.label for uid in shown if uid in checks for one in checks[uid].evidence},
-            source=source, source_title=source and get_document(session, source.plan).title,
+            "action_plans/proposals/index.html",
+            document=document,
+            space=workspace,
+            office=office,
+            errors=errors,
+            page=page,
+            rows=[summaries[uid] for uid in page_uids],
+            requests=requests,
+            amounts=amounts,
+            checks=checks,
+            administration_count=sum(requests[uid].administration for uid in matching_uids),
+            own_total=sum(amounts[uid] for uid in matching_uids if not requests[uid].ministry),
+            ministry_total=sum(amounts[uid] for uid in matching_uids if requests[uid].ministry),
+            alike={uid for finding in pair_findings for uid in (finding.uid, finding.other)},
+            ministries=ministries_in(workspace.content),
+            topics={
+                evidence.kind: evidence.label for uid in page_uids if uid in checks for evidence in checks[uid].evidence
+            },
+            source=source,
+            source_title=source and get_document(session, source.plan).title,
             has_newer=newest_source(session, document) not in (None, source),
-            candidates=open_candidates(read, space, office),
-            done=[(one, told) for one in done if (told := done_words(one, space.whole))],
-        )  # fmt: skip
+            candidates=open_candidates(read, workspace, office),
+            done=[
+                (change, description)
+                for change in others_changes
+                if (description := done_words(change, workspace.whole))
+            ],
+        )

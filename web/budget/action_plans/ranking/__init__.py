@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from web.budget.action_plans.ranking import cycle_projects  # noqa: F401  # adds its page
+from web.budget.action_plans.ranking import cycle_projects  # noqa: F401 - importing it adds its route
 from web.budget.action_plans.ranking.task_page import install_panels
 from web.budget.action_plans.ranking.views import blueprint
 

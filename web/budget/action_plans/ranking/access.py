@@ -9,16 +9,18 @@ from flask_babel import lazy_gettext as _l
 from web.core.permissions.access_terms import PLANNERS, PROVINCE, SEES, Answer, Line, Route, Thing, seen_lines, under
 
 
-def _lines(who: frozenset[str], answer: Answer) -> tuple[Line, ...]:
+def _lines(roles: frozenset[str], answer: Answer) -> tuple[Line, ...]:
     return (
-        Line(Thing.OWN_PLAN, {answer: who, Answer.FORBIDDEN: SEES[Thing.OWN_PLAN] - who}, Answer.UNKNOWN),
+        Line(Thing.OWN_PLAN, {answer: roles, Answer.FORBIDDEN: SEES[Thing.OWN_PLAN] - roles}, Answer.UNKNOWN),
         Line(Thing.FAR_PLAN, {Answer.FORBIDDEN: SEES[Thing.FAR_PLAN]}, Answer.UNKNOWN),
         Line(Thing.UNKNOWN, {}, Answer.UNKNOWN),
     )
 
 
 _OUTDATED: Final = _lines(PLANNERS, Answer.CONFLICT)
-_UNSEALED: Final = tuple(Line(thing, {}, Answer.UNKNOWN) for thing in (Thing.OWN_PLAN, Thing.FAR_PLAN, Thing.UNKNOWN))
+_UNSEALED: Final = tuple(
+    Line(resource, {}, Answer.UNKNOWN) for resource in (Thing.OWN_PLAN, Thing.FAR_PLAN, Thing.UNKNOWN)
+)
 ROUTES: Final = under(
     "plans",
     Route("GET", "ranking.show", _l("Ranked list"), seen_lines(Thing.OWN_PLAN, Thing.FAR_PLAN)),

@@ -43,32 +43,41 @@ def cycle_projects(cycle_id: int) -> str | Response:
         cycle = read.session.scalar(select(Cycle).where(Cycle.id.in_(visible), Cycle.kind == CycleKind.ACTION_PLAN))
         if cycle is None:
             abort(HTTPStatus.NOT_FOUND)
-        found = CycleProjects(read.session, cycle_id, access_of(read, current_user.actor), filters)
-        totals = found.totals()
+        projects = CycleProjects(read.session, cycle_id, access_of(read, current_user.actor), filters)
+        totals = projects.totals()
         if request.args.get("format") in {"csv", "xlsx"}:
-            return download_sheet(_sheet(cycle, found, totals.projects), request.args["format"])
+            return download_sheet(_sheet(cycle, projects, totals.projects), request.args["format"])
         page = offset_page("page", totals.projects)
-        codes = {code for one in found.units for code in (one.unit, one.cluster, one.region)}
+        codes = {
+            code for cycle_unit in projects.units for code in (cycle_unit.unit, cycle_unit.cluster, cycle_unit.region)
+        }
         return render_template(
             "action_plans/ranking/cycle_projects.html",
             cycle=cycle,
             filters=filters,
             totals=totals,
             page=page,
-            rows=found.rows(page.offset, page.size),
-            areas=[one for one in area_choices(clusters_too=True) if one[0] in codes and len(found.units) > 1],
+            rows=projects.rows(page.offset, page.size),
+            areas=[
+                choice for choice in area_choices(clusters_too=True) if choice[0] in codes and len(projects.units) > 1
+            ],
             outcomes=outcomes,
             area_name=area_name,
         )
 
 
-def _sheet(cycle: Cycle, found: CycleProjects, count: int) -> Sheet:
+def _sheet(cycle: Cycle, projects: CycleProjects, count: int) -> Sheet:
     headings = [_("Province or cluster"), _("Rank"), _("Project"), _("Office in charge"), _("Part of the request")]
     rows = [
         [
-            area_name(row.unit), row.rank, row.name, row.owner_name, row.part, to_fixed_baht(row.requested),
+            area_name(row.unit),
+            row.rank,
+            row.name,
+            row.owner_name,
+            row.part,
+            to_fixed_baht(row.requested),
             *(to_fixed_baht(satang) if row.screened else None for satang in (row.y1, row.y2)),
         ]
-        for row in found.rows(0, count)
-    ]  # fmt: skip
+        for row in projects.rows(0, count)
+    ]
     return Sheet(f"{cycle.code}-projects", [*headings, _("Requested (baht)"), _("Y1 (baht)"), _("Y2 (baht)")], rows)

@@ -9,7 +9,10 @@ from workflows.plans.content.objects.tree import Content, Item
 
 
 class AmountsForm(Form):
-    """The inputs of the list's editor, which draws them itself and sends the list's version."""
+    """The amount fields of a ranked project.
+
+    The list's editor renders these inputs itself and submits the list's version with them.
+    """
 
     def __init__(self, content: Content, project: Item[Project]) -> None:
         super().__init__()

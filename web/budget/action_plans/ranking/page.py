@@ -24,7 +24,7 @@ from workflows.plans.models import Document
 
 
 class Line(NamedTuple):
-    """An amount that is drawn across the list, below the last project that it covers."""
+    """A line across the ranked list that marks an amount, below the last project that the amount covers."""
 
     label: str
     satang: int
@@ -34,7 +34,7 @@ class Line(NamedTuple):
 def lines_of(
     read: Reading, document: Document, content: Content, ranking: RankedList, sealed: int | None = None
 ) -> dict[str, Line]:
-    """Return the lines `envelope`, `least` and `most`, as far as they are known, from the lowest amount up."""
+    """Return the known thresholds (`envelope`, `least` and `most`) in ascending order of amount."""
     basis = basis_of(content)
     if basis is None or not basis.envelope:
         return {}
@@ -43,12 +43,12 @@ def lines_of(
         amounts += [("least", _("Advised minimum"), advised.least), ("most", _("Advised maximum"), advised.most)]
     return {
         code: Line(label, satang, ranking.count_within(satang))
-        for code, label, satang in sorted(amounts, key=lambda one: one[2])
+        for code, label, satang in sorted(amounts, key=lambda threshold: threshold[2])
     }
 
 
 class ListView:
-    """One list of the working copy, or of the edition whose number is `sealed`."""
+    """A ranked list of the working copy, or of the sealed edition whose number is `sealed`."""
 
     def __init__(
         self, read: Reading, document: Document, content: Content, sealed: int | None, *, ministries: bool = False
@@ -61,8 +61,8 @@ class ListView:
     @cached_property
     def checks(self) -> Mapping[str, Check]:
         """The results of the decision tables by project."""
-        found = checks_of(self._read.session, self.document, self._content, edition=self.sealed)
-        return as_read(self._read, self.document, dict(found))
+        checks = checks_of(self._read.session, self.document, self._content, edition=self.sealed)
+        return as_read(self._read, self.document, dict(checks))
 
     @cached_property
     def ledger(self) -> Mapping[str, list[LedgerEntry]]:

@@ -29,22 +29,22 @@ def install_panels(panels: Panels) -> None:
 def _slots(read: Reading, task: Task) -> Contribution | None:
     if not task.business_key or not is_action_key(task.business_key):
         return None
-    named = editions_before(read.session, task)
-    if len(named) > 1 and (cycle := find_cycle(read.session, task.business_key)):
+    task_editions = editions_before(read.session, task)
+    if len(task_editions) > 1 and (cycle := find_cycle(read.session, task.business_key)):
         return Contribution(_TEMPLATE, {"cycle_id": cycle.id, "views": ()})
-    document = find_document(read.session, next(iter(named), task.business_key))
+    document = find_document(read.session, next(iter(task_editions), task.business_key))
     is_ranking = task.ended_at is None and task.element_id in RANKING_STEPS
-    if document is None or not (named or is_ranking):
+    if document is None or not (task_editions or is_ranking):
         return None
-    readable = {one.number: (one, file) for one, file in readable_contents(read, document)}
-    number = named.get(document.plan_key) or max(readable, default=0)
+    readable = {edition.number: (edition, file) for edition, file in readable_contents(read, document)}
+    number = task_editions.get(document.plan_key) or max(readable, default=0)
     if number not in readable:
         return None
     edition, file = readable[number]
     sealed = None if edition.state == EditionState.DRAFT else number
     try:
         content = from_file(sealed_bytes(read.session, file.sha256)) if sealed else content_of(read.session, document)
-    except SealBroken:  # the task page reports damaged files itself
+    except SealBroken:  # The task page reports damaged files itself.
         return None
     views = [ListView(read, document, content, sealed, ministries=ministries) for ministries in (False, True)]
     return Contribution(_TEMPLATE, {"views": views, "is_ranking": is_ranking})

@@ -59,8 +59,10 @@ def show(document_id: int) -> str | Response:
         sealed_as = None if may_rank or is_draft else number or None
         content = content_of(read.session, document)
         view = ListView(read, document, content, sealed_as, ministries=_is_ministries())
-        step = Saved(int_cursor("first") or 0, int_cursor("last") or 0)
-        return _render(view, editions=editions, may_rank=may_rank, state=_state(read, document, content), step=step)
+        undo_step = Saved(int_cursor("first") or 0, int_cursor("last") or 0)
+        return _render(
+            view, editions=editions, may_rank=may_rank, state=_state(read, document, content), step=undo_step
+        )
 
 
 @blueprint.get("/<int:document_id>/ranking/sealed")
@@ -84,7 +86,7 @@ def sealed(document_id: int) -> str:
 @signed_in
 @background
 def version(document_id: int) -> dict[str, str]:
-    """Tell the projector whether its list is still current."""
+    """Return the list's version and state, with which the projector view detects changes."""
     with reading() as read:
         document = action_plan(read, document_id)
         if not reads_working_copy(read, document):
@@ -98,11 +100,11 @@ def version(document_id: int) -> dict[str, str]:
 @signed_in
 def move(document_id: int) -> Response:
     """Move a project. The page's script gets the new totals as JSON."""
-    key, uid, seen = _submitted(document_id)
+    key, uid, list_version = _submitted(document_id)
     rank = int_cursor("rank", {"rank": arabic(tidy(request.form.get("rank", "")))}) or 0
     wants_json = request.accept_mimetypes.best == "application/json"
     try:
-        ranking, before = transact(lambda uow: commands.move(uow, key, uid, rank, version=seen))
+        ranking, before = transact(lambda uow: commands.move(uow, key, uid, rank, version=list_version))
     except DomainError as error:
         if not wants_json:
             raise
@@ -110,9 +112,11 @@ def move(document_id: int) -> Response:
         return make_response({"code": error.code, "title": refusal_of(error, status).words}, status)
     message = _(
         "“%(name)s” moved from rank %(old)s to %(new)s. Its running total is %(total)s baht.",
-        name=shortened(before.item.body.name, 60), old=before.rank, new=rank,
+        name=shortened(before.item.body.name, 60),
+        old=before.rank,
+        new=rank,
         total=format_baht(ranking.rows[rank - 1].running),
-    )  # fmt: skip
+    )
     if not wants_json:
         flash(message, "done")
         return _back(document_id, uid)
@@ -134,11 +138,11 @@ def move(document_id: int) -> Response:
 @signed_in
 def change(document_id: int) -> str | Response:
     """Save a project's amounts, or drop it."""
-    key, uid, seen = _submitted(document_id)
+    key, uid, list_version = _submitted(document_id)
     if "drop" in request.form:
-        dropped = transact(lambda uow: commands.drop(uow, key, uid, version=seen))
+        dropped = transact(lambda uow: commands.drop(uow, key, uid, version=list_version))
         return _back(document_id, request.form.get("neighbour", ""), dropped=1, **dropped._asdict())
-    form = _amounts_form(document_id, uid, seen)
+    form = _amounts_form(document_id, uid, list_version)
     if form and not form.validate():
         if GO_BACK in request.form:
             return show(document_id)
@@ -148,7 +152,7 @@ def change(document_id: int) -> str | Response:
         for name, text in request.form.items()
         if name.startswith("amount-")
     }
-    saved = transact(lambda uow: commands.set_amounts(uow, key, uid, amounts, version=seen))
+    saved = transact(lambda uow: commands.set_amounts(uow, key, uid, amounts, version=list_version))
     return _back(document_id, uid, **(saved._asdict() if saved else {}))
 
 
@@ -182,7 +186,7 @@ def _amounts_form(document_id: int, uid: str, version: str) -> AmountsForm | Non
 
 
 def _state(read: Reading, document: Document, content: Content) -> str:
-    """Return a text that changes with sealing and with other edits, such as an override or a new envelope."""
+    """Return a token that changes when the plan is sealed or edited, as by an override or a new envelope."""
     number, is_draft = last_number(read.session, document)
     return f"{number}:{is_draft}:{sum(item.revision for item in content.items.values())}"
 
@@ -196,7 +200,11 @@ def _may_rank(read: Reading, document: Document) -> bool:
 
 
 def _sealed_files(read: Reading, document: Document) -> dict[int, PlanFile]:
-    return {one.number: file for one, file in readable_contents(read, document) if one.state != EditionState.DRAFT}
+    return {
+        edition.number: file
+        for edition, file in readable_contents(read, document)
+        if edition.state != EditionState.DRAFT
+    }
 
 
 def _is_ministries() -> bool:
@@ -209,8 +217,11 @@ def _is_projector() -> bool:
 
 def _url(endpoint: str, document_id: int, **query: Any) -> str:
     """Return a URL that keeps the chosen list and view."""
-    kept = {"list": "ministries" if _is_ministries() else None, "view": "projector" if _is_projector() else None}
-    return url_for(endpoint, document_id=document_id, **(kept | query))
+    current_query = {
+        "list": "ministries" if _is_ministries() else None,
+        "view": "projector" if _is_projector() else None,
+    }
+    return url_for(endpoint, document_id=document_id, **(current_query | query))
 
 
 def _back(document_id: int, uid: str = "", **query: Any) -> Response:

@@ -20,8 +20,8 @@ from web.core.permissions.access_terms import (
 
 _PLANS: Final = (Thing.OWN_PLAN, Thing.FAR_PLAN)
 _UNKNOWN: Final = Line(Thing.UNKNOWN, {}, Answer.UNKNOWN)
-_VISIBLE: Final = (*(Line(one, {Answer.YES: SEES[one]}, Answer.UNKNOWN) for one in _PLANS), _UNKNOWN)
-_DRAFT: Final = (*(one for one in WORKING_COPY_LINES if one.thing in _PLANS), _UNKNOWN)
+_VISIBLE: Final = (*(Line(plan, {Answer.YES: SEES[plan]}, Answer.UNKNOWN) for plan in _PLANS), _UNKNOWN)
+_DRAFT: Final = (*(line for line in WORKING_COPY_LINES if line.thing in _PLANS), _UNKNOWN)
 _OTHERS: Final = SEES[Thing.OWN_PLAN] - PLANNERS
 _WRITING: Final = (
     Line(Thing.OWN_PLAN, {Answer.CHECKED: PLANNERS, Answer.FORBIDDEN: _OTHERS}, Answer.UNKNOWN),
@@ -29,7 +29,7 @@ _WRITING: Final = (
     _UNKNOWN,
 )
 _MANAGING: Final = (
-    *(Line(one, {Answer.CHECKED: MOVERS, Answer.FORBIDDEN: SEES[one] - MOVERS}, Answer.UNKNOWN) for one in _PLANS),
+    *(Line(plan, {Answer.CHECKED: MOVERS, Answer.FORBIDDEN: SEES[plan] - MOVERS}, Answer.UNKNOWN) for plan in _PLANS),
     _UNKNOWN,
 )
 ROUTES: Final = under(

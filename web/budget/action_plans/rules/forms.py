@@ -9,5 +9,5 @@ from workflows.plans.content.objects.rule_facts import FLAGS, Facts, Works
 
 def facts_from(form: Mapping[str, str]) -> Facts:
     """Return the submitted facts. An unknown kind of work counts as unanswered."""
-    works = next((one for one in Works if one == form.get("works")), None)
+    works = next((kind for kind in Works if kind == form.get("works")), None)
     return Facts(works=works, **{name: bool(form.get(name)) for name in FLAGS})

@@ -46,7 +46,7 @@ _TASKS: Final = frozenset({"rank", "correct", "committee_resolution", "sign_subm
 
 @dataclass(frozen=True, slots=True)
 class RuleLine:
-    """A rule for reading, without the columns that it leaves empty."""
+    """A decision table's rule as it is displayed, without its empty columns."""
 
     conditions: list[tuple[str, str]]
     outputs: list[tuple[str, str]]
@@ -54,15 +54,17 @@ class RuleLine:
 
     @property
     def is_provisional(self) -> bool:
-        """Whether its remark says so."""
+        """Whether the rule's remark marks it as provisional."""
         return self.source.lower().startswith(_PROVISIONAL)
 
 
 def rule_lines(table: Table) -> Iterator[RuleLine]:
     """Yield the rules of a table in the reader's language."""
-    known = {one.name: one for one in contract_values(table.contract)}
+    variables = {variable.name: variable for variable in contract_values(table.contract)}
 
-    def pairs(columns: tuple[GridColumn, ...], cells: tuple[str, ...], texts: list[str]) -> list[tuple[str, str]]:
+    def labelled_cells(
+        columns: tuple[GridColumn, ...], cells: tuple[str, ...], texts: list[str]
+    ) -> list[tuple[str, str]]:
         return [
             (translated(column.label or column.text), translated(text))
             for column, cell, text in zip(columns, cells, texts, strict=False)
@@ -71,8 +73,8 @@ def rule_lines(table: Table) -> Iterator[RuleLine]:
 
     if grid := table.grid:
         for rule in grid.rules:
-            conditions = pairs(grid.inputs, rule.inputs, list(told_cells(grid.inputs, rule.inputs, known)))
-            outputs = pairs(grid.outputs, rule.outputs, list(told_cells(grid.outputs, rule.outputs)))
+            conditions = labelled_cells(grid.inputs, rule.inputs, list(told_cells(grid.inputs, rule.inputs, variables)))
+            outputs = labelled_cells(grid.outputs, rule.outputs, list(told_cells(grid.outputs, rule.outputs)))
             yield RuleLine(conditions, outputs, rule.remark)
 
 
@@ -89,14 +91,14 @@ def rule_form() -> dict[str, object]:
 
 
 def task_slots(read: Reading, task: Task) -> Contribution | None:
-    """Tell those who rank, resolve and sign how many projects are blocked, unanswered or overridden."""
+    """Show on ranking, resolution and signing tasks how many projects have each check status."""
     if task.process_id != ACTION_PLAN or task.element_id not in _TASKS or task.ended_at is not None:
         return None
     document = find_document(read.session, task.business_key or "")
     if document is None or not reads_working_copy(read, document):
         return None
     checks = checks_of(read.session, document, copy_of(read.session, document))
-    context = {"document_id": document.id, "counts": Counter(one.status for one in checks.values())}
+    context = {"document_id": document.id, "counts": Counter(check.status for check in checks.values())}
     return Contribution("action_plans/rules/slots.html", context | {"seals": task.element_id == "committee_resolution"})
 
 
@@ -117,17 +119,19 @@ def checks(document_id: int) -> str:
     with reading() as read:
         document = action_plan(read, document_id)
         content = workspace(read, **place_of(document.plan_key)).content
-        found = checks_of(read.session, document, content)
-        counts = Counter(one.status for one in found.values())
-        status = next((one for one in (request.args.get("status", ""), *STATUSES) if counts[one]), "")
-        part = offset_page("page", counts[status], size=100)
+        project_checks = checks_of(read.session, document, content)
+        counts = Counter(check.status for check in project_checks.values())
+        status = next((candidate for candidate in (request.args.get("status", ""), *STATUSES) if counts[candidate]), "")
+        pagination = offset_page("page", counts[status], size=100)
         return render_template(
             "action_plans/rules/checks.html",
             document=document,
-            counts={one: counts[one] for one in STATUSES if counts[one]},
+            counts={code: counts[code] for code in STATUSES if counts[code]},
             status=status,
-            part=part,
-            rows=part.slice([(content.items[uid], one) for uid, one in found.items() if one.status == status]),
+            part=pagination,
+            rows=pagination.slice(
+                [(content.items[uid], check) for uid, check in project_checks.items() if check.status == status]
+            ),
             may_write=overrides.may_override(read, document, current_user.actor),
             has_newer=table_upgrade.newer_tables(read.session, document.cycle_id) is not None,
         )
@@ -170,24 +174,27 @@ def tables(document_id: int) -> str:
         current = tables_at(session, pinned_version(session, document.cycle_id))
         newer = table_upgrade.newer_tables(session, document.cycle_id)
         may_adopt = table_upgrade.may_adopt(read, document.cycle_id, current_user.actor)
-        shown = newer if newer and may_adopt and request.args.get("version") == "newer" else current
-        changes = table_upgrade.preview(session, document.cycle_id, shown) if shown is newer else {}
-        own = changes.get(document.id, []) if reads_working_copy(read, document) else []
-        basis = basis_of(copy_of(session, document)) if shown is newer else None
+        displayed_tables = newer if newer and may_adopt and request.args.get("version") == "newer" else current
+        changes = (
+            table_upgrade.preview(session, document.cycle_id, displayed_tables) if displayed_tables is newer else {}
+        )
+        plan_changes = changes.get(document.id, []) if reads_working_copy(read, document) else []
+        basis = basis_of(copy_of(session, document)) if displayed_tables is newer else None
         return render_template(
             "action_plans/rules/tables.html",
             document=document,
-            shown=shown,
+            shown=displayed_tables,
             newer=newer,
             may_adopt=may_adopt,
             pin=current_pin(session, document.cycle_id),
             sealed_with=version_of(session, document),
             rule_lines=rule_lines,
-            changes=own,
+            changes=plan_changes,
             changed=sum(map(len, changes.values())),
-            part=offset_page("page", len(own)),
+            part=offset_page("page", len(plan_changes)),
             ranges=[
-                range_by(one.envelope, document.level, basis.envelope if basis else None) for one in (current, shown)
+                range_by(version.envelope, document.level, basis.envelope if basis else None)
+                for version in (current, displayed_tables)
             ],
             definition=read.deployments.latest(ACTION_PLAN),
         )

@@ -21,10 +21,13 @@ from web.core.permissions.access_terms import (
 
 
 def restricted_lines(who: frozenset[str], answer: Answer = Answer.YES) -> tuple[Line, ...]:
-    """Return the lines of a route that only some of an action plan's readers may use. The far plan is a draft."""
+    """Return the access rules of a route that only some readers of an action plan may use.
+
+    The rules assume that the other unit's plan (`FAR_PLAN`) is still a draft.
+    """
     lines = (
-        Line(thing, {given: who & SEES[thing], Answer.FORBIDDEN: SEES[thing] - who}, Answer.UNKNOWN)
-        for thing, given in ((Thing.OWN_PLAN, answer), (Thing.FAR_PLAN, Answer.CHECKED))
+        Line(resource, {expected_answer: who & SEES[resource], Answer.FORBIDDEN: SEES[resource] - who}, Answer.UNKNOWN)
+        for resource, expected_answer in ((Thing.OWN_PLAN, answer), (Thing.FAR_PLAN, Answer.CHECKED))
     )
     return (*lines, Line(Thing.UNKNOWN, {}, Answer.UNKNOWN))
 

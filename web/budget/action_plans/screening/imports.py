@@ -30,12 +30,12 @@ from workflows.plans.models import Document
 
 
 def may_record(read: Reading, document: Document) -> bool:
-    """Tell whether the user enters a plan's screening results."""
+    """Return whether the user may enter a plan's screening results."""
     return recorder_of(read, document) in current_user.actor.groups
 
 
 def plan_to_screen(read: Reading, document_id: int) -> Document:
-    """Return an action plan whose results the user enters, or answer 403 or 404."""
+    """Return an action plan whose results the user may enter, or abort with 403 or 404."""
     document = action_plan(read, document_id)
     return document if may_record(read, document) else abort(403)
 
@@ -72,17 +72,24 @@ class ScreeningImporter(TableImporter):
 
     @override
     def preview(self, read: Reading, stored: StoredImport, /) -> Page:
-        listed, submission = load_results(stored), get_submission(read.session, action_plan(read, self.document_id))
+        imported, submission = load_results(stored), get_submission(read.session, action_plan(read, self.document_id))
         revision = revision_of(read.session, submission.edition)
-        present, results = results_in(read.session, submission.edition, revision), results_from(listed.lines)
-        replaced = {uid for uid, one in results.items() if present.get(uid, one) != one}
-        lines = sorted(listed.lines, key=lambda one: (not one.problem, replaced.isdisjoint(one.results)))
+        stored_results, results = results_in(read.session, submission.edition, revision), results_from(imported.lines)
+        replaced = {uid for uid, result in results.items() if stored_results.get(uid, result) != result}
+        lines = sorted(imported.lines, key=lambda line: (not line.problem, replaced.isdisjoint(line.results)))
         context = {
-            "lines": lines, "part": offset_page("page", len(lines)), "seen": revision, "replaced": replaced,
-            "new": len(results.keys() - present.keys()), "rejected": sum(bool(one.problem) for one in lines),
-            "missing": len(submission.activities.keys() - {*present, *results}), "done": outcome_of(stored),
-            "notices": file_notices(listed.findings), "words": labels, "place_words": place_words,
-        }  # fmt: skip
+            "lines": lines,
+            "part": offset_page("page", len(lines)),
+            "seen": revision,
+            "replaced": replaced,
+            "new": len(results.keys() - stored_results.keys()),
+            "rejected": sum(bool(line.problem) for line in lines),
+            "missing": len(submission.activities.keys() - {*stored_results, *results}),
+            "done": outcome_of(stored),
+            "notices": file_notices(imported.findings),
+            "words": labels,
+            "place_words": place_words,
+        }
         return Page("action_plans/screening/preview.html", context)
 
     @override
@@ -101,5 +108,5 @@ class ScreeningImporter(TableImporter):
     def rejected(self, _read: Reading, stored: StoredImport, /) -> bytes:
         lines = load_results(stored).lines
         return pages.reasons_workbook(
-            (one.at, one.text, str(labels.PROBLEMS[one.problem])) for one in lines if one.problem
+            (line.at, line.text, str(labels.PROBLEMS[line.problem])) for line in lines if line.problem
         )

@@ -1,6 +1,6 @@
 """The Screening tab of an action plan, with its grid.
 
-A save counts only the rows that the user has edited, so colleagues can work at the same time.
+Saving writes only the rows that the user has edited, so colleagues can work at the same time.
 """
 
 from __future__ import annotations
@@ -101,8 +101,8 @@ class GridForm:
         self.edited: dict[str, Cells] = {}
         self.results: dict[str, Result] = {}
         self.errors: dict[str, str] = {}
-        """The messages by the name of their input."""
-        ranks = self._ranks(max((one.rank or 0 for one in submission.projects), default=0))
+        """The error messages, by the name of their input."""
+        ranks = self._ranks(max((project.rank or 0 for project in submission.projects), default=0))
         for project in submission.projects:
             for activity in project.activities:
                 in_range = (project.rank or 0) in ranks and ("replace" in form or activity.uid not in shown)
@@ -110,33 +110,39 @@ class GridForm:
                 self._read(activity, outcome, self._text(f"reason-{project.uid}"))
 
     def mark(self, problems: Mapping[str, Problem]) -> None:
-        """Put each problem at its cell."""
-        self.errors |= {f"{_CELL_OF.get(one, 'outcome')}-{uid}": str(PROBLEMS[one]) for uid, one in problems.items()}
+        """Record each activity's problem as an error of the input that it concerns."""
+        self.errors |= {
+            f"{_CELL_OF.get(problem, 'outcome')}-{uid}": str(PROBLEMS[problem]) for uid, problem in problems.items()
+        }
 
     def _text(self, name: str, default: str = "") -> str:
         return clean_text(self._form.get(name, default))
 
-    def _ranks(self, most: int) -> range:
+    def _ranks(self, max_rank: int) -> range:
+        """Return the range of ranks that the user entered, which is empty if it is missing or invalid."""
         if not self._text("last"):
             return range(0)
         first, last = (read_number(self._text(name)) or 0 for name in ("first", "last"))
-        if 1 <= first <= last <= most and not (first % 1 or last % 1) and self._text("range") in OUTCOMES:
+        if 1 <= first <= last <= max_rank and not (first % 1 or last % 1) and self._text("range") in OUTCOMES:
             return range(int(first), int(last) + 1)
-        self.errors["last"] = _("Enter ranks from 1 to %(most)s, the smaller number first.", most=most)
+        self.errors["last"] = _("Enter ranks from 1 to %(most)s, the smaller number first.", most=max_rank)
         return range(0)
 
     def _read(self, activity: RequestedActivity, shared_outcome: str, shared_reason: str) -> None:
+        """Record an activity's result from its edited inputs, or else from the values shared with others."""
         before = Cells(*map(clean_text, cells_of(activity, self._shown)))
-        typed = Cells(*(self._text(f"{name}-{activity.uid}", value) for name, value in before._asdict().items()))
-        if typed != before:
-            self.edited[activity.uid] = typed
+        entered = Cells(*(self._text(f"{name}-{activity.uid}", value) for name, value in before._asdict().items()))
+        if entered != before:
+            self.edited[activity.uid] = entered
         elif not (shared_outcome or shared_reason):
             return
-        outcome = typed.outcome if typed.outcome != before.outcome else shared_outcome or typed.outcome
-        reason = typed.reason if typed.reason != before.reason else shared_reason or (typed.reason if outcome else "")
+        outcome = entered.outcome if entered.outcome != before.outcome else shared_outcome or entered.outcome
+        reason = (
+            entered.reason if entered.reason != before.reason else shared_reason or (entered.reason if outcome else "")
+        )
         result = as_requested(activity, outcome, reason)
-        if typed.amount and (typed.amount != before.amount or outcome not in ("", UNSUPPORTED)):
-            satang = typed_money(typed.amount)
+        if entered.amount and (entered.amount != before.amount or outcome not in ("", UNSUPPORTED)):
+            satang = typed_money(entered.amount)
             result = Result(outcome, -1 if satang is None else satang, reason)
         self.results[activity.uid] = result
         if problem := problem_of(activity, result):
@@ -146,7 +152,7 @@ class GridForm:
 @blueprint.get("")
 @signed_in
 def page(document_id: int) -> str:
-    """Show the totals and the results, as a grid for whoever enters them."""
+    """Show the totals and the results. Users who may enter results get an editable grid."""
     return _page(document_id)
 
 
@@ -187,12 +193,19 @@ def changes(document_id: int) -> str:
     with reading() as read:
         document = action_plan(read, document_id)
         submission = find_submission(read.session, document)
-        part = offset_page("page", revision_of(read.session, submission.edition) if submission else 0)
-        entries = history(read.session, submission.edition, offset=part.offset, limit=PAGE_SIZE) if submission else []
+        pagination = offset_page("page", revision_of(read.session, submission.edition) if submission else 0)
+        entries = (
+            history(read.session, submission.edition, offset=pagination.offset, limit=PAGE_SIZE) if submission else []
+        )
         return render_template(
-            "action_plans/screening/history.html", document=document, submission=submission, entries=entries, part=part,
-            names=directory().names_of(read.session, {one.actor for one in entries}), words=labels,
-        )  # fmt: skip
+            "action_plans/screening/history.html",
+            document=document,
+            submission=submission,
+            entries=entries,
+            part=pagination,
+            names=directory().names_of(read.session, {entry.actor for entry in entries}),
+            words=labels,
+        )
 
 
 @blueprint.get("/results.xlsx")
@@ -249,7 +262,7 @@ def install_panels(panels: Panels) -> None:
 
 
 def _slots(read: Reading, task: Task) -> Contribution | None:
-    """Link the grid from the tasks during which the results arrive."""
+    """Add a link to the grid to the tasks during which screening results arrive."""
     if task.element_id not in ("screen", "record_letter", "announce") or task.ended_at:
         return None
     key = text(mapping(task.variables.get("plan")), "plan_key") or task.business_key or ""
@@ -257,8 +270,8 @@ def _slots(read: Reading, task: Task) -> Contribution | None:
     submission = find_submission(read.session, document) if document else None
     if document is None or submission is None or not may_record(read, document):
         return None
-    done = len(results_in(read.session, submission.edition))
-    context = {"document_id": document.id, "done": done, "count": len(submission.activities)}
+    screened_count = len(results_in(read.session, submission.edition))
+    context = {"document_id": document.id, "done": screened_count, "count": len(submission.activities)}
     return Contribution("action_plans/screening/slots/results.html", context)
 
 
@@ -281,18 +294,29 @@ def _page(document_id: int, form: GridForm | None = None, revision: int | None =
         revision = revision_of(session, submission.edition) if revision is None else revision
         results, basis = results_in(session, submission.edition, revision), basis_of(submission.content)
         sums, envelope = totals(submission, results), basis.envelope if basis else None
-        cells = {uid: cells_of(one, results) for uid, one in submission.activities.items()}
-        sources = (one.source for one in history(session, submission.edition, limit=1) if one.source != UNDO_REASON)
+        cells = {uid: cells_of(activity, results) for uid, activity in submission.activities.items()}
+        sources = (
+            entry.source for entry in history(session, submission.edition, limit=1) if entry.source != UNDO_REASON
+        )
         source = next(sources, "") or recorded_letter(session, document)
         return render_template(
-            "action_plans/screening/page.html", document=document, submission=submission, results=results, words=labels,
-            revision=revision, cells=cells | (form.edited if form else {}), errors=form.errors if form else {},
-            part=offset_page("page", len(submission.projects), size=_PROJECTS_PER_PAGE), source=source,
-            may_record=may_record(read, document), by_letter=recorder_of(read, document) != SCREENERS,
+            "action_plans/screening/page.html",
+            document=document,
+            submission=submission,
+            results=results,
+            words=labels,
+            revision=revision,
+            cells=cells | (form.edited if form else {}),
+            errors=form.errors if form else {},
+            part=offset_page("page", len(submission.projects), size=_PROJECTS_PER_PAGE),
+            source=source,
+            may_record=may_record(read, document),
+            by_letter=recorder_of(read, document) != SCREENERS,
             reusable=0 if revision else len(reusable_results(session, document, submission)),
-            totals=_chart(sums, envelope), excess=sums[Y1] - envelope if envelope else 0,
+            totals=_chart(sums, envelope),
+            excess=sums[Y1] - envelope if envelope else 0,
             is_partner=_is_partner(document),
-        )  # fmt: skip
+        )
 
 
 def _chart(sums: Mapping[str, int], envelope: int | None) -> BarChart:

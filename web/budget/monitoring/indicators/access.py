@@ -1,4 +1,4 @@
-"""Those who read a unit's ledger see its indicators, and its planners record their values."""
+"""The access table's entries for indicators. Ledger readers see them, and planners record their values."""
 
 from __future__ import annotations
 

@@ -24,7 +24,10 @@ _LONGEST_SOURCE = 300
 
 
 class ActualForm(EditForm[IndicatorStatus]):
-    """One year's value. It replaces a stored one, so the user must have seen the indicator's present values."""
+    """The form for one year's actual value.
+
+    The value replaces a stored one, so the user must have seen the indicator's current values.
+    """
 
     name_prefix = "v:"
 
@@ -32,7 +35,7 @@ class ActualForm(EditForm[IndicatorStatus]):
     number = Number(_l("Actual value"), stored=False)
     source = Text(_l("Source"), limit=_LONGEST_SOURCE, stored=False)
     provisional = Checkbox(_l("This value is provisional"), stored=False)
-    checked = Parameter(str)  # the number about which the user was asked
+    checked = Parameter(str)  # The number that the user was asked to confirm.
 
     def __init__(self, read: Reading, year: BudgetYear, indicator: IndicatorStatus) -> None:
         source = (indicator.actual.source if indicator.actual else "") or indicator.body.source

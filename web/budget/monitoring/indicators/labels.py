@@ -1,4 +1,4 @@
-"""How an indicator's state and values are shown."""
+"""The labels, number format and chart for an indicator's state and values."""
 
 from __future__ import annotations
 
@@ -45,10 +45,12 @@ def pace(change: Decimal | None) -> str:
 
 def chart(row: IndicatorStatus) -> LineChart:
     """Return the values since the baseline, with the targets."""
-    known = {one.year: one for one in (row.start, *row.actuals) if one and row.start and one.year >= row.start.year}
+    points_by_year = {
+        point.year: point for point in (row.start, *row.actuals) if point and row.start and point.year >= row.start.year
+    }
     actuals = tuple(
-        Point(dt.date(year, 1, 1), year_words(year), one.value, one.provisional, one.source)
-        for year, one in known.items()
+        Point(dt.date(year, 1, 1), year_words(year), point.value, point.provisional, point.source)
+        for year, point in points_by_year.items()
     )
     targets = tuple(Point(dt.date(year, 1, 1), year_words(year), value) for year, value in sorted(row.targets.items()))
     lines = (Line(_("Actual value"), actuals), Line(_("Target"), targets, target=True))

@@ -28,16 +28,22 @@ def index(year_id: int) -> str:
     with reading() as read:
         frame = year_frame(read, year_id)
         plan = indicators_for(read.session, [frame.year.unit], frame.year.fiscal_year).get(frame.year.unit)
-        every, show = plan.rows if plan else [], request.args.get("show", "")
+        all_rows, show = plan.rows if plan else [], request.args.get("show", "")
         groups = {
-            name: [one for one in every if one.state in states] for name, (_label, states) in labels.FILTERS.items()
+            name: [row for row in all_rows if row.state in states] for name, (_label, states) in labels.FILTERS.items()
         }
-        rows = groups.get(show, every)
+        rows = groups.get(show, all_rows)
         page = offset_page("page", len(rows))
         return render_template(
-            "monitoring/indicators/index.html", frame=frame, plan=plan, rows=page.slice(rows), page=page, words=labels,
-            groups=groups, show=show,
-        )  # fmt: skip
+            "monitoring/indicators/index.html",
+            frame=frame,
+            plan=plan,
+            rows=page.slice(rows),
+            page=page,
+            words=labels,
+            groups=groups,
+            show=show,
+        )
 
 
 @blueprint.get("/values")
@@ -55,7 +61,7 @@ def show(year_id: int) -> Response | str:
 @blueprint.post("/values")
 @signed_in
 def record(year_id: int) -> Response | tuple[str, int]:
-    """Record a value. One that differs more than tenfold from the others must be sent a second time."""
+    """Record a value. A value that differs more than tenfold from the others must be submitted twice."""
     with reading() as read:
         frame = writable_frame(read, year_id)
         if (row := _indicator(read, frame)) is None:

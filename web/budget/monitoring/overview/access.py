@@ -1,4 +1,4 @@
-"""Those who read a unit's whole ledger read its summary."""
+"""The access table's entries for the summary, which requires read access to a unit's whole ledger."""
 
 from __future__ import annotations
 

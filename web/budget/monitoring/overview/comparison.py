@@ -17,7 +17,8 @@ from workflows.core.spreadsheets import Sheet, Value
 from workflows.organization.name_order import name_order
 
 _FIRST: Final = ("budget", *MAIN_PARTS)
-_LAST: Final = ("returned", "lapsed")  # The other columns keep the positions that programs rely on.
+# These come last, so other columns keep the positions that programs rely on.
+_LAST: Final = ("returned", "lapsed")
 _COMPARED: Final = ("budget", "paid", "committed")
 _Key = Callable[[Overview], Decimal | int | None]
 
@@ -36,7 +37,10 @@ SORT_KEYS: Final[dict[str, _Key]] = {
 
 
 def sorted_units(rows: Sequence[Overview], order: str) -> list[Overview]:
-    """Sort by a column, descending if it starts with a minus. Units without that figure always come last."""
+    """Sort by the column in `order`, descending if it starts with a minus.
+
+    Units without that figure always come last.
+    """
     rows = sorted(rows, key=lambda row: name_order(area_label(row.unit)), reverse=order == "-name")
     if key := SORT_KEYS.get(order.removeprefix("-")):
         sign = -1 if order.startswith("-") else 1
@@ -54,19 +58,19 @@ def comparison_sheet(rows: Sequence[Overview], fiscal_year: int) -> Sheet:
     headings.append(f"{_('Comptroller General')}: {_('Spending as of')}")
     headings += [f"{_('Own records less Comptroller General')}: {AMOUNTS[name]} ({_('baht')})" for name in _COMPARED]
     headings += [f"{AMOUNTS[name]} ({_('baht')})" for name in _LAST]
-    lines = []
+    sheet_rows = []
     for row in rows:
-        line: list[Value] = [row.unit, area_label(row.unit)]
+        cells: list[Value] = [row.unit, area_label(row.unit)]
         if money := row.money:
             amounts = [*(getattr(money, name) for name in _FIRST), money.returned + money.lapsed, money.unreported]
-            line += [source(money), money.as_of, *map(to_fixed_baht, amounts)]
+            cells += [source(money), money.as_of, *map(to_fixed_baht, amounts)]
         else:
-            line += [None] * (len(labels) + 2)
-        line += [len(row.funded), len(row.reported)] if row.funded else [None, None]
-        line += [SORT_KEYS["late"](row), row.reported_on]
-        line += row.indicator_counts if row.indicator_counts[1] else (None, None)
-        line.append(row.control.as_of if row.control else None)
-        line += [to_fixed_baht(row.differences.get(name)) for name in _COMPARED]
-        line += [to_fixed_baht(getattr(money, name, None)) for name in _LAST]
-        lines.append(line)
-    return Sheet(f"monitoring-{fiscal_year}", headings, lines)
+            cells += [None] * (len(labels) + 2)
+        cells += [len(row.funded), len(row.reported)] if row.funded else [None, None]
+        cells += [SORT_KEYS["late"](row), row.reported_on]
+        cells += row.indicator_counts if row.indicator_counts[1] else (None, None)
+        cells.append(row.control.as_of if row.control else None)
+        cells += [to_fixed_baht(row.differences.get(name)) for name in _COMPARED]
+        cells += [to_fixed_baht(getattr(money, name, None)) for name in _LAST]
+        sheet_rows.append(cells)
+    return Sheet(f"monitoring-{fiscal_year}", headings, sheet_rows)

@@ -22,7 +22,7 @@ def millions(satang: int | None) -> str:
 
 
 def difference(satang: int) -> str:
-    """Return a signed amount with its unit. One that would round to zero million is given in baht."""
+    """Return a signed amount with its unit, in baht if it would round to zero million."""
     sign = "+" if satang > 0 else ""
     if abs(satang) < MILLION_BAHT // 100:
         return str(_("%(amount)s baht", amount=sign + format_baht(satang)))
@@ -35,7 +35,7 @@ def percent(value: Decimal | None) -> str:
 
 
 def source(money: Money) -> str:
-    """Return where the figures come from."""
+    """Return the name of the source of the figures."""
     return str(_("Comptroller General") if money.report else _("Own records"))
 
 

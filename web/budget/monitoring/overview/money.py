@@ -1,4 +1,4 @@
-"""Words a unit's money against the national target and the other units."""
+"""Describes a unit's spending in comparison with the national target and with other units."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from workflows.organization.geography import clusters
 
 @dataclass(frozen=True, slots=True)
 class MoneySection:
-    """The leading source's figures. `target` is the share at which the bar is marked."""
+    """The figures of the primary source of spending data. `target` is the share that is marked on the bar."""
 
     heading: Line
     notes: list[Line]
@@ -39,15 +39,20 @@ def rows_url(overview: Overview, money: Money, scope: str = "") -> str:
 
 
 def money_section(read: Reading, overview: Overview) -> MoneySection:
-    """Describe the leading source, and how the other one differs. The two are never added."""
+    """Describe the primary source of spending data, and how the other source differs.
+
+    The two sources are the unit's own records and the Comptroller General's report. They are never added together.
+    """
     money = overview.money
     notes = [*_disagreements(overview), *_differences(overview), *_missing_sources(overview)]
     if money is None:
         return MoneySection(Line(_("Budget")), notes)
     targets = targets_of(read.session, overview.unit, overview.fiscal_year)
     measures = [name for name in ("used", "paid") if money.percent(name) is not None]
-    stated = [(name, one) for name in measures if (one := targets.at(money.as_of, name))]
-    measure, target = stated[0] if stated and not overview.is_settled else (next(iter(measures), ""), None)
+    stated_targets = [(name, stated_target) for name in measures if (stated_target := targets.at(money.as_of, name))]
+    measure, target = (
+        stated_targets[0] if stated_targets and not overview.is_settled else (next(iter(measures), ""), None)
+    )
     heading = _("Budget: %(total)s million baht", total=millions(money.budget))
     if measure:
         values = {"share": percent(money.percent(measure)), "total": millions(money.budget)}
@@ -69,11 +74,11 @@ def _year_end(overview: Overview, today: dt.date) -> list[Line]:
     url, lines = url_for("year_end.show", year_id=overview.year.id), []
     if carried := overview.carry_over:
         text = _("Carried over: %(amount)s million baht", amount=millions(carried.amount))
-        rest = _(
+        unpaid_text = _(
             "%(amount)s unpaid, last day %(date)s", amount=millions(carried.unpaid), date=short_date(carried.until)
         )
         tone = "late" if today > carried.until else "due"
-        lines.append(Line(text, url, value=rest if carried.unpaid else "", tone=tone))
+        lines.append(Line(text, url, value=unpaid_text if carried.unpaid else "", tone=tone))
     elif overview.awaits_year_end:
         lines.append(Line(_("Carry-over and lapse are not recorded yet"), url))
     if overview.lapsed_contract:

@@ -117,7 +117,7 @@ def _entry_list(section: Section, length: int) -> EntryList:
 
 
 def _facts(notes: Sequence[Line]) -> list[Line]:
-    """Leave out the steps, which only make sense on the screen."""
+    """Omit the suggested next steps, which only make sense on the screen."""
     return [line for line in notes if line.tone != "step"]
 
 

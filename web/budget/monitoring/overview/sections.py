@@ -1,4 +1,4 @@
-"""Words the sections of the summary once, for both the page and the printed sheet."""
+"""Builds the text of the summary's sections, for both the page and the printed sheet."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ _NEED_ATTENTION: Final = (ProjectStatus.LATE, ProjectStatus.STALE, ProjectStatus
 
 
 class Line(NamedTuple):
-    """A text that links to its rows. `tone` is late, due, done or step."""
+    """A line of the summary, with a link to its details. `tone` is late, due, done or step."""
 
     text: str
     url: str = ""
@@ -53,7 +53,7 @@ class Line(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Section:
-    """A heading with its first rows. Without data, `gap` says what is missing and `notes` what fills it."""
+    """A heading with its first rows. Without data, `gap` says what is missing and `notes` how to add it."""
 
     heading: Line
     rows: Sequence[Line] = ()
@@ -62,7 +62,10 @@ class Section:
 
 
 def step(overview: Overview, text: str, url: str) -> Line:
-    """Return the step that fills a gap: a link for planners, and for other readers who takes it."""
+    """Return a line that suggests how to supply missing data.
+
+    Planners get a link. Other readers see that the step is up to the planning office.
+    """
     if current_access(BudgetAccess).may_write(overview.unit):
         return Line(text, url, tone="step")
     return Line(_("Planning office: %(step)s", step=text), tone="step")
@@ -78,21 +81,21 @@ def register_step(overview: Overview) -> Line:
 
 
 def decisions(read: Reading, overview: Overview, *, printed: bool = False) -> Section:
-    """Take the reader's tasks, the pending changes and the warnings in turn, so that no kind hides another."""
+    """List the user's tasks, warnings and pending changes alternately, so that no kind hides another."""
     access, year = current_access(BudgetAccess), overview.year
     tasks, notes, changes = {}, [], []
     warnings: list[Line] = []
     # The printed sheet addresses the head of the unit, so it leaves out the tasks of anyone else.
     with_tasks = not printed or any(f"{role}@{overview.unit}" in access.groups for role in ("governor", "cluster_head"))
     if with_tasks and overview.unit in access.homes:
-        whose = task_filter(present_user())
-        count = at_most(read.inbox.counts({TaskList.TO_DO: COUNT_LIMIT}, whose)[TaskList.TO_DO], COUNT_LIMIT)
+        user_filter = task_filter(present_user())
+        count = at_most(read.inbox.counts({TaskList.TO_DO: COUNT_LIMIT}, user_filter)[TaskList.TO_DO], COUNT_LIMIT)
         notes.append(Line(_("Your tasks: %(count)s", count=count), url_for("tasks.inbox")))
-        first = read.inbox.page(TaskList.TO_DO, whose, limit=DECISIONS).items
+        first_tasks = read.inbox.page(TaskList.TO_DO, user_filter, limit=DECISIONS).items
         subjects = composition().panels.subjects(
-            read, [task.business_key for task in first if task.business_key], linked=False
+            read, [task.business_key for task in first_tasks if task.business_key], linked=False
         )
-        for task in first:
+        for task in first_tasks:
             subject = subjects.get(task.business_key or "")
             about = " · ".join(filter(None, (_("Your task"), subject.title if subject else task.business_key)))
             due = _("by %(day)s", day=short_date(task.due_at)) if task.due_at else ""
@@ -104,9 +107,9 @@ def decisions(read: Reading, overview: Overview, *, printed: bool = False) -> Se
         url = url_for("project_changes.index", year_id=year.id, state="pending")
         notes.append(Line(_("Pending changes: %(count)s", count=len(pending)), url))
         for change in reversed(pending):
-            names = ", ".join(one.after.brief.name for one in change.proposal.projects)
-            if own := next((key for key in tasks if key[1] == change.instance_id), None):
-                tasks[own] = tasks[own]._replace(note=names)
+            names = ", ".join(difference.after.brief.name for difference in change.proposal.projects)
+            if task_key := next((key for key in tasks if key[1] == change.instance_id), None):
+                tasks[task_key] = tasks[task_key]._replace(note=names)
             else:
                 note = _("Change request") + f" {change.number}/{year.fiscal_year} · {short_date(change.recorded_at)}"
                 changes.append(Line(names, url_for("project_changes.show", change_id=change.id), note))
@@ -122,13 +125,13 @@ def _warnings(read: Reading, year: BudgetYear) -> tuple[list[Line], Line]:
     check = checks_of(read.session, [year.id]).get(year.id)
     rows = [
         Line(
-            headline(one),
-            url_for("signals.show", year_id=year.id, signal_id=one.id),
-            _warning_note(one),
-            _("Opportunity") if one.is_opportunity and not one.assignments else standing(one),
-            "done" if one.is_opportunity else "due",
+            headline(signal),
+            url_for("signals.show", year_id=year.id, signal_id=signal.id),
+            _warning_note(signal),
+            _("Opportunity") if signal.is_opportunity and not signal.assignments else standing(signal),
+            "done" if signal.is_opportunity else "due",
         )
-        for one in signals
+        for signal in signals
     ]
     text = _("Warnings: %(count)s", count=len(signals)) if check else _("Warnings are not checked yet")
     if check and check.gaps:
@@ -171,7 +174,7 @@ def delay(row: ProjectRow) -> str:
 
 
 def report_date(row: ProjectRow) -> str:
-    """Say how old the last report on a running project is."""
+    """Return a text with the date of the last report on a running project."""
     if row.progress is None or not row.status.is_running:
         return ""
     day = short_date(row.progress.as_of)
@@ -194,9 +197,12 @@ def indicators(overview: Overview) -> Section:
     url = url_for("plan_indicators.index", year_id=year.id) if year else url_for("plans.plan", cycle=cycle, unit=unit)
     if not plan.rows:
         return Section(Line(_("Indicators"), url), gap=_("The plan in force has no indicators in the system."))
-    first = sorted(plan.rows, key=lambda one: (one.state != State.BEHIND, one.state != State.ON_TRACK))[:ROWS]
+    first_indicators = sorted(
+        plan.rows, key=lambda indicator: (indicator.state != State.BEHIND, indicator.state != State.ON_TRACK)
+    )[:ROWS]
     rows = [
-        _indicator(one, url_for("plan_indicators.show", year_id=year.id, uid=one.uid) if year else url) for one in first
+        _indicator(indicator, url_for("plan_indicators.show", year_id=year.id, uid=indicator.uid) if year else url)
+        for indicator in first_indicators
     ]
     on_track, judged = overview.indicator_counts
     heading = _("Indicators on track: %(count)s of %(total)s", count=on_track, total=judged)
@@ -221,10 +227,10 @@ def _indicator(row: IndicatorStatus, url: str) -> Line:
 
 def judged_promises(read: Reading, overview: Overview) -> list[tuple[Promise, ProjectStatus]]:
     """Return the year's promises with their projects' statuses. Those that will not be kept come first."""
-    found = promises_of_year(read.session, overview.year.id) if overview.year else []
+    year_promises = promises_of_year(read.session, overview.year.id) if overview.year else []
     rows = [
         (promise, overview.projects[promise.project.id].status if promise.project else ProjectStatus.NOT_FUNDED)
-        for promise in found
+        for promise in year_promises
     ]
     order = sorted(ProjectStatus, key=lambda status: (status == ProjectStatus.FINISHED, status.is_running))
     return sorted(rows, key=lambda row: order.index(row[1]))
@@ -235,15 +241,21 @@ def promises(read: Reading, overview: Overview) -> Section:
     heading = Line(_("Promises to citizens"))
     if overview.year is None or not overview.funded:
         return Section(heading, (), [register_step(overview)], _("No funded project is listed yet."))
-    if not (found := judged_promises(read, overview)):
+    if not (promise_statuses := judged_promises(read, overview)):
         todo = step(overview, _("Name the project when you accept an opinion"), url_for("opinions.index"))
         return Section(heading, (), [todo], _("No published answer names a project of this year."))
     year_id, rows = overview.year.id, []
-    everything = url_for("monitoring.promises", year_id=year_id)
-    for one, status in found[:ROWS]:
-        url = url_for("budget.project", year_id=year_id, project_id=one.project.id) if one.project else everything
-        text, note = one.group.topic or one.group.reason, one.project.name if one.project else ""
+    promises_url = url_for("monitoring.promises", year_id=year_id)
+    for promise, status in promise_statuses[:ROWS]:
+        url = (
+            url_for("budget.project", year_id=year_id, project_id=promise.project.id)
+            if promise.project
+            else promises_url
+        )
+        text, note = promise.group.topic or promise.group.reason, promise.project.name if promise.project else ""
         rows.append(Line(text or note, url, note, status=status))
-    kept = sum(status == ProjectStatus.FINISHED for _one, status in found)
-    heading = Line(_("Promises kept: %(count)s of %(total)s", count=kept, total=len(found)), everything)
+    kept_count = sum(status == ProjectStatus.FINISHED for _promise, status in promise_statuses)
+    heading = Line(
+        _("Promises kept: %(count)s of %(total)s", count=kept_count, total=len(promise_statuses)), promises_url
+    )
     return Section(heading, rows, [Line(_("Data as of %(date)s", date=short_date(overview.reported_on or read.now)))])

@@ -157,16 +157,18 @@ def _chosen_year(read: Reading, units: Sequence[str]) -> int:
     if (year := int_cursor("year")) and year in _YEARS:
         return year
     current = _current_year(read)
-    known = years_with_data(read.session, units) if units else ()
-    return max((one for one in known if one <= current), default=current)
+    known_years = years_with_data(read.session, units) if units else ()
+    return max((candidate for candidate in known_years if candidate <= current), default=current)
 
 
-def _years(read: Reading, units: Sequence[str], shown: int) -> list[int]:
-    known = years_with_data(read.session, units) | {shown, _current_year(read)}
-    return sorted(sorted(known, key=lambda one: abs(one - shown))[:5])
+def _years(read: Reading, units: Sequence[str], selected_year: int) -> list[int]:
+    """Return up to five selectable years that are nearest to the selected one."""
+    known_years = years_with_data(read.session, units) | {selected_year, _current_year(read)}
+    return sorted(sorted(known_years, key=lambda year: abs(year - selected_year))[:5])
 
 
 def _scope() -> str:
+    """Return the user's cluster, or else the nation."""
     return min(current_access(BudgetAccess).homes & clusters().keys(), default=NATION)
 
 
@@ -186,14 +188,14 @@ def partner_lines(read: Reading, overview: Overview) -> list[Line]:
     """Return the totals of the year's commitments, and the number of late ones of any year."""
     unit, lines = overview.unit, []
     url = url_for("partnerships.commitments", unit=unit, year=overview.fiscal_year)
-    for one in queries.totals_of(read.session, queries.signed(unit) & queries.in_year(unit, overview.fiscal_year)):
-        cash = _(
+    for totals in queries.totals_of(read.session, queries.signed(unit) & queries.in_year(unit, overview.fiscal_year)):
+        cash_text = _(
             "%(delivered)s of %(promised)s baht delivered",
-            delivered=format_baht(one.delivered),
-            promised=format_baht(one.promised),
+            delivered=format_baht(totals.delivered),
+            promised=format_baht(totals.promised),
         )
-        kind = _("Help in kind delivered: %(count)s of %(total)s", count=one.kept, total=one.commitments)
-        lines.append(Line(kind if one.in_kind else cash, url))
+        in_kind_text = _("Help in kind delivered: %(count)s of %(total)s", count=totals.kept, total=totals.commitments)
+        lines.append(Line(in_kind_text if totals.in_kind else cash_text, url))
     if late := queries.late_count(read.session, unit, day_of(read.now)):
         url = url_for("partnerships.commitments", unit=unit, late=1)
         lines.append(Line(_("Overdue commitments: %(count)s", count=late), url, tone="late"))

@@ -1,4 +1,4 @@
-"""Planners register their own unit's years and import its sheets."""
+"""The access table's entries for progress sheets, which planners register and import for their own unit."""
 
 from __future__ import annotations
 

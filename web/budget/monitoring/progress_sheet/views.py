@@ -49,7 +49,7 @@ blueprint: Final = Blueprint("progress_sheet", __name__, url_prefix="/budget")
 
 
 class SheetImporter(TableImporter):
-    """Imports for the planners of a unit. The first import into a year registers it."""
+    """Imports a progress sheet for the planners of a unit. The first import into a year registers it."""
 
     kind = ImportKind.PROGRESS
     title = _l("Import a progress sheet")
@@ -62,9 +62,9 @@ class SheetImporter(TableImporter):
     def __init__(self, read: Reading, unit: str, year: int) -> None:
         if not current_access(BudgetAccess).may_write(unit):
             abort(404)
-        opened = find_year(read.session, unit, year)
+        budget_year = find_year(read.session, unit, year)
         self.province, self.fiscal_year, self.scope = unit, year, f"{unit}/{year}"
-        self.year_id = opened.id if opened else None
+        self.year_id = budget_year.id if budget_year else None
         self._is_sent = False
 
     @classmethod
@@ -80,8 +80,8 @@ class SheetImporter(TableImporter):
 
     @override
     def form(self, read: Reading, /) -> Page:
-        now = fiscal_year(day_of(read.now))
-        years = sorted({*range(now - 4, now + 2), self.fiscal_year}, reverse=True)
+        current_year = fiscal_year(day_of(read.now))
+        years = sorted({*range(current_year - 4, current_year + 2), self.fiscal_year}, reverse=True)
         is_open = self.year_id and (request.view_args or "year" in request.args)
         return Page("monitoring/progress_sheet/upload.html", {"years": years, "is_open": is_open})
 
@@ -96,17 +96,21 @@ class SheetImporter(TableImporter):
 
     def _entries(self, read: Reading, stored: StoredImport) -> tuple[BoundForm, Answers]:
         """Return the date field and the answers. A file that was imported before keeps its date."""
-        sent, today = draft_of(stored) | (_sent() if self._is_sent else {}), day_of(read.now)
+        inputs, today = draft_of(stored) | (_sent() if self._is_sent else {}), day_of(read.now)
         field = date_field("as_of", _("Date of the figures"), within=UNTIL_TODAY)
-        form, same = page_form(read, schema("sheet", field)), identical_import(read.session, stored)
+        form, earlier_import = page_form(read, schema("sheet", field)), identical_import(read.session, stored)
         stated = stated_date(imports.file_of(stored).lines, self.fiscal_year)
-        day = dt.date.fromisoformat(outcome_of(same)["as_of"]) if same else min(stated or today, today)
+        day = (
+            dt.date.fromisoformat(outcome_of(earlier_import)["as_of"])
+            if earlier_import
+            else min(stated or today, today)
+        )
         # A draft does not keep the date, because a correction can change the period of the sheet.
         bound = form.submit({}, request.form.to_dict(flat=False)) if self._is_sent else form.open({"as_of": day})
         if self._is_sent and not bound.errors:
             day = dt.date.fromisoformat(str(bound.values["as_of"]))
-        rows = {key.removeprefix(_ROW): value for key, value in sent.items() if key.startswith(_ROW)}
-        return bound, Answers(day, rows, bool(sent.get("budgets")), sent.get("confirmed", ""))
+        rows = {key.removeprefix(_ROW): value for key, value in inputs.items() if key.startswith(_ROW)}
+        return bound, Answers(day, rows, bool(inputs.get("budgets")), inputs.get("confirmed", ""))
 
     def _review(self, read: Reading, stored: StoredImport) -> tuple[BoundForm, Review, bool]:
         """Return the date field, the review, and whether a confirmation is missing."""
@@ -125,15 +129,18 @@ class SheetImporter(TableImporter):
     @override
     def preview(self, read: Reading, stored: StoredImport, /) -> Page:
         bound, review, is_unconfirmed = self._review(read, stored)
-        lines = [(budget_of(one), one.unpaid, one.paid) for one in review.lines.values()]
+        lines = [(budget_of(line), line.unpaid, line.paid) for line in review.lines.values()]
         context = {
-            "details": bound, "review": review, "is_unconfirmed": is_unconfirmed, "place": place_words,
+            "details": bound,
+            "review": review,
+            "is_unconfirmed": is_unconfirmed,
+            "place": place_words,
             "page": offset_page("page", len(lines)),
             "unmatched": offset_page("unmatched", len(review.unmatched), size=20),
             "totals": [added(*column) for column in zip(*lines, strict=True)],
-            "tied": sum(not one.uid.startswith(UNTIED) for one in review.projects),
-            "divided": sum(len(one.activities) > 1 for one in review.matched.values()),
-        }  # fmt: skip
+            "tied": sum(not project.uid.startswith(UNTIED) for project in review.projects),
+            "divided": sum(len(project.activities) > 1 for project in review.matched.values()),
+        }
         return Page("monitoring/progress_sheet/preview.html", context | _about(stored))
 
     @override
@@ -150,8 +157,10 @@ class SheetImporter(TableImporter):
 
     @override
     def rejected(self, _read: Reading, stored: StoredImport, /) -> bytes:
-        findings = (one for one in imports.file_of(stored).findings if one.code in _REJECTED)
-        return reasons_workbook((one.at, one.text, finding_words(one)) for one in findings if one.at)
+        findings = (finding for finding in imports.file_of(stored).findings if finding.code in _REJECTED)
+        return reasons_workbook(
+            (finding.at, finding.text, finding_words(finding)) for finding in findings if finding.at
+        )
 
 
 def _sent() -> dict[str, str]:
@@ -160,12 +169,14 @@ def _sent() -> dict[str, str]:
 
 
 def _about(stored: StoredImport) -> dict[str, Any]:
-    findings = sorted(imports.file_of(stored).findings, key=lambda one: one.code in (Code.COLUMN_UNUSED, Code.LATE))
-    serious = [one for one in findings if one.code in (Code.OTHER_PROVINCE, Code.DUPLICATE)]
+    findings = sorted(
+        imports.file_of(stored).findings, key=lambda finding: finding.code in (Code.COLUMN_UNUSED, Code.LATE)
+    )
+    serious = [finding for finding in findings if finding.code in (Code.OTHER_PROVINCE, Code.DUPLICATE)]
     return {
         "notices": notices(findings),
         "warnings": notices(serious)[:3],
-        "has_rejected": any(one.code in _REJECTED for one in findings),
+        "has_rejected": any(finding.code in _REJECTED for finding in findings),
     }
 
 

@@ -1,4 +1,4 @@
-"""Those who read a unit's ledger see the preview, and its planners release it."""
+"""The access table's entries for releases. Ledger readers see the preview, and planners release it."""
 
 from __future__ import annotations
 

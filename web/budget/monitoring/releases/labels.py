@@ -23,7 +23,7 @@ def district_name(code: str) -> str:
 
 
 def progress(project: Project) -> str:
-    """Say how far the work of a running project is."""
+    """Return a description of a running project's progress."""
     if not project.status.is_running:
         return ""
     if project.percent is not None:

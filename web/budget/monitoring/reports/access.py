@@ -1,4 +1,7 @@
-"""Those who read a project read its progress. Its owner and the unit's planners report on it."""
+"""The access table's entries for progress reports.
+
+Users who may read a project may read its progress. Its owner and the unit's planners may report on it.
+"""
 
 from __future__ import annotations
 

@@ -25,11 +25,11 @@ def load_cards(read: Reading, frame: YearFrame, project: YearProject) -> dict[st
     if before := int_cursor("reports_before"):
         query = query.where(Report.id < before)
     query = query.options(joinedload(Report.spending)).order_by(Report.id.desc()).limit(_PAGE_SIZE + 1)
-    found = read.session.scalars(query).unique().all()
+    fetched_reports = read.session.scalars(query).unique().all()
     events = spending_history(read.session, position, project)
-    if not (found or events):
+    if not (fetched_reports or events):
         return None
-    reports, page = cursor_page("reports_before", found, _PAGE_SIZE, lambda report: report.id)
+    reports, page = cursor_page("reports_before", fetched_reports, _PAGE_SIZE, lambda report: report.id)
     activity_ids = position.project_activities.get(project.id, [])
     return {
         "events": events,

@@ -1,4 +1,4 @@
-"""The reporting rounds with their export, and reporting outside a task."""
+"""The pages that show and export the reporting rounds, and that record progress outside a task."""
 
 from __future__ import annotations
 
@@ -77,22 +77,27 @@ def install_panels(panels: Panels) -> None:
 
 
 def _added_step_slots(read: Reading, task: Task) -> Contribution | None:
-    asked = REPORT.of_task(read.session, task)
-    if asked is None or REPORT.action_of(read, task):
+    report_request = REPORT.of_task(read.session, task)
+    if report_request is None or REPORT.action_of(read, task):
         return None
     access = current_access(BudgetAccess)
-    reads_all = access.may_read(read.session.get_one(BudgetYear, asked.year_id).unit)
-    rows = projects_of(read.session, asked, day_of(read.now))
+    reads_all = access.may_read(read.session.get_one(BudgetYear, report_request.year_id).unit)
+    rows = projects_of(read.session, report_request, day_of(read.now))
     rows = [row for row in rows if reads_all or row.project.owner in access.offices]
-    return Contribution("monitoring/reports/_approval.html", {"request": asked, "rows": rows}) if rows else None
+    return (
+        Contribution("monitoring/reports/_approval.html", {"request": report_request, "rows": rows}) if rows else None
+    )
 
 
 def _record_url(read: Reading, task: Task) -> str | None:
-    """A report counts even if a new period or an imported sheet closed its task while it was being typed."""
-    asked = REPORT.of_task(read.session, task)
-    if asked is None or REPORT.action_of(read, task) != RECORD:
+    """Return the URL that accepts a report whose task has already closed.
+
+    A new period or an imported sheet can close the task while the user is still typing the report.
+    """
+    report_request = REPORT.of_task(read.session, task)
+    if report_request is None or REPORT.action_of(read, task) != RECORD:
         return None
-    return url_for("progress.record", year_id=asked.year_id)
+    return url_for("progress.record", year_id=report_request.year_id)
 
 
 @blueprint.get("/progress")
@@ -107,14 +112,14 @@ def index(year_id: int) -> str | Response:
         for row in rows:
             if is_followed(row.project, row.money):
                 offices[row.project.owner, row.project.owner_name].append(row)
-        shown = [row for row in rows if not row.closed and _FILTERS["obstacles"](row)]
-        page = offset_page("page", len(shown))
+        obstacle_rows = [row for row in rows if not row.closed and _FILTERS["obstacles"](row)]
+        page = offset_page("page", len(obstacle_rows))
         return render_template(
             "monitoring/reports/index.html",
             frame=frame,
-            rows=page.slice(shown),
+            rows=page.slice(obstacle_rows),
             page=page,
-            names=short_names(row.project.name for row in shown),
+            names=short_names(row.project.name for row in obstacle_rows),
             offices=offices,
             blocks=_blocks_by_office(read, year_id),
             period_end=open_period(read.session, year_id),
@@ -172,8 +177,8 @@ def record(year_id: int) -> Response | tuple[str, int]:
                 {"html_id": html_id, "message": message, "asked": bool(unconfirmed), "sure_id": "sure"}
                 for html_id, message in entries
             ]
-            shown = {"frame": frame, "widget": widget, "state": state, "errors": errors, "unconfirmed": unconfirmed}
-            return render_template("monitoring/reports/form.html", **shown), 422
+            context = {"frame": frame, "widget": widget, "state": state, "errors": errors, "unconfirmed": unconfirmed}
+            return render_template("monitoring/reports/form.html", **context), 422
     with unit_of_work() as uow:
         require_same_money(uow, year_id, reply.reports, widget.rows[0].ledger)
         record_reports(uow, year_id, reply.reports)
@@ -212,12 +217,12 @@ def withdraw(year_id: int) -> Response:
 
 
 def _blocks_by_office(read: Reading, year_id: int) -> dict[str, list[WaitingBlock]]:
-    """Return what each office's requests wait for. The planners' own requests have an empty key."""
+    """Return the waiting blocks of unfinished report requests by office. Planners have the empty key."""
     requests = read.session.scalars(select(ReportRequest).filter_by(year_id=year_id).order_by(ReportRequest.id)).all()
     blocks = defaultdict(list)
-    for asked, block in zip(requests, waiting_blocks(read, REPORT, requests), strict=True):
+    for report_request, block in zip(requests, waiting_blocks(read, REPORT, requests), strict=True):
         if block.case.is_running or block.case.has_incident:
-            blocks[asked.office].append(block)
+            blocks[report_request.office].append(block)
     return dict(blocks)
 
 

@@ -36,27 +36,27 @@ class ReportWidget:
     rows: Sequence[ProjectProgress]
     today: dt.date
     complete: bool
-    office: str | None = None  # whose name the form need not repeat
+    office: str | None = None  # The office whose name the form need not repeat.
     key: str = VARIABLE
     template: str = "monitoring/reports/_widget.html"
     makes_optional: Collection[str] = ()
-    photos: Mapping[int, Sequence[Photo]] = field(default_factory=dict)  # those sent today, by project id
+    photos: Mapping[int, Sequence[Photo]] = field(default_factory=dict)  # Today's uploads, by project id.
 
     def name(self, project_id: int | str, part: str) -> str:
         """Return the name of an input."""
         return f"v:{self.key}:{project_id}:{part}"
 
     def can_repeat(self, row: ProjectProgress) -> bool:
-        """Tell whether "Same as before" is offered."""
+        """Return whether "Same as before" is offered."""
         return form_input.can_repeat(row.status, self.today)
 
     def needs_update(self, row: ProjectProgress) -> bool:
-        """Tell whether an update is the only possible answer, so that the form offers no choice."""
+        """Return whether an update is the only possible answer, so that the form offers no choice."""
         is_required = row.waiting if self.complete else len(self.rows) == 1
         return is_required and not self.can_repeat(row)
 
     def shows_texts(self, state: WidgetState, row: ProjectProgress) -> bool:
-        """Tell whether a project's optional texts are unfolded, because one has content or a problem."""
+        """Return whether a project's optional texts are expanded, because one has content or an error."""
         names = (self.name(row.project.id, part) for part in form_input.TEXTS)
         return any(state.text(name) or name in state.notes for name in names)
 
@@ -72,34 +72,41 @@ class ReportWidget:
     def milestones(self, row: ProjectProgress) -> list[str]:
         """Return the milestones that fit a project."""
         fitting = form_input.milestones_for(form_input.kind_of(row), row.status)
-        return [one for one in labels.MILESTONES if one in fitting]
+        return [milestone for milestone in labels.MILESTONES if milestone in fitting]
 
     def inputs_of(self, value: object) -> dict[str, list[str]]:
         """Return the inputs that show submitted answers."""
-        given = mapping(value).items()
-        return {self.name(key, part): [text(mapping(one), part)] for key, one in given for part in mapping(one)}
+        answers = mapping(value).items()
+        return {
+            self.name(key, part): [text(mapping(project_answers), part)]
+            for key, project_answers in answers
+            for part in mapping(project_answers)
+        }
 
     def defaults(self) -> dict[str, list[str]]:
-        """Return what is known, without an answer, earlier outputs or an expected end that has passed."""
-        last = {}
+        """Return the inputs prefilled with the latest known values.
+
+        The answer, the earlier outputs and an expected end that has passed are left empty.
+        """
+        values_by_project = {}
         for row in self.rows:
-            known = self._known(row)
-            last[str(row.project.id)] = known | {
-                "seen": " ".join(_version(part, value) for part, value in known.items())
+            prefilled = self._known(row)
+            values_by_project[str(row.project.id)] = prefilled | {
+                "seen": " ".join(_version(part, value) for part, value in prefilled.items())
             }
-        return {name: texts for name, texts in self.inputs_of(last).items() if texts[0]}
+        return {name: texts for name, texts in self.inputs_of(values_by_project).items() if texts[0]}
 
     def submit(self, state: WidgetState, typed: Raw) -> None:
-        """Validate the inputs of a task. A client that does not know them can still answer a warning with a text."""
+        """Validate the inputs of a task. A client without these inputs can still answer a warning in text."""
         has_inputs = any(name.startswith(f"v:{self.key}:") for name in typed)
         has_text = any("".join(typed.get(f"v:{key}", ())).strip() for key in self.makes_optional)
         if has_inputs or not has_text:
             self.read(state)
 
     def read(self, state: WidgetState) -> form_input.Reply:
-        """Return the reports, and put each problem, or else each question, at its input."""
+        """Return the reports, and attach each error to its input. Without errors, attach the questions."""
         conflicts = {(row.project.id, part): "conflict" for row in self.rows for part in self._merge(state, row)}
-        state.value = {str(row.project.id): given for row in self.rows if (given := self._given(state, row))}
+        state.value = {str(row.project.id): answers for row in self.rows if (answers := self._given(state, row))}
         reply = form_input.read_reply(self.rows, state.value, self.today, complete=self.complete)
         reply.questions |= conflicts
         rows = {row.project.id: row for row in self.rows}
@@ -122,45 +129,50 @@ class ReportWidget:
     def lines(self, state: WidgetState) -> Iterator[tuple[str, str]]:
         """Return each answered project with its answers."""
         for row in self.rows:
-            given = self._given(state, row)
-            if given.get("answer") == form_input.SAME:
+            answers = self._given(state, row)
+            if answers.get("answer") == form_input.SAME:
                 yield row.project.name, _("Same as before")
-            elif given:
-                yield row.project.name, " · ".join(filter(None, _answer_texts(row, given)))
+            elif answers:
+                yield row.project.name, " · ".join(filter(None, _answer_texts(row, answers)))
 
     def _known(self, row: ProjectProgress) -> dict[str, str]:
         """Return the text of each input that the form fills in."""
         status = row.status
-        known = {name: getattr(status, name, None) or "" for name in ("milestone", "obstacles", "risks")}
-        known["percent"] = "" if status is None or status.percent is None else str(status.percent)
+        inputs = {name: getattr(status, name, None) or "" for name in ("milestone", "obstacles", "risks")}
+        inputs["percent"] = "" if status is None or status.percent is None else str(status.percent)
         end = status.finished_on or status.expected_end if status and self.can_repeat(row) else None
-        known["expected_end"] = f"{end.day}/{end.month}/{buddhist_year(end)}" if end else ""
+        inputs["expected_end"] = f"{end.day}/{end.month}/{buddhist_year(end)}" if end else ""
         for part, (activity, name) in money_inputs(row.activities).items():
             satang = getattr(activity.figure, name, None)
-            known[part] = format_baht(satang) if (satang or 0) >= 0 else ""
-        return known
+            inputs[part] = format_baht(satang) if (satang or 0) >= 0 else ""
+        return inputs
 
     def _merge(self, state: WidgetState, row: ProjectProgress) -> list[str]:
-        """Put newer values into the inputs that the user left alone. Return the inputs that both have changed."""
+        """Put newer stored values into the inputs that the user did not change.
+
+        Return the inputs in conflict, which both the user and someone else have changed.
+        """
         project_id = row.project.id
-        seen = {version.partition("=")[0]: version for version in state.text(self.name(project_id, "seen")).split()}
+        seen_versions = {
+            version.partition("=")[0]: version for version in state.text(self.name(project_id, "seen")).split()
+        }
         conflicts = []
-        for part, known in self._known(row).items():
-            current = _version(part, known)
-            typed = _version(part, state.text(self.name(project_id, part)))
-            if typed == seen.get(part):
-                state.inputs[self.name(project_id, part)] = [known]
-                seen[part] = current
-            elif known and current not in (typed, seen.get(part, current)):
+        for part, stored_text in self._known(row).items():
+            current = _version(part, stored_text)
+            submitted = _version(part, state.text(self.name(project_id, part)))
+            if submitted == seen_versions.get(part):
+                state.inputs[self.name(project_id, part)] = [stored_text]
+                seen_versions[part] = current
+            elif stored_text and current not in (submitted, seen_versions.get(part, current)):
                 conflicts.append(part)
-        if seen:
-            state.inputs[self.name(project_id, "seen")] = [" ".join(seen.values())]
+        if seen_versions:
+            state.inputs[self.name(project_id, "seen")] = [" ".join(seen_versions.values())]
         return conflicts if state.text(self.name(project_id, "answer")) == form_input.CHANGED else []
 
     def _message(self, row: ProjectProgress, part: str, code: str) -> str:
         if code == "conflict":
-            known = self._known(row)[part]
-            value = labels.MILESTONES[known] if part == "milestone" else known
+            stored_text = self._known(row)[part]
+            value = labels.MILESTONES[stored_text] if part == "milestone" else stored_text
             return str(
                 _("“%(value)s” was recorded after you opened this form. Should your entry replace it?", value=value)
             )
@@ -170,27 +182,27 @@ class ReportWidget:
     def _given(self, state: WidgetState, row: ProjectProgress) -> dict[str, str]:
         changed = state.text(self.name(row.project.id, "answer")) == form_input.CHANGED
         parts = form_input.INPUTS if changed else ("answer",)
-        given = {part: typed for part in parts if (typed := state.text(self.name(row.project.id, part)))}
+        answers = {part: input_text for part in parts if (input_text := state.text(self.name(row.project.id, part)))}
         for part in money_inputs(row.activities) if changed else ():
             if (name := self.name(row.project.id, part)) in state.inputs:
-                given[part] = plain_figures(state.text(name)[:100], BAHT)
-        return given
+                answers[part] = plain_figures(state.text(name)[:100], BAHT)
+        return answers
 
 
 def _version(part: str, value: str) -> str:
-    """Identify an input's value, regardless of spaces and thousands separators."""
+    """Return a fingerprint of an input's value that ignores spaces and thousands separators."""
     return f"{part}={digest(''.join(value.replace(',', '').split()))}"
 
 
-def _answer_texts(row: ProjectProgress, given: Mapping[str, str]) -> Iterator[str]:
-    yield str(labels.MILESTONES.get(given.get("milestone", ""), ""))
-    if "percent" in given:
-        yield f"{given['percent'].rstrip('% ')}%"
-    yield given.get("expected_end", "")
+def _answer_texts(row: ProjectProgress, answers: Mapping[str, str]) -> Iterator[str]:
+    yield str(labels.MILESTONES.get(answers.get("milestone", ""), ""))
+    if "percent" in answers:
+        yield f"{answers['percent'].rstrip('% ')}%"
+    yield answers.get("expected_end", "")
     for part, (_activity, name) in money_inputs(row.activities).items():
-        if given.get(part):
-            yield f"{labels.AMOUNTS[name]}: {with_commas(given[part])}"
-    yield from (f"{label}: {given[name]}" for name, label in labels.TEXTS.items() if given.get(name))
+        if answers.get(part):
+            yield f"{labels.AMOUNTS[name]}: {with_commas(answers[part])}"
+    yield from (f"{label}: {answers[name]}" for name, label in labels.TEXTS.items() if answers.get(name))
 
 
 def open_widget(read: Reading, rows: Sequence[ProjectProgress], *, complete: bool) -> ReportWidget:

@@ -1,4 +1,7 @@
-"""Those who read a year's ledger read its warnings. The unit's planners and leaders decide on them."""
+"""The access table's entries for warnings.
+
+Users who may read a year's ledger may read its warnings. The unit's planners and leaders decide on them.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The form for a decision on a signal."""
+"""The form for a decision on a signal, which is an early warning or an opportunity."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ _FIELDS_OF: Final = {
 
 
 class DecisionForm(Form):
-    """The fields of the action that the URL's `do` names."""
+    """The form for the action that the URL's `do` parameter names."""
 
     name_prefix = "v:"
 
@@ -60,8 +60,8 @@ class DecisionForm(Form):
     def decide(self, uow: UnitOfWork, year_id: int, signal_id: int) -> None:
         """Call the command of the action."""
         if self.action == "assign":
-            to = commands.OWNERS if self.to == commands.OWNERS else ""
-            commands.assign(uow, year_id, signal_id, to, self.due_on, instruction=self.instruction)
+            recipient = commands.OWNERS if self.to == commands.OWNERS else ""
+            commands.assign(uow, year_id, signal_id, recipient, self.due_on, instruction=self.instruction)
         elif self.action == "reopen":
             commands.reopen(uow, year_id, signal_id, seen=self.seen)
         elif self.action == "meet":

@@ -1,4 +1,4 @@
-"""The texts that name a signal and state its evidence."""
+"""The labels for a signal (an early warning or an opportunity) and for its evidence."""
 
 from __future__ import annotations
 
@@ -91,7 +91,7 @@ BENCHMARKS: Final = {
 
 
 def extent(signal: Signal) -> str:
-    """Say how much a signal covers."""
+    """Return a text with the number of items and the amount that a signal covers."""
     return "" if signal.state == State.CLEARED else _extent(signal.rule, signal.count, signal.amount)
 
 
@@ -106,7 +106,7 @@ def _extent(rule: str, count: int, satang: int | None) -> str:
 
 
 def task_headline(signal: Signal, items: Sequence[SignalItem]) -> str:
-    """Return what is still flagged among a task's items as one line."""
+    """Return a one-line summary of the task's items that are still flagged."""
     flagged = [item for item in items if item.active]
     remaining = _extent(signal.rule, *totals_of(flagged)) if flagged else STATES[State.CLEARED]
     return f"{RULES[signal.rule].title}: {remaining}"
@@ -118,7 +118,7 @@ def headline(signal: Signal) -> str:
 
 
 def standing(signal: Signal) -> str:
-    """Say what has been done about a signal, and that its fact has not changed."""
+    """Describe the follow-up on a signal, noting that the flagged condition still holds."""
     tasks = signal.assignments if signal.state in ACTIVE else []
     if not tasks:
         return str(STATES[signal.state])

@@ -49,13 +49,13 @@ def index(year_id: int) -> str:
     """List the signals, the data that each rule had, and each rule's outcomes."""
     with reading() as read:
         session, frame = read.session, year_frame(read, year_id)
-        every = queries.open_signals(session, [year_id], list(State), with_decisions=True)[year_id]
-        found = [one for one in every if request.args.get("show") != "active" or one.state in ACTIVE]
+        all_signals = queries.open_signals(session, [year_id], list(State), with_decisions=True)[year_id]
+        signals = [signal for signal in all_signals if request.args.get("show") != "active" or signal.state in ACTIVE]
         return render_template(
             "monitoring/signals/index.html",
             frame=frame,
-            found=found,
-            is_filtered=found != every,
+            found=signals,
+            is_filtered=signals != all_signals,
             check=queries.checks_of(session, [year_id]).get(year_id),
             scores=queries.scores_of(session, frame.year.unit),
         )
@@ -74,8 +74,10 @@ def _page(year_id: int, signal_id: int, form: DecisionForm | None = None) -> str
         signal = queries.signal_of(session, year_id, signal_id)
         states = item_states(signal, day_of(read.now))
         page = offset_page("page", len(signal.items), size=20)
-        items = sorted(_largest_first(signal), key=lambda one: (not one.active, states.get(one) != signal.state))
-        running = [one for one in signal.decisions if one.state == State.ASSIGNED and not one.cancelled]
+        items = sorted(_largest_first(signal), key=lambda item: (not item.active, states.get(item) != signal.state))
+        running = [
+            decision for decision in signal.decisions if decision.state == State.ASSIGNED and not decision.cancelled
+        ]
         offered = ["assign", "postpone", "dismiss"] if {State.OPEN, State.DONE} & set(states.values()) else []
         offered += ["meet"] if signal.rule == Rule.NEEDS and not all(one.outcome for one in items) else []
         if form and form.action in _ACTIONS:  # A refused form keeps its text, even if a colleague has decided since.
@@ -91,7 +93,10 @@ def _page(year_id: int, signal_id: int, form: DecisionForm | None = None) -> str
             may_decide=commands.may_decide(frame.access, frame.year.unit),
             actions={key: _ACTIONS[key] for key in offered},
             form=form or DecisionForm(read, signal),
-            tasks={one.id: read.tasks.find(TaskFilter(instance_id=str(one.process_instance_id))) for one in running},
+            tasks={
+                decision.id: read.tasks.find(TaskFilter(instance_id=str(decision.process_instance_id)))
+                for decision in running
+            },
             names=directory().names_of(
                 session,
                 {
@@ -102,7 +107,7 @@ def _page(year_id: int, signal_id: int, form: DecisionForm | None = None) -> str
                 },
             ),
             titles=position_titles(
-                session, {one.position for one in signal.decisions} - {""}, language=select_locale()
+                session, {decision.position for decision in signal.decisions} - {""}, language=select_locale()
             ),
             now=read.now,
         )
@@ -112,8 +117,8 @@ def _page(year_id: int, signal_id: int, form: DecisionForm | None = None) -> str
 @signed_in
 def decide(year_id: int, signal_id: int) -> Response | tuple[str, int]:
     """Assign, postpone, dismiss or reopen a signal, or record a project for a need."""
-    with trying() as trial:
-        form = DecisionForm(trial, commands.decidable(trial, year_id, signal_id))
+    with trying() as trial_run:
+        form = DecisionForm(trial_run, commands.decidable(trial_run, year_id, signal_id))
     if not form.submit(lambda uow: form.decide(uow, year_id, signal_id)):
         return _page(year_id, signal_id, form), form.status
     flash(_("The decision was recorded."), "done")
@@ -121,7 +126,7 @@ def decide(year_id: int, signal_id: int) -> Response | tuple[str, int]:
 
 
 def _largest_first(signal: Signal) -> list[SignalItem]:
-    return sorted(signal.items, key=lambda one: (one.key != UNIT, -(one.amount or one.evidence.get("days", 0))))
+    return sorted(signal.items, key=lambda item: (item.key != UNIT, -(item.amount or item.evidence.get("days", 0))))
 
 
 def _fundable(read: Reading, signal: Signal, year: BudgetYear) -> dict[int, str]:
@@ -129,11 +134,11 @@ def _fundable(read: Reading, signal: Signal, year: BudgetYear) -> dict[int, str]
     if signal.rule != Rule.LEFTOVER or not current_access(BudgetAccess).may_write(year.unit):
         return {}
     flagged = select(YearProject).join(SignalItem).where(SignalItem.signal_id == signal.id, SignalItem.active)
-    return {one.id: one.uid for one in read.session.scalars(flagged)}
+    return {project.id: project.uid for project in read.session.scalars(flagged)}
 
 
 def install_panels(panels: Panels) -> None:
-    """Show a task the evidence on the items that it was given."""
+    """Register the panel that shows a follow-up task the evidence for its items."""
     panels.contribute(_task_slots, order=10, details=["proof"])
 
 
@@ -143,18 +148,22 @@ def _task_slots(read: Reading, task: Task) -> Contribution | None:
         return None
     signal, access = read.session.get_one(Signal, decision.signal_id), current_access(BudgetAccess)
     year, keys = read.session.get_one(BudgetYear, signal.year_id), set(decision.item_keys)
-    reads_all, own = (
+    reads_all, readable_project_ids = (
         access.may_read(year.unit),
         set(read.session.scalars(select(YearProject.id).where(access.projects(year)))),
     )
-    items = [one for one in _largest_first(signal) if one.key in keys and (reads_all or one.project_id in own)]
+    items = [
+        item
+        for item in _largest_first(signal)
+        if item.key in keys and (reads_all or item.project_id in readable_project_ids)
+    ]
     context = {"signal": signal, "flagged": items, "reads_all": reads_all, "uids": _fundable(read, signal, year)}
     context["has_report_form"] = any(item.project_id for item in items) and _has_report_form(read, task, signal)
     return Contribution("monitoring/signals/task.html", {**context, "instruction": decision.instruction})
 
 
 def _has_report_form(read: Reading, task: Task, signal: Signal) -> bool:
-    """Tell whether the task's form lists the projects. The form of an older or customised diagram may not."""
+    """Return whether the task's form lists the projects, which an older or customised form may not."""
     if not task.form_id or signal.rule not in ANSWERED_BY_REPORT:
         return False
     try:

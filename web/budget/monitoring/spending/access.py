@@ -1,4 +1,7 @@
-"""Planners record national figures for their own unit, and national planning offices for all units."""
+"""The access table's entries for national spending figures.
+
+Planners record them for their own unit, and national planning offices record them for all units.
+"""
 
 from __future__ import annotations
 

@@ -44,7 +44,7 @@ class Percent(FormField[Decimal | None]):
 
 
 class TargetsForm(EditForm[Targets]):
-    """A cell for each month and measure, and the source of those that are changed."""
+    """The form with a target for each month and measure, and a field for the source of the changes."""
 
     def __init__(self, scope: str, fiscal_year: int, targets: Targets) -> None:
         super().__init__(targets)
@@ -74,9 +74,12 @@ class TargetsForm(EditForm[Targets]):
 
 
 def _may_be_edited(name: str) -> bool:
-    """An older client sends no version, but the text that each cell showed."""
-    sent = request.form
-    return f"{VERSION_PREFIX}{name}" in sent or sent.get(name, "") != sent.get(f"was_{name}", "")
+    """Return whether the user may have edited a cell.
+
+    An older client sends the text that each cell showed instead of a version.
+    """
+    form_data = request.form
+    return f"{VERSION_PREFIX}{name}" in form_data or form_data.get(name, "") != form_data.get(f"was_{name}", "")
 
 
 def _read_percent(text: str) -> Decimal:

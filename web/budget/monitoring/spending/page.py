@@ -49,8 +49,10 @@ def history_chart(history: Mapping[dt.date, Figures], targets: Targets, measure:
     shares = ((day, figures.percent(measure)) for day, figures in history.items())
     points = tuple(Point(day, short_date(day), _rounded(share)) for day, share in shares)
     lines = [Line(str(MEASURES[measure]), points)]
-    if stated := tuple(Point(one.due_on, short_date(one.due_on), one.percent) for one in targets.series(measure)):
-        lines.append(Line(_("National target"), stated, target=True))
+    if target_points := tuple(
+        Point(target.due_on, short_date(target.due_on), target.percent) for target in targets.series(measure)
+    ):
+        lines.append(Line(_("National target"), target_points, target=True))
     return LineChart(str(MEASURES[measure]), tuple(lines), "%")
 
 

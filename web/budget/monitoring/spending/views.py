@@ -55,7 +55,7 @@ class SpendingImporter(Importer):
 
     def __init__(self, scope: str = "") -> None:
         access = current_access(BudgetAccess)
-        allowed = (one for one in ([scope] if scope else sorted(access.homes)) if may_record(access, one))
+        allowed = (unit for unit in ([scope] if scope else sorted(access.homes)) if may_record(access, unit))
         self.scope = next(allowed, "") or abort(404)
 
     @classmethod
@@ -79,10 +79,12 @@ class SpendingImporter(Importer):
     def preview(self, read: Reading, stored: StoredImport, /) -> Page:
         file, fiscal_year, report = imports.previewed(stored)
         context = {
-            "report": report, "number": fiscal_year, "spending": page,
+            "report": report,
+            "number": fiscal_year,
+            "spending": page,
             "latest": latest_report(read.session, self.scope, fiscal_year),
             "notices": [spending_message(code, text) for code, text in file.notices.items()],
-        }  # fmt: skip
+        }
         return Page("monitoring/spending/preview.html", context)
 
     @override
@@ -103,7 +105,7 @@ class SpendingImporter(Importer):
 @blueprint.get("/budget/<int:year_id>/spending")
 @signed_in
 def year(year_id: int) -> str:
-    """Show the office's figures beside the control total, the targets and the other units."""
+    """Show the unit's own figures beside the Comptroller General's, the targets and the other units."""
     with reading() as read:
         frame = year_frame(read, year_id)
         key = (read.session, frame.year.unit, frame.year.fiscal_year)
@@ -129,18 +131,20 @@ def year(year_id: int) -> str:
 def units() -> str:
     """Rank all provinces and clusters."""
     with reading() as read:
-        scope, number = _scope_and_year(read)
+        scope, year_number = _scope_and_year(read)
         return render_template(
-            "monitoring/spending/units.html", report=latest_report(read.session, scope, number),
-            measure=_chosen("measure", page.MEASURES), expense=_chosen("expense", page.EXPENSES),
-            **_context(read, scope, number),
-        )  # fmt: skip
+            "monitoring/spending/units.html",
+            report=latest_report(read.session, scope, year_number),
+            measure=_chosen("measure", page.MEASURES),
+            expense=_chosen("expense", page.EXPENSES),
+            **_context(read, scope, year_number),
+        )
 
 
 @blueprint.get("/spending/units.<any(csv, xlsx):kind>")
 @requires_role(*READERS)
 def export(kind: str) -> Response:
-    """Download that ranking."""
+    """Download the ranking of all provinces and clusters."""
     with reading() as read:
         report = latest_report(read.session, *_scope_and_year(read)) or Report(0, "", day_of(read.now), "", {})
         sheet = page.sheet(report, _chosen("measure", page.MEASURES), _chosen("expense", page.EXPENSES))
@@ -150,7 +154,7 @@ def export(kind: str) -> Response:
 @blueprint.get("/spending/targets")
 @requires_role(*READERS)
 def targets() -> str:
-    """Show a year's targets with their sources, as a form for those who may revise them."""
+    """Show a year's targets with their sources. Users who may revise them get a form."""
     with reading() as read:
         return _targets_page(read)
 
@@ -160,19 +164,19 @@ def targets() -> str:
 def save_targets() -> Response | tuple[str, int]:
     """Save the targets that the user has changed."""
     with reading() as read:
-        scope, number = _scope_and_year(read)
+        scope, year_number = _scope_and_year(read)
         if not may_record(current_access(BudgetAccess), scope):
             abort(403)
-        form = TargetsForm(scope, number, targets_of(read.session, scope, number))
+        form = TargetsForm(scope, year_number, targets_of(read.session, scope, year_number))
 
-    def act(uow: UnitOfWork) -> bool:
+    def save_changes(uow: UnitOfWork) -> bool:
         changed = form.changed(uow)
-        set_targets(uow, scope, number, changed, form.values["source"])
+        set_targets(uow, scope, year_number, changed, form.values["source"])
         return bool(changed)
 
-    if saved := form.submit(act):
+    if saved := form.submit(save_changes):
         flash(_("The targets were saved.") if saved.result else _("Nothing has been changed."), "done")
-        return redirect(url_for(".targets", scope=scope, fiscal_year=number), 303)
+        return redirect(url_for(".targets", scope=scope, fiscal_year=year_number), 303)
     with reading() as read:
         return _targets_page(read, form), form.status
 
@@ -200,30 +204,35 @@ def apply(import_id: int) -> Response:
 
 
 def _scope_and_year(read: Reading) -> tuple[str, int]:
-    access, known = current_access(BudgetAccess), {*provinces(), *clusters()}
-    scope = request.args.get("scope") or min(access.homes & known, default=NATION)
-    if scope != NATION and not (scope in known and access.may_read(scope)):
+    access, known_units = current_access(BudgetAccess), {*provinces(), *clusters()}
+    scope = request.args.get("scope") or min(access.homes & known_units, default=NATION)
+    if scope != NATION and not (scope in known_units and access.may_read(scope)):
         abort(404)
-    number = int_cursor("fiscal_year") or 0
-    return scope, number if number in _YEARS else fiscal_year(day_of(read.now))
+    year_number = int_cursor("fiscal_year") or 0
+    return scope, year_number if year_number in _YEARS else fiscal_year(day_of(read.now))
 
 
-def _context(read: Reading, scope: str, number: int) -> dict[str, Any]:
+def _context(read: Reading, scope: str, year_number: int) -> dict[str, Any]:
     access = current_access(BudgetAccess)
     return {
-        "scope": scope, "number": number, "spending": page, "may_record": may_record(access, scope),
-        "year": find_year(read.session, scope, number), "targets": targets_of(read.session, scope, number),
-    }  # fmt: skip
+        "scope": scope,
+        "number": year_number,
+        "spending": page,
+        "may_record": may_record(access, scope),
+        "year": find_year(read.session, scope, year_number),
+        "targets": targets_of(read.session, scope, year_number),
+    }
 
 
 def _chosen(name: str, options: Collection[str]) -> str:
+    """Return a query parameter if it is one of the options, or else the first option."""
     value = request.args.get(name, "")
     return value if value in options else next(iter(options))
 
 
 def _targets_page(read: Reading, form: TargetsForm | None = None) -> str:
-    scope, number = _scope_and_year(read)
-    months = {fiscal_month_end(number, month): [slot for slot in SLOTS if slot.month == month] for month in MONTHS}
-    context = _context(read, scope, number)
-    form = form or TargetsForm(scope, number, context["targets"])
+    scope, year_number = _scope_and_year(read)
+    months = {fiscal_month_end(year_number, month): [slot for slot in SLOTS if slot.month == month] for month in MONTHS}
+    context = _context(read, scope, year_number)
+    form = form or TargetsForm(scope, year_number, context["targets"])
     return render_template("monitoring/spending/targets.html", months=months, form=form, **context)

@@ -1,4 +1,7 @@
-"""Those who read a project read its visits. Its owner and the unit's planners and leaders record them."""
+"""The access table's entries for site visits.
+
+Users who may read a project may read its visits. Its owner and the unit's planners and leaders may record them.
+"""
 
 from __future__ import annotations
 

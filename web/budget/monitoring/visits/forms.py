@@ -27,7 +27,7 @@ from workflows.core.errors import DomainError
 
 
 class VisitFields(Form):
-    """What a visitor writes."""
+    """The fields that the forms for a new and a corrected visit share."""
 
     name_prefix = "v:"
 
@@ -54,7 +54,7 @@ class VisitFields(Form):
             self.omit("verdict")
 
     def visit(self) -> NewVisit:
-        """Return what the form says."""
+        """Return the visit that the form describes."""
         return NewVisit(self.visited_on, self.visitors, self.finding, self.verdict)
 
     @override
@@ -87,7 +87,7 @@ class CorrectVisitForm(VisitFields, EditForm[Visit]):
         return editable_visit(uow, self.record.year_id, self.record.id)[1]
 
     def corrected(self, uow: UnitOfWork) -> NewVisit:
-        """Return the visit to save. A form without the verdict leaves it as it is."""
+        """Return the visit to save. If the form has no verdict field, the stored verdict is kept."""
         return self.visit() if "verdict" in self.fields else replace(self.visit(), verdict=self.lock(uow).verdict)
 
 

@@ -1,4 +1,4 @@
-"""The form of the check task, and what the follow-up task shows of its visit."""
+"""The form of the completion check task, and the panel that shows a visit on its follow-up task."""
 
 from __future__ import annotations
 
@@ -40,23 +40,31 @@ class CheckWidget:
 
     def inputs_of(self, value: object) -> dict[str, list[str]]:
         """Return the inputs that show submitted answers."""
-        given = mapping(value).items()
-        return {self.name(key, part): [text(mapping(one), part)] for key, one in given for part in _INPUTS}
+        answers = mapping(value).items()
+        return {
+            self.name(key, part): [text(mapping(check_answers), part)]
+            for key, check_answers in answers
+            for part in _INPUTS
+        }
 
     def defaults(self) -> dict[str, list[str]]:
-        """No verdict is chosen in advance."""
+        """Return no defaults, so that no verdict is preselected."""
         return {}
 
     def submit(self, state: WidgetState, typed: Raw) -> None:  # noqa: ARG002 - part of the protocol
-        """Put each problem at its input."""
-        state.value = {one.key: {part: state.text(self.name(one.key, part)) for part in _INPUTS} for one in self.checks}
+        """Validate the answers, and attach each error to its input."""
+        state.value = {
+            check.key: {part: state.text(self.name(check.key, part)) for part in _INPUTS} for check in self.checks
+        }
         messages = {
             "verdict": _("Choose the result of the check."),
             "finding": _("Say what was found, in at most 4,000 characters."),
         }
         invalid = list(tasks.invalid_answers(self.checks, state.value))
-        state.notes = {self.name(one.key, part): messages[part] for one, part in invalid}
-        state.entries = [(f"check-{one.key}-{part}", f"{one.project.name}: {messages[part]}") for one, part in invalid]
+        state.notes = {self.name(check.key, part): messages[part] for check, part in invalid}
+        state.entries = [
+            (f"check-{check.key}-{part}", f"{check.project.name}: {messages[part]}") for check, part in invalid
+        ]
         state.error = state.entries[0][1] if invalid else ""
 
     def lines(self, state: WidgetState) -> Iterator[tuple[str, str]]:
@@ -75,7 +83,7 @@ def widget_of(read: Reading, task: Task) -> CheckWidget | None:
 
 
 def added_step_slots(read: Reading, task: Task) -> Contribution | None:
-    """Show a step that an office added which finished projects are checked."""
+    """List the projects being checked on a task that an office added to the diagram."""
     request = tasks.CHECK_REQUEST.of_task(read.session, task)
     if request is None or tasks.CHECK_REQUEST.action_of(read, task):
         return None

@@ -1,4 +1,4 @@
-"""Records a visit, then takes its photographs one by one, and lists both on the project's page."""
+"""The pages that record a site visit, upload its photographs and list both on the project's page."""
 
 from __future__ import annotations
 
@@ -60,7 +60,7 @@ def new(year_id: int, project_id: int) -> str:
 @blueprint.post("/projects/<int:project_id>/visits")
 @signed_in
 def record(year_id: int, project_id: int) -> Response | tuple[str, int]:
-    """Save the text before any photograph, because it arrives even on a weak connection."""
+    """Save a visit's text. Photographs are uploaded later, so the text arrives even on a weak connection."""
     with reading() as read:
         site = commands.site_of(read.session, year_id, project_id, current_access(BudgetAccess))
         site.require_edit()
@@ -81,7 +81,7 @@ def show(year_id: int, visit_id: int) -> str:
 @blueprint.post("/visits/<int:visit_id>/correct")
 @signed_in
 def correct(year_id: int, visit_id: int) -> Response | tuple[str, int]:
-    """Correct what a visit says."""
+    """Correct the record of a visit."""
     with reading() as read:
         site, visit = _editable(read, year_id, visit_id)
         form = CorrectVisitForm(read, site.project, visit)
@@ -117,7 +117,7 @@ def withdraw(year_id: int, visit_id: int) -> Response:
 @signed_in
 @takes_files
 def upload(year_id: int, visit_id: int) -> Response | tuple[Response | str, int]:
-    """Keep every usable photograph, and name the others with their causes."""
+    """Store every usable photograph, and report why the others were rejected."""
     with reading() as read:
         _editable(read, year_id, visit_id)
     refusals = list(
@@ -134,7 +134,7 @@ def upload(year_id: int, visit_id: int) -> Response | tuple[Response | str, int]
 @signed_in
 @takes_files
 def report_photo(year_id: int, project_id: int) -> tuple[Response, int]:
-    """Keep a photograph from the report form, and answer with its links or the cause of its refusal."""
+    """Store a photograph from the report form, and respond with its links or the reason for rejecting it."""
     with reading() as read:
         commands.site_of(read.session, year_id, project_id, current_access(BudgetAccess)).require_edit()
     links = {}
@@ -156,8 +156,8 @@ def photo(year_id: int, visit_id: int, site_photo_id: int) -> Response:
     """Serve a photograph, or its thumbnail, to the project's readers."""
     with reading() as read:
         _site, visit = commands.readable_visit(read.session, year_id, visit_id, current_access(BudgetAccess))
-        found = photos.photo_of(visit, site_photo_id)
-        return send_image(found.small_sha256 if "small" in request.args else found.sha256, "no-store")
+        site_photo = photos.photo_of(visit, site_photo_id)
+        return send_image(site_photo.small_sha256 if "small" in request.args else site_photo.sha256, "no-store")
 
 
 @blueprint.post("/visits/<int:visit_id>/photos/<int:site_photo_id>")
@@ -176,8 +176,8 @@ def review(year_id: int, visit_id: int, site_photo_id: int) -> Response:
 
 
 def _store_uploads(store: Callable[[UnitOfWork, Photograph], object]) -> Iterator[str]:
-    """Store each file in its own transaction, and yield the refusals."""
-    files = [one for one in request.files.getlist("photos") if one.filename]
+    """Store each file in its own transaction, and yield an error message for each rejected file."""
+    files = [file for file in request.files.getlist("photos") if file.filename]
     exif = request.files["exif"].stream.read(_MAX_EXIF) if "exif" in request.files else b""
     if not 0 < len(files) <= photos.MAX_PHOTOS:
         yield _("Choose 1 to 20 photographs.")
@@ -219,31 +219,31 @@ def _correction(year_id: int, visit_id: int, form: CorrectVisitForm | None = Non
 def _page(year_id: int, visit_id: int, form: FollowUpForm | None = None, refusals: Sequence[str] = ()) -> str:
     with reading() as read:
         site, visit = commands.readable_visit(read.session, year_id, visit_id, current_access(BudgetAccess))
-        people = {visit.recorded_by, visit.changed_by, *(one.approved_by for one in visit.photos)}
+        people = {visit.recorded_by, visit.changed_by, *(site_photo.approved_by for site_photo in visit.photos)}
         return _render(
             "show",
             site,
             visit=visit,
             may_edit=site.may_edit(visit),
             form=form or FollowUpForm(read),
-            refusals=[{"html_id": "photos", "message": one} for one in refusals],
-            names=directory().names_of(read.session, {one for one in people if one}),
+            refusals=[{"html_id": "photos", "message": message} for message in refusals],
+            names=directory().names_of(read.session, {person for person in people if person}),
             tasks=read.tasks.find(TaskFilter(instance_id=str(visit.process_instance_id))) if visit.follow_up else [],
             now=read.now,
         )
 
 
 def _section(read: Reading, frame: YearFrame, project: YearProject) -> dict[str, object] | None:
-    wanted = select(Visit).filter_by(project_id=project.id, withdrawn=False).options(joinedload(Visit.photos))
-    visits = read.session.scalars(wanted.order_by(Visit.id.desc())).unique().all()
+    query = select(Visit).filter_by(project_id=project.id, withdrawn=False).options(joinedload(Visit.photos))
+    visits = read.session.scalars(query.order_by(Visit.id.desc())).unique().all()
     before = int_cursor("visits_before")
     older = [visit for visit in visits if not before or visit.id < before]
-    shown, page = cursor_page("visits_before", older[: _PAGE_SIZE + 1], _PAGE_SIZE, lambda visit: visit.id)
-    today, allowed = day_of(read.now), commands.Site(frame.year, project, frame.access).may_edit()
+    page_visits, page = cursor_page("visits_before", older[: _PAGE_SIZE + 1], _PAGE_SIZE, lambda visit: visit.id)
+    today, may_record = day_of(read.now), commands.Site(frame.year, project, frame.access).may_edit()
     checks = checks_from_visits(project, frame.progress(read).get(project.id), visits)
-    if not (visits or checks or allowed):
+    if not (visits or checks or may_record):
         return None
-    return {"visits": shown, "page": page, "checks": checks, "may_record": allowed, "today": today}
+    return {"visits": page_visits, "page": page, "checks": checks, "may_record": may_record, "today": today}
 
 
 add_project_section("monitoring/visits/_section.html", _section)

@@ -1,4 +1,7 @@
-"""A year's readers read its year end, and its planners record it. Offices also release their own leftover money."""
+"""The access table's entries for the year end.
+
+A year's readers may see it, and its planners record it. Offices may also release their own leftover money.
+"""
 
 from __future__ import annotations
 

@@ -24,7 +24,7 @@ class ExtensionForm(EditForm[Settlement]):
     """The Finance Ministry's agreement to a longer carry-over. It suggests the latest possible day."""
 
     name_prefix = "v:"
-    merges = False  # The letter is the basis of the day.
+    merges = False  # The letter justifies the date, so concurrent edits are not merged.
 
     until = Day(_l("Last day of the carry-over"))
     reason = LongText(_l("The Finance Ministry's letter"), limit=2000, stored=False)
@@ -49,7 +49,10 @@ class ReversalForm(Form):
 
 
 class LeftoverForm(EditForm[YearPosition]):
-    """The total that each activity releases. A total that keeps a colleague's value books nothing, so it can merge."""
+    """The form for the total that each activity releases.
+
+    Concurrent edits can be merged, because a total that keeps a colleague's value moves no money.
+    """
 
     name_prefix = "v:"
 
@@ -59,8 +62,8 @@ class LeftoverForm(EditForm[YearPosition]):
         super().__init__(position)
         for number, (key, activity) in enumerate(zip(self._activity_ids, activities, strict=True), 1):
             money = position.of(activity.id)
-            most = format_baht(money.released + max(0, money.available or 0))
-            hint = _("The total to release, at most %(amount)s baht.", amount=most)
+            maximum = format_baht(money.released + max(0, money.available or 0))
+            hint = _("The total to release, at most %(amount)s baht.", amount=maximum)
             self.add(key, Money(f"{number}. {activity.name}", required=False, hint=hint, unit=_("baht")))
             self.change(key, asks=False)  # The command refuses more than is left.
         self.add("reason", LongText(_("Reason"), limit=2000, stored=False))

@@ -43,7 +43,11 @@ blueprint = Blueprint("year_end", __name__, url_prefix="/budget/<int:year_id>")
 
 
 class ListForm:
-    """Inputs are named `carry-7`, `returned-7` and `reason-7`, with 0 for the money outside activities."""
+    """The year-end list, with the amounts to carry over and to return for each activity.
+
+    Inputs are named after the activity's id, as in `carry-7`, `returned-7` and `reason-7`. The id 0 is used for the
+    money outside activities.
+    """
 
     def __init__(self, settlement: Settlement) -> None:
         self.settlement = settlement
@@ -52,15 +56,16 @@ class ListForm:
         self.decisions: dict[int | None, Decision] = {}
         is_current = request.form.get("seen") == settlement.digest
         for row in settlement.rows:
-            key, usual = row.key or 0, row.suggestion
-            shown = {
-                f"carry-{key}": format_baht(usual.carry),
-                f"returned-{key}": format_baht(usual.returned),
+            key, suggestion = row.key or 0, row.suggestion
+            defaults = {
+                f"carry-{key}": format_baht(suggestion.carry),
+                f"returned-{key}": format_baht(suggestion.returned),
                 f"reason-{key}": "",
             }
-            self.values |= shown
-            if is_current or request.form.get(f"reason-{key}"):  # an outdated list keeps only its exceptions
-                self.values |= {name: request.form.get(name, value) for name, value in shown.items()}
+            self.values |= defaults
+            # In an outdated list, only the rows with a reason keep the user's input.
+            if is_current or request.form.get(f"reason-{key}"):
+                self.values |= {name: request.form.get(name, value) for name, value in defaults.items()}
                 self._read(row)
         if request.method == "POST" and not is_current:
             self.problems["year-end"] = _("The figures have changed. Check the updated list and record it again.")
@@ -71,7 +76,7 @@ class ListForm:
         return [FormError(name, message) for name, message in self.problems.items()]
 
     def show(self, error: DomainError, name: str = "year-end") -> None:
-        """Put an error at its row, if it names one."""
+        """Attach an error to the row of the activity that it names, or else to the input `name`."""
         if "activity_id" in error.facts:
             name = f"reason-{error.facts['activity_id'] or 0}"
         self.problems[name] = str(ERROR_MESSAGES[error.code])
@@ -89,8 +94,8 @@ class ListForm:
             self.show(error, f"reason-{key}")
 
     def _amount(self, name: str) -> int | None:
-        typed = self.values[name].strip()
-        amount = 0 if says_nothing(typed) else typed_money(typed)
+        amount_text = self.values[name].strip()
+        amount = 0 if says_nothing(amount_text) else typed_money(amount_text)
         if amount is None or not 0 <= amount <= MAX_SATANG:
             self.problems[name] = _("Enter an amount in baht, such as 1,250,000.50.")
             return None
@@ -110,7 +115,7 @@ def show(year_id: int) -> str:
 @signed_in
 @takes_long_form
 def settle(year_id: int) -> ResponseReturnValue:
-    """Record the list."""
+    """Record the carry-overs, returns and lapses of the year-end list."""
     with reading() as read:
         frame = writable_frame(read, year_id)
         form = ListForm(Settlement(read.session, frame.year, day_of(read.now)))
@@ -182,11 +187,13 @@ def install_panels(panels: Panels) -> None:
     panels.contribute(_slots, order=10, details=[])
 
 
-def _ask(form: Form, command: Callable[[UnitOfWork], None], back: str, title: str, lead: str) -> ResponseReturnValue:
+def _ask(
+    form: Form, command: Callable[[UnitOfWork], None], back_url: str, title: str, lead: str
+) -> ResponseReturnValue:
     if form.submit(command):
         flash(_("The record is saved."), "done")
-        return redirect(back, 303)
-    return form.render("monitoring/year_end/form.html", back=back, heading=title, lead=lead)
+        return redirect(back_url, 303)
+    return form.render("monitoring/year_end/form.html", back=back_url, heading=title, lead=lead)
 
 
 def _page(read: Reading, frame: YearFrame, form: ListForm) -> str:

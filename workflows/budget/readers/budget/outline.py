@@ -20,7 +20,7 @@ from workflows.plans.content.project_reader.suggested_choices import Proposals
 
 
 class Level(IntEnum):
-    """What a row's words make it, from the top of the budget's structure down."""
+    """The level that a row's wording suggests, from the top of the budget's structure down."""
 
     UNIT = 0
     PROGRAMME = 1
@@ -32,16 +32,17 @@ class Level(IntEnum):
     ITEM = 7
 
 
+# The patterns match text that `folded` has normalised.
 _LEVELS: Final = (
     (Level.PROGRAMME, re.compile("แผนงาน|ประเดน|ยุทธศาสตร")),
     (Level.PROJECT, re.compile("โครงการ|ผลผลิต")),
     (Level.ACTIVITY, re.compile("กิจกรรม")),
     (Level.GROUP, re.compile("คาตอบแทนใชสอยและวัสดุ$|คาครุภัณฑทิดินและสิงกอสราง$")),
     (Level.SUBGROUP, re.compile("คา(?:ครุภัณฑ|ทิดินและสิงกอสราง|ตอบแทน|ใชสอย|วัสดุ)$")),
-)  # as `folded` spells them
+)
 _MOST_QUESTIONS: Final = 3
 _DEEPEST: Final = 12
-_COLUMN_WIDTH: Final = 1_000  # in indents
+_COLUMN_WIDTH: Final = 1_000  # The number of indents that one column counts for.
 
 
 @dataclass(slots=True, kw_only=True, eq=False)
@@ -53,7 +54,7 @@ class Entry:
     amounts: dict[int, int]  # satang by column
     level: Level = Level.ITEM
     number: str = ""
-    indent: tuple[int, int] = (0, 0)  # the column of its text, and the spaces before it
+    indent: tuple[int, int] = (0, 0)  # The text's column and its indentation within the cell.
     unit: str = ""
     project: str = ""
     category: str = ""
@@ -61,12 +62,12 @@ class Entry:
     role: RowRole | None = None
     parent: Entry | None = None
     children: list[Entry] = field(default_factory=list)
-    below: int = 0  # the sum of its children
-    details: frozenset[str] = frozenset()  # which of the fields that describe one line are filled
-    other_amounts: Sequence[int | None] = ()  # such as its payments
+    below: int = 0  # The sum of the children's amounts.
+    details: frozenset[str] = frozenset()  # The filled fields that describe a single line.
+    other_amounts: Sequence[int | None] = ()  # Further amounts of the row, such as payments.
     may_be_subtotal: bool = True
-    last_part: int | None = None  # the last row that it adds up, if only arithmetic shows that it is a subtotal
-    tolerance: int = 0  # the rounding that this arithmetic has allowed
+    last_part: int | None = None  # The last row covered by a subtotal that was detected by arithmetic.
+    tolerance: int = 0  # The rounding error that the subtotal detection allowed.
 
     @property
     def amount(self) -> int:
@@ -75,10 +76,13 @@ class Entry:
 
     @property
     def style(self) -> tuple[object, ...]:
-        """What rows of the same depth share. Numbering outranks wording, except for the fixed headings."""
+        """A key that is equal for rows of the same depth.
+
+        Numbering takes precedence over wording, except for the budget's fixed headings.
+        """
         shape = re.sub(r"\d+", "0", self.number)
-        is_free = shape and self.level in (Level.PROJECT, Level.ACTIVITY, Level.ITEM)
-        return self.indent, shape, None if is_free else self.level
+        uses_numbering = shape and self.level in (Level.PROJECT, Level.ACTIVITY, Level.ITEM)
+        return self.indent, shape, None if uses_numbering else self.level
 
 
 def level_of(text: str) -> Level:
@@ -94,53 +98,53 @@ def level_of(text: str) -> Level:
 def assign_roles(entries: Sequence[Entry], proposals: Proposals, scale: int) -> None:
     """Decide which rows are lines, and give them the unit, project and category of their headings.
 
-    Words and numbering nest the rows first. Arithmetic then finds the subtotals that they have missed.
+    The rows are first nested by wording and numbering. Any remaining subtotals are then found by adding up amounts.
     """
     rows = _nested(entries)
     if _mark_subtotals(entries, proposals, scale):
         rows = _nested(entries)
-    parents = [one for one in rows if one.amounts and one.below]
-    votes = Counter((one.style, one.amount == one.below) for one in parents)
-    for one in (one for one in parents if one.role is None):
-        if _surely_contains(one, one.children[0]) or votes[one.style, True] >= votes[one.style, False]:
-            one.role = RowRole.HEADING
-        elif votes[one.style, False] <= _MOST_QUESTIONS:
-            at, options = one.cells.at, (RowRole.DATA.value, RowRole.HEADING.value)
-            cell = CellRef(at.sheet, at.row)
-            proposals.ask("line_or_subtotal", Aspect.ROW, options[0], cell, subject=str(at.row), options=options)
-    for one in rows:
-        one.role = one.role or (RowRole.HEADING if not one.amounts and one.children else RowRole.DATA)
-        if above := one.parent:
-            one.unit, one.project = one.unit or above.unit, one.project or above.project
-            one.category = one.category or above.category
-        if one.level is Level.UNIT:
-            one.unit = one.text
-        elif one.level is Level.CATEGORY:
-            one.category = one.text
-        elif one.level is Level.PROJECT and one.role is RowRole.HEADING:
-            one.project = one.text
+    parents = [entry for entry in rows if entry.amounts and entry.below]
+    votes = Counter((entry.style, entry.amount == entry.below) for entry in parents)
+    for entry in (entry for entry in parents if entry.role is None):
+        if _surely_contains(entry, entry.children[0]) or votes[entry.style, True] >= votes[entry.style, False]:
+            entry.role = RowRole.HEADING
+        elif votes[entry.style, False] <= _MOST_QUESTIONS:
+            place, options = entry.cells.at, (RowRole.DATA.value, RowRole.HEADING.value)
+            cell = CellRef(place.sheet, place.row)
+            proposals.ask("line_or_subtotal", Aspect.ROW, options[0], cell, subject=str(place.row), options=options)
+    for entry in rows:
+        entry.role = entry.role or (RowRole.HEADING if not entry.amounts and entry.children else RowRole.DATA)
+        if parent := entry.parent:
+            entry.unit, entry.project = entry.unit or parent.unit, entry.project or parent.project
+            entry.category = entry.category or parent.category
+        if entry.level is Level.UNIT:
+            entry.unit = entry.text
+        elif entry.level is Level.CATEGORY:
+            entry.category = entry.text
+        elif entry.level is Level.PROJECT and entry.role is RowRole.HEADING:
+            entry.project = entry.text
 
 
 def _mark_subtotals(entries: Sequence[Entry], proposals: Proposals, scale: int) -> bool:
-    """Set the role of the subtotals among the rows that the nesting does not explain. Tell whether there are any."""
+    """Mark the subtotals that the nesting does not explain, and return whether there are any."""
     rows: list[AmountRow | Divider] = []
     bold_rows = proposals.table.sheet.bold_rows
     for entry in entries:
-        at, is_parent = entry.cells.at.row, bool(entry.children) and entry.role is not RowRole.DATA
+        row_number, is_parent = entry.cells.at.row, bool(entry.children) and entry.role is not RowRole.DATA
         if entry.role in (RowRole.TOTAL, RowRole.HEADING) or (is_parent and entry.amount in (0, entry.below)):
             rows.append(Divider(entry.amount))
         elif entry.amount > 0 and entry.role is not RowRole.NOTE:
             row = AmountRow(
-                row=at,
+                row=row_number,
                 amount=entry.amount,
                 others=entry.other_amounts,
                 name=entry.text,
                 number=entry.number,
-                is_bold=at in bold_rows,
+                is_bold=row_number in bold_rows,
                 indent=max(entry.indent[0], 0) * _COLUMN_WIDTH + entry.indent[1],
                 level=entry.level,
                 details=entry.details,
-                may_be_subtotal=entry.may_be_subtotal and not proposals.chosen_role(at),
+                may_be_subtotal=entry.may_be_subtotal and not proposals.chosen_role(row_number),
                 is_heading=is_parent,
             )
             rows.append(row)
@@ -161,31 +165,32 @@ def _nested(entries: Sequence[Entry]) -> list[Entry]:
     """Return the rows other than totals, each linked to its parent and children."""
     for entry in entries:
         entry.parent, entry.children, entry.below = None, [], 0
-    rows = [one for one in entries if one.role is not RowRole.TOTAL]
+    rows = [entry for entry in entries if entry.role is not RowRole.TOTAL]
     path: list[Entry] = []
     for row in rows:
-        fixed = 0  # A subtotal that arithmetic has found contains exactly the rows down to its last part.
-        for at, one in enumerate(path):
-            if one.last_part and one.last_part < row.cells.at.row:
-                del path[at:]
-            elif one.last_part:
-                fixed = at + 1
+        fixed_depth = 0  # A subtotal detected by arithmetic contains exactly the rows down to `last_part`.
+        for depth, linked_row in enumerate(path):
+            if linked_row.last_part and linked_row.last_part < row.cells.at.row:
+                del path[depth:]
+            elif linked_row.last_part:
+                fixed_depth = depth + 1
         style = row.style
-        same = (at for at in range(fixed, len(path)) if path[at].style == style)
-        del path[next(same, max(fixed, _DEEPEST)) :]
-        while len(path) > fixed and not _may_contain(path[-1], row):
+        same_style_depths = (depth for depth in range(fixed_depth, len(path)) if path[depth].style == style)
+        del path[next(same_style_depths, max(fixed_depth, _DEEPEST)) :]
+        while len(path) > fixed_depth and not _may_contain(path[-1], row):
             path.pop()
         if path:
             row.parent = path[-1]
             row.parent.children.append(row)
             row.parent.below += row.amount
         path.append(row)
-    for one in reversed(rows):
-        one.below = sum(child.amount if child.amounts else child.below for child in one.children)
+    for linked_row in reversed(rows):
+        linked_row.below = sum(child.amount if child.amounts else child.below for child in linked_row.children)
     return rows
 
 
 def _may_contain(above: Entry, row: Entry) -> bool:
+    """Return whether `row` can be a child of the earlier row `above`."""
     if above.role is RowRole.DATA or row.level is Level.UNIT or (above.unit and above.unit != row.unit):
         return False
     if above.project and above.project != row.project and above.project.endswith(above.text):
@@ -200,6 +205,7 @@ def _may_contain(above: Entry, row: Entry) -> bool:
 
 
 def _surely_contains(above: Entry, row: Entry) -> bool:
+    """Return whether the role, indent, numbering or level shows that `row` is a child of `above`."""
     if above.role is RowRole.HEADING or above.level is Level.UNIT or above.indent[0] < row.indent[0]:
         return True
     if above.number and row.number.lstrip("(").startswith(f"{above.number.strip('().')}.") and above.style != row.style:
@@ -215,34 +221,36 @@ def subtotal_checks(entries: Sequence[Entry], rounding: int, earlier: int) -> It
     A total row can cover the lines from any heading or total above it, the lines below it, one category, or also the
     `earlier` satang of other tables. `rounding` is the error in satang that one rounded amount can have.
     """
-    sums = [0, *accumulate(one.amount if one.role is RowRole.DATA else 0 for one in entries)]
-    edges, groups = {0, -earlier, sums[-1]}, Counter[tuple[str, object]]()
-    for index, one in enumerate(entries):
-        if one.role is not RowRole.DATA or (one.unit, one.project) != (
+    running_totals = [0, *accumulate(entry.amount if entry.role is RowRole.DATA else 0 for entry in entries)]
+    edges, groups = {0, -earlier, running_totals[-1]}, Counter[tuple[str, object]]()
+    for index, entry in enumerate(entries):
+        if entry.role is not RowRole.DATA or (entry.unit, entry.project) != (
             entries[index - 1].unit,
             entries[index - 1].project,
         ):
-            edges.add(sums[index])
-        if one.role is RowRole.DATA:
-            groups.update({(one.unit, one.category): one.amount, (one.unit, one.year): one.amount})
+            edges.add(running_totals[index])
+        if entry.role is RowRole.DATA:
+            groups.update({(entry.unit, entry.category): entry.amount, (entry.unit, entry.year): entry.amount})
     by_group, start = set(groups.values()), 0
-    for index, one in enumerate(entries):
-        stated, here = one.amount, sums[index]
-        if one.role is RowRole.DATA or not one.amounts:
+    for index, entry in enumerate(entries):
+        stated, running_total = entry.amount, running_totals[index]
+        if entry.role is RowRole.DATA or not entry.amounts:
             continue
-        if one.role is RowRole.HEADING:
-            read, count = one.below, len(one.children)
+        if entry.role is RowRole.HEADING:
+            read, count = entry.below, len(entry.children)
         else:
-            fits = here - stated in edges or here + stated in edges or stated in by_group
-            nearest = min((here - start or sums[-1], sums[-1]), key=lambda total: abs(total - stated))
-            read, count, start = stated if fits else nearest, len(entries), here
+            fits = running_total - stated in edges or running_total + stated in edges or stated in by_group
+            nearest = min(
+                (running_total - start or running_totals[-1], running_totals[-1]), key=lambda total: abs(total - stated)
+            )
+            read, count, start = stated if fits else nearest, len(entries), running_total
         yield (
-            one,
+            entry,
             Check(
                 kind=CheckKind.MONEY,
-                source=CellRef(one.cells.at.sheet, one.cells.at.row, max(one.amounts)),
+                source=CellRef(entry.cells.at.sheet, entry.cells.at.row, max(entry.amounts)),
                 stated=to_baht(stated),
                 read=to_baht(read),
-                tolerance=to_baht(max(rounding * count, one.tolerance)),
+                tolerance=to_baht(max(rounding * count, entry.tolerance)),
             ),
         )

@@ -43,10 +43,12 @@ class BudgetLine:
 def read_budget(
     content: bytes | Opened, *, province: str, fiscal_year: int | None = None, choices: Choices | None = None
 ) -> Reading[BudgetLine]:
-    """Read the lines of a province or cluster. A file of another year than `fiscal_year` (C.E.) raises a question.
+    """Read the budget lines of a province or cluster.
+
+    If the file is for a year other than `fiscal_year` (C.E.), the reading includes a question about it.
 
     Raises:
-        FileUnreadable: The file is no budget, has no data for the unit, or names the unit ambiguously.
+        FileUnreadable: The file is not a budget, has no data for the unit, or names the unit ambiguously.
     """
     return interpret(
         content, choices, lambda opened, interpreter: _Pass(interpreter, province, fiscal_year).read(opened)
@@ -54,6 +56,8 @@ def read_budget(
 
 
 class _Pass:
+    """Collects the lines and findings of one pass over a budget file."""
+
     def __init__(self, interpreter: Interpreter, unit: str, year: int | None) -> None:
         self._interpreter, self._unit, self._year = interpreter, unit, year
         self._lines: list[BudgetLine] = []
@@ -68,33 +72,38 @@ class _Pass:
             for table in sheet_tables(sheet, interpreter, TABLE_KIND):
                 self._read_table(TableRows(table, interpreter, self._findings, self._year))
         if not self._lines and (self._other_units or self._other_years):
-            named = listed(list(self._other_units)) or "–"
+            other_units = listed(list(self._other_units)) or "–"
             message = f"Expected budget lines of {self._unit}, but the file has no data for it."
-            raise FileUnreadable(message, reason=Reason.NO_DATA, unit=self._unit, text=named)
+            raise FileUnreadable(message, reason=Reason.NO_DATA, unit=self._unit, text=other_units)
         if not self._lines:
-            raise no_table("budget", [one for one in self._findings if one.code is Code.UNREADABLE][:5])
+            raise no_table("budget", [finding for finding in self._findings if finding.code is Code.UNREADABLE][:5])
         if self._other_units:
             self._findings.append(Finding(code=Code.OTHER_UNITS, text=listed(list(self._other_units))))
         if self._other_years:
             self._findings.append(Finding(code=Code.OTHER_YEARS, text=listed(self._other_years)))
-        skipped = repeated_sheets((one.at, (one.text, one.amount)) for one in self._lines) or self._ask_about_sheets()
-        lines = [one for one in self._lines if one.at.sheet not in skipped]
-        baht = to_baht(sum(one.amount for one in lines))
-        interpreter.checks = [replace(one, is_partial=one.read != baht) for one in interpreter.checks]
+        skipped = (
+            repeated_sheets((line.at, (line.text, line.amount)) for line in self._lines) or self._ask_about_sheets()
+        )
+        lines = [line for line in self._lines if line.at.sheet not in skipped]
+        baht = to_baht(sum(line.amount for line in lines))
+        interpreter.checks = [replace(check, is_partial=check.read != baht) for check in interpreter.checks]
         return Reading(lines, list(dict.fromkeys(without_sheets(self._findings, skipped))), baht)
 
     def _ask_about_sheets(self) -> set[str]:
-        """Return a sheet that summarises the others. Ask also about sheets that may be another version or year."""
+        """Ask about sheets that may be a summary, another version or another year.
+
+        Return the name of a summary sheet that is to be skipped, or an empty set.
+        """
         sheets: dict[str, list[BudgetLine]] = {}
         for line in self._lines:
             sheets.setdefault(line.at.sheet or "", []).append(line)
         names = sorted(sheets, key=lambda name: (not OF_ALL.search(name), len(sheets[name]))) if len(sheets) > 1 else []
         for name in names:
-            if 2 * sum(one.amount for one in sheets[name]) == self._satang:
+            if 2 * sum(line.amount for line in sheets[name]) == self._satang:
                 return {name} if self._ask_sheet(name, "summary_sheet", "skip") == "skip" else set()
         seen: set[tuple[str, str]] = set()
         for name in names:
-            texts = {(one.project, one.text) for one in sheets[name]}
+            texts = {(line.project, line.text) for line in sheets[name]}
             if 2 * len(texts & seen) > len(texts) or sheets[name][0].fiscal_year != self._lines[0].fiscal_year:
                 self._ask_sheet(name, "other_budget_sheet", "read")
             seen |= texts
@@ -102,40 +111,44 @@ class _Pass:
 
     def _ask_sheet(self, name: str, reason: str, value: str) -> str:
         choice = Choice(
-            aspect=Aspect.SHEET, sheet=name, value=value, origin=Origin.ASSUMED, source=CellRef(name),
+            aspect=Aspect.SHEET,
+            sheet=name,
+            value=value,
+            origin=Origin.ASSUMED,
+            source=CellRef(name),
             options=("read", "skip"),
-        )  # fmt: skip
+        )
         return self._interpreter.ask(choice, reason, text=name).value
 
     def _read_table(self, rows: TableRows) -> None:
         entries = rows.entries()
         assign_roles(entries, rows.proposals, rows.scale)
-        own = self._own_names(rows, entries)
+        unit_names = self._own_names(rows, entries)
         for entry, check in subtotal_checks(entries, rows.rounding(entries), self._satang):
-            if entry.unit in own or (own and not units_named(entry.unit)):
+            if entry.unit in unit_names or (unit_names and not units_named(entry.unit)):
                 self._interpreter.checks.append(check)
-        lines = (one for one in entries if one.role is RowRole.DATA and one.unit in own)
-        codes = {one.cells.at.row: canonical(rows.text(one.cells, CODE)) for one in lines}
-        foreign = rows_of_other_units(codes, self._unit, rows.proposals)
+        lines = (entry for entry in entries if entry.role is RowRole.DATA and entry.unit in unit_names)
+        codes = {entry.cells.at.row: canonical(rows.text(entry.cells, CODE)) for entry in lines}
+        other_unit_rows = rows_of_other_units(codes, self._unit, rows.proposals)
         for entry in entries:
             role = entry.role or RowRole.DATA
-            if entry.cells.at.row in foreign:
+            if entry.cells.at.row in other_unit_rows:
                 role = RowRole.REJECTED
                 self._findings.append(unused_row(entry.cells.at, [entry.text]))
-            elif role is RowRole.DATA and not self._add(rows, entry, is_own=entry.unit in own):
+            elif role is RowRole.DATA and not self._add(rows, entry, is_own=entry.unit in unit_names):
                 role = RowRole.REJECTED
             self._interpreter.roles[entry.cells.at] = role
         rows.proposals.ask_about_cells(())
 
     def _add(self, rows: TableRows, entry: Entry, *, is_own: bool) -> bool:
-        """Add the lines of a row, or record why it has none."""
-        at = entry.cells.at
+        """Add the lines of a row, or record why it has none. Return whether lines were added."""
+        place = entry.cells.at
         if not is_own and entry.unit:
             self._other_units[entry.unit[:80]] = None
             if folded(entry.unit).startswith(("จังหวัด", "กลุม")) and not units_named(entry.unit):
-                self._findings.append(Finding(code=Code.UNREADABLE, at=at, field="unit", text=entry.unit[:80]))
+                self._findings.append(Finding(code=Code.UNREADABLE, at=place, field="unit", text=entry.unit[:80]))
         elif entry.year not in (None, rows.year):
-            self._other_years.append(str(at.row))
+            self._other_years.append(str(place.row))
         elif is_own and rows.report_unreadable(entry):
             return False
         elif is_own and entry.amounts and entry.text:
@@ -143,24 +156,29 @@ class _Pass:
             self._satang += entry.amount
             return True
         else:
-            self._findings.append(unused_row(at, list(entry.cells.texts.values())))
+            self._findings.append(unused_row(place, list(entry.cells.texts.values())))
         return False
 
     def _own_names(self, rows: TableRows, entries: Sequence[Entry]) -> set[str]:
-        """Return how the rows name the wanted unit. Rows without any unit belong to the unit of the title."""
-        names = {one.unit: units_named(one.unit) for one in entries if one.role is RowRole.DATA}
-        named = frozenset[str]().union(*names.values())
+        """Return the names by which the rows refer to the requested unit.
+
+        Rows that name no unit belong to the unit in the table's title.
+        """
+        names = {entry.unit: units_named(entry.unit) for entry in entries if entry.role is RowRole.DATA}
+        row_units = frozenset[str]().union(*names.values())
         titles = ((text, cell, units) for text, cell in titles_of(rows.table) if (units := units_in_title(text)))
-        title, cell, titled = next(titles, ("", None, frozenset[str]()))
+        title, cell, title_units = next(titles, ("", None, frozenset[str]()))
         members = {row["iso_code"] for row in province_rows() if row["cluster_code"] == self._unit}
         are_places = rows.unit_column in (None, *rows.table.of_field(OF_PROVINCE))
-        is_of_cluster = are_places and named <= members and self._unit in titled
+        is_of_cluster = are_places and row_units <= members and self._unit in title_units
         is_chosen = rows.proposals.is_given(Aspect.AREA)
-        are_offices = not named and (titled or is_chosen or any(self._unit in units_in_title(one) for one in names))
+        are_offices = not row_units and (
+            title_units or is_chosen or any(self._unit in units_in_title(name) for name in names)
+        )
         if any(names) and not is_of_cluster and not are_offices:
             return {name for name, units in names.items() if self._is_own(name, units)}
-        if not is_chosen and titled and not self._is_own(title, titled):
-            area = min(titled)
+        if not is_chosen and title_units and not self._is_own(title, title_units):
+            area = min(title_units)
         else:
             area = rows.proposals.decide(Aspect.AREA, self._unit, cell)
         if area == self._unit:
@@ -170,6 +188,7 @@ class _Pass:
         return set()
 
     def _is_own(self, name: str, units: frozenset[str]) -> bool:
+        """Return whether a name refers to the requested unit, and refuse a name that also fits another."""
         if self._unit in units and len(units) > 1:
             message = f"Expected the full name of {self._unit}, but {name!r} fits {' and '.join(sorted(units))}."
             raise FileUnreadable(message, reason=Reason.AMBIGUOUS_UNIT, unit=self._unit, text=name[:200])
@@ -177,13 +196,16 @@ class _Pass:
 
 
 def _lines_of(rows: TableRows, entry: Entry) -> Iterator[BudgetLine]:
-    """A row gives a line for each category column. A row that only names a category describes the row above it."""
-    named = entry.parent if entry.level is Level.CATEGORY and entry.parent else entry
-    columns = [one for one in rows.money if entry.amounts.get(one.at)] or rows.money[:1]
+    """Yield a budget line for each money column of a row.
+
+    A row that only names a category takes its text from its parent row.
+    """
+    text_entry = entry.parent if entry.level is Level.CATEGORY and entry.parent else entry
+    columns = [column for column in rows.money if entry.amounts.get(column.at)] or rows.money[:1]
     for column in columns:
         yield BudgetLine(
             at=entry.cells.at,
-            text=named.text,
+            text=text_entry.text,
             amount=entry.amounts.get(column.at, 0),
             project=entry.project,
             category=next(filter(None, map(category_of, [*column.levels, entry.category])), entry.category),

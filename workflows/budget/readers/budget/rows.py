@@ -27,10 +27,11 @@ from workflows.plans.content.project_reader.suggested_choices import Proposals
 from workflows.plans.content.project_reader.units import IMPOSSIBLE_BAHT, decide_scales
 
 BULLET: Final = re.compile(r"(\(?\d{1,3}(?:\.\d{1,3})*\)|\d{1,3}(?:\.\d{1,3})+\.?(?= )|\d{1,3}\.(?!\d)|[-•–]) ?(?=\S)")
+# The pattern matches text that `folded` has normalised.
 _TOTAL: Final = re.compile(
     r"(?:ยอด|ผล)?รวม(?:$|\d|ทัง|งบ|เงิน|เปน|วงเงิน|ยอด|ยอย|สุทธิ|จานวน|โครงการ|กิจกรรม|รายการ|รายจาย|แผน|ผลผลิต|หมวด|คา|หนา"
     r"|ประเดน|(?:กลุม)?จังหวัด|สานัก|บาท)|(?:ยอด)?ยก(?:ไป|มา)$|(?:grand|sub)?total|ทัง(?:หมด|สิน)$|งบประมาณรวม"
-)  # as `folded` spells them
+)
 _SCHEDULE: Final = re.compile(r"ปิ(?:งบประมาณ)?(?:พศ)?\d{4,8}(?:ตัง|ผุกพัน)|(?:ตัง|ผุกพัน)งบ(?:ประมาณ)?ปิ")
 _WHOLE_COST: Final = re.compile(r"(?:งบประมาณ|วงเงิน)(?:รวม)?ทังสิน|เงิน(?:นอก)?งบประมาณ$")
 _THOUSANDS: Final = re.compile(r"\d{3}(?:\.\d\d)?")
@@ -38,20 +39,20 @@ _FISCAL_YEAR: Final = re.compile(r"(?:ปีงบ|ประจำปี|FY|[Ff]
 
 
 class TableRows:
-    """One pass over a table. `wanted_year` is the fiscal year (C.E.) that the file is imported into, if any."""
+    """Reads the rows of one table. `target_year` is the fiscal year (C.E.) of the import, if known."""
 
     def __init__(
         self, table: Table, interpreter: Interpreter, findings: list[Finding], wanted_year: int | None
     ) -> None:
         self.table, self.proposals = table, Proposals([table], interpreter)
         self._interpreter, self._findings = interpreter, findings
-        self._width = max((one.at + 1 for one in table.columns), default=0)
+        self._width = max((column.at + 1 for column in table.columns), default=0)
         self._rows = Rows(table.sheet, findings, interpreter)
         self._columns = {name: table.of_field(name) for name in (*fields.TABLE_KIND.fields, OF_PROVINCE)}
-        money = [one for one in table.columns if fields.is_money(one.field) and not one.is_hidden]
-        money = [one for one in money if one.is_chosen or not any(map(fields.is_other_money, one.levels))]
-        figures = [one.at for one in money]
-        cells = self._rows.of(table, [one.at for one in table.columns if one.field], figures)
+        money = [column for column in table.columns if fields.is_money(column.field) and not column.is_hidden]
+        money = [column for column in money if column.is_chosen or not any(map(fields.is_other_money, column.levels))]
+        figures = [column.at for column in money]
+        cells = self._rows.of(table, [column.at for column in table.columns if column.field], figures)
         self._cells = [self.proposals.corrected(row, figures) for row in cells]
         self.year = self._decide_year(money, wanted_year)
         self.money = self._decide_money(money)
@@ -65,19 +66,19 @@ class TableRows:
         """Return the last filled cell of a field, which is the most specific one."""
         columns = reversed(self._columns[name])
         if name == fields.CODE:  # A budget code can look like a phone number.
-            return next((cells.texts[at] for at in columns if not says_nothing(cells.texts.get(at))), "")
-        return next(filter(None, (self._rows.text(cells, at, name) for at in columns)), "")
+            return next((cells.texts[column] for column in columns if not says_nothing(cells.texts.get(column))), "")
+        return next(filter(None, (self._rows.text(cells, column, name) for column in columns)), "")
 
     def rounding(self, entries: Sequence[Entry]) -> int:
         """Return half of the last printed digit in satang, if the amounts are in thousands or millions."""
         step = self.scale * SATANG_PER_BAHT // 100 if self.scale > 1 else 1
-        while step > 1 and any(one.amount % step for one in entries):
+        while step > 1 and any(entry.amount % step for entry in entries):
             step //= 10
         return step // 2
 
     def entries(self) -> list[Entry]:
         """Return the rows, without the payment schedules that follow commitments of several years."""
-        found: list[Entry] = []
+        entries: list[Entry] = []
         whole_costs: list[Entry] = []
         unit = project = ""
         for cells in self._cells if self.money else ():
@@ -86,126 +87,170 @@ class TableRows:
             if _WHOLE_COST.match(name):
                 entry.role = RowRole.TOTAL
                 whole_costs.append(entry)
-            elif found and _SCHEDULE.match(name):
-                self._interpreter.roles |= {one.cells.at: RowRole.NOTE for one in (entry, *whole_costs)}
+            elif entries and _SCHEDULE.match(name):
+                self._interpreter.roles |= {note_entry.cells.at: RowRole.NOTE for note_entry in (entry, *whole_costs)}
                 whole_costs.clear()
                 if split_years(entry.text)[0] == [self.year]:
-                    found[-1].amounts = entry.amounts
+                    entries[-1].amounts = entry.amounts
             else:
                 if entry.role is not RowRole.TOTAL:  # A sheet often names the unit and project only once.
                     project = entry.project or (project if entry.unit in ("", unit) else "")
                     unit = entry.unit or unit
                 entry.unit, entry.project = entry.unit or unit, project
-                found += [*whole_costs, entry]
+                entries += [*whole_costs, entry]
                 whole_costs.clear()
-        return found + whole_costs
+        return entries + whole_costs
 
     def report_unreadable(self, entry: Entry) -> bool:
-        """Ask about a row's amounts that cannot be used, and tell whether there are any."""
+        """Ask about a row's amounts that cannot be used, and return whether there are any."""
         cells = entry.cells
-        columns = [at for at in self._scales if at not in entry.amounts and not says_nothing(cells.values.get(at))]
-        for at in columns:
-            self._findings.append(Finding(code=Code.UNREADABLE, at=cells.at, field="total", text=cells.texts[at][:80]))
-            self.proposals.doubt("budget_amount", cells, at)
+        columns = [
+            column
+            for column in self._scales
+            if column not in entry.amounts and not says_nothing(cells.values.get(column))
+        ]
+        for column in columns:
+            self._findings.append(
+                Finding(code=Code.UNREADABLE, at=cells.at, field="total", text=cells.texts[column][:80])
+            )
+            self.proposals.doubt("budget_amount", cells, column)
         return bool(columns)
 
     def _entry(self, cells: Cells) -> Entry:
-        read = {at: read_money(cells.values.get(at), scale=scale) for at, scale in self._scales.items()}
+        parsed_amounts = {
+            column: read_money(cells.values.get(column), scale=scale) for column, scale in self._scales.items()
+        }
         amounts = {
-            at: one for at, one in read.items() if one is not None and 0 <= one < IMPOSSIBLE_BAHT * SATANG_PER_BAHT * 10
+            column: amount
+            for column, amount in parsed_amounts.items()
+            if amount is not None and 0 <= amount < IMPOSSIBLE_BAHT * SATANG_PER_BAHT * 10
         }
         if self.table.sheet.delimiter == "," and _THOUSANDS.fullmatch(cells.texts.get(self._width, "")):
             amounts = {}  # An amount without quotes was split at its commas.
-        own, project, category = (self.text(cells, name) for name in (fields.TEXT, fields.PROJECT, fields.CATEGORY))
-        words = [at for at, text in cells.texts.items() if at not in read and any(map(str.isalpha, text))]
-        first = self._rows.text(cells, words[0], fields.TEXT) or "" if words else ""
+        item_text, project, category = (
+            self.text(cells, name) for name in (fields.TEXT, fields.PROJECT, fields.CATEGORY)
+        )
+        text_columns = [
+            column
+            for column, text in cells.texts.items()
+            if column not in parsed_amounts and any(map(str.isalpha, text))
+        ]
+        first_text = self._rows.text(cells, text_columns[0], fields.TEXT) or "" if text_columns else ""
         has_items = bool(self._columns[fields.TEXT])
-        text = own or project or category or first
+        text = item_text or project or category or first_text
         number = canonical(self.text(cells, NUMBER))
         number = "" if any(map(str.isalpha, number)) else number
         if bullet := BULLET.match(text):
             number, text = number or canonical(bullet[1]), text[bullet.end() :]
         entry = Entry(
-            cells=cells, text=text, amounts=amounts, category=category, project=project if has_items else "",
-            number=number.rstrip("."), level=level_of(text), year=self._year_of(cells),
+            cells=cells,
+            text=text,
+            amounts=amounts,
+            category=category,
+            project=project if has_items else "",
+            number=number.rstrip("."),
+            level=level_of(text),
+            year=self._year_of(cells),
             role=self.proposals.chosen_role(cells.at.row),
-        )  # fmt: skip
+        )
         if self.unit_column is not None:
             entry.unit = self._rows.text(cells, self.unit_column, fields.UNIT) or ""
-        columns = [at for at in self._columns[fields.TEXT if has_items else fields.PROJECT] if at in cells.values]
+        columns = [
+            column for column in self._columns[fields.TEXT if has_items else fields.PROJECT] if column in cells.values
+        ]
         raw = shown(cells.values[columns[-1]]) if columns else ""
         is_summary = not columns and not (project and category)
         entry.indent = (-1 if is_summary else 0, (len(raw) - len(raw.lstrip())) // 2)
-        if entry.role is None and (any(map(is_total, (text, first))) or (amounts and not text and not number)):
+        if entry.role is None and (any(map(is_total, (text, first_text))) or (amounts and not text and not number)):
             entry.role = RowRole.TOTAL
-        elif own and project and category and not entry.number:
+        elif item_text and project and category and not entry.number:
             entry.role, entry.may_be_subtotal = entry.role or RowRole.DATA, False
-        described = (fields.CODE, fields.OFFICE, fields.CATEGORY)
-        entry.details = frozenset(name for name in described if not cells.texts.keys().isdisjoint(self._columns[name]))
-        entry.other_amounts = [amounts.get(at) for at in self._scales] if len(self._scales) > 1 else ()
+        detail_fields = (fields.CODE, fields.OFFICE, fields.CATEGORY)
+        entry.details = frozenset(
+            name for name in detail_fields if not cells.texts.keys().isdisjoint(self._columns[name])
+        )
+        entry.other_amounts = [amounts.get(column) for column in self._scales] if len(self._scales) > 1 else ()
         return entry
 
     def _year_of(self, cells: Cells) -> int | None:
-        return next((year for at in self._columns[YEAR] for year in split_years(cells.texts.get(at, ""))[0]), None)
+        return next(
+            (year for column in self._columns[YEAR] for year in split_years(cells.texts.get(column, ""))[0]), None
+        )
 
-    def _decide_year(self, money: Sequence[Column], wanted: int | None) -> int | None:
-        """A budget's own year is the one in its title, or else the one with most amounts."""
+    def _decide_year(self, money: Sequence[Column], target_year: int | None) -> int | None:
+        """Return the table's fiscal year: the year in its title, or else the year with the most amounts."""
         years = Counter(filter(None, map(self._year_of, self._cells)))
-        dated = {one.at: year for one in money if (year := _column_year(one))}
+        column_years = {column.at: year for column in money if (year := _column_year(column))}
         if not years:
-            years.update(year for at, year in dated.items() for row in self._cells if read_number(row.values.get(at)))
-        titled = {
+            years.update(
+                year
+                for column, year in column_years.items()
+                for row in self._cells
+                if read_number(row.values.get(column))
+            )
+        title_years = {
             year: cell
             for text, cell in titles_of(self.table)
-            for words in _FISCAL_YEAR.findall(canonical(text))
-            for year in split_years(words)[0]
+            for phrase in _FISCAL_YEAR.findall(canonical(text))
+            for year in split_years(phrase)[0]
         }
-        if not years or not (self._columns[YEAR] or len(dated) == len(money)):
-            years.update(list(titled))
+        if not years or not (self._columns[YEAR] or len(column_years) == len(money)):
+            years.update(list(title_years))
         if not years:
-            return wanted
-        year = max(years, key=lambda one: (one in titled, years[one], one == wanted, -one))
-        cell = titled.get(year) or self.table.heading_cell([*self._columns[YEAR], *dated, 0][0])
-        options = [str(one) for one in sorted(years)]
-        if wanted not in (None, year):
-            facts = str(to_buddhist_year(year)), str(to_buddhist_year(wanted or 0))
-            proposed = str(wanted if wanted in years else year)
-            value = self.proposals.ask(
+            return target_year
+        year = max(
+            years,
+            key=lambda candidate: (candidate in title_years, years[candidate], candidate == target_year, -candidate),
+        )
+        cell = title_years.get(year) or self.table.heading_cell([*self._columns[YEAR], *column_years, 0][0])
+        options = [str(candidate) for candidate in sorted(years)]
+        if target_year not in (None, year):
+            facts = str(to_buddhist_year(year)), str(to_buddhist_year(target_year or 0))
+            proposed = str(target_year if target_year in years else year)
+            answer = self.proposals.ask(
                 "other_budget_year", Aspect.PERIOD, proposed, cell, options=options, text=facts[0], other=facts[1]
             )
-        elif not wanted and year not in titled and sum(2 * count > years[year] for count in years.values()) > 1:
-            value = self.proposals.ask("several_budget_years", Aspect.PERIOD, str(year), cell, options=options)
+        elif (
+            not target_year and year not in title_years and sum(2 * count > years[year] for count in years.values()) > 1
+        ):
+            answer = self.proposals.ask("several_budget_years", Aspect.PERIOD, str(year), cell, options=options)
         else:
-            value = self.proposals.decide(Aspect.PERIOD, str(year), cell, options=options)
-        return int(value)
+            answer = self.proposals.decide(Aspect.PERIOD, str(year), cell, options=options)
+        return int(answer)
 
     def _decide_money(self, money: Sequence[Column]) -> list[Column]:
-        """Return one column, or one for each expense category."""
+        """Return the money columns to read: a single column, or one for each expense category."""
         columns = (
-            [one for one in money if one.is_chosen]
-            or [one for one in money if _column_year(one) == self.year]
-            or [one for one in money if _column_year(one) is None]
+            [column for column in money if column.is_chosen]
+            or [column for column in money if _column_year(column) == self.year]
+            or [column for column in money if _column_year(column) is None]
         )
-        columns = [one for one in columns if self.proposals.sample(one.at)]
-        by_category = [one for one in columns if one.field == fields.CATEGORY_MONEY]
-        if by_category[1:] and len({one.levels[:-1] for one in by_category}) == 1:
+        columns = [column for column in columns if self.proposals.sample(column.at)]
+        by_category = [column for column in columns if column.field == fields.CATEGORY_MONEY]
+        if by_category[1:] and len({column.levels[:-1] for column in by_category}) == 1:
             columns = by_category
         elif columns[1:]:
-            value = self.proposals.ask(
-                "several_money_columns", Aspect.MONEY_COLUMNS, "last", self.proposals.heading_of(columns[-1]),
-                options=("first", "last"), text=", ".join(one.heading for one in columns),
-            )  # fmt: skip
-            columns = [columns[0 if value == "first" else -1]]
-        self.proposals.refine({one.at: "ignore" for one in money if one not in columns})
+            answer = self.proposals.ask(
+                "several_money_columns",
+                Aspect.MONEY_COLUMNS,
+                "last",
+                self.proposals.heading_of(columns[-1]),
+                options=("first", "last"),
+                text=", ".join(column.heading for column in columns),
+            )
+            columns = [columns[0 if answer == "first" else -1]]
+        self.proposals.refine({column.at: "ignore" for column in money if column not in columns})
         return columns
 
     def _find_unit_column(self) -> int | None:
         """Return the column of budget units. Other headings count only if their cells name provinces or clusters."""
-        for at in (*self._columns[fields.UNIT], *self._columns[fields.OFFICE], *self._columns[OF_PROVINCE]):
-            names = {row.texts[at] for row in self._cells if at in row.texts}
-            known = sum(bool(units_named(name)) for name in names)
-            if names and (at in self._columns[fields.UNIT] or known > 1 or 2 * known > len(names)):
-                return at
+        for column in (*self._columns[fields.UNIT], *self._columns[fields.OFFICE], *self._columns[OF_PROVINCE]):
+            names = {row.texts[column] for row in self._cells if column in row.texts}
+            recognised_count = sum(bool(units_named(name)) for name in names)
+            if names and (
+                column in self._columns[fields.UNIT] or recognised_count > 1 or 2 * recognised_count > len(names)
+            ):
+                return column
         return None
 
 
@@ -215,7 +260,7 @@ def _column_year(column: Column) -> int | None:
 
 
 def is_total(text: str) -> bool:
-    """Other words can begin like a total, as in รวมกลุ่มเกษตรกร."""
+    """Return whether a text labels a total. Other texts can begin in the same way, as in รวมกลุ่มเกษตรกร."""
     is_of_unit = text.startswith("รวม") and bool(units_named(text.removeprefix("รวม")))
     return (
         is_of_unit

@@ -1,4 +1,4 @@
-"""Reads what a year's list adds to its projects: code, rank, screening result and flagship mark."""
+"""Reads the optional columns of a year's project list: code, rank, screening result and flagship mark."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _NO: Final = re.compile("ไม่.*|no?|false|0|ทั่วไป|ปกติ
 
 
 class Marks(TypedDict):
-    """Fields of a `ProgressLine`."""
+    """The values of a row's optional columns, named like the fields of a `ProgressLine`."""
 
     code: str
     rank: int | None
@@ -31,35 +31,45 @@ class Marks(TypedDict):
 
 def mark_columns(table: Table) -> dict[str, int]:
     """Return the column of each mark. Y1 and Y2 are recognised under any heading."""
-    columns = {name: at for name in MARKS for at in table.of_field(name)[:1]}
-    found = (at for row in table.rows for at, one in enumerate(row.values) if shown(one).strip().upper() in _RESULTS)
-    if "result" not in columns and (at := next(found, None)) is not None:
-        columns["result"] = at
+    columns = {name: column for name in MARKS for column in table.of_field(name)[:1]}
+    result_columns = (
+        column
+        for row in table.rows
+        for column, cell in enumerate(row.values)
+        if shown(cell).strip().upper() in _RESULTS
+    )
+    if "result" not in columns and (column := next(result_columns, None)) is not None:
+        columns["result"] = column
     return columns
 
 
 def marks_of(table: Table) -> dict[int, Marks]:
     """Return the marks by row. A title or heading can give the result of the rows below it."""
-    columns = {name: at for name in MARKS for at in table.of_field(name)[:1]}
-    section = next(filter(None, (_result(title.text) for title in titles_of(table))), "")
-    found = {}
+    columns = {name: column for name in MARKS for column in table.of_field(name)[:1]}
+    section_result = next(filter(None, (_result(title.text) for title in titles_of(table))), "")
+    marks_by_row = {}
     for row in table.rows:
-        texts = {at: canonical(shown(value)) for at, value in enumerate(row.values) if not says_nothing(value)}
+        texts = {column: canonical(shown(value)) for column, value in enumerate(row.values) if not says_nothing(value)}
         code, rank, result, flagship = (texts.get(columns.get(name, -1), "") for name in MARKS)
-        words = [text for text in texts.values() if any(map(str.isalpha, text))]
-        if len(words) == 1 and words[0] == next(iter(texts.values())) and not words[0].startswith("รวม"):
-            section = _result(words[0]) or section
-        result = result or next((text for text in words if text.upper() in _RESULTS), "")
-        found[row.number] = Marks(
+        worded_cells = [text for text in texts.values() if any(map(str.isalpha, text))]
+        if (
+            len(worded_cells) == 1
+            and worded_cells[0] == next(iter(texts.values()))
+            and not worded_cells[0].startswith("รวม")
+        ):
+            section_result = _result(worded_cells[0]) or section_result
+        result = result or next((text for text in worded_cells if text.upper() in _RESULTS), "")
+        marks_by_row[row.number] = Marks(
             code=code.lstrip("'")[:100],
             rank=int(rank) if re.fullmatch("[0-9]{1,4}", rank) else None,
-            result=_result(result) or section,
+            result=_result(result) or section_result,
             flagship=not _NO.fullmatch(flagship),
         )
-    return found
+    return marks_by_row
 
 
 def _result(text: str) -> str:
+    """Return the screening result that a text names, or an empty string if it names none or several."""
     plain = plain_heading(text[:200])
-    named = [result for result, pattern in _RESULTS.items() if pattern.search(plain)]
-    return named[0] if len(named) == 1 else ""
+    results = [result for result, pattern in _RESULTS.items() if pattern.search(plain)]
+    return results[0] if len(results) == 1 else ""

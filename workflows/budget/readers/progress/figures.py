@@ -48,7 +48,7 @@ _PREFERRED: Final = {
 }
 _STATUS: Final = {COMPLETE: "(?:ดำเนินการ)?(?:แล้วเสร็จ|เสร็จ(?:สิ้น|แล้ว)*)", 0: "ยังไม่(?:ได้|เริ่ม|ดำเนินการ)+"}
 _DASH: Final = re.compile(r"[-–—−][-–—−\s]*")
-_CONVINCING: Final = 10  # rows for one reading against each row for the other
+_CONVINCING: Final = 10  # The rows needed for one interpretation per row that supports the other.
 
 
 class Figures:
@@ -62,14 +62,15 @@ class Figures:
         self._summed: set[str] = set()
         self.columns = {name: self._choose(name) for name in (*MONEY, PROGRESS)}
         has_own_part = any(
-            "เอง" in one.heading and one.field == PAID and one not in self.columns[PAID] for one in table.columns
+            "เอง" in column.heading and column.field == PAID and column not in self.columns[PAID]
+            for column in table.columns
         )
-        if has_own_part or any(re.search(_TOTAL, one.heading) for one in self.columns[PAID]):
+        if has_own_part or any(re.search(_TOTAL, column.heading) for column in self.columns[PAID]):
             self.columns[ON_BEHALF] = []
         self._check_payments()
         titles = [*titles_of(table), *((text, CellRef(table.sheet.name)) for text in notes)]
         declared = next(((scale, cell) for text, cell in titles if (scale := declared_scale(text))), None)
-        money = [one for name in MONEY for one in self.columns[name]]
+        money = [column for name in MONEY for column in self.columns[name]]
         self.scales = decide_scales(money, rows, declared, table.key_suffix, proposals)
         self.includes_paid = not self.columns[ORDERS] and self._includes_paid(rows)
         self._check_orders()
@@ -77,45 +78,51 @@ class Figures:
         self._percent = self._percent_factor(rows)
 
     def amount(self, cells: Cells, name: str) -> int | None:
-        """Return a row's satang of one kind."""
+        """Return a row's amount for the field `name`, in satang."""
         if name == PAID and not self.columns[PAID] and self.columns[ORDERS] and self._is_used():
             used, orders = self.amount(cells, COMMITTED), self.amount(cells, ORDERS) or 0
             return used - orders if used is not None and used >= orders else None
-        amounts = [amount for one in self.columns[name] if (amount := self._money(cells, one)) is not None]
+        amounts = [amount for column in self.columns[name] if (amount := self._money(cells, column)) is not None]
         return added(*(amounts if name in self._summed else amounts[-1:]))
 
     def dashes(self, cells: Cells) -> tuple[str, ...]:
         """Return the spending amounts that a row writes as a dash, even in a column that has only dashes."""
-        found = []
+        dashed_fields = []
         for name, kinds in (("committed", (ORDERS, COMMITTED)), ("paid", (PAID,))):
-            visible = [one for one in self._proposals.table.columns if one.field in kinds and not one.is_hidden]
+            visible = [
+                column for column in self._proposals.table.columns if column.field in kinds and not column.is_hidden
+            ]
             columns = next((self.columns[kind] for kind in kinds if self.columns[kind]), None)
-            columns = columns or [one for one in visible if not self._proposals.sample(one.at)]
-            texts = [cells.texts[one.at] for one in columns if one.at in cells.texts]
+            columns = columns or [column for column in visible if not self._proposals.sample(column.at)]
+            texts = [cells.texts[column.at] for column in columns if column.at in cells.texts]
             if texts and all(map(_DASH.fullmatch, texts)):
-                found.append(name)
-        return tuple(found)
+                dashed_fields.append(name)
+        return tuple(dashed_fields)
 
     def progress(self, cells: Cells) -> float | None:
         """Return the per cent of the work that is done."""
-        texts = [cells.texts[one.at] for one in self.columns[PROGRESS] if not says_nothing(cells.texts.get(one.at))]
+        texts = [
+            cells.texts[column.at] for column in self.columns[PROGRESS] if not says_nothing(cells.texts.get(column.at))
+        ]
         if not texts:
             return None
         number = read_number(texts[-1].removeprefix("ร้อยละ").strip())
         if number is not None and 0 <= number * self._percent <= COMPLETE:
             return round(float(number * self._percent), 2)
-        named = next((value for value, words in _STATUS.items() if re.fullmatch(words, plain_heading(texts[-1]))), None)
-        if named is None:
+        status_percent = next(
+            (percent for percent, pattern in _STATUS.items() if re.fullmatch(pattern, plain_heading(texts[-1]))), None
+        )
+        if status_percent is None:
             self._findings.append(Finding(code=Code.UNREADABLE, at=cells.at, field=PROGRESS, text=_quoted(texts[-1])))
-        return named
+        return status_percent
 
     def report_unreadable(self, cells: Cells) -> None:
         """Ask about the amounts of a row that cannot be used."""
-        for one in (one for name in MONEY for one in self.columns[name]):
-            if self._money(cells, one) is None and not says_nothing(cells.values.get(one.at)):
-                text = _quoted(cells.texts[one.at])
-                self._findings.append(Finding(code=Code.UNREADABLE, at=cells.at, field=one.field, text=text))
-                self._proposals.doubt("unreadable_amount", cells, one.at)
+        for column in (column for name in MONEY for column in self.columns[name]):
+            if self._money(cells, column) is None and not says_nothing(cells.values.get(column.at)):
+                text = _quoted(cells.texts[column.at])
+                self._findings.append(Finding(code=Code.UNREADABLE, at=cells.at, field=column.field, text=text))
+                self._proposals.doubt("unreadable_amount", cells, column.at)
 
     def _money(self, cells: Cells, column: Column) -> int | None:
         value = cells.values.get(column.at)
@@ -125,67 +132,78 @@ class Figures:
             return None
         if isinstance(value, str) and re.fullmatch(r"[\d,]+\.\d\d-", value.strip()):  # GFMIS puts the minus last.
             value = f"-{value.strip()[:-1]}"
-        amount, most = read_money(value, scale=self.scales[column.at]), IMPOSSIBLE_BAHT * SATANG_PER_BAHT * 10
-        least = 0 if column.field in (ALLOTTED, STANDBY) else -most
-        return amount if amount is not None and least <= amount < most else None
+        amount, maximum = read_money(value, scale=self.scales[column.at]), IMPOSSIBLE_BAHT * SATANG_PER_BAHT * 10
+        minimum = 0 if column.field in (ALLOTTED, STANDBY) else -maximum
+        return amount if amount is not None and minimum <= amount < maximum else None
 
     def _choose(self, name: str) -> list[Column]:
+        """Return the columns that hold a field, and ask how to combine them if there are several."""
         proposals = self._proposals
-        every = [one for one in proposals.table.columns if one.field == name and not one.is_hidden]
-        every = [one for one in every if proposals.sample(one.at)]
-        columns = [one for one in every if one.is_chosen] or every
-        columns = [one for one in columns if re.search(r"\d", "".join(proposals.sample(one.at)))] or columns
-        columns = [one for one in columns if not self._holds_order_numbers(one)]
-        dated = in_time_order(columns) if name in (PAID, COMMITTED, ORDERS) else []
-        columns, are_parts = (dated, False) if dated else _preferred(name, columns)
+        candidates = [column for column in proposals.table.columns if column.field == name and not column.is_hidden]
+        candidates = [column for column in candidates if proposals.sample(column.at)]
+        columns = [column for column in candidates if column.is_chosen] or candidates
+        columns = [column for column in columns if re.search(r"\d", "".join(proposals.sample(column.at)))] or columns
+        columns = [column for column in columns if not self._holds_order_numbers(column)]
+        dated_columns = in_time_order(columns) if name in (PAID, COMMITTED, ORDERS) else []
+        columns, are_parts = (dated_columns, False) if dated_columns else _preferred(name, columns)
         if columns[1:] and name != PROGRESS:
-            default = "sum" if are_parts or (name == PAID and not dated and self._falls(columns)) else "last"
-            value = proposals.ask(
-                "several_figure_columns", Aspect.MONEY_COLUMNS, default, proposals.heading_of(columns[-1]),
-                subject=proposals.table.subject(columns[0].at), options=("first", "last", "sum"),
-                text=", ".join(one.heading for one in columns),
-            )  # fmt: skip
-            columns = columns[:1] if value == "first" else columns
-            self._summed |= {name} if value == "sum" else set()
-        proposals.refine({one.at: "ignore" for one in every if one not in columns})
+            default = "sum" if are_parts or (name == PAID and not dated_columns and self._falls(columns)) else "last"
+            answer = proposals.ask(
+                "several_figure_columns",
+                Aspect.MONEY_COLUMNS,
+                default,
+                proposals.heading_of(columns[-1]),
+                subject=proposals.table.subject(columns[0].at),
+                options=("first", "last", "sum"),
+                text=", ".join(column.heading for column in columns),
+            )
+            columns = columns[:1] if answer == "first" else columns
+            self._summed |= {name} if answer == "sum" else set()
+        proposals.refine({column.at: "ignore" for column in candidates if column not in columns})
         return columns
 
     def _holds_order_numbers(self, column: Column) -> bool:
-        """GFMIS numbers its purchase orders with ten digits."""
+        """Return whether a column holds GFMIS purchase order numbers (ten digits) instead of amounts."""
         if column.field != ORDERS or column.is_chosen:
             return False
         numbers = [number for row in self._rows if (number := read_number(row.values.get(column.at)))]
-        return bool(numbers) and all(re.fullmatch(r"[2-9]\d{9}", f"{one:.0f}") for one in numbers)
+        return bool(numbers) and all(re.fullmatch(r"[2-9]\d{9}", f"{order_number:.0f}") for order_number in numbers)
 
     def _check_orders(self) -> None:
         """Ask about orders that fit the budget only if they include the payments."""
         if len(columns := self.columns[ORDERS]) != 1 or columns[0].is_chosen or _matching(columns, "คง|ค้าง|ยังไม่"):
             return
         amounts = ([self.amount(row, name) or 0 for name in (ALLOTTED, ORDERS, PAID)] for row in self._rows)
-        whole = [paid <= held <= budget < (held + paid) * 99 // 100 for budget, held, paid in amounts if held and paid]
-        if 3 * sum(whole) > len(whole):
+        includes_payments = [
+            paid <= ordered <= budget < (ordered + paid) * 99 // 100
+            for budget, ordered, paid in amounts
+            if ordered and paid
+        ]
+        if 3 * sum(includes_payments) > len(includes_payments):
             self._ask_meaning("commitment_meaning", columns[0], (ORDERS, COMMITTED))
 
     def _check_shares(self) -> None:
         """Ask about payments that look like percentages beside budgets in baht."""
         if len(columns := self.columns[PAID]) != 1 or columns[0].is_chosen or self.scales[columns[0].at] > 1:
             return
-        paid = [row for row in self._rows if self.amount(row, PAID)]
-        if paid[1:] and all(
+        paid_rows = [row for row in self._rows if self.amount(row, PAID)]
+        if paid_rows[1:] and all(
             0 < (self.amount(row, PAID) or 0) <= COMPLETE * SATANG_PER_BAHT
             and (self.amount(row, ALLOTTED) or 0) >= 10 * SMALL
-            for row in paid
+            for row in paid_rows
         ):
             self._ask_meaning("payments_or_shares", columns[0], (PAID, "ignore"))
 
     def _falls(self, columns: Sequence[Column]) -> bool:
-        """Tell whether payments often fall from one column to the next, which cumulative ones do not."""
-        rows = ([number for one in columns if (number := read_number(row.values.get(one.at)))] for row in self._rows)
+        """Return whether payments often fall from one column to the next, which cumulative ones do not."""
+        rows = (
+            [number for column in columns if (number := read_number(row.values.get(column.at)))] for row in self._rows
+        )
         falls = [numbers != sorted(numbers) for numbers in rows if numbers[1:]]
         return 3 * sum(falls) > len(falls) and not _matching(columns, "สะสม|วันที่")
 
     def _check_payments(self) -> None:
-        """Ask about a lone column that may be more, or less, than the payments since the start of the year."""
+        """Ask about a single payment column that may not hold the payments since the start of the year."""
         if len(columns := self.columns[PAID]) != 1 or columns[0].is_chosen:
             return
         if _matching(columns, _PERIOD):
@@ -194,12 +212,18 @@ class Figures:
             self._ask_meaning("spending_meaning", columns[0], (PAID, COMMITTED))
 
     def _is_used(self) -> bool:
-        """Tell whether the commitment column is stated as the payments plus the open orders."""
-        texts = (one.heading if one.is_chosen else "".join(one.levels[-1:]) for one in self.columns[COMMITTED])
+        """Return whether the commitment column's heading describes the payments plus the open orders."""
+        texts = (
+            column.heading if column.is_chosen else "".join(column.levels[-1:]) for column in self.columns[COMMITTED]
+        )
         return any(re.search(f"ใช้จ่าย|{PAID_AND_ORDERED}", plain_heading(text)) for text in texts)
 
     def _includes_paid(self, rows: Sequence[Cells]) -> bool:
-        """Payments above the commitment show that it is the open part. A sum above the budget shows the reverse."""
+        """Return whether the commitment column includes the payments, and ask if that is unclear.
+
+        A payment above the commitment shows that the column holds only the unpaid part. If commitment and payment
+        together exceed the budget, the column includes the payment.
+        """
         column = next(iter(self.columns[COMMITTED]), None)
         if (
             column is None
@@ -209,29 +233,38 @@ class Figures:
         ):
             return True
         amounts = ([self.amount(row, name) or 0 for name in (ALLOTTED, COMMITTED, PAID)] for row in rows)
-        both = [(budget, held, paid) for budget, held, paid in amounts if held > 0 < paid <= (budget or paid)]
-        apart = sum(paid > held for _budget, held, paid in both)
-        within = sum(0 < budget < (held + paid) * 99 // 100 for budget, held, paid in both)
-        fills = sum(budget == held + paid for budget, held, paid in both)
-        if not both or within > apart * _CONVINCING or (not apart + fills and len(both) >= _CONVINCING):
+        samples = [
+            (budget, committed, paid) for budget, committed, paid in amounts if committed > 0 < paid <= (budget or paid)
+        ]
+        separate_count = sum(paid > committed for _budget, committed, paid in samples)
+        included_count = sum(0 < budget < (committed + paid) * 99 // 100 for budget, committed, paid in samples)
+        exact_budget_count = sum(budget == committed + paid for budget, committed, paid in samples)
+        if (
+            not samples
+            or included_count > separate_count * _CONVINCING
+            or (not separate_count + exact_budget_count and len(samples) >= _CONVINCING)
+        ):
             return True
-        if not within and 3 * apart >= len(both):
+        if not included_count and 3 * separate_count >= len(samples):
             self._proposals.refine({column.at: ORDERS})
             return False
         self._ask_meaning("commitment_meaning", column, (COMMITTED, ORDERS))
         return True
 
     def _percent_factor(self, rows: Sequence[Cells]) -> int:
-        """A column that has lost its per cent format holds fractions of 1."""
-        cells = [(row, one.at) for one in self.columns[PROGRESS] for row in rows if one.at in row.texts]
-        numbers = [number for row, at in cells if (number := read_number(row.values[at]))]
-        if not numbers or max(numbers) > 1 or any("%" in row.texts[at] for row, at in cells):
+        """Return the factor that converts the progress values to percentages.
+
+        A column that has lost its per cent format holds fractions of 1.
+        """
+        cells = [(row, column.at) for column in self.columns[PROGRESS] for row in rows if column.at in row.texts]
+        numbers = [number for row, index in cells if (number := read_number(row.values[index]))]
+        if not numbers or max(numbers) > 1 or any("%" in row.texts[index] for row, index in cells):
             return 1
         cell = self._proposals.heading_of(self.columns[PROGRESS][0])
-        value = self._proposals.ask(
+        answer = self._proposals.ask(
             "progress_scale", Aspect.CONTEXT, "100", cell, subject=PROGRESS, options=("100", "1")
         )
-        return COMPLETE // int(value)
+        return COMPLETE // int(answer)
 
     def _ask_meaning(self, reason: str, column: Column, options: Sequence[str]) -> None:
         cell, subject = self._proposals.heading_of(column), self._proposals.table.subject(column.at)
@@ -244,22 +277,23 @@ def _preferred(name: str, columns: list[Column]) -> tuple[list[Column], bool]:
     """Return the columns that state an amount best, and whether they are parts of it."""
     if name == PAID:
         columns = _matching(columns, "เบิก") or columns
-        if not (columns_so_far := [one for one in columns if not _matching([one], _PERIOD)]):
+        if not (cumulative_columns := [column for column in columns if not _matching([column], _PERIOD)]):
             return columns, True
-        columns = columns_so_far
+        columns = cumulative_columns
     if _matching(columns, "เพิ่ม"):  # Only a total includes an additional allotment.
         if not (totals := _matching(columns, f"{_NET}|{_TOTAL}")):
             return columns, True
         columns = totals
-    for words in _PREFERRED.get(name, (_TOTAL,)):
-        columns = _matching(columns, words) or columns
-    wholes = [one for one in columns if not _matching([one], _PART)]
+    for pattern in _PREFERRED.get(name, (_TOTAL,)):
+        columns = _matching(columns, pattern) or columns
+    wholes = [column for column in columns if not _matching([column], _PART)]
     return wholes or columns, not wholes
 
 
-def _matching(columns: Sequence[Column], words: str | re.Pattern[str]) -> list[Column]:
-    return [one for one in columns if re.search(words, plain_heading(one.heading))]
+def _matching(columns: Sequence[Column], pattern: str | re.Pattern[str]) -> list[Column]:
+    return [column for column in columns if re.search(pattern, plain_heading(column.heading))]
 
 
 def _quoted(text: str) -> str:
+    """Return the start of a cell for a finding, or an ellipsis if it contains a personal number."""
     return "…" if find_number(text) else text[:80]

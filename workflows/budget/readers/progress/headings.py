@@ -15,9 +15,9 @@ from workflows.imports.readers.vocabulary.budget_headings import is_line
 from workflows.plans.content.project_reader import headings as projects
 
 ALLOTTED, PAID, ON_BEHALF, STANDBY, PROGRESS = "allotted", "paid", "on_behalf", "standby", "progress"
-COMMITTED: Final = "committed"  # includes what has been paid
-ORDERS: Final = "open_orders"  # does not include it
-SATANG_PART: Final = "satang"  # belongs to the amount on its left
+COMMITTED: Final = "committed"  # Includes the payments.
+ORDERS: Final = "open_orders"  # Excludes the payments.
+SATANG_PART: Final = "satang"  # The satang part of the amount in the column to the left.
 MONEY: Final = (ALLOTTED, COMMITTED, ORDERS, PAID, ON_BEHALF, STANDBY)
 TEXTS: Final = ("code", "name", "activity", "unit", "issue", "note", "category", "mark")
 MARKS: Final = ("code", "rank", "result", "flagship")
@@ -72,11 +72,15 @@ def field_of(heading: str) -> str | None:
 
 
 def _refined(column: Column) -> Column:
-    """Read `amount` and `per cent` in the light of the heading above them."""
+    """Correct a column's field using all levels of its heading.
+
+    A general heading such as "amount" takes the field of the heading above it. Shares, counts and planned amounts get
+    no field.
+    """
     field, above = column.field, [field_of(plain_heading(text)) for text in column.levels[:-1]]
     is_general = field == ALLOTTED and not _by_words(plain_heading(column.levels[-1]))
     if is_general or (field in ("quarter", "month") and re.search(r"\d", column.levels[-1])):
-        field = next((one for one in reversed(above) if one in (*MONEY, _OTHER)), field)
+        field = next((parent_field for parent_field in reversed(above) if parent_field in (*MONEY, _OTHER)), field)
     is_share = field in MONEY and _PERCENT.search(column.levels[-1])
     is_count = field in (*MONEY, PROGRESS) and _COUNTED.search(column.levels[-1])
     is_plan = field in (PAID, COMMITTED, ORDERS) and _NOT_ACTUAL.search(column.levels[-1])
@@ -85,16 +89,16 @@ def _refined(column: Column) -> Column:
 
 def _with_satang(table: Table) -> Table:
     """Mark the satang columns: by their heading, or as the two-digit right half below an amount's merged heading."""
-    columns = {one.at: _refined(one) for one in table.columns}
-    spans = {(one.last_row, one.first_column, one.last_column) for one in table.sheet.merged}
-    for at, one in list(columns.items()):
-        if re.fullmatch("(?!.*บาท).*(?:สต|สตางค์)", plain_heading(one.levels[-1])):
-            is_beside = at - 1 in columns and columns[at - 1].field in MONEY
-            columns[at] = replace(one, field=SATANG_PART if is_beside else None)
-        elif one.field in MONEY and (table.header_rows[-1], at, at + 1) in spans:
-            cells = [shown(value) for row in table.rows for value in row.values[at + 1 : at + 2] if value]
+    columns = {column.at: _refined(column) for column in table.columns}
+    spans = {(span.last_row, span.first_column, span.last_column) for span in table.sheet.merged}
+    for index, column in list(columns.items()):
+        if re.fullmatch("(?!.*บาท).*(?:สต|สตางค์)", plain_heading(column.levels[-1])):
+            is_beside = index - 1 in columns and columns[index - 1].field in MONEY
+            columns[index] = replace(column, field=SATANG_PART if is_beside else None)
+        elif column.field in MONEY and (table.header_rows[-1], index, index + 1) in spans:
+            cells = [shown(value) for row in table.rows for value in row.values[index + 1 : index + 2] if value]
             if cells and all(re.fullmatch(r"\d\d?|-", cell) for cell in cells):
-                columns[at + 1] = replace(one, at=at + 1, field=SATANG_PART)
+                columns[index + 1] = replace(column, at=index + 1, field=SATANG_PART)
     return replace(table, columns=[columns[at] for at in sorted(columns)])
 
 
@@ -104,9 +108,9 @@ def _is_enough(fields: Collection[str]) -> bool:
 
 
 def _has_subheadings(table: Table) -> bool:
-    """Tell whether the first row only adds words to the headings of the figures, as in a file without merged cells."""
-    filled = {at for row in table.rows[:1] if not is_line(row) for at, value in enumerate(row.values) if value}
-    return bool(filled) and filled.isdisjoint([0, *(one.at for one in table.columns if one.field in TEXTS)])
+    """Return whether the first row continues the figures' headings, as in a file without merged cells."""
+    filled = {index for row in table.rows[:1] if not is_line(row) for index, value in enumerate(row.values) if value}
+    return bool(filled) and filled.isdisjoint([0, *(column.at for column in table.columns if column.field in TEXTS)])
 
 
 def _detect(sheet: Sheet) -> list[Table]:

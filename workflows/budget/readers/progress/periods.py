@@ -54,74 +54,87 @@ def month_end(year: int, month: int) -> dt.date:
 
 def plain_number(text: str) -> str:
     """Write 2.569E+03 as 2569. A rounded number such as 2.57E+03 stays as it is, because it has lost a digit."""
-    found = re.fullmatch(r"\d(?:\.(\d+))?[eE]\+?0*([0-3])", text)
-    return f"{float(text):g}" if found and len(found[1] or "") >= int(found[2]) else text
+    match = re.fullmatch(r"\d(?:\.(\d+))?[eE]\+?0*([0-3])", text)
+    return f"{float(text):g}" if match and len(match[1] or "") >= int(match[2]) else text
 
 
 def quarter_month(text: str) -> int | None:
     """Return the last month of the quarter that a text names."""
-    found = _QUARTER.search(canonical(text))
-    return (12, 3, 6, 9)[int(found[1]) - 1] if found else None
+    match = _QUARTER.search(canonical(text))
+    return (12, 3, 6, 9)[int(match[1]) - 1] if match else None
 
 
 def named_year(text: str) -> int | None:
     """Return the fiscal year (C.E.) that a text names."""
-    found = _YEAR.search(canonical(text))
-    return read_year(f"ปี{found[1]}") if found else None
+    match = _YEAR.search(canonical(text))
+    return read_year(f"ปี{match[1]}") if match else None
 
 
 def in_time_order(columns: Sequence[Column]) -> list[Column]:
     """Return the columns from oldest to newest if each names its own day or year, and otherwise none."""
     days = {}
-    for one in columns:
-        dated, year = _DATE.search(canonical(one.heading)), named_year(one.heading)
-        if dated and (told := read_cell(dated[1])) and told.first == told.last:
-            days[told.last] = one
-        elif year and not dated:
-            days[month_end(year, FIRST_FISCAL_MONTH - 1)] = one
+    for column in columns:
+        date_match, year = _DATE.search(canonical(column.heading)), named_year(column.heading)
+        if date_match and (date_range := read_cell(date_match[1])) and date_range.first == date_range.last:
+            days[date_range.last] = column
+        elif year and not date_match:
+            days[month_end(year, FIRST_FISCAL_MONTH - 1)] = column
     return [days[day] for day in sorted(days)] if len(days) == len(columns) else []
 
 
 class Period(NamedTuple):
-    """What a table, a title or the name of a sheet states about its period."""
+    """The reporting period that a table, a title or a sheet's name states."""
 
     year: int | None = None  # fiscal, C.E.
     day: dt.date | None = None
     month: int | None = None  # calendar month, if no day is known
 
 
-def table_period(proposals: Proposals, paid: Sequence[Column], listed: set[int], wanted: int | None) -> Period:
-    """Return the period from the titles and the sheet's name. `listed` holds the years that the rows name."""
+def table_period(proposals: Proposals, paid: Sequence[Column], row_years: set[int], target_year: int | None) -> Period:
+    """Return the period from the titles and the sheet's name.
+
+    `row_years` holds the years that the rows name.
+    """
     table = proposals.table
-    titled, source = _of_titles(proposals, paid)
-    named = _of_sheet_name(table.sheet.name or "")
-    is_dated = bool(titled.day or titled.month)
-    dated = titled if is_dated else named
-    is_from_name = (not is_dated and bool(named.day or named.month)) or (source is None and bool(named.year))
+    title_period, source = _of_titles(proposals, paid)
+    sheet_period = _of_sheet_name(table.sheet.name or "")
+    is_dated = bool(title_period.day or title_period.month)
+    dated_period = title_period if is_dated else sheet_period
+    is_from_name = (not is_dated and bool(sheet_period.day or sheet_period.month)) or (
+        source is None and bool(sheet_period.year)
+    )
     if is_from_name:
         source = CellRef(table.sheet.name)
-    stated = titled.year or _year_of(titled) or _year_of(named)
-    year = wanted if wanted in listed else max(listed, default=stated or wanted)
-    day = dated.day or (month_end(year, dated.month) if year and dated.month else None)
-    proposed = _period_text(year, dated.month, day if is_from_name else None)
-    if year and wanted and year != wanted:
-        value = proposals.ask(
-            "other_progress_year", Aspect.PERIOD, proposed, source or table.heading_cell(0),
-            text=str(to_buddhist_year(year)), other=str(to_buddhist_year(wanted)),
-        )  # fmt: skip
-    elif source and not listed and _disagree(titled, named):
-        value = proposals.ask("two_progress_periods", Aspect.PERIOD, proposed, source)
+    stated_year = title_period.year or _year_of(title_period) or _year_of(sheet_period)
+    year = target_year if target_year in row_years else max(row_years, default=stated_year or target_year)
+    day = dated_period.day or (month_end(year, dated_period.month) if year and dated_period.month else None)
+    proposed = _period_text(year, dated_period.month, day if is_from_name else None)
+    if year and target_year and year != target_year:
+        answer = proposals.ask(
+            "other_progress_year",
+            Aspect.PERIOD,
+            proposed,
+            source or table.heading_cell(0),
+            text=str(to_buddhist_year(year)),
+            other=str(to_buddhist_year(target_year)),
+        )
+    elif source and not row_years and _disagree(title_period, sheet_period):
+        answer = proposals.ask("two_progress_periods", Aspect.PERIOD, proposed, source)
     else:
-        value = proposals.decide(Aspect.PERIOD, proposed, source or (table.heading_cell(0) if listed else None))
-    return Period(year, day, None if day else dated.month) if value == proposed else _typed_period(value, dated.month)
+        answer = proposals.decide(Aspect.PERIOD, proposed, source or (table.heading_cell(0) if row_years else None))
+    return (
+        Period(year, day, None if day else dated_period.month)
+        if answer == proposed
+        else _typed_period(answer, dated_period.month)
+    )
 
 
 def _of_titles(proposals: Proposals, paid: Sequence[Column]) -> tuple[Period, CellRef | None]:
     """Return the period in the titles and headings, and the first cell that states any of it."""
     table = proposals.table
-    beside = [one for one in table.columns if not proposals.sample(one.at) and not one.field]
+    empty_columns = [column for column in table.columns if not proposals.sample(column.at) and not column.field]
     titles = [title for title in titles_of(table) if title.source.row]
-    titles += [Title(one.heading, proposals.heading_of(one)) for one in (*beside, *paid[-1:])]
+    titles += [Title(column.heading, proposals.heading_of(column)) for column in (*empty_columns, *paid[-1:])]
     year = month = day = source = None
     for title, cell in titles:
         text = canonical(title[:300])
@@ -131,13 +144,16 @@ def _of_titles(proposals: Proposals, paid: Sequence[Column]) -> tuple[Period, Ce
 
 
 def _day_in(text: str) -> dt.date | None:
-    dated = _DATE.search(text)
-    told = read_cell(dated[1] if dated else text)
-    return told.last if told and told.first.month == told.last.month else None
+    match = _DATE.search(text)
+    date_range = read_cell(match[1] if match else text)
+    return date_range.last if date_range and date_range.first.month == date_range.last.month else None
 
 
 def _of_sheet_name(name: str) -> Period:
-    """A name is short, so its year or month needs no word that announces it. Of a range, the end counts."""
+    """Return the period in a sheet's name. If the name gives a range, its end is used.
+
+    Names are short, so a year or month is accepted without an introducing word.
+    """
     text = canonical(name)
     bare = _BARE_YEAR.search(text)
     year = named_year(text) or (read_year(f"ปี{bare[1] or bare[2]}") if bare else None)
@@ -150,11 +166,11 @@ def _of_sheet_name(name: str) -> Period:
 
 
 def _day_in_name(text: str) -> dt.date | None:
-    if found := _COMPACT_DAY.search(text):
-        return _day_in("/".join(found.groups()))
-    if found := _YEAR_AND_MONTH.fullmatch(text):
-        year = read_year(found[1])
-        return ToldDate.of_month(year, int(found[2])).last if year else None
+    if match := _COMPACT_DAY.search(text):
+        return _day_in("/".join(match.groups()))
+    if match := _YEAR_AND_MONTH.fullmatch(text):
+        year = read_year(match[1])
+        return ToldDate.of_month(year, int(match[2])).last if year else None
     if dates := _MONTH_AND_YEAR.findall(text):
         return _day_in(" ".join(dates[-1]).strip())
     return _day_in(text) if _NUMERIC_DAY.search(text) else None
@@ -164,18 +180,21 @@ def _year_of(period: Period) -> int | None:
     return period.year or (common_fiscal_year(period.day) if period.day else None)
 
 
-def _disagree(titled: Period, named: Period) -> bool:
-    """Compare what both state. A title may give the day of the report, up to a month after its period."""
-    year, other_year = _year_of(titled), _year_of(named)
-    months = [period.month or (period.day.month if period.day else None) for period in (titled, named)]
-    if titled.day and months[1] and (titled.day.month - months[1]) % 12 == 1:
+def _disagree(title_period: Period, sheet_period: Period) -> bool:
+    """Return whether the title and the sheet's name state different years or quarters.
+
+    A title may give the date of the report, which can be in the month after its period.
+    """
+    year, other_year = _year_of(title_period), _year_of(sheet_period)
+    months = [period.month or (period.day.month if period.day else None) for period in (title_period, sheet_period)]
+    if title_period.day and months[1] and (title_period.day.month - months[1]) % 12 == 1:
         return False
     quarters = {fiscal_quarter(month) for month in months if month}
     return bool(year and other_year and year != other_year) or len(quarters) > 1
 
 
 def _period_text(year: int | None, month: int | None, day: dt.date | None) -> str:
-    """Return the value of the choice. It names the month of `day` unless the period is a quarter."""
+    """Format a period as the value of an import choice: a quarter, or else a month or a year."""
     if month and not month % 3:
         return "-".join(filter(None, (str(year or ""), f"Q{fiscal_quarter(month)}")))
     if day:
@@ -184,7 +203,7 @@ def _period_text(year: int | None, month: int | None, day: dt.date | None) -> st
 
 
 def _typed_period(value: str, stated_month: int | None) -> Period:
-    """A year alone keeps the month or quarter that the file states."""
+    """Parse the period that the user entered. A year alone keeps the file's month or quarter."""
     year, _dash, part = value.partition("-")
     if not year.isdecimal():
         return Period()

@@ -1,4 +1,4 @@
-"""Reads a progress sheet, or a plain project list as if it were one without figures."""
+"""Reads a progress sheet. A plain project list is read as a progress sheet without figures."""
 
 from __future__ import annotations
 
@@ -36,25 +36,28 @@ _OTHER_SOURCE: Final = re.compile("กระทรวง|กรม|อปท|อ
 def read_progress(
     content: bytes | Opened, *, province: str, fiscal_year: int | None = None, choices: Choices | None = None
 ) -> Reading[ProgressLine]:
-    """Read the rows of all periods, or raise `FileUnreadable`. Another year than `fiscal_year` (C.E.) is a question."""
+    """Read the rows of all periods, or raise `FileUnreadable`.
+
+    If the file is for a year other than `fiscal_year` (C.E.), the reading includes a question about it.
+    """
 
     def read(opened: Opened, interpreter: Interpreter) -> Reading[ProgressLine]:
         lines: list[ProgressLine] = []
         findings: list[Finding] = []
-        for table in (one for sheet in opened.sheets for one in sheet_tables(sheet, interpreter, TABLE_KIND)):
+        for table in (table for sheet in opened.sheets for table in sheet_tables(sheet, interpreter, TABLE_KIND)):
             lines += TableRows(table, interpreter, findings, fiscal_year).lines(province)
-            if (named := units_in_title(" ".join(table.above)[:1000])) and province not in named:
-                findings.append(Finding(code=Code.OTHER_PROVINCE, kind="title", text=full_name(min(named))))
+            if (title_units := units_in_title(" ".join(table.above)[:1000])) and province not in title_units:
+                findings.append(Finding(code=Code.OTHER_PROVINCE, kind="title", text=full_name(min(title_units))))
         if not lines:
-            raise no_table("progress", [one for one in findings if one.code is Code.OTHER_UNITS][:1])
-        skipped = repeated_sheets((one.at, (one.title, one.as_of, one.allotted, one.paid)) for one in lines)
-        lines = [one for one in lines if one.at.sheet not in skipped]
-        summaries = {one.at: one.name for one in _summaries(lines) if not interpreter.chosen_role(one.at)}
+            raise no_table("progress", [finding for finding in findings if finding.code is Code.OTHER_UNITS][:1])
+        skipped = repeated_sheets((line.at, (line.title, line.as_of, line.allotted, line.paid)) for line in lines)
+        lines = [line for line in lines if line.at.sheet not in skipped]
+        summaries = {line.at: line.name for line in _summaries(lines) if not interpreter.chosen_role(line.at)}
         interpreter.roles.update(dict.fromkeys(summaries, RowRole.TOTAL))
-        findings += [unused_row(at, [name]) for at, name in summaries.items()]
-        lines = [one for one in lines if one.at not in summaries]
+        findings += [unused_row(place, [name]) for place, name in summaries.items()]
+        lines = [line for line in lines if line.at not in summaries]
         findings = [*dict.fromkeys(without_sheets(findings, skipped)), *_oddities(lines)]
-        return Reading(lines, findings, to_baht(sum(one.allotted or 0 for one in latest(lines))))
+        return Reading(lines, findings, to_baht(sum(line.allotted or 0 for line in latest(lines))))
 
     return interpret(content, choices, read)
 
@@ -62,25 +65,33 @@ def read_progress(
 def read_year_list(
     opened: Opened, *, province: str, members: Collection[str], fiscal_year: int, choices: Choices
 ) -> Reading[ProgressLine]:
-    """Read a project list with its money of one fiscal year (C.E.), without the projects that others pay for."""
+    """Read a project list with its amounts for one fiscal year (C.E.), skipping projects that others fund."""
     choices = {key: value for key, value in choices.items() if value not in MARKS}  # `_marks` finds these columns.
-    found = read_projects(opened, province=province, members=members, choices=choices)
-    marks, used, interpretation = _marks(opened, found.interpretation)
-    findings = [one for one in found.findings if (one.sheet, one.column) not in used and one.code is not Code.NO_YEAR]
-    lines, has_years = [], any(any(one.money.values()) for one in found.lines)
-    for one in found.lines:
-        if not one.name or _OTHER_SOURCE.search(one.source or ""):
-            findings.append(unused_row(one.at, [one.source or "", one.name]))
-        elif has_years and not any(one.money.values()):
-            findings.append(unused_row(one.at, [one.name]))
+    reading = read_projects(opened, province=province, members=members, choices=choices)
+    marks, used_columns, interpretation = _marks(opened, reading.interpretation)
+    findings = [
+        finding
+        for finding in reading.findings
+        if (finding.sheet, finding.column) not in used_columns and finding.code is not Code.NO_YEAR
+    ]
+    lines, has_years = [], any(any(project.money.values()) for project in reading.lines)
+    for project in reading.lines:
+        if not project.name or _OTHER_SOURCE.search(project.source or ""):
+            findings.append(unused_row(project.at, [project.source or "", project.name]))
+        elif has_years and not any(project.money.values()):
+            findings.append(unused_row(project.at, [project.name]))
         else:
-            years = [year for year, amount in one.money.items() if amount] or [fiscal_year]
+            years = [year for year, amount in project.money.items() if amount] or [fiscal_year]
             line = ProgressLine(
-                at=one.at, name=one.name[:1900], unit=one.unit or "", issue=one.issue or "", place=one.place or "",
+                at=project.at,
+                name=project.name[:1900],
+                unit=project.unit or "",
+                issue=project.issue or "",
+                place=project.place or "",
                 year=fiscal_year if fiscal_year in years else years[0],
-                allotted=one.money.get(fiscal_year) if has_years else one.total,
-            )  # fmt: skip
-            lines.append(replace(line, **marks[one.at]) if one.at in marks else line)
+                allotted=project.money.get(fiscal_year) if has_years else project.total,
+            )
+            lines.append(replace(line, **marks[project.at]) if project.at in marks else line)
     return Reading(lines, findings, interpretation=interpretation)
 
 
@@ -89,51 +100,58 @@ def _marks(
 ) -> tuple[dict[Place, Marks], set[tuple[str | None, str]], Interpretation]:
     """Return the marks of a project list's rows, their columns, and an interpretation that names those columns."""
     marks: dict[Place, Marks] = {}
-    sheets, used = {one.name: one for one in opened.sheets}, set()
+    sheets, used_columns = {sheet.name: sheet for sheet in opened.sheets}, set()
     layouts = list(interpretation.tables)
-    named: dict[str, Choice] = {}
+    mark_choices: dict[str, Choice] = {}
     for index, layout in enumerate(interpretation.tables):
         if not layout.header_rows:
             continue
         sheet, top = sheets[layout.sheet], layout.header_rows[0]
         sheet = replace(sheet, rows=[row for row in sheet.rows if top - 4 <= row.number <= layout.range.last_row])
         table = table_below(sheet, field_of, range(top, layout.header_rows[-1] + 1))
-        taken = {at for at, one in layout.columns.items() if one.origin is Origin.USER}
-        table = replace(table, columns=[one for one in table.columns if one.at not in taken])
-        marks |= {Place(sheet.name, row): one for row, one in marks_of(table).items()}
+        user_columns = {column_index for column_index, choice in layout.columns.items() if choice.origin is Origin.USER}
+        table = replace(table, columns=[column for column in table.columns if column.at not in user_columns])
+        marks |= {Place(sheet.name, row): row_marks for row, row_marks in marks_of(table).items()}
         columns = dict(layout.columns)
-        for name, at in mark_columns(table).items():
-            used.add((sheet.name, letters(at)))
-            old = columns.get(at) or Choice(aspect=Aspect.COLUMN, subject=letters(at), sheet=sheet.name, value=IGNORE)
-            if old.value == IGNORE and at not in taken:
-                columns[at] = named[old.key] = replace(old, value=name, origin=Origin.FILE)
+        for name, column_index in mark_columns(table).items():
+            used_columns.add((sheet.name, letters(column_index)))
+            old = columns.get(column_index) or Choice(
+                aspect=Aspect.COLUMN, subject=letters(column_index), sheet=sheet.name, value=IGNORE
+            )
+            if old.value == IGNORE and column_index not in user_columns:
+                columns[column_index] = mark_choices[old.key] = replace(old, value=name, origin=Origin.FILE)
         layouts[index] = replace(layout, columns=columns)
-    choices = [named.get(one.key, one) for one in interpretation.choices]
-    return marks, used, replace(interpretation, tables=layouts, choices=choices)
+    choices = [mark_choices.get(choice.key, choice) for choice in interpretation.choices]
+    return marks, used_columns, replace(interpretation, tables=layouts, choices=choices)
 
 
 def _summaries(lines: Sequence[ProgressLine]) -> list[ProgressLine]:
     """Return the rows that repeat the projects' whole budget by category, issue or office, once or several times."""
-    if not (found := [one for one in lines if is_summary(one)]):
+    if not (summaries := [line for line in lines if is_summary(line)]):
         return []
-    repeated = sum(one.allotted or 0 for one in latest(found))
-    whole = sum(one.allotted or 0 for one in latest(lines)) - repeated
-    return found if whole and repeated in (whole, 2 * whole, 3 * whole) else []
+    summaries_total = sum(line.allotted or 0 for line in latest(summaries))
+    projects_total = sum(line.allotted or 0 for line in latest(lines)) - summaries_total
+    return (
+        summaries
+        if projects_total and summaries_total in (projects_total, 2 * projects_total, 3 * projects_total)
+        else []
+    )
 
 
 def _oddities(lines: Sequence[ProgressLine]) -> Iterator[Finding]:
+    """Yield findings for overspent, late and duplicate projects, and for figures that have decreased."""
     earlier: dict[tuple[int | None, str], ProgressLine] = {}
-    for line in sorted(lines, key=lambda one: one.as_of or dt.date.min):
+    for line in sorted(lines, key=lambda line: line.as_of or dt.date.min):
         if line.allotted is not None and (line.paid or 0) > line.allotted:
             yield Finding(code=Code.OVERSPENT, at=line.at)
         if line.as_of and line.expected_end and line.expected_end.last < line.as_of and line.progress != COMPLETE:
             yield Finding(code=Code.LATE, at=line.at)
-        before = earlier.get((line.year, line.identity))
-        if before and before.as_of != line.as_of:
+        previous = earlier.get((line.year, line.identity))
+        if previous and previous.as_of != line.as_of:
             for name in ("paid", "progress"):
-                old, new = getattr(before, name), getattr(line, name)
+                old, new = getattr(previous, name), getattr(line, name)
                 if None not in (old, new) and new < old:
                     yield Finding(code=Code.WENT_BACK, at=line.at, field=name)
-        elif before and (line.paid or 0) >= 0:
-            yield Finding(code=Code.DUPLICATE, at=before.at, other=line.at, kind="project")
+        elif previous and (line.paid or 0) >= 0:
+            yield Finding(code=Code.DUPLICATE, at=previous.at, other=line.at, kind="project")
         earlier[line.year, line.identity] = line

@@ -1,4 +1,4 @@
-"""What a sheet says about one project, and which of several rows about it counts."""
+"""Defines a row of a progress sheet, and selects the latest rows of each project."""
 
 from __future__ import annotations
 
@@ -14,13 +14,13 @@ from workflows.imports.readers.values.dates import ToldDate
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ProgressLine:
-    """One row. Amounts are in satang, counted from the start of the year."""
+    """One row of a progress sheet. Amounts are in satang, counted from the start of the year."""
 
     at: Place
     name: str
     activity: str = ""
     code: str = ""
-    mark: str = ""  # tells equal names apart in the prefilled sheet
+    mark: str = ""  # Distinguishes projects with equal names in the prefilled sheet.
     unit: str = ""
     issue: str = ""
     place: str = ""
@@ -29,8 +29,8 @@ class ProgressLine:
     as_of: dt.date | None = None
     month: int | None = None  # the calendar month of a sheet that names no year
     allotted: int | None = None
-    committed: int | None = None  # as written
-    includes_paid: bool = True  # whether `committed` does
+    committed: int | None = None  # The amount as the sheet states it.
+    includes_paid: bool = True  # Whether `committed` includes the payments.
     paid: int | None = None
     dashes: tuple[str, ...] = ()  # which of `committed` and `paid` are written as a dash
     progress: float | None = None  # per cent of the work
@@ -55,12 +55,12 @@ class ProgressLine:
 
     @property
     def identity(self) -> str:
-        """What the rows about the same thing share."""
+        """A key that is equal for rows about the same project or activity."""
         return "|".join(map(plain_heading, (self.code, self.name, self.activity, self.unit, self.place, self.category)))
 
     @property
     def unpaid(self) -> int | None:
-        """What is committed and not yet paid."""
+        """The amount that is committed and not yet paid."""
         if self.committed is None or not self.includes_paid:
             return self.committed
         return max(0, self.committed - max(0, self.paid or 0))
@@ -76,7 +76,10 @@ class ProgressLine:
         return self.has_spending or self.progress is not None
 
     def with_zeros(self) -> ProgressLine:
-        """Return the row with its dashes as 0, as accounts mean them. Apply it after choosing the latest period."""
+        """Return the row with its dashes read as 0, which is what they mean in accounting.
+
+        Call this only after choosing the latest period.
+        """
         committed = 0 if self.committed is None and "committed" in self.dashes else self.committed
         return replace(self, committed=committed, paid=0 if self.paid is None and "paid" in self.dashes else self.paid)
 
@@ -92,19 +95,22 @@ def latest(lines: Iterable[ProgressLine]) -> list[ProgressLine]:
             rows[-1] = replace(last, paid=added(last.paid, line.paid), committed=added(last.committed, line.committed))
         else:
             rows.append(line)
-    return [line for one in periods.values() for line in _latest_rows(list(one.values()))]
+    return [line for project_periods in periods.values() for line in _latest_rows(list(project_periods.values()))]
 
 
 def _latest_rows(groups: list[list[ProgressLine]]) -> list[ProgressLine]:
-    """Sheets of one period complement each other. Where they repeat a row, the later sheet counts."""
-    filled = [rows for rows in groups if any(one.has_figures for one in rows)] or groups
+    """Return a project's rows of the latest period that has figures.
+
+    Sheets of the same period are combined. If they repeat a row, the later sheet is used.
+    """
+    filled = [rows for rows in groups if any(line.has_figures for line in rows)] or groups
     day = max(rows[0].as_of or dt.date.min for rows in filled)
-    lines = [one for rows in groups for one in rows if (one.as_of or dt.date.min) == day]
-    sheets = {one.identity: one.at.sheet for one in sorted(lines, key=lambda one: one.has_figures)}
-    return [one for one in lines if sheets[one.identity] == one.at.sheet]
+    lines = [line for rows in groups for line in rows if (line.as_of or dt.date.min) == day]
+    sheets = {line.identity: line.at.sheet for line in sorted(lines, key=lambda line: line.has_figures)}
+    return [line for line in lines if sheets[line.identity] == line.at.sheet]
 
 
 def added(*amounts: int | None) -> int | None:
-    """Return a sum, which is unknown only if all its parts are."""
-    known = [one for one in amounts if one is not None]
+    """Return the sum of the known amounts, or None if none is known."""
+    known = [amount for amount in amounts if amount is not None]
     return sum(known) if known else None

@@ -26,7 +26,7 @@ AMOUNTS: Final = ("budget", "committed", "paid")
 _EDGE_ROWS: Final = 30
 _EXPENSES: Final = {"capital": "ลงทุน", "current": "(?:ประจำ(?!ปี)|งบดำเนินงาน)", "all": "รวม"}
 _ONLY_EXPENSE: Final = re.compile("(?:รายจ่าย|งบ|ภาพ)?(?:ประจำ|ดำเนินงาน|ลงทุน|รวม)(?:ทั้งสิ้น|ล้าน|บาท)*")
-_ANY_BUDGET: Final = "any_budget"  # counts only without a budget after transfers
+_ANY_BUDGET: Final = "any_budget"  # Used only if no column has the budget after transfers.
 _HEADINGS: Final = {
     "": "ร้อยละ|%|เป้าหมาย|คงเหลือ|ใช้จ่าย|แผน|ยังไม่|เบิกจ่าย.*(?:po|ก่อหนี้)|(?:po|ก่อหนี้).*เบิกจ่าย",
     "code": "รหัส",
@@ -53,19 +53,19 @@ class Table:
     amounts: Mapping[tuple[str, str], int]
     name: int | None
     code: int | None
-    text: str  # around the table
+    text: str  # The titles and footnotes around the table.
 
     def label(self, row: Row) -> str:
         """Return the name in a row. A total's label can begin in an earlier column."""
-        texts = (one for one in (cell(row, self.name), *row.values) if isinstance(one, str))
-        return next((canonical(one)[:100] for one in texts if any(map(str.isalpha, one))), "")
+        texts = (cell_value for cell_value in (cell(row, self.name), *row.values) if isinstance(cell_value, str))
+        return next((canonical(text)[:100] for text in texts if any(map(str.isalpha, text))), "")
 
     def units(self, row: Row) -> frozenset[str]:
         """Return the units that a row can mean. There are several if its name and code disagree."""
-        named = units_named(canonical(shown(cell(row, self.name))))
+        units_by_name = units_named(canonical(shown(cell(row, self.name))))
         code = canonical(shown(cell(row, self.code))).replace(",", "")
-        coded = frozenset(filter(None, [gfmis_codes().get(code)]))
-        return named & coded or named | coded
+        units_by_code = frozenset(filter(None, [gfmis_codes().get(code)]))
+        return units_by_name & units_by_code or units_by_name | units_by_code
 
     @property
     def is_partial(self) -> bool:
@@ -81,8 +81,8 @@ class Table:
     @property
     def fiscal_year(self) -> int | None:
         """The stated fiscal year in the Common Era, or else that of the date."""
-        if found := _YEAR.search(self.text):
-            return to_common_year(int(found[1]))
+        if match := _YEAR.search(self.text):
+            return to_common_year(int(match[1]))
         return common_fiscal_year(day) if (day := self.as_of) else None
 
     @property
@@ -97,7 +97,7 @@ def cell(row: Row, column: int | None) -> Value:
 
 
 def is_central(sheet: Sheet) -> bool:
-    """Tell whether a sheet lists the money that central agencies spend in each province."""
+    """Return whether a sheet lists the money that central agencies spend in each province."""
     return bool(_CENTRAL.search(_text(sheet.rows[:_EDGE_ROWS])))
 
 
@@ -107,13 +107,21 @@ def find_table(sheet: Sheet) -> Table | None:
     for index, row in enumerate(() if is_central(sheet) else sheet.rows[:_EDGE_ROWS]):
         amounts, labels = _columns(above, row)
         above = row
-        below = (_heading(cell(one, at)) for one in sheet.rows[index + 1 : index + 2] for at in amounts.values())
-        is_divided = any(_ONLY_EXPENSE.fullmatch(text) or "ร้อยละ" in text for text in below)
+        subheadings = (
+            _heading(cell(next_row, column))
+            for next_row in sheet.rows[index + 1 : index + 2]
+            for column in amounts.values()
+        )
+        is_divided = any(_ONLY_EXPENSE.fullmatch(text) or "ร้อยละ" in text for text in subheadings)
         if not is_divided and all(("all", name) in amounts for name in AMOUNTS):
             text = _text([*sheet.rows[: index + 1], *sheet.rows[-_EDGE_ROWS:]])
             table = Table(sheet, sheet.rows[index + 1 :], amounts, labels.get("name"), labels.get("code"), text)
-            sample = [one for one in table.rows[:_EDGE_ROWS] if any(cell(one, at) for at in amounts.values())]
-            known = sum(bool(table.units(one)) for one in sample)
+            sample = [
+                data_row
+                for data_row in table.rows[:_EDGE_ROWS]
+                if any(cell(data_row, column) for column in amounts.values())
+            ]
+            known = sum(bool(table.units(data_row)) for data_row in sample)
             return table if known and 2 * known >= len(sample) else None
     return None
 
@@ -126,18 +134,21 @@ def stated_targets(sheets: Sequence[Sheet], fiscal_year: int | None) -> Iterator
             if not month or fiscal_year_of_month(to_common_year(int(year)), month) != fiscal_year:
                 continue
             for expense, word in _EXPENSES.items():
-                found = re.search(word + r" ?ร้อยละ ?((?:100|\d\d?)(?:\.\d\d?)?)(?!\d)", rest)
-                if found:
-                    percent = format_trimmed(Decimal(found[1]), grouped=False)
+                match = re.search(word + r" ?ร้อยละ ?((?:100|\d\d?)(?:\.\d\d?)?)(?!\d)", rest)
+                if match:
+                    percent = format_trimmed(Decimal(match[1]), grouped=False)
                     yield fiscal_month(month), expense, "used" if verb == "ใช้" else "paid", percent
 
 
 def _columns(above: Row, row: Row) -> tuple[dict[tuple[str, str], int], dict[str, int]]:
-    """Read one or two rows of headings. An amount with two columns is ambiguous and gets none."""
+    """Return the amount and label columns under one or two rows of headings.
+
+    An amount that matches several columns is ambiguous and is omitted.
+    """
     amounts: dict[tuple[str, str], list[int]] = {}
     labels: dict[str, int] = {}
     width = range(max(len(above.values), len(row.values)))
-    uppers, lowers = ([_heading(cell(one, column)) for column in width] for one in (above, row))
+    uppers, lowers = ([_heading(cell(heading_row, column)) for column in width] for heading_row in (above, row))
     for column, (upper, lower) in enumerate(zip(_spread(uppers, lowers), lowers, strict=True)):
         field = _first_match(_HEADINGS, upper if not lower or _ONLY_EXPENSE.fullmatch(lower) else lower)
         if field in (*AMOUNTS, _ANY_BUDGET):
@@ -151,7 +162,10 @@ def _columns(above: Row, row: Row) -> tuple[dict[tuple[str, str], int], dict[str
 
 
 def _spread(uppers: Sequence[str], lowers: Sequence[str]) -> list[str]:
-    """Give each column its group's heading. Where the groups repeat their columns, it can stand above any of them."""
+    """Return the group heading for each column.
+
+    If all groups repeat the same columns, a group's heading can be above any of its columns.
+    """
     counts, spread = Counter(filter(None, lowers)), list(uppers)
     groups: list[dict[str, int]] = []
     for column, lower in enumerate(lowers):
@@ -162,7 +176,7 @@ def _spread(uppers: Sequence[str], lowers: Sequence[str]) -> list[str]:
                 groups.append({})
             groups[-1][lower] = column
     names = [{uppers[column] for column in group.values()} - {""} for group in groups]
-    if all(len(one) == 1 for one in names) and len(set(map(len, groups))) == 1:
+    if all(len(group_names) == 1 for group_names in names) and len(set(map(len, groups))) == 1:
         for group, (name,) in zip(groups, names, strict=True):
             for column in group.values():
                 spread[column] = name

@@ -68,21 +68,21 @@ def read_spending(content: bytes) -> SpendingFile:
     """
     opened = open_file(content)
     # A filter only hides rows, and the total still includes them.
-    sheets = [replace(one, hidden_rows=(), hidden_columns=()) for one in opened.sheets if find_table(one)]
+    sheets = [replace(sheet, hidden_rows=(), hidden_columns=()) for sheet in opened.sheets if find_table(sheet)]
     tables = list(filter(None, map(find_table, prepare(Opened(sheets), Interpreter({}))[0].sheets)))
     if not tables:
         raise refusal("central" if any(map(is_central, opened.sheets)) else "no_sheet")
-    if not (tables := [one for one in tables if not one.is_partial]):
+    if not (tables := [table for table in tables if not table.is_partial]):
         raise refusal("partial")
-    newest = max(one.as_of or dt.date.min for one in tables)
-    readings = [_read(one) for one in tables if (one.as_of or dt.date.min) == newest]
-    found = max(readings, key=lambda one: len(one.lines))
-    totals = {line.unit: line.amounts["all"] for line in found.lines}
-    if any(totals.get(line.unit) != line.amounts["all"] for one in readings for line in one.lines):
-        raise refusal("sheets_differ", listed([one.lines[0].at.sheet or "" for one in readings]))
+    newest = max(table.as_of or dt.date.min for table in tables)
+    readings = [_read(table) for table in tables if (table.as_of or dt.date.min) == newest]
+    report = max(readings, key=lambda reading: len(reading.lines))
+    totals = {line.unit: line.amounts["all"] for line in report.lines}
+    if any(totals.get(line.unit) != line.amounts["all"] for reading in readings for line in reading.lines):
+        raise refusal("sheets_differ", listed([reading.lines[0].at.sheet or "" for reading in readings]))
     if tables[1:]:
-        found.notices["several_sheets"] = found.lines[0].at.sheet or ""
-    return replace(found, targets=sorted(set(stated_targets(opened.sheets, found.fiscal_year))))
+        report.notices["several_sheets"] = report.lines[0].at.sheet or ""
+    return replace(report, targets=sorted(set(stated_targets(opened.sheets, report.fiscal_year))))
 
 
 def _read(table: Table) -> SpendingFile:
@@ -90,44 +90,46 @@ def _read(table: Table) -> SpendingFile:
     largest = max((read_number(cell(row, table.amounts["all", "budget"])) or 0 for row in rows), default=0)
     scale = table.scale or (_MILLION if largest < _MILLION else 1)
     lines: dict[str, SpendingLine] = {}
-    counted: dict[int, _Amounts] = {}
+    unit_rows: dict[int, _Amounts] = {}
     totals: dict[int, _Amounts] = {}
-    unknown = []
+    unknown_labels = []
     for row in rows:
         amounts = {key: _satang(table, row, column, scale) for key, column in table.amounts.items()}
         label, units = table.label(row), table.units(row)
         if _TOTAL.match(label) or not (label or units):
             totals[row.number] = amounts
             continue
-        counted[row.number] = amounts
+        unit_rows[row.number] = amounts
         if len(units) > 1 or units & lines.keys():
             raise refusal("unit", f"{row.number} ({label})")
         if units:
             lines[min(units)] = SpendingLine(Place(table.sheet.name, row.number), min(units), _by_expense(amounts))
         else:
-            unknown.append(label)
+            unknown_labels.append(label)
     if not lines:
         raise refusal("no_sheet")
-    step = _precision(list(counted.values()), scale)
-    _check_sums(table, counted, totals, step)
+    step = _precision(list(unit_rows.values()), scale)
+    _check_sums(table, unit_rows, totals, step)
     missing = sorted(all_units() - lines.keys())
     notices = (
-        ("unknown_units", unknown, listed(unknown)),
+        ("unknown_units", unknown_labels, listed(unknown_labels)),
         ("missing_units", missing, listed(missing)),
         ("rounded", step > SATANG_PER_BAHT, format_whole_baht(step)),
-        ("no_split", any(not {"current", "capital"} <= one.amounts.keys() for one in lines.values()), ""),
+        ("no_split", any(not {"current", "capital"} <= line.amounts.keys() for line in lines.values()), ""),
         ("no_total", not totals, ""),
         ("no_scale", not table.scale, f"{scale:,}"),
         ("no_date", not table.as_of, ""),
     )
-    noted = {code: text for code, applies, text in notices if applies}
-    return SpendingFile(list(lines.values()), table.as_of, table.fiscal_year, noted, [])
+    active_notices = {code: text for code, applies, text in notices if applies}
+    return SpendingFile(list(lines.values()), table.as_of, table.fiscal_year, active_notices, [])
 
 
 def _has_figures(table: Table, row: Row) -> bool:
     if _NO_UNIT.fullmatch(table.label(row)):
         return False
-    return any(read_number(cell(row, at)) is not None for at in table.amounts.values()) or bool(table.units(row))
+    return any(read_number(cell(row, column)) is not None for column in table.amounts.values()) or bool(
+        table.units(row)
+    )
 
 
 def _satang(table: Table, row: Row, column: int, scale: int) -> int:
@@ -157,6 +159,7 @@ def _precision(rows: Sequence[_Amounts], scale: int) -> int:
 
 
 def _check_sums(table: Table, rows: Mapping[int, _Amounts], totals: Mapping[int, _Amounts], step: int) -> None:
+    """Refuse a report whose expense types or rows do not add up to its totals, allowing for rounding."""
     rounding = step if step > 1 else 0
     for number, row in rows.items():
         parts = _by_expense(row)
@@ -164,7 +167,7 @@ def _check_sums(table: Table, rows: Mapping[int, _Amounts], totals: Mapping[int,
             if abs(row["current", name] + row["capital", name] - row["all", name]) > rounding:
                 raise refusal("parts", f"{letters(table.amounts['all', name])}{number}")
     if totals:
-        number = max(totals, key=lambda one: totals[one]["all", "budget"])  # The others are subtotals.
+        number = max(totals, key=lambda row_number: totals[row_number]["all", "budget"])  # The others are subtotals.
         for key, column in reversed(list(table.amounts.items())):
             summed, stated = sum(row[key] for row in rows.values()), totals[number][key]
             if 2 * abs(summed - stated) > rounding * (len(rows) + 1):
