@@ -40,7 +40,8 @@ def show(cycle: str, unit: str) -> str:
     """Show the lessons, and the results of the previous plan."""
     with reading() as read:
         document = _plan(read, cycle, unit)
-        scope, lessons = previous_scope(read.session, document), lessons_for(read.session, document.plan_key)
+        scope = previous_scope(read.session, document)
+        lessons = lessons_for(read.session, document.plan_key)
         return render_template(
             "evaluation/previous.html",
             document=document,
@@ -66,7 +67,8 @@ def projects(cycle: str, unit: str) -> ResponseReturnValue:
 def answer(cycle: str, unit: str) -> Response:
     """Use or decline a lesson."""
     form = request.form
-    lesson_id, seen_revision = int_cursor("lesson", form) or 0, int_cursor("seen", form) or 0
+    lesson_id = int_cursor("lesson", form) or 0
+    seen_revision = int_cursor("seen", form) or 0
     with unit_of_work() as uow:
         key = _plan(uow, cycle, unit).plan_key
         answer_lesson(

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 
 from flask_babel import gettext as _
 
-from web.budget.evaluation import labels as words
+from web.budget.evaluation import labels
 from web.budget.evaluation.page import View
 from web.data.labels import area_label
 from workflows.budget.evaluation.figures import OVERALL, IssueResult, Money, breakdown_from
@@ -19,7 +19,7 @@ from workflows.plans.documents.reports.model import Block, Column, Grid, Heading
 def evaluation_report(view: View, today: dt.date) -> Report:
     """Return the report, which lists every indicator and project."""
     blocks = [*_summary(view), *(block for issue in view.figures.issues for block in _issue(view, issue))]
-    lessons = [[f"{words.subject(lesson)}\n{words.origin(lesson)}", lesson.text] for lesson in view.lessons]
+    lessons = [[f"{labels.subject(lesson)}\n{labels.origin(lesson)}", lesson.text] for lesson in view.lessons]
     blocks.append(Heading(_("Lessons")))
     blocks.append(
         Grid([Column(_("Lesson about")), Column(_("Lesson"), 20)], lessons)
@@ -27,7 +27,7 @@ def evaluation_report(view: View, today: dt.date) -> Report:
         else _("No lessons are recorded.")
     )
     return Report(
-        title=words.title(view.scope),
+        title=labels.title(view.scope),
         subtitle=area_label(view.scope.unit),
         day=today,
         blocks=blocks,
@@ -45,15 +45,15 @@ def _summary(view: View) -> Iterator[Block]:
         yield view.chart
     if figures.money:
         yield Heading(_("Results by development issue (baht)"))
-        issues = [(words.issue_name(issue.name), issue.money) for issue in figures.issues]
+        issues = [(labels.issue_name(issue.name), issue.money) for issue in figures.issues]
         if outside := figures.outside_projects:
             issues.append((_("Money that belongs to no project"), outside))
         yield _money_table(view, _("Development issue"), issues)
         if view.scope.is_year:
-            yield from map(words.year_note, figures.years)
+            yield from map(labels.year_note, figures.years)
         else:
             yield Heading(_("Money by year (baht)"))
-            years = [(f"{year.fiscal_year}\n{words.year_note(year)}".strip(), year.money) for year in figures.years]
+            years = [(f"{year.fiscal_year}\n{labels.year_note(year)}".strip(), year.money) for year in figures.years]
             yield _money_table(view, _("Fiscal year"), years)
     if gaps := [text for text, _url in view.gaps()]:
         yield Heading(_("Gaps in this evaluation"))
@@ -66,7 +66,7 @@ def _money_table(view: View, heading: str, rows: Sequence[tuple[str, Money]]) ->
     def cells(label: str, money: Money) -> list[Value]:
         return [label, *_amounts(money, names)]
 
-    columns = [Column(heading, 30), *(Column(str(words.AMOUNTS[name])) for name in names)]
+    columns = [Column(heading, 30), *(Column(str(labels.AMOUNTS[name])) for name in names)]
     return Grid(columns, [cells(*row) for row in rows], cells(_("Total"), view.figures.money))
 
 
@@ -77,24 +77,28 @@ def _amounts(money: Money, names: Sequence[str]) -> list[Value]:
 
 
 def _issue(view: View, issue: IssueResult) -> Iterator[Block]:
-    yield Heading(words.issue_name(issue.name))
+    yield Heading(labels.issue_name(issue.name))
     yield from _judgement(view, issue.key)
     if issue.indicators:
         years = (Column(f"{year}\n{_('actual / target')}") for year in view.scope.years)
         values = [
-            [words.indicator_name(indicator), *map(words.measured, indicator.values), words.indicator_state(indicator)]
+            [
+                labels.indicator_name(indicator),
+                *map(labels.measured, indicator.values),
+                labels.indicator_state(indicator),
+            ]
             for indicator in issue.indicators
         ]
         yield Grid([Column(_("Indicator"), 25), *years, Column(_("Status"), 14)], values)
     if issue.projects:
-        yield " · ".join(f"{words.OUTCOMES[result]} {count}" for result, count in issue.counts.items())
+        yield " · ".join(f"{labels.OUTCOMES[result]} {count}" for result, count in issue.counts.items())
         money = issue.money
         names = [name for name in ("planned", *view.columns) if name in money]
-        amounts = (Column(f"{words.AMOUNTS[name]} ({_('baht')})") for name in names)
+        amounts = (Column(f"{labels.AMOUNTS[name]} ({_('baht')})") for name in names)
         rows: list[list[Value]] = [
             [
-                "\n".join((project.name, *words.details(project, view.scope))),
-                str(words.OUTCOMES[project.outcome]),
+                "\n".join((project.name, *labels.details(project, view.scope))),
+                str(labels.OUTCOMES[project.outcome]),
                 *_amounts(project.money, names),
             ]
             for project in issue.projects
@@ -105,8 +109,8 @@ def _issue(view: View, issue: IssueResult) -> Iterator[Block]:
 
 def _judgement(view: View, key: str) -> Iterator[str]:
     for note in view.judgements(key):
-        origin = "" if note.evaluation is view.evaluation else f" ({words.origin(note)})"
-        about = "" if note.about == key else f" {words.subject(note)}"
+        origin = "" if note.evaluation is view.evaluation else f" ({labels.origin(note)})"
+        about = "" if note.about == key else f" {labels.subject(note)}"
         yield from f"{_('Evaluators’ judgement')}{origin}{about}: {note.text}".splitlines()
     if not view.judgements(key):
         yield _("No judgement is written.")

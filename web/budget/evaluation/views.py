@@ -93,13 +93,17 @@ def conclude(scope: str) -> Response:
     """Conclude or reopen an evaluation."""
     with unit_of_work() as uow:
         evaluation_scope = readable_scope(uow, scope)
-        (commands.reopen if "reopen" in request.form else commands.conclude)(uow, evaluation_scope)
+        if "reopen" in request.form:
+            commands.reopen(uow, evaluation_scope)
+        else:
+            commands.conclude(uow, evaluation_scope)
     flash(_("The evaluation is saved."), "done")
     return redirect(scope_url(evaluation_scope), 303)
 
 
 def _page(read: Reading, scope: Scope, form: NoteForm | None = None) -> str:
-    view, access = load(read, scope), current_access(BudgetAccess)
+    view = load(read, scope)
+    access = current_access(BudgetAccess)
     key = request.args.get("lesson") or request.args.get("judge")
     if form is None and key and access.may_write(scope.unit) and not view.concluded:
         form = NoteForm(view, key, is_lesson="lesson" in request.args)

@@ -56,7 +56,8 @@ class EntryForm:
             row.name: format_baht(row.recorded) for row in self.rows if self.corrected and row.recorded is not None
         }
         self.problems: dict[str, str] = {}
-        self._year_id, self._included = year.id, self.previous.last_movement if self.previous else 0
+        self._year_id = year.id
+        self._included = self.previous.last_movement if self.previous else 0
         self._transfer = last_transfer(read.session, year.id) if self.kind == StatementKind.ALLOTMENT else 0
         self._was_ticked = bool(self.corrected and self._included == self._transfer)
         self._form = page_form(read, schema("statement", *self._fields()))
@@ -81,7 +82,8 @@ class EntryForm:
             NewLine(text(extra_line, "text"), _satang(text(extra_line, "amount")) or 0)
             for extra_line in rows(form.values.get("lines"))
         ]
-        as_of, total = as_day(form.values["as_of"]), sum(line.amount for line in lines)
+        as_of = as_day(form.values["as_of"])
+        total = sum(line.amount for line in lines)
         stated = _satang(text(form.values, "stated_total"))
         if self.is_letter and not letter_number_key(text(form.values, "reference")):
             add_error(form, "reference", _("Enter the letter's number with its digits."))
@@ -134,7 +136,8 @@ class EntryForm:
         return 0 if self._was_ticked else self._included
 
     def _amount(self, row: EntryRow) -> int | None:
-        amount_text, already_recorded = self.typed[row.name], (row.recorded or 0) if self.is_letter else 0
+        amount_text = self.typed[row.name]
+        already_recorded = (row.recorded or 0) if self.is_letter else 0
         if not amount_text and self.form.values.get("in_full"):
             return max(0, (row.expected or 0) - already_recorded) or None
         if says_nothing(amount_text):

@@ -42,7 +42,8 @@ def statements(year_id: int) -> Response:
 def statement(year_id: int, statement_id: int) -> str:
     """Show a statement's lines with their shares and remainders."""
     with reading() as read:
-        session, frame = read.session, year_frame(read, year_id)
+        session = read.session
+        frame = year_frame(read, year_id)
         stored_statement = statement_of(session, year_id, statement_id)
         lines = lines_of(session, stored_statement)
         page = offset_page("page", len(lines), size=100)
@@ -75,7 +76,8 @@ def record(year_id: int) -> Response | tuple[str, int]:
     with reading() as read:
         frame = writable_frame(read, year_id)
         form = EntryForm(read, frame.year)
-        new_statement, previous_id = form.submit(), form.previous_id
+        new_statement = form.submit()
+        previous_id = form.previous_id
         if new_statement is None:
             return render_template("budget/entry.html", frame=frame, entry=form), 422
     with unit_of_work() as uow:

@@ -53,7 +53,8 @@ def index() -> Response | str:
         if has_single_unit and "year" not in request.args:
             return redirect(urls[years[0].id], 303)
         if has_single_unit:
-            years, fiscal_years = sorted(visible_years, key=lambda year: -year.fiscal_year), []
+            years = sorted(visible_years, key=lambda year: -year.fiscal_year)
+            fiscal_years = []
         positions = positions_of(read.session, [year.id for year in years if access.may_read(year.unit)])
         return render_template(
             "budget/index.html", years=years, numbers=fiscal_years, chosen=selected_year, positions=positions, urls=urls
@@ -66,7 +67,8 @@ def overview(year_id: int) -> str:
     """Show a year's money from the request to the allotments, and all its statements."""
     with reading() as read:
         frame = year_frame(read, year_id)
-        position, plan_url = position_of(read.session, year_id), ""
+        position = position_of(read.session, year_id)
+        plan_url = ""
         if frame.year.document_id:
             cycle, unit = read.session.get_one(Document, frame.year.document_id).plan_key.split("/")
             plan_url = url_for("plans.plan", cycle=cycle, unit=unit)

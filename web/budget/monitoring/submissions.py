@@ -30,7 +30,9 @@ def describe_submissions() -> None:
 
 
 def _values(read: Reading, command: SubmitValues) -> Description:
-    session, facts, warnings = read.session, [], []
+    session = read.session
+    facts = []
+    warnings = []
     try:
         changes = dict(enumerate(command.preview(read).items))
     except DomainError:  # A measure has changed since. The page must still open, so that the planner can refuse.
@@ -48,7 +50,8 @@ def _values(read: Reading, command: SubmitValues) -> Description:
             warnings += [Concern(Severity.WARNING, f"{label}: {text}") for text in _warnings(change)]
         facts.append((label, "\n".join(lines)))
     url = url_for("data.measure", measure_id=command.entries[0].measure_id)
-    effect, labels = _("The values will be added to the catalogue in your name."), [label for label, _text in facts]
+    effect = _("The values will be added to the catalogue in your name.")
+    labels = [label for label, _text in facts]
     return Description([(_("Source"), command.source), *facts], effect, url, warnings=warnings, entries=labels)
 
 
@@ -64,7 +67,8 @@ def _warnings(change: Change) -> list[str]:
 
 
 def _progress(read: Reading, command: SubmitProgress) -> Description:
-    facts, statuses = [], statuses_of(read.session, [command.year_id], day_of(read.now))
+    facts = []
+    statuses = statuses_of(read.session, [command.year_id], day_of(read.now))
     for entry in command.entries:
         lines = [_stage(entry)]
         if entry.expected_end:
@@ -75,7 +79,8 @@ def _progress(read: Reading, command: SubmitProgress) -> Description:
             lines.append(_("Currently recorded: %(stage)s, as of %(date)s", stage=stage, date=short_date(status.as_of)))
         facts.append((read.session.get_one(YearProject, entry.project_id).name, "\n".join(lines)))
     url = url_for("progress.index", year_id=command.year_id)
-    effect, labels = _("The progress will be recorded in your name."), [label for label, _text in facts]
+    effect = _("The progress will be recorded in your name.")
+    labels = [label for label, _text in facts]
     return Description([(_("Date"), short_date(command.as_of)), *facts], effect, url, entries=labels)
 
 

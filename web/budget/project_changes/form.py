@@ -56,8 +56,10 @@ class ChangeForm(Form):
         project: YearProject | None,
         earlier: Proposal | None,
     ) -> None:
-        session, self.year = read.session, year
-        self.activities, self.position = activities_of(session, year.id), position_of(session, year.id)
+        session = read.session
+        self.year = year
+        self.activities = activities_of(session, year.id)
+        self.position = position_of(session, year.id)
         self.project = snapshot_of(session, project, self.position) if project else None
         self.seen = digest(self.project) if self.project else ""
         self.offices = offices_of(session, year.unit)
@@ -152,7 +154,8 @@ class ChangeForm(Form):
     def _budget_fields(self, project: Snapshot, group: Group) -> Iterator[Keyed]:
         for index, activity in enumerate(project.activities):
             activity_id = self.activities[activity.uid].id
-            money, day = self.position.of(activity_id), self.position.spending_date([activity_id])
+            money = self.position.of(activity_id)
+            day = self.position.spending_date([activity_id])
             free = max(0, money.available or 0)
             hint = _(
                 "Now %(budget)s baht, of which %(free)s can be moved.",
@@ -208,7 +211,8 @@ class ChangeForm(Form):
 
     def _receiver(self, values: Mapping[str, Any]) -> list[Edit]:
         """Return the edit for the project that receives money, or an empty list if there is none."""
-        texts, amount = _texts("new_", values), values["amount"]
+        texts = _texts("new_", values)
+        amount = values["amount"]
         target = text(values, "target") or (NEW if texts["name"] else "")
         if (amount and not target) or (texts["name"] and target != NEW):
             raise InvalidEntry(field="target")

@@ -43,7 +43,10 @@ class ChangePage:
     """A change as one person sees it."""
 
     def __init__(self, read: Reading, change: ProjectChange, year: BudgetYear, access: BudgetAccess) -> None:
-        self._read, self.change, self.year, self.access = read, change, year, access
+        self._read = read
+        self.change = change
+        self.year = year
+        self.access = access
         self.projects = readable_projects(change, year, access)
         self.sources = readable_sources(change.proposal, year, access)
         self.decisions = decisions_of(read.session, change.id)

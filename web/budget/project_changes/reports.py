@@ -89,7 +89,8 @@ def _quarter(change: ProjectChange, year: BudgetYear) -> int:
 
 
 def _request(page: ChangePage) -> Iterator[Block]:
-    change, proposal = page.change, page.change.proposal
+    change = page.change
+    proposal = page.change.proposal
     yield str(CASES[proposal.case])
     offices = dict.fromkeys(
         difference.before.brief.owner_name or difference.after.brief.owner_name for difference in page.projects
@@ -111,7 +112,7 @@ def _request(page: ChangePage) -> Iterator[Block]:
             rows.append([name, None, None, None, None])
     yield Heading("การพิจารณา")
     columns = {"ขั้นตอน": 28, "ผล": 13, "หนังสือหรือการประชุม": 19, "วันที่": 19, "ความเห็น": 24}
-    yield Grid([Column(*one) for one in columns.items()], rows)
+    yield Grid([Column(heading, width) for heading, width in columns.items()], rows)
     yield Heading("ผู้ขอเปลี่ยนแปลง")
     yield f"ลงชื่อ {_BLANK} ({_BLANK})"
     yield f"ตำแหน่ง {_BLANK} วันที่ {_BLANK}"
@@ -140,7 +141,8 @@ def _changes(entries: Sequence[queries.ReportEntry], frame: YearFrame) -> Iterat
 
 
 def _summary(entry: queries.ReportEntry, unit: str) -> list[Value]:
-    change, proposal = entry.change, entry.change.proposal
+    change = entry.change
+    proposal = entry.change.proposal
     names = "\n".join(difference.after.brief.name for difference in proposal.projects)
     reason = f"{CASES[proposal.case]}\n{_reason(proposal, proposal.projects)}"
     return [
@@ -219,9 +221,8 @@ def _reason(proposal: Proposal, projects: Sequence[Difference]) -> str:
     if proposal.leftover:
         lines.append(f"ใช้เงินเหลือจ่าย {format_fixed_baht(proposal.leftover)} บาท")
     if (compensation := proposal.compensation) and proposal.projects[-1] in projects:
-        lines.append(
-            f"ชดเชยงบประมาณปี {compensation.fiscal_year} ที่พับไป: {compensation.name} ({format_fixed_baht(compensation.lapsed)} บาท)"
-        )
+        lapsed_baht = format_fixed_baht(compensation.lapsed)
+        lines.append(f"ชดเชยงบประมาณปี {compensation.fiscal_year} ที่พับไป: {compensation.name} ({lapsed_baht} บาท)")
     return "\n".join(lines)
 
 

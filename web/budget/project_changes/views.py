@@ -74,13 +74,15 @@ def new(year_id: int) -> ResponseReturnValue:
         frame = year_frame(read, year_id, whole=False)
         if not requester_of(frame.year, frame.access):
             abort(403)
-        project_id, earlier_id = int_cursor("project"), int_cursor("again")
+        project_id = int_cursor("project")
+        earlier_id = int_cursor("again")
         project = readable_project(read.session, frame.year, project_id, frame.access) if project_id else None
         earlier = _page(read, earlier_id) if earlier_id else None
         if earlier and not earlier.may_manage:
             abort(403)
         form = ChangeForm(read, frame.year, frame.access, project, earlier.change.proposal if earlier else None)
-    project_digest, previewed_digest = request.form.get("seen", form.seen), request.form.get("shown", "")
+    project_digest = request.form.get("seen", form.seen)
+    previewed_digest = request.form.get("shown", "")
     if form.validate():
         try:
             change_request = form.request(project_digest)

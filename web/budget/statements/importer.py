@@ -45,8 +45,10 @@ class BudgetImporter(TableImporter):
 
     def __init__(self, read: Reading, year_id: int) -> None:
         frame = writable_frame(read, year_id)
-        self.year_id, self.scope = year_id, str(year_id)
-        self.province, self.fiscal_year = frame.year.unit, frame.year.fiscal_year
+        self.year_id = year_id
+        self.scope = str(year_id)
+        self.province = frame.year.unit
+        self.fiscal_year = frame.year.fiscal_year
         self._details: BoundForm | None = None
 
     @classmethod

@@ -10,7 +10,7 @@ from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
 from web.budget.layout import writable_frame, year_frame
-from web.budget.statements import labels as words
+from web.budget.statements import labels
 from web.budget.statements.comparison import Comparison, statement_label
 from web.budget.statements.importer import BudgetImporter
 from web.budget.statements.matching_page import MATCHED_KINDS, matching_page, sent_matches, sent_versions
@@ -57,7 +57,8 @@ class SplitForm:
             }
             sent = {f"share-{key}": format_baht(satang) for key, satang in proposed_shares(one, lines, targets).items()}
         self.typed = {key: text for key in self._targets if not says_nothing(text := sent.get(f"share-{key}", ""))}
-        self.query, self.version = sent.get("q", "")[:100], sent.get("version", str(one.version))
+        self.query = sent.get("q", "")[:100]
+        self.version = sent.get("version", str(one.version))
         amounts = {key: _satang(text, one.line.amount) for key, text in self.typed.items()}
         # The form does not show what an activity has committed and paid, so saving keeps those figures.
         self.shares = {
@@ -66,7 +67,8 @@ class SplitForm:
             if satang is not None and (satang or one.shares.get(key) == 0 or not one.line.amount)
         }
         total = sum(share.amount for share in self.shares.values())
-        self.remainder, self.excess = one.line.amount - total, max(0, abs(total) - abs(one.line.amount))
+        self.remainder = one.line.amount - total
+        self.excess = max(0, abs(total) - abs(one.line.amount))
         invalid_message = _("Enter an amount in baht, such as 1,250,000.50.")
         self.errors = {key: invalid_message for key, satang in amounts.items() if satang is None}
         if self.excess:
@@ -147,7 +149,8 @@ def apply(year_id: int, import_id: int) -> Response | tuple[str, int]:
 def comparison(year_id: int) -> str:
     """Compare two statements, by default the last two."""
     with reading() as read:
-        frame, compared = year_frame(read, year_id), None
+        frame = year_frame(read, year_id)
+        compared = None
         statements = stage_statements(read.session, year_id)
         pair = [
             next((statement for statement in statements if statement.id == int_cursor(name)), default)
@@ -160,7 +163,7 @@ def comparison(year_id: int) -> str:
             "budget/statements/comparison.html",
             frame=frame,
             tab=request.endpoint,
-            words=words,
+            words=labels,
             compared=compared,
             pair=pair,
             names={statement.id: statement_label(statement) for statement in statements},
@@ -245,7 +248,7 @@ def _split_page(year_id: int, line_id: int, form_data: Mapping[str, str] | None)
             "budget/statements/split.html",
             frame=year_frame(read, year_id),
             tab="budget_statements.matching",
-            words=words,
+            words=labels,
             form=form,
             kind=kind,
             is_sent=form_data is not None,

@@ -31,12 +31,14 @@ def reserve(uow: Context, change: ProjectChange) -> None:
     """Make a change pending, and hold all the money that it takes."""
     losses = {activity_id: -gain for activity_id, gain in _by_id(uow, change).items() if gain < 0}
     funds.reserve(uow, change.year_id, change.reference, losses)
-    change.state, change.note = ChangeState.PENDING, ""
+    change.state = ChangeState.PENDING
+    change.note = ""
 
 
 def close(uow: Context, change: ProjectChange, state: ChangeState, note: str) -> None:
     """End a change without effect."""
-    change.state, change.note = state, note
+    change.state = state
+    change.note = note
     funds.free(uow, change.year_id, change.reference)
     notify_requester(uow, change)
 
@@ -45,7 +47,8 @@ def apply(uow: Context, year: BudgetYear, change: ProjectChange, order: ChangeDe
     """Update the projects in force and move the money."""
     for difference in change.proposal.projects:
         store_difference(uow, year, difference)
-    change.state, change.effective_on = ChangeState.APPLIED, order.dated
+    change.state = ChangeState.APPLIED
+    change.effective_on = order.dated
     moves = list(_moves(_by_id(uow, change)))
     funds.move(uow, year.id, moves, reference=change.reference, basis=order.reference, on=order.dated)
     notify_requester(uow, change)

@@ -42,7 +42,8 @@ class RecordChangeDecision(TaskLetter):
     @override
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
         task, change, step = self._open(uow)
-        record(uow, change, step, task.id, self.variables).request_id = request.id
+        decision = record(uow, change, step, task.id, self.variables)
+        decision.request_id = request.id
         uow.session.flush()
         evidence = {"scan": self.letter.scan.stored.sha256, "request": request.id}
         uow.tasks.complete(task.id, self.variables | {"paper": evidence}, outcome=text(self.answers, "outcome"))

@@ -82,7 +82,8 @@ def _activity_uid(project_uid: str, uid: str) -> str:
 
 def _first_brief(year: BudgetYear, project: Snapshot) -> Content:
     """Return a brief for a new or registered project, which has none."""
-    common_year, brief = to_common_year(year.fiscal_year), project.brief
+    common_year = to_common_year(year.fiscal_year)
+    brief = project.brief
     years = {"first_year": common_year, "last_year": common_year, "fiscal_year": common_year}
     items: list[Item[Body]] = [Item(uid=project.uid, body=Project(name=brief.name, parties=_lead(brief)))]
     for activity in project.activities:
@@ -100,7 +101,9 @@ def _lead(brief: Brief) -> tuple[Party, ...]:
 def _edited_brief(content: Content, difference: Difference) -> str:
     """Apply a change to the content of a project brief, and return the serialised result."""
     items: dict[str, Item[Any]] = dict(content.items)
-    uid, brief, texts = content.every(Project)[0].uid, difference.after.brief, difference.texts
+    uid = content.every(Project)[0].uid
+    brief = difference.after.brief
+    texts = difference.texts
 
     def edit(key: str, **values: object) -> None:
         items[key] = replace(items[key], body=replace(items[key].body, **values))

@@ -123,7 +123,9 @@ class _Builder:
     """Checks requested edits against the current projects and balances of a budget year."""
 
     def __init__(self, session: Session, year: BudgetYear, access: BudgetAccess) -> None:
-        self.session, self.year, self.access = session, year, access
+        self.session = session
+        self.year = year
+        self.access = access
         self.activities = activities_of(session, year.id)
         self.position = position_of(session, year.id)
 

@@ -44,9 +44,15 @@ blueprint = Blueprint("ministry_answers", __name__, url_prefix="/action-plans/<i
 def page(document_id: int) -> str:
     """List the submitted requests. Before submission, the plan's own unit sees the draft's requests."""
     with reading() as read:
-        document, actor = action_plan(read, document_id), current_user.actor
-        submission, is_own = find_submission(read.session, document), reader_of(actor.capacity, document) is Reader.OWN
-        content = submission.content if submission else content_of(read.session, document) if is_own else None
+        document = action_plan(read, document_id)
+        actor = current_user.actor
+        submission = find_submission(read.session, document)
+        is_own = reader_of(actor.capacity, document) is Reader.OWN
+        content = None
+        if submission:
+            content = submission.content
+        elif is_own:
+            content = content_of(read.session, document)
         rows = ranked_list(content, ministries=True).rows if content else ()
         answers = answers_of(read.session, document)
         granted = sum(answers[row.uid].satang or 0 for row in rows if row.uid in answers)

@@ -55,8 +55,11 @@ blueprint = Blueprint("objections", __name__, url_prefix="/action-plans/<int:doc
 def page(document_id: int) -> str:
     """List the agencies' plans with their objections. An agency sees only its own."""
     with reading() as read:
-        session, document, groups = read.session, action_plan(read, document_id), current_user.actor.groups
-        offices, reads_all = offices_for(read, document, groups), may_read(groups, document.unit)
+        session = read.session
+        document = action_plan(read, document_id)
+        groups = current_user.actor.groups
+        offices = offices_for(read, document, groups)
+        reads_all = may_read(groups, document.unit)
         query = select(AgencyPlan).filter_by(document_id=document.id)
         if not reads_all:
             query = query.where(AgencyPlan.office.in_([office.code for office in offices]))
@@ -114,7 +117,8 @@ def raise_objection(document_id: int, agency_plan_id: int) -> Answer:
     with reading() as read:
         document = action_plan(read, document_id)
         require_position(governor_of(document), drafters_of(document))
-        about, on_paper = _about(read, document, agency_plan_id), governor_of(document) not in current_user.actor.groups
+        about = _about(read, document, agency_plan_id)
+        on_paper = governor_of(document) not in current_user.actor.groups
         form = ObjectionForm(read, on_paper=on_paper)
 
     def command() -> RaiseObjection:

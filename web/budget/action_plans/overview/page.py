@@ -48,7 +48,8 @@ def action_plan_request(document: Document) -> dict[str, object]:
     session = object_session(document)
     assert session is not None
     content = content_of(session, document)
-    ranked, basis = ranked_list(content), basis_of(content)
+    ranked = ranked_list(content)
+    basis = basis_of(content)
     return {
         "count": len(ranked.rows),
         "total": format_baht(ranked.total),

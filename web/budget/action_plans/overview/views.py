@@ -80,7 +80,8 @@ class _Opening:
 def new() -> str:
     """Offer the next fiscal year that has no action plan."""
     with reading() as read:
-        opening, year = _Opening(read), fiscal_year(read.now) + 1
+        opening = _Opening(read)
+        year = fiscal_year(read.now) + 1
         while find_cycle(read.session, action_cycle(year).code):
             year += 1
         return opening.page(opening.form.open(opening.defaults | {"fiscal_year": str(year)}), ())
@@ -114,7 +115,8 @@ def create() -> tuple[str, int] | Response:
             form, [amount_question(area_name(unit), satang) for unit, satang in implausible_envelopes.items()]
         )
         units = units_for_cycle(read.session, selected_units, read.now)
-    calendar, circular = form.values["calendar"], {key: form.values.get(key) for key in ("number", "date")}
+    calendar = form.values["calendar"]
+    circular = {key: form.values.get(key) for key in ("number", "date")}
     code = transact(
         lambda uow: open_action_plans(uow, year, units, envelopes=envelopes, calendar=calendar, circular=circular)
     )
@@ -160,16 +162,14 @@ def opening_form(read: Reading, units: Mapping[str, str]) -> TaskForm:
     """Return the form that opens a fiscal year. `units` maps unit codes to names."""
     if len(units) == 1:
         hint = _("Last year's amount is enough for now. You can change it later.")
-        main_fields, collapsed_fields = (
-            [_amount(envelope_key(code), _("Budget envelope (baht)"), hint) for code in units],
-            [],
-        )
+        main_fields = [_amount(envelope_key(code), _("Budget envelope (baht)"), hint) for code in units]
+        collapsed_fields = []
     else:
         amounts = [_amount(envelope_key(code), name) for code, name in units.items()]
-        main_fields, collapsed_fields = (
-            [],
-            [folded({"type": "group", "label": _("Envelope of each unit (baht)"), "components": amounts})],
-        )
+        main_fields = []
+        collapsed_fields = [
+            folded({"type": "group", "label": _("Envelope of each unit (baht)"), "components": amounts})
+        ]
     fields = (
         year_field("fiscal_year", _("Fiscal year (B.E.)")),
         *main_fields,

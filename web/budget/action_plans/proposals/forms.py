@@ -40,7 +40,8 @@ class Form:
 
         Return `seen` updated with that value, so that the next save no longer conflicts.
         """
-        field, stored = str(conflict.facts["field"]), str(conflict.facts["stored"] or "")
+        field = str(conflict.facts["field"])
+        stored = str(conflict.facts["stored"] or "")
         value = translated(PROJECT_INPUTS["works"].choices.get(stored, "")) if field == "works" else stored
         self.refuse(field, conflict_message(value))
         if field == "works":

@@ -40,7 +40,8 @@ def proposals_of(read: Reading, document_id: int) -> tuple[Workspace, Office | N
 
 def open_candidates(read: Reading, workspace: Workspace, office: Office | None) -> list[Candidate]:
     """Return the development plan's projects that the user can still pick, their own office's first."""
-    source, share = source_of(read.session, workspace.document), office.writes if office else None
+    source = source_of(read.session, workspace.document)
+    share = office.writes if office else None
     if source is None or not workspace.may_write:
         return []
     available = (

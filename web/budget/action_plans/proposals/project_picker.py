@@ -55,7 +55,8 @@ def _page(document_id: int, errors: Sequence[UploadProblem] = ()) -> str:
 
 
 def _matches(candidate: Candidate) -> bool:
-    body, scope = candidate.item.body, request.args.get("scope")
+    body = candidate.item.body
+    scope = request.args.get("scope")
     text = fold(" ".join((body.name, *(lead.name for lead in candidate.leads), *(place.text for place in body.places))))
     is_listed = candidate.namesake is not None if scope == "namesakes" else scope == "all" or candidate.is_due
     return is_listed and all(word in text for word in fold(request.args.get("q", "")).split())

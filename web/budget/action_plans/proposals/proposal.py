@@ -52,14 +52,17 @@ def save(document_id: int, uid: str) -> Response | tuple[str, int]:
         key = key_to_write(read, document_id)
         project = project_of(proposals_of(read, document_id)[0], uid).uid
     form = Form()
-    original, submitted = form.seen(), form.typed()
+    original = form.seen()
+    submitted = form.typed()
     fields = {name: value for name, value in changed_fields(original, submitted).items() if name in editing.FIELDS}
-    facts, status = changed_fields(original.facts, submitted.facts), 422
+    facts = changed_fields(original.facts, submitted.facts)
+    status = 422
     edit = editing.Edit(fields, facts, removed=request.form.getlist("remove"), shown={project: original})
     try:
         _save_with_evidence(form, key, project, edit)
     except editing.RequestChanged as conflict:
-        original, status = form.show_conflict(conflict, original), 409
+        original = form.show_conflict(conflict, original)
+        status = 409
     except editing.AdministrationToMinistry as error:
         form.refuse("ministry", str(ERROR_MESSAGES[error.code]))
     except editing.TooMuchEvidence as error:
@@ -101,7 +104,8 @@ def _with_file(evidence: Evidence, name: str, file: StoredFile) -> Evidence:
 
 def _amount_question(content: Content, project: Item[Project]) -> str:
     """Ask about an implausible amount on the page itself, because the editor saves while the user types."""
-    amount, basis = requested_amount(content, project), basis_of(content)
+    amount = requested_amount(content, project)
+    basis = basis_of(content)
     envelope = basis.envelope if basis and not request_of(project.body).ministry else None
     is_doubtful = is_implausible(amount) or amount > (envelope or amount)
     return amount_question(_("Budget requested (baht)"), amount) if is_doubtful else ""
@@ -113,11 +117,10 @@ def _page(
     """Render a proposal. After a failed save, `refused` holds the original and the submitted request."""
     with reading() as read:
         workspace, office = proposals_of(read, document_id)
-        project, full_content = project_of(workspace, uid), workspace.whole
-        saved, check = (
-            request_of(project.body),
-            checks_of(read.session, workspace.document, full_content).get(project.uid),
-        )
+        project = project_of(workspace, uid)
+        full_content = workspace.whole
+        saved = request_of(project.body)
+        check = checks_of(read.session, workspace.document, full_content).get(project.uid)
         suggested = saved.facts.works or (works_named(project.body.name) if workspace.may_write else None)
         original, submitted = refused or (saved, replace(saved, facts=replace(saved.facts, works=suggested)))
         pairs = (

@@ -30,7 +30,8 @@ def _proposals(read: Reading, task: Task) -> Contribution | None:
     if set(task.candidate_groups).isdisjoint(current_user.actor.groups):
         return None
     workspace, office = project_space(read, **place_of(key))
-    projects, checks = workspace.content.every(Project), checks_of(read.session, workspace.document, workspace.whole)
+    projects = workspace.content.every(Project)
+    checks = checks_of(read.session, workspace.document, workspace.whole)
     share = office.writes if office else None
     due = [candidate for candidate in open_candidates(read, workspace, office) if candidate.is_due]
     context = {

@@ -61,7 +61,8 @@ def change_many(document_id: int) -> Response | tuple[str, int]:
     """Apply one change to the ticked proposals, or withdraw them."""
     with reading() as read:
         key = key_to_write(read, document_id)
-    form, uids = Form(), request.form.getlist("uid")
+    form = Form()
+    uids = request.form.getlist("uid")
     edit = _bulk_edit(form, request.form.get("change", ""))
     if not uids:
         form.refuse("proposals", _("Tick at least one project."))
@@ -78,7 +79,8 @@ def change_many(document_id: int) -> Response | tuple[str, int]:
             form.refuse("proposals", str(ERROR_MESSAGES[conflict.code]))
             return _list_page(document_id, form.errors), 409
         flash(_("The projects are saved."), "done")
-    search_text, page = request.args.get("q") or None, request.args.get("page")
+    search_text = request.args.get("q") or None
+    page = request.args.get("page")
     return redirect(url_for(".index", document_id=document_id, q=search_text, page=page), code=303)
 
 
@@ -107,17 +109,21 @@ def _bulk_edit(form: Form, change: str) -> Edit | None:
 
 def _list_page(document_id: int, errors: Sequence[UploadProblem] = ()) -> str:
     with reading() as read:
-        document, session = known_plan(read, document_id), read.session
+        document = known_plan(read, document_id)
+        session = read.session
         try:
             workspace, office = proposals_of(read, document_id)
         except NotAuthorized:
             return render_template("action_plans/proposals/not_shared.html", document=document)
-        summaries, amounts = workspace.whole.of_projects(summary_of), workspace.whole.of_projects(requested_amount)
+        summaries = workspace.whole.of_projects(summary_of)
+        amounts = workspace.whole.of_projects(requested_amount)
         requests = {project.uid: request_of(project.body) for project in workspace.content.every(Project)}
         search_terms = fold(request.args.get("q", "")).split()
         matching_uids = [uid for uid in requests if all(word in summaries[uid].words for word in search_terms)]
-        page, source = offset_page("page", len(matching_uids), size=ROWS), source_of(session, document)
-        page_uids, checks = page.slice(matching_uids), checks_of(session, document, workspace.whole)
+        page = offset_page("page", len(matching_uids), size=ROWS)
+        source = source_of(session, document)
+        page_uids = page.slice(matching_uids)
+        checks = checks_of(session, document, workspace.whole)
         pair_findings = [
             pending.finding for pending in waiting_in(workspace.whole, among=page_uids) if pending.finding.other
         ]

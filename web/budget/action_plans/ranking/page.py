@@ -53,8 +53,11 @@ class ListView:
     def __init__(
         self, read: Reading, document: Document, content: Content, sealed: int | None, *, ministries: bool = False
     ) -> None:
-        self._read, self._content = read, content
-        self.document, self.sealed, self.ministries = document, sealed, ministries
+        self._read = read
+        self._content = content
+        self.document = document
+        self.sealed = sealed
+        self.ministries = ministries
         self.ranking = ranked_list(content, ministries=ministries)
         self.lines = {} if ministries else lines_of(read, document, content, self.ranking, sealed)
 

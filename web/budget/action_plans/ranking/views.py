@@ -55,7 +55,8 @@ def show(document_id: int) -> str | Response:
             if editions:
                 return redirect(_url(".sealed", document_id, edition=max(editions)), HTTPStatus.SEE_OTHER)
             return render_template("action_plans/ranking/unavailable.html", document=document)
-        may_rank, (number, is_draft) = _may_rank(read, document), last_number(read.session, document)
+        may_rank = _may_rank(read, document)
+        number, is_draft = last_number(read.session, document)
         sealed_as = None if may_rank or is_draft else number or None
         content = content_of(read.session, document)
         view = ListView(read, document, content, sealed_as, ministries=_is_ministries())
@@ -123,7 +124,8 @@ def move(document_id: int) -> Response:
     with reading() as read:
         document = read.session.get_one(Document, document_id)
         content = content_of(read.session, document)
-        lines, state = lines_of(read, document, content, ranking), _state(read, document, content)
+        lines = lines_of(read, document, content, ranking)
+        state = _state(read, document, content)
     return jsonify(
         version=ranking.version,
         state=state,

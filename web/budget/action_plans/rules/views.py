@@ -141,7 +141,9 @@ def checks(document_id: int) -> str:
 @signed_in
 def answer(document_id: int) -> Response:
     """Give several projects the same answers."""
-    plan, uids, facts = _plan_key(document_id), request.form.getlist("projects"), facts_from(request.form)
+    plan = _plan_key(document_id)
+    uids = request.form.getlist("projects")
+    facts = facts_from(request.form)
     saved = transact(lambda uow: overrides.answer_facts(uow, plan, uids, facts))
     flash(_("Projects answered and checked: %(count)s.", count=saved), "done")
     if saved < len(set(uids)):
@@ -154,12 +156,15 @@ def answer(document_id: int) -> Response:
 def override(document_id: int) -> Response:
     """Record or withdraw an override, and return to the page of its form."""
     form = request.form
-    plan, uid, key = _plan_key(document_id), form.get("project", ""), form.get("result", "")
+    plan = _plan_key(document_id)
+    uid = form.get("project", "")
+    key = form.get("result", "")
     if "withdraw" in form:
         transact(lambda uow: overrides.withdraw_override(uow, plan, uid, key))
         flash(_("The override is withdrawn."), "done")
     else:
-        reason, amount = clean_text(form.get("reason", "")), form.get("amount", 0, type=int)
+        reason = clean_text(form.get("reason", ""))
+        amount = form.get("amount", 0, type=int)
         transact(lambda uow: overrides.override(uow, plan, uid, key, amount=amount, reason=reason))
         flash(_("The override is recorded under your name."), "done")
     return redirect(sent_from() or url_for(".checks", document_id=document_id), code=303)
@@ -170,7 +175,8 @@ def override(document_id: int) -> Response:
 def tables(document_id: int) -> str:
     """Show the tables in force, or with `?version=newer` the latest ones and what adopting them changes."""
     with reading() as read:
-        session, document = read.session, action_plan(read, document_id)
+        session = read.session
+        document = action_plan(read, document_id)
         current = tables_at(session, pinned_version(session, document.cycle_id))
         newer = table_upgrade.newer_tables(session, document.cycle_id)
         may_adopt = table_upgrade.may_adopt(read, document.cycle_id, current_user.actor)

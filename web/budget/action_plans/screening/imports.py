@@ -49,7 +49,8 @@ class ScreeningImporter(TableImporter):
     most_rows = 20_000
 
     def __init__(self, read: Reading, document_id: int) -> None:
-        self.document_id, self.scope = document_id, str(document_id)
+        self.document_id = document_id
+        self.scope = str(document_id)
         self._reader = ScreeningReader(get_submission(read.session, plan_to_screen(read, document_id)))
 
     @classmethod
@@ -72,9 +73,11 @@ class ScreeningImporter(TableImporter):
 
     @override
     def preview(self, read: Reading, stored: StoredImport, /) -> Page:
-        imported, submission = load_results(stored), get_submission(read.session, action_plan(read, self.document_id))
+        imported = load_results(stored)
+        submission = get_submission(read.session, action_plan(read, self.document_id))
         revision = revision_of(read.session, submission.edition)
-        stored_results, results = results_in(read.session, submission.edition, revision), results_from(imported.lines)
+        stored_results = results_in(read.session, submission.edition, revision)
+        results = results_from(imported.lines)
         replaced = {uid for uid, result in results.items() if stored_results.get(uid, result) != result}
         lines = sorted(imported.lines, key=lambda line: (not line.problem, replaced.isdisjoint(line.results)))
         context = {

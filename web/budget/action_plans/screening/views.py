@@ -97,7 +97,8 @@ class GridForm:
     """A submitted grid. An activity's own row overrides its project's row, which overrides the range of ranks."""
 
     def __init__(self, submission: Submission, shown: Mapping[str, Result], form: Mapping[str, str]) -> None:
-        self._form, self._shown = form, shown
+        self._form = form
+        self._shown = shown
         self.edited: dict[str, Cells] = {}
         self.results: dict[str, Result] = {}
         self.errors: dict[str, str] = {}
@@ -137,9 +138,10 @@ class GridForm:
         elif not (shared_outcome or shared_reason):
             return
         outcome = entered.outcome if entered.outcome != before.outcome else shared_outcome or entered.outcome
-        reason = (
-            entered.reason if entered.reason != before.reason else shared_reason or (entered.reason if outcome else "")
-        )
+        if entered.reason != before.reason:
+            reason = entered.reason
+        else:
+            reason = shared_reason or (entered.reason if outcome else "")
         result = as_requested(activity, outcome, reason)
         if entered.amount and (entered.amount != before.amount or outcome not in ("", UNSUPPORTED)):
             satang = typed_money(entered.amount)
@@ -161,15 +163,16 @@ def page(document_id: int) -> str:
 @takes_long_form
 def save(document_id: int) -> Response | tuple[str, int]:
     """Record the edited rows, or show the errors at their cells."""
-    edition, revision = request.form.get("edition", type=int), request.form.get("revision", 0, type=int)
-    revision, source = min(max(revision, 0), _LARGEST_REVISION), clean_text(request.form.get("source", ""))
+    edition = request.form.get("edition", type=int)
+    revision = request.form.get("revision", 0, type=int)
+    revision = min(max(revision, 0), _LARGEST_REVISION)
+    source = clean_text(request.form.get("source", ""))
     with reading() as read:
         document = plan_to_screen(read, document_id)
         submission = get_submission(read.session, document, edition)
         form = GridForm(submission, results_in(read.session, submission.edition, revision), request.form)
-        results = (
-            reusable_results(read.session, document, submission) if "reuse" in request.form else {}
-        ) | form.results
+        reused = reusable_results(read.session, document, submission) if "reuse" in request.form else {}
+        results = reused | form.results
     if form.errors:
         return _page(document_id, form, revision), 422
     try:
@@ -287,13 +290,16 @@ def _importer(document_id: int) -> ScreeningImporter:
 def _page(document_id: int, form: GridForm | None = None, revision: int | None = None) -> str:
     """Render the tab. A form with errors stays at its revision, so that a conflict is still detected later."""
     with reading() as read:
-        session, document = read.session, action_plan(read, document_id)
+        session = read.session
+        document = action_plan(read, document_id)
         submission = find_submission(session, document)
         if submission is None:
             return render_template("action_plans/screening/page.html", document=document, submission=None)
         revision = revision_of(session, submission.edition) if revision is None else revision
-        results, basis = results_in(session, submission.edition, revision), basis_of(submission.content)
-        sums, envelope = totals(submission, results), basis.envelope if basis else None
+        results = results_in(session, submission.edition, revision)
+        basis = basis_of(submission.content)
+        sums = totals(submission, results)
+        envelope = basis.envelope if basis else None
         cells = {uid: cells_of(activity, results) for uid, activity in submission.activities.items()}
         sources = (
             entry.source for entry in history(session, submission.edition, limit=1) if entry.source != UNDO_REASON

@@ -28,7 +28,8 @@ def index(year_id: int) -> str:
     with reading() as read:
         frame = year_frame(read, year_id)
         plan = indicators_for(read.session, [frame.year.unit], frame.year.fiscal_year).get(frame.year.unit)
-        all_rows, show = plan.rows if plan else [], request.args.get("show", "")
+        all_rows = plan.rows if plan else []
+        show = request.args.get("show", "")
         groups = {
             name: [row for row in all_rows if row.state in states] for name, (_label, states) in labels.FILTERS.items()
         }

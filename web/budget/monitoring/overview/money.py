@@ -71,7 +71,8 @@ def money_section(read: Reading, overview: Overview) -> MoneySection:
 def _year_end(overview: Overview, today: dt.date) -> list[Line]:
     if overview.year is None or overview.own is None:
         return []
-    url, lines = url_for("year_end.show", year_id=overview.year.id), []
+    url = url_for("year_end.show", year_id=overview.year.id)
+    lines = []
     if carried := overview.carry_over:
         text = _("Carried over: %(amount)s million baht", amount=millions(carried.amount))
         unpaid_text = _(

@@ -82,8 +82,11 @@ def register_step(overview: Overview) -> Line:
 
 def decisions(read: Reading, overview: Overview, *, printed: bool = False) -> Section:
     """List the user's tasks, warnings and pending changes alternately, so that no kind hides another."""
-    access, year = current_access(BudgetAccess), overview.year
-    tasks, notes, changes = {}, [], []
+    access = current_access(BudgetAccess)
+    year = overview.year
+    tasks = {}
+    notes = []
+    changes = []
     warnings: list[Line] = []
     # The printed sheet addresses the head of the unit, so it leaves out the tasks of anyone else.
     with_tasks = not printed or any(f"{role}@{overview.unit}" in access.groups for role in ("governor", "cluster_head"))
@@ -189,7 +192,8 @@ def _project(row: ProjectRow, name: str) -> Line:
 
 def indicators(overview: Overview) -> Section:
     """List the indicators of the plan in force, those that are behind first."""
-    plan, year = overview.indicators, overview.year
+    plan = overview.indicators
+    year = overview.year
     if plan is None:
         todo = step(overview, _("Register the development plan"), url_for("registration.new"))
         return Section(Line(_("Indicators")), (), [todo], _("No development plan covers this year."))
@@ -244,7 +248,8 @@ def promises(read: Reading, overview: Overview) -> Section:
     if not (promise_statuses := judged_promises(read, overview)):
         todo = step(overview, _("Name the project when you accept an opinion"), url_for("opinions.index"))
         return Section(heading, (), [todo], _("No published answer names a project of this year."))
-    year_id, rows = overview.year.id, []
+    year_id = overview.year.id
+    rows = []
     promises_url = url_for("monitoring.promises", year_id=year_id)
     for promise, status in promise_statuses[:ROWS]:
         url = (
@@ -252,7 +257,8 @@ def promises(read: Reading, overview: Overview) -> Section:
             if promise.project
             else promises_url
         )
-        text, note = promise.group.topic or promise.group.reason, promise.project.name if promise.project else ""
+        text = promise.group.topic or promise.group.reason
+        note = promise.project.name if promise.project else ""
         rows.append(Line(text or note, url, note, status=status))
     kept_count = sum(status == ProjectStatus.FINISHED for _promise, status in promise_statuses)
     heading = Line(

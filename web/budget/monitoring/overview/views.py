@@ -186,7 +186,8 @@ def _compared(read: Reading, units: Sequence[str], year: int) -> list[Overview]:
 
 def partner_lines(read: Reading, overview: Overview) -> list[Line]:
     """Return the totals of the year's commitments, and the number of late ones of any year."""
-    unit, lines = overview.unit, []
+    unit = overview.unit
+    lines = []
     url = url_for("partnerships.commitments", unit=unit, year=overview.fiscal_year)
     for totals in queries.totals_of(read.session, queries.signed(unit) & queries.in_year(unit, overview.fiscal_year)):
         cash_text = _(

@@ -63,7 +63,9 @@ class SheetImporter(TableImporter):
         if not current_access(BudgetAccess).may_write(unit):
             abort(404)
         budget_year = find_year(read.session, unit, year)
-        self.province, self.fiscal_year, self.scope = unit, year, f"{unit}/{year}"
+        self.province = unit
+        self.fiscal_year = year
+        self.scope = f"{unit}/{year}"
         self.year_id = budget_year.id if budget_year else None
         self._is_sent = False
 
@@ -96,9 +98,11 @@ class SheetImporter(TableImporter):
 
     def _entries(self, read: Reading, stored: StoredImport) -> tuple[BoundForm, Answers]:
         """Return the date field and the answers. A file that was imported before keeps its date."""
-        inputs, today = draft_of(stored) | (_sent() if self._is_sent else {}), day_of(read.now)
+        inputs = draft_of(stored) | (_sent() if self._is_sent else {})
+        today = day_of(read.now)
         field = date_field("as_of", _("Date of the figures"), within=UNTIL_TODAY)
-        form, earlier_import = page_form(read, schema("sheet", field)), identical_import(read.session, stored)
+        form = page_form(read, schema("sheet", field))
+        earlier_import = identical_import(read.session, stored)
         stated = stated_date(imports.file_of(stored).lines, self.fiscal_year)
         day = (
             dt.date.fromisoformat(outcome_of(earlier_import)["as_of"])
@@ -226,7 +230,8 @@ def download(year_id: int) -> Response:
 
 
 def _own_importer() -> SheetImporter:
-    access, year = current_access(BudgetAccess), int_cursor("year", request.form) or int_cursor("year") or 0
+    access = current_access(BudgetAccess)
+    year = int_cursor("year", request.form) or int_cursor("year") or 0
     unit = min(filter(access.may_write, access.homes), default="")
     with reading(hand_on=True) as read:
         return SheetImporter(read, unit, year if year in FISCAL_YEARS else fiscal_year(day_of(read.now)))

@@ -108,7 +108,8 @@ def index(year_id: int) -> str | Response:
         frame = year_frame(read, year_id, whole=False)
         if (status := request.args.get("show")) in _STATUS_FILTERS:
             return redirect(url_for("budget.projects", year_id=year_id, status=status))
-        rows, offices = _readable(read, frame), defaultdict(list)
+        rows = _readable(read, frame)
+        offices = defaultdict(list)
         for row in rows:
             if is_followed(row.project, row.money):
                 offices[row.project.owner, row.project.owner_name].append(row)

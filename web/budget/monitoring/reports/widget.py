@@ -140,7 +140,9 @@ class ReportWidget:
         status = row.status
         inputs = {name: getattr(status, name, None) or "" for name in ("milestone", "obstacles", "risks")}
         inputs["percent"] = "" if status is None or status.percent is None else str(status.percent)
-        end = status.finished_on or status.expected_end if status and self.can_repeat(row) else None
+        end = None
+        if status and self.can_repeat(row):
+            end = status.finished_on or status.expected_end
         inputs["expected_end"] = f"{end.day}/{end.month}/{buddhist_year(end)}" if end else ""
         for part, (activity, name) in money_inputs(row.activities).items():
             satang = getattr(activity.figure, name, None)
@@ -218,7 +220,8 @@ def widget_of(read: Reading, task: Task) -> ReportWidget | None:
     """Return the form of a task. An ended task also shows projects that have since been cancelled."""
     if WARNING.action_of(read, task) == ACT:
         return _warning_widget(read, task)
-    request, today = REPORT.of_task(read.session, task), day_of(read.now)
+    request = REPORT.of_task(read.session, task)
+    today = day_of(read.now)
     if request is None or REPORT.action_of(read, task) != RECORD:
         return None
     if task.ended_at is None:

@@ -51,7 +51,8 @@ class DecisionForm(Form):
         if request.method == "POST" or _has_owners(read, signal):
             owners = _("Each project's owner, or the planning office if it has no account")
             recipients = {commands.OWNERS: owners, **recipients}
-        today, week = day_of(read.now), dt.timedelta(weeks=1)
+        today = day_of(read.now)
+        week = dt.timedelta(weeks=1)
         super().__init__({"to": next(iter(recipients)), "due_on": today + 2 * week, "until": today + 4 * week})
         self.change("to", choices=recipients)
         self.change("topic", choices={item.key: item.name for item in signal.items})

@@ -48,7 +48,8 @@ _ACTIONS: Final = {
 def index(year_id: int) -> str:
     """List the signals, the data that each rule had, and each rule's outcomes."""
     with reading() as read:
-        session, frame = read.session, year_frame(read, year_id)
+        session = read.session
+        frame = year_frame(read, year_id)
         all_signals = queries.open_signals(session, [year_id], list(State), with_decisions=True)[year_id]
         signals = [signal for signal in all_signals if request.args.get("show") != "active" or signal.state in ACTIVE]
         return render_template(
@@ -70,7 +71,8 @@ def show(year_id: int, signal_id: int) -> str:
 
 def _page(year_id: int, signal_id: int, form: DecisionForm | None = None) -> str:
     with reading() as read:
-        session, frame = read.session, year_frame(read, year_id)
+        session = read.session
+        frame = year_frame(read, year_id)
         signal = queries.signal_of(session, year_id, signal_id)
         states = item_states(signal, day_of(read.now))
         page = offset_page("page", len(signal.items), size=20)
@@ -79,7 +81,8 @@ def _page(year_id: int, signal_id: int, form: DecisionForm | None = None) -> str
             decision for decision in signal.decisions if decision.state == State.ASSIGNED and not decision.cancelled
         ]
         offered = ["assign", "postpone", "dismiss"] if {State.OPEN, State.DONE} & set(states.values()) else []
-        offered += ["meet"] if signal.rule == Rule.NEEDS and not all(one.outcome for one in items) else []
+        if signal.rule == Rule.NEEDS and not all(item.outcome for item in items):
+            offered.append("meet")
         if form and form.action in _ACTIONS:  # A refused form keeps its text, even if a colleague has decided since.
             offered.append(form.action)
         return render_template(
@@ -146,12 +149,12 @@ def _task_slots(read: Reading, task: Task) -> Contribution | None:
     decision = WARNING.of_task(read.session, task)
     if decision is None:
         return None
-    signal, access = read.session.get_one(Signal, decision.signal_id), current_access(BudgetAccess)
-    year, keys = read.session.get_one(BudgetYear, signal.year_id), set(decision.item_keys)
-    reads_all, readable_project_ids = (
-        access.may_read(year.unit),
-        set(read.session.scalars(select(YearProject.id).where(access.projects(year)))),
-    )
+    signal = read.session.get_one(Signal, decision.signal_id)
+    access = current_access(BudgetAccess)
+    year = read.session.get_one(BudgetYear, signal.year_id)
+    keys = set(decision.item_keys)
+    reads_all = access.may_read(year.unit)
+    readable_project_ids = set(read.session.scalars(select(YearProject.id).where(access.projects(year))))
     items = [
         item
         for item in _largest_first(signal)

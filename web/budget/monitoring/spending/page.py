@@ -49,25 +49,26 @@ def history_chart(history: Mapping[dt.date, Figures], targets: Targets, measure:
     shares = ((day, figures.percent(measure)) for day, figures in history.items())
     points = tuple(Point(day, short_date(day), _rounded(share)) for day, share in shares)
     lines = [Line(str(MEASURES[measure]), points)]
-    if target_points := tuple(
+    target_points = tuple(
         Point(target.due_on, short_date(target.due_on), target.percent) for target in targets.series(measure)
-    ):
+    )
+    if target_points:
         lines.append(Line(_("National target"), target_points, target=True))
     return LineChart(str(MEASURES[measure]), tuple(lines), "%")
 
 
 def ranked(report: Report, measure: str = "used", expense: str = "all") -> list[tuple[str, list[UnitRow]]]:
     """Return the provinces and the clusters, each with a heading and in order of rank."""
-    groups: tuple[list[UnitRow], list[UnitRow]] = ([], [])
+    province_rows: list[UnitRow] = []
+    cluster_rows: list[UnitRow] = []
     for code, figures in report.units.items():
         if part := figures.part(expense):
             standing = report.standing(code, measure, expense)
-            groups[code in clusters()].append(
-                UnitRow(code, part, part.percent(measure), standing.rank if standing else None)
-            )
+            group = cluster_rows if code in clusters() else province_rows
+            group.append(UnitRow(code, part, part.percent(measure), standing.rank if standing else None))
     return [
         (heading, sorted(rows, key=lambda row: (row.rank is None, row.rank, row.code)))
-        for heading, rows in zip((_("Provinces"), _("Clusters")), groups, strict=True)
+        for heading, rows in zip((_("Provinces"), _("Clusters")), (province_rows, cluster_rows), strict=True)
         if rows
     ]
 

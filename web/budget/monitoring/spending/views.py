@@ -204,7 +204,8 @@ def apply(import_id: int) -> Response:
 
 
 def _scope_and_year(read: Reading) -> tuple[str, int]:
-    access, known_units = current_access(BudgetAccess), {*provinces(), *clusters()}
+    access = current_access(BudgetAccess)
+    known_units = {*provinces(), *clusters()}
     scope = request.args.get("scope") or min(access.homes & known_units, default=NATION)
     if scope != NATION and not (scope in known_units and access.may_read(scope)):
         abort(404)

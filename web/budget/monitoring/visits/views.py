@@ -13,8 +13,7 @@ from werkzeug.wrappers import Response
 
 from engine import TaskFilter, UnitOfWork
 from web.budget.layout import YearFrame, add_project_section
-from web.budget.monitoring.visits import labels as words
-from web.budget.monitoring.visits import task_page
+from web.budget.monitoring.visits import labels, task_page
 from web.budget.monitoring.visits.forms import CorrectVisitForm, FollowUpForm, NewVisitForm
 from web.core.composition import Reading, composition, current_access, directory, reading, unit_of_work
 from web.core.http.request_limits import takes_files
@@ -35,7 +34,7 @@ from workflows.core.files.photographs import Photograph, read_photograph
 from workflows.core.files.reencoding import MAX_BYTES
 
 blueprint = Blueprint("visits", __name__, url_prefix="/budget/<int:year_id>")
-blueprint.record_once(lambda state: state.app.jinja_env.globals.update(visit_words=words))
+blueprint.record_once(lambda state: state.app.jinja_env.globals.update(visit_words=labels))
 _PAGE_SIZE: Final = 5
 _MAX_EXIF: Final = 2**16
 
@@ -189,7 +188,7 @@ def _store_uploads(store: Callable[[UnitOfWork, Photograph], object]) -> Iterato
             with unit_of_work() as uow:
                 store(uow, picture)
         except ImageRefused as error:
-            yield f"{file.filename}: {words.REFUSALS[str(error.facts['reason'])]}"
+            yield f"{file.filename}: {labels.REFUSALS[str(error.facts['reason'])]}"
         except FileRefused as error:
             yield told_refusal(error, file.filename or "")
 
@@ -239,7 +238,8 @@ def _section(read: Reading, frame: YearFrame, project: YearProject) -> dict[str,
     before = int_cursor("visits_before")
     older = [visit for visit in visits if not before or visit.id < before]
     page_visits, page = cursor_page("visits_before", older[: _PAGE_SIZE + 1], _PAGE_SIZE, lambda visit: visit.id)
-    today, may_record = day_of(read.now), commands.Site(frame.year, project, frame.access).may_edit()
+    today = day_of(read.now)
+    may_record = commands.Site(frame.year, project, frame.access).may_edit()
     checks = checks_from_visits(project, frame.progress(read).get(project.id), visits)
     if not (visits or checks or may_record):
         return None

@@ -56,7 +56,8 @@ class ListForm:
         self.decisions: dict[int | None, Decision] = {}
         is_current = request.form.get("seen") == settlement.digest
         for row in settlement.rows:
-            key, suggestion = row.key or 0, row.suggestion
+            key = row.key or 0
+            suggestion = row.suggestion
             defaults = {
                 f"carry-{key}": format_baht(suggestion.carry),
                 f"returned-{key}": format_baht(suggestion.returned),
@@ -83,7 +84,8 @@ class ListForm:
 
     def _read(self, row: Row) -> None:
         key = row.key or 0
-        carry, returned = self._amount(f"carry-{key}"), self._amount(f"returned-{key}")
+        carry = self._amount(f"carry-{key}")
+        returned = self._amount(f"returned-{key}")
         if carry is None or returned is None:
             return
         try:
@@ -120,7 +122,8 @@ def settle(year_id: int) -> ResponseReturnValue:
         frame = writable_frame(read, year_id)
         form = ListForm(Settlement(read.session, frame.year, day_of(read.now)))
     if not form.problems:
-        seen, is_zero = form.settlement.digest, "unknown_is_zero" in request.form
+        seen = form.settlement.digest
+        is_zero = "unknown_is_zero" in request.form
         try:
             transact(lambda uow: commands.settle(uow, year_id, form.decisions, seen=seen, unknown_is_zero=is_zero))
             flash(_("The record is saved."), "done")

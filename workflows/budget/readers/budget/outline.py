@@ -109,13 +109,15 @@ def assign_roles(entries: Sequence[Entry], proposals: Proposals, scale: int) -> 
         if _surely_contains(entry, entry.children[0]) or votes[entry.style, True] >= votes[entry.style, False]:
             entry.role = RowRole.HEADING
         elif votes[entry.style, False] <= _MOST_QUESTIONS:
-            place, options = entry.cells.at, (RowRole.DATA.value, RowRole.HEADING.value)
+            place = entry.cells.at
+            options = (RowRole.DATA.value, RowRole.HEADING.value)
             cell = CellRef(place.sheet, place.row)
             proposals.ask("line_or_subtotal", Aspect.ROW, options[0], cell, subject=str(place.row), options=options)
     for entry in rows:
         entry.role = entry.role or (RowRole.HEADING if not entry.amounts and entry.children else RowRole.DATA)
         if parent := entry.parent:
-            entry.unit, entry.project = entry.unit or parent.unit, entry.project or parent.project
+            entry.unit = entry.unit or parent.unit
+            entry.project = entry.project or parent.project
             entry.category = entry.category or parent.category
         if entry.level is Level.UNIT:
             entry.unit = entry.text
@@ -130,7 +132,8 @@ def _mark_subtotals(entries: Sequence[Entry], proposals: Proposals, scale: int) 
     rows: list[AmountRow | Divider] = []
     bold_rows = proposals.table.sheet.bold_rows
     for entry in entries:
-        row_number, is_parent = entry.cells.at.row, bool(entry.children) and entry.role is not RowRole.DATA
+        row_number = entry.cells.at.row
+        is_parent = bool(entry.children) and entry.role is not RowRole.DATA
         if entry.role in (RowRole.TOTAL, RowRole.HEADING) or (is_parent and entry.amount in (0, entry.below)):
             rows.append(Divider(entry.amount))
         elif entry.amount > 0 and entry.role is not RowRole.NOTE:
@@ -156,7 +159,8 @@ def _mark_subtotals(entries: Sequence[Entry], proposals: Proposals, scale: int) 
         if subtotal.is_below or (subtotal.size == count and subtotal.has_groups and not entry.number):
             entry.role = RowRole.TOTAL
         else:
-            entry.role, entry.last_part = RowRole.HEADING, max(item.row for item in subtotal.items())
+            entry.role = RowRole.HEADING
+            entry.last_part = max(item.row for item in subtotal.items())
         entry.tolerance = subtotal.rounding
     return bool(subtotals)
 
@@ -164,7 +168,9 @@ def _mark_subtotals(entries: Sequence[Entry], proposals: Proposals, scale: int) 
 def _nested(entries: Sequence[Entry]) -> list[Entry]:
     """Return the rows other than totals, each linked to its parent and children."""
     for entry in entries:
-        entry.parent, entry.children, entry.below = None, [], 0
+        entry.parent = None
+        entry.children = []
+        entry.below = 0
     rows = [entry for entry in entries if entry.role is not RowRole.TOTAL]
     path: list[Entry] = []
     for row in rows:
@@ -222,7 +228,8 @@ def subtotal_checks(entries: Sequence[Entry], rounding: int, earlier: int) -> It
     `earlier` satang of other tables. `rounding` is the error in satang that one rounded amount can have.
     """
     running_totals = [0, *accumulate(entry.amount if entry.role is RowRole.DATA else 0 for entry in entries)]
-    edges, groups = {0, -earlier, running_totals[-1]}, Counter[tuple[str, object]]()
+    edges = {0, -earlier, running_totals[-1]}
+    groups = Counter[tuple[str, object]]()
     for index, entry in enumerate(entries):
         if entry.role is not RowRole.DATA or (entry.unit, entry.project) != (
             entries[index - 1].unit,
@@ -231,19 +238,24 @@ def subtotal_checks(entries: Sequence[Entry], rounding: int, earlier: int) -> It
             edges.add(running_totals[index])
         if entry.role is RowRole.DATA:
             groups.update({(entry.unit, entry.category): entry.amount, (entry.unit, entry.year): entry.amount})
-    by_group, start = set(groups.values()), 0
+    by_group = set(groups.values())
+    start = 0
     for index, entry in enumerate(entries):
-        stated, running_total = entry.amount, running_totals[index]
+        stated = entry.amount
+        running_total = running_totals[index]
         if entry.role is RowRole.DATA or not entry.amounts:
             continue
         if entry.role is RowRole.HEADING:
-            read, count = entry.below, len(entry.children)
+            read = entry.below
+            count = len(entry.children)
         else:
             fits = running_total - stated in edges or running_total + stated in edges or stated in by_group
             nearest = min(
                 (running_total - start or running_totals[-1], running_totals[-1]), key=lambda total: abs(total - stated)
             )
-            read, count, start = stated if fits else nearest, len(entries), running_total
+            read = stated if fits else nearest
+            count = len(entries)
+            start = running_total
         yield (
             entry,
             Check(

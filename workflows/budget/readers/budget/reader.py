@@ -59,7 +59,9 @@ class _Pass:
     """Collects the lines and findings of one pass over a budget file."""
 
     def __init__(self, interpreter: Interpreter, unit: str, year: int | None) -> None:
-        self._interpreter, self._unit, self._year = interpreter, unit, year
+        self._interpreter = interpreter
+        self._unit = unit
+        self._year = year
         self._lines: list[BudgetLine] = []
         self._findings: list[Finding] = []
         self._other_units: dict[str, None] = {}

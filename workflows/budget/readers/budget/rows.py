@@ -44,8 +44,10 @@ class TableRows:
     def __init__(
         self, table: Table, interpreter: Interpreter, findings: list[Finding], wanted_year: int | None
     ) -> None:
-        self.table, self.proposals = table, Proposals([table], interpreter)
-        self._interpreter, self._findings = interpreter, findings
+        self.table = table
+        self.proposals = Proposals([table], interpreter)
+        self._interpreter = interpreter
+        self._findings = findings
         self._width = max((column.at + 1 for column in table.columns), default=0)
         self._rows = Rows(table.sheet, findings, interpreter)
         self._columns = {name: table.of_field(name) for name in (*fields.TABLE_KIND.fields, OF_PROVINCE)}
@@ -96,7 +98,8 @@ class TableRows:
                 if entry.role is not RowRole.TOTAL:  # A sheet often names the unit and project only once.
                     project = entry.project or (project if entry.unit in ("", unit) else "")
                     unit = entry.unit or unit
-                entry.unit, entry.project = entry.unit or unit, project
+                entry.unit = entry.unit or unit
+                entry.project = project
                 entries += [*whole_costs, entry]
                 whole_costs.clear()
         return entries + whole_costs
@@ -135,13 +138,16 @@ class TableRows:
             for column, text in cells.texts.items()
             if column not in parsed_amounts and any(map(str.isalpha, text))
         ]
-        first_text = self._rows.text(cells, text_columns[0], fields.TEXT) or "" if text_columns else ""
+        first_text = ""
+        if text_columns:
+            first_text = self._rows.text(cells, text_columns[0], fields.TEXT) or ""
         has_items = bool(self._columns[fields.TEXT])
         text = item_text or project or category or first_text
         number = canonical(self.text(cells, NUMBER))
         number = "" if any(map(str.isalpha, number)) else number
         if bullet := BULLET.match(text):
-            number, text = number or canonical(bullet[1]), text[bullet.end() :]
+            number = number or canonical(bullet[1])
+            text = text[bullet.end() :]
         entry = Entry(
             cells=cells,
             text=text,
@@ -164,7 +170,8 @@ class TableRows:
         if entry.role is None and (any(map(is_total, (text, first_text))) or (amounts and not text and not number)):
             entry.role = RowRole.TOTAL
         elif item_text and project and category and not entry.number:
-            entry.role, entry.may_be_subtotal = entry.role or RowRole.DATA, False
+            entry.role = entry.role or RowRole.DATA
+            entry.may_be_subtotal = False
         detail_fields = (fields.CODE, fields.OFFICE, fields.CATEGORY)
         entry.details = frozenset(
             name for name in detail_fields if not cells.texts.keys().isdisjoint(self._columns[name])

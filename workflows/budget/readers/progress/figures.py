@@ -57,7 +57,9 @@ class Figures:
     def __init__(
         self, proposals: Proposals, rows: Sequence[Cells], notes: Sequence[str], findings: list[Finding]
     ) -> None:
-        self._proposals, self._findings, table = proposals, findings, proposals.table
+        self._proposals = proposals
+        self._findings = findings
+        table = proposals.table
         self._rows = rows
         self._summed: set[str] = set()
         self.columns = {name: self._choose(name) for name in (*MONEY, PROGRESS)}
@@ -80,7 +82,8 @@ class Figures:
     def amount(self, cells: Cells, name: str) -> int | None:
         """Return a row's amount for the field `name`, in satang."""
         if name == PAID and not self.columns[PAID] and self.columns[ORDERS] and self._is_used():
-            used, orders = self.amount(cells, COMMITTED), self.amount(cells, ORDERS) or 0
+            used = self.amount(cells, COMMITTED)
+            orders = self.amount(cells, ORDERS) or 0
             return used - orders if used is not None and used >= orders else None
         amounts = [amount for column in self.columns[name] if (amount := self._money(cells, column)) is not None]
         return added(*(amounts if name in self._summed else amounts[-1:]))
@@ -132,7 +135,8 @@ class Figures:
             return None
         if isinstance(value, str) and re.fullmatch(r"[\d,]+\.\d\d-", value.strip()):  # GFMIS puts the minus last.
             value = f"-{value.strip()[:-1]}"
-        amount, maximum = read_money(value, scale=self.scales[column.at]), IMPOSSIBLE_BAHT * SATANG_PER_BAHT * 10
+        amount = read_money(value, scale=self.scales[column.at])
+        maximum = IMPOSSIBLE_BAHT * SATANG_PER_BAHT * 10
         minimum = 0 if column.field in (ALLOTTED, STANDBY) else -maximum
         return amount if amount is not None and minimum <= amount < maximum else None
 
@@ -158,7 +162,8 @@ class Figures:
                 text=", ".join(column.heading for column in columns),
             )
             columns = columns[:1] if answer == "first" else columns
-            self._summed |= {name} if answer == "sum" else set()
+            if answer == "sum":
+                self._summed.add(name)
         proposals.refine({column.at: "ignore" for column in candidates if column not in columns})
         return columns
 
@@ -267,7 +272,8 @@ class Figures:
         return COMPLETE // int(answer)
 
     def _ask_meaning(self, reason: str, column: Column, options: Sequence[str]) -> None:
-        cell, subject = self._proposals.heading_of(column), self._proposals.table.subject(column.at)
+        cell = self._proposals.heading_of(column)
+        subject = self._proposals.table.subject(column.at)
         self._proposals.ask(
             reason, Aspect.COLUMN, options[0], cell, subject=subject, options=options, text=column.heading
         )

@@ -14,7 +14,11 @@ from workflows.imports.readers.tables import OF_YEAR, Column, Table, find_tables
 from workflows.imports.readers.vocabulary.budget_headings import is_line
 from workflows.plans.content.project_reader import headings as projects
 
-ALLOTTED, PAID, ON_BEHALF, STANDBY, PROGRESS = "allotted", "paid", "on_behalf", "standby", "progress"
+ALLOTTED = "allotted"
+PAID = "paid"
+ON_BEHALF = "on_behalf"
+STANDBY = "standby"
+PROGRESS = "progress"
 COMMITTED: Final = "committed"  # Includes the payments.
 ORDERS: Final = "open_orders"  # Excludes the payments.
 SATANG_PART: Final = "satang"  # The satang part of the amount in the column to the left.
@@ -77,7 +81,8 @@ def _refined(column: Column) -> Column:
     A general heading such as "amount" takes the field of the heading above it. Shares, counts and planned amounts get
     no field.
     """
-    field, above = column.field, [field_of(plain_heading(text)) for text in column.levels[:-1]]
+    field = column.field
+    above = [field_of(plain_heading(text)) for text in column.levels[:-1]]
     is_general = field == ALLOTTED and not _by_words(plain_heading(column.levels[-1]))
     if is_general or (field in ("quarter", "month") and re.search(r"\d", column.levels[-1])):
         field = next((parent_field for parent_field in reversed(above) if parent_field in (*MONEY, _OTHER)), field)

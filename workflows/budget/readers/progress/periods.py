@@ -74,7 +74,8 @@ def in_time_order(columns: Sequence[Column]) -> list[Column]:
     """Return the columns from oldest to newest if each names its own day or year, and otherwise none."""
     days = {}
     for column in columns:
-        date_match, year = _DATE.search(canonical(column.heading)), named_year(column.heading)
+        date_match = _DATE.search(canonical(column.heading))
+        year = named_year(column.heading)
         if date_match and (date_range := read_cell(date_match[1])) and date_range.first == date_range.last:
             days[date_range.last] = column
         elif year and not date_match:
@@ -138,7 +139,9 @@ def _of_titles(proposals: Proposals, paid: Sequence[Column]) -> tuple[Period, Ce
     year = month = day = source = None
     for title, cell in titles:
         text = canonical(title[:300])
-        year, day, month = year or named_year(text), day or _day_in(text), month or quarter_month(text)
+        year = year or named_year(text)
+        day = day or _day_in(text)
+        month = month or quarter_month(text)
         source = source or (cell if year or day or month else None)
     return Period(year, day, month), source
 
@@ -185,7 +188,8 @@ def _disagree(title_period: Period, sheet_period: Period) -> bool:
 
     A title may give the date of the report, which can be in the month after its period.
     """
-    year, other_year = _year_of(title_period), _year_of(sheet_period)
+    year = _year_of(title_period)
+    other_year = _year_of(sheet_period)
     months = [period.month or (period.day.month if period.day else None) for period in (title_period, sheet_period)]
     if title_period.day and months[1] and (title_period.day.month - months[1]) % 12 == 1:
         return False

@@ -74,7 +74,8 @@ def read_year_list(
         for finding in reading.findings
         if (finding.sheet, finding.column) not in used_columns and finding.code is not Code.NO_YEAR
     ]
-    lines, has_years = [], any(any(project.money.values()) for project in reading.lines)
+    lines = []
+    has_years = any(any(project.money.values()) for project in reading.lines)
     for project in reading.lines:
         if not project.name or _OTHER_SOURCE.search(project.source or ""):
             findings.append(unused_row(project.at, [project.source or "", project.name]))
@@ -100,13 +101,15 @@ def _marks(
 ) -> tuple[dict[Place, Marks], set[tuple[str | None, str]], Interpretation]:
     """Return the marks of a project list's rows, their columns, and an interpretation that names those columns."""
     marks: dict[Place, Marks] = {}
-    sheets, used_columns = {sheet.name: sheet for sheet in opened.sheets}, set()
+    sheets = {sheet.name: sheet for sheet in opened.sheets}
+    used_columns = set()
     layouts = list(interpretation.tables)
     mark_choices: dict[str, Choice] = {}
     for index, layout in enumerate(interpretation.tables):
         if not layout.header_rows:
             continue
-        sheet, top = sheets[layout.sheet], layout.header_rows[0]
+        sheet = sheets[layout.sheet]
+        top = layout.header_rows[0]
         sheet = replace(sheet, rows=[row for row in sheet.rows if top - 4 <= row.number <= layout.range.last_row])
         table = table_below(sheet, field_of, range(top, layout.header_rows[-1] + 1))
         user_columns = {column_index for column_index, choice in layout.columns.items() if choice.origin is Origin.USER}
@@ -149,7 +152,8 @@ def _oddities(lines: Sequence[ProgressLine]) -> Iterator[Finding]:
         previous = earlier.get((line.year, line.identity))
         if previous and previous.as_of != line.as_of:
             for name in ("paid", "progress"):
-                old, new = getattr(previous, name), getattr(line, name)
+                old = getattr(previous, name)
+                new = getattr(line, name)
                 if None not in (old, new) and new < old:
                     yield Finding(code=Code.WENT_BACK, at=line.at, field=name)
         elif previous and (line.paid or 0) >= 0:

@@ -65,8 +65,11 @@ class TableRows:
     """Reads the rows of one table. `target_year` is the fiscal year (C.E.) of the import, if known."""
 
     def __init__(self, table: Table, interpreter: Interpreter, findings: list[Finding], wanted: int | None) -> None:
-        self._interpreter, self._findings, self._proposals = interpreter, findings, Proposals([table], interpreter)
-        self._rows, self._marks = Rows(table.sheet, findings, interpreter), marks_of(table)
+        self._interpreter = interpreter
+        self._findings = findings
+        self._proposals = Proposals([table], interpreter)
+        self._rows = Rows(table.sheet, findings, interpreter)
+        self._marks = marks_of(table)
         self._columns = {name: table.of_field(name) for name in fields.TABLE_KIND.fields}
         month_columns = [
             column.at for column in table.columns if column.field == "month" and not _REPORT_DATE.search(column.heading)
@@ -102,13 +105,15 @@ class TableRows:
         self._keep_figures_of_parents(entries)
         self._check_totals(entries)
         sheet = self._proposals.table.sheet.name or ""
-        groups, lines = {"unit": _group(sheet).get("unit", "")}, []
+        groups = {"unit": _group(sheet).get("unit", "")}
+        lines = []
         for entry in entries:
             cells = entry.cells
             if entry.role is RowRole.HEADING:
                 groups.update(_group(entry.text))
             elif entry.role is RowRole.DATA:
-                line, area = self._line(entry, groups), self._text(cells, OF_PROVINCE)
+                line = self._line(entry, groups)
+                area = self._text(cells, OF_PROVINCE)
                 if province.startswith("TH-") and province not in (units_named(area) or {province}):
                     self._findings.append(Finding(code=Code.OTHER_UNITS, text=area))
                     entry.role = RowRole.REJECTED
@@ -222,12 +227,15 @@ class TableRows:
             if column not in self._numeric and any(map(str.isalpha, text))
         )
         first_text = self._rows.text(cells, next(text_columns, -1), "name") or ""
-        name, activity = self._text(cells, "name"), self._text(cells, "activity")
-        text, code = activity or name or first_text, self._marks[cells.at.row]["code"]
+        name = self._text(cells, "name")
+        activity = self._text(cells, "activity")
+        text = activity or name or first_text
+        code = self._marks[cells.at.row]["code"]
         number = canonical(periods.plain_number(self._text(cells, NUMBER) or self._text(cells, "rank")))
         number = "" if any(map(str.isalpha, number)) else number
         if bullet := BULLET.match(text):
-            number, text = number or canonical(bullet[1]), text[bullet.end() :]
+            number = number or canonical(bullet[1])
+            text = text[bullet.end() :]
         amount_field = fields.ALLOTTED if self._figures.columns[fields.ALLOTTED] else fields.PAID
         entry = Entry(
             cells=cells,
@@ -246,18 +254,21 @@ class TableRows:
         if not entry.may_be_subtotal:
             entry.role = RowRole.DATA
         elif not is_listed and _DERIVED.fullmatch(text):
-            entry.role, entry.amounts = RowRole.NOTE, {}
+            entry.role = RowRole.NOTE
+            entry.amounts = {}
         elif not is_listed and (
             is_total(text) or is_total(first_text) or (entry.amounts and not (text or code or number))
         ):
             entry.role = RowRole.TOTAL
         elif len(cells.texts) == 1 and entry.level is not Level.PROJECT and _group(text):
-            entry.role, entry.level = RowRole.HEADING, Level.PROGRAMME
+            entry.role = RowRole.HEADING
+            entry.level = Level.PROGRAMME
         elif not is_listed and entry.level is Level.ITEM and _OFFICE.match(text) and not self._text(cells, "unit"):
             entry.level = Level.PROJECT  # The row is an office's subtotal if the rows below add up to it.
             entry.indent = (0, -1)
         elif activity and self._columns["name"]:
-            entry.role, entry.indent = RowRole.DATA, (0 if name else 1, 0)
+            entry.role = RowRole.DATA
+            entry.indent = (0 if name else 1, 0)
         elif not entry.amounts and (self._has_figures(cells) or (not number and len(cells.texts) > 1)):
             entry.role = RowRole.DATA
         return entry
@@ -289,7 +300,8 @@ class TableRows:
             if is_project and children_lack_figures and self._amounts(entry.cells, fields.PAID):
                 entry.role = RowRole.DATA
                 for child in entry.children:
-                    child.role, child.amounts = RowRole.NOTE, {}
+                    child.role = RowRole.NOTE
+                    child.amounts = {}
 
     def _check_totals(self, entries: Sequence[Entry]) -> None:
         scale = max(self._figures.scales.values(), default=1)
@@ -300,10 +312,8 @@ class TableRows:
             for entry, check in subtotal_checks(rows, rounding, 0):
                 self._interpreter.checks.append(replace(check, is_partial=check.read * SATANG_PER_BAHT != table_total))
                 if not check.agrees:
-                    computed, difference = (
-                        int(check.read * SATANG_PER_BAHT),
-                        int((check.stated - check.read) * SATANG_PER_BAHT),
-                    )
+                    computed = int(check.read * SATANG_PER_BAHT)
+                    difference = int((check.stated - check.read) * SATANG_PER_BAHT)
                     self._findings.append(
                         Finding(code=Code.TOTAL_MISMATCH, at=entry.cells.at, computed=computed, difference=difference)
                     )
@@ -324,17 +334,21 @@ class TableRows:
         return rows[::-1]
 
     def _line(self, entry: Entry, groups: dict[str, str]) -> ProgressLine:
-        cells, figures = entry.cells, self._figures
+        cells = entry.cells
+        figures = self._figures
         heading = _project_of(entry)
         is_part = heading and (heading.level is Level.PROJECT or heading.number or entry.indent[0])
         project = heading if heading and is_part else entry
-        name, activity = project.text, "" if project is entry else entry.text
+        name = project.text
+        activity = "" if project is entry else entry.text
         if not self._text(cells, "name") and not self._text(cells, "activity"):
             name = ""
         elif project is entry and self._columns["name"] and self._text(cells, "activity"):
-            name, activity = self._text(cells, "name") or groups.get("name") or name, entry.text
+            name = self._text(cells, "name") or groups.get("name") or name
+            activity = entry.text
         groups["name"] = name
-        row_marks, project_marks = self._marks[cells.at.row], self._marks[project.cells.at.row]
+        row_marks = self._marks[cells.at.row]
+        project_marks = self._marks[project.cells.at.row]
         texts = {
             field: self._text(cells, field) or self._text(project.cells, field) or groups.get(field, "")
             for field in ("unit", "issue", "category", PLACE, OF_DISTRICT)
@@ -345,7 +359,8 @@ class TableRows:
         is_standby = bool(money[fields.STANDBY]) and not money[fields.ALLOTTED]
         if figures.columns[fields.PAID] and (money[fields.PAID] or 0) > (money[fields.ALLOTTED] or 0) > 0:
             self._proposals.offer_correction(cells, figures.columns[fields.PAID][-1].at)
-        year = (self._has_years and self._year_of(cells)) or self._year
+        row_year = self._year_of(cells) if self._has_years else None
+        year = row_year or self._year
         progress = figures.progress(cells)
         return ProgressLine(
             at=cells.at,
@@ -385,9 +400,9 @@ class TableRows:
             " ".join(text for column, text in texts.items() if column in columns)[:_MAX_TEXT]
             for columns in (set(texts), texts.keys() - self._obstacles, self._obstacles - no_obstacle_columns)
         )
-        return (
-            (note, remark, obstacles or ("" if no_obstacle_columns else None)) if note or no_obstacle_columns else None
-        )
+        if not note and not no_obstacle_columns:
+            return None
+        return note, remark, obstacles or ("" if no_obstacle_columns else None)
 
     def _year_of(self, cells: Cells) -> int | None:
         return read_year(re.sub(r"(?<=^2)[,. ]|[.,]00?$", "", periods.plain_number(self._text(cells, YEAR))))
@@ -401,7 +416,9 @@ class TableRows:
 
     def _as_of(self, cells: Cells, year: int | None) -> dt.date | None:
         """Return the date to which a row's figures refer, and report unreadable period cells."""
-        date_range, month_text, quarter = self._month(cells), self._text(cells, "month"), self._text(cells, "quarter")
+        date_range = self._month(cells)
+        month_text = self._text(cells, "month")
+        quarter = self._text(cells, "quarter")
         if date_range and self._has_report_dates:
             return min(date_range.last, self._day or date_range.last)
         month = date_range.last.month if date_range else month_text and month_of(month_text)
@@ -413,7 +430,9 @@ class TableRows:
         ):
             if text and not value:
                 self._findings.append(Finding(code=Code.UNREADABLE, at=cells.at, field=field, text=text[:80]))
-        return periods.month_end(year, month) if year and month else date_range.last if date_range else self._day
+        if year and month:
+            return periods.month_end(year, month)
+        return date_range.last if date_range else self._day
 
     def _end(self, cells: Cells) -> ToldDate | None:
         """Return a row's end date. An expected date takes precedence over the contract's date."""
@@ -438,7 +457,8 @@ class TableRows:
         sums: dict[tuple[int | None, str], ProgressLine] = {}
         for line in sorted(lines, key=lambda line: line.as_of or dt.date.min):
             previous = sums.get((line.year, line.identity), replace(line, paid=None))
-            paid, allotted = added(previous.paid, line.paid), line.allotted or previous.allotted
+            paid = added(previous.paid, line.paid)
+            allotted = line.allotted or previous.allotted
             sums[line.year, line.identity] = replace(line, paid=paid, allotted=allotted)
         return list(sums.values())
 

@@ -29,9 +29,11 @@ def with_satang(row: Cells, columns: Collection[int]) -> Cells:
 
     A pair that is not an amount becomes unreadable text, so that the user is asked about it.
     """
-    values, texts = dict(row.values), dict(row.texts)
+    values = dict(row.values)
+    texts = dict(row.texts)
     for column in columns:
-        value, text = values.pop(column, None), texts.pop(column, "")
+        value = values.pop(column, None)
+        text = texts.pop(column, "")
         if says_nothing(value) or (satang := read_number(value)) == 0:
             continue
         baht = Decimal(0) if says_nothing(values.get(column - 1)) else read_number(values[column - 1])
@@ -51,7 +53,10 @@ def payment_rows(
 
     Such a row has nothing in `other_columns` and is not the sum of the rows above.
     """
-    row_numbers, table_total, section_total, count = set(), Decimal(0), Decimal(0), 0
+    row_numbers = set()
+    table_total = Decimal(0)
+    section_total = Decimal(0)
+    count = 0
     for row in rows:
         amounts = [
             read_number(row.values[column]) for column in paid_columns if not says_nothing(row.values.get(column))
@@ -62,7 +67,9 @@ def payment_rows(
         if is_sum or any(map(is_total, row.texts.values())):
             section_total = Decimal(0)
         elif amounts:
-            table_total, section_total, count = table_total + amount, section_total + amount, count + bool(name)
+            table_total = table_total + amount
+            section_total = section_total + amount
+            count = count + bool(name)
             is_reversal = bool(name) and amount < 0
             if (
                 None not in amounts
@@ -96,10 +103,8 @@ def with_payments(project: Cells, parts: Sequence[Cells], paid_columns: Collecti
     """Return a project with the sum of all its payments, or with the last one."""
     columns = {column: _amounts([project, *parts], column) for column in paid_columns}
     totals = {column: sum(amounts) if add else amounts[-1] for column, amounts in columns.items() if amounts}
-    values, texts = (
-        {column: float(total) for column, total in totals.items()},
-        {column: format_plain(total) for column, total in totals.items()},
-    )
+    values = {column: float(total) for column, total in totals.items()}
+    texts = {column: format_plain(total) for column, total in totals.items()}
     return Cells(project.at, {**project.values, **values}, {**project.texts, **texts})
 
 
@@ -153,7 +158,9 @@ def with_instalments(project: Cells, parts: Sequence[Cells], paid_columns: dict[
 
     `paid_columns` maps each column to whether it is cumulative. The project's own row can hold the first instalment.
     """
-    values, texts, agrees = dict(project.values), dict(project.texts), True
+    values = dict(project.values)
+    texts = dict(project.texts)
+    agrees = True
     is_first = is_instalment(project, (), paid_columns, ())
     for column, is_cumulative in paid_columns.items():
         rows = [project, *parts] if is_first else parts
@@ -162,6 +169,7 @@ def with_instalments(project: Cells, parts: Sequence[Cells], paid_columns: dict[
             # The amounts may not be cumulative after all.
             agrees = agrees and (total == sum(amounts) or column in values)
             if is_first or says_nothing(values.get(column)):
-                values[column], texts[column] = float(total), format_plain(total)
+                values[column] = float(total)
+                texts[column] = format_plain(total)
             agrees = agrees and read_number(values[column]) in (total, sum(amounts))
     return Cells(project.at, values, texts), agrees

@@ -166,7 +166,8 @@ def _spread(uppers: Sequence[str], lowers: Sequence[str]) -> list[str]:
 
     If all groups repeat the same columns, a group's heading can be above any of its columns.
     """
-    counts, spread = Counter(filter(None, lowers)), list(uppers)
+    counts = Counter(filter(None, lowers))
+    spread = list(uppers)
     groups: list[dict[str, int]] = []
     for column, lower in enumerate(lowers):
         if column and lower and not spread[column]:

@@ -95,7 +95,8 @@ def _read(table: Table) -> SpendingFile:
     unknown_labels = []
     for row in rows:
         amounts = {key: _satang(table, row, column, scale) for key, column in table.amounts.items()}
-        label, units = table.label(row), table.units(row)
+        label = table.label(row)
+        units = table.units(row)
         if _TOTAL.match(label) or not (label or units):
             totals[row.number] = amounts
             continue
@@ -169,6 +170,7 @@ def _check_sums(table: Table, rows: Mapping[int, _Amounts], totals: Mapping[int,
     if totals:
         number = max(totals, key=lambda row_number: totals[row_number]["all", "budget"])  # The others are subtotals.
         for key, column in reversed(list(table.amounts.items())):
-            summed, stated = sum(row[key] for row in rows.values()), totals[number][key]
+            summed = sum(row[key] for row in rows.values())
+            stated = totals[number][key]
             if 2 * abs(summed - stated) > rounding * (len(rows) + 1):
                 raise refusal("total", f"{letters(column)}{number}")
