@@ -1,4 +1,4 @@
-"""A list as a question to the database, and the questions about its parts: by walk, by due moment, after a page."""
+"""Represents a task list as a database query, and derives queries for a scan, a due date range or a page."""
 
 from __future__ import annotations
 
@@ -14,28 +14,28 @@ _WAITING: Final = frozenset({Walk.WAITING_BY_SUBJECT, Walk.WAITING_BY_STEP, Walk
 
 @dataclass(frozen=True, slots=True)
 class Cursor:
-    """The moment (None where it had none) and the id after which a page continues."""
+    """The timestamp and ID of the task after which a page continues. `at` is None for an undated task."""
 
     at: dt.datetime | None
     last: int
 
 
 class Question(NamedTuple):
-    """The shape of a statement with its values."""
+    """The shape of a statement together with its parameter values."""
 
     shape: Shape
     values: dict[str, Any]
 
     @property
     def to_be_counted(self) -> list[Question]:
-        """The questions whose numbers together are that of this one."""
+        """The queries whose counts add up to the count of this query."""
         if self.shape.walk is Walk.WAITING_BY_SUBJECT and self.shape.sought is None:
             return [Question(self.shape._replace(ends_soon=True), self.values), self.by(Walk.HANDED)]
         return [*self.stretches, *([self.by(Walk.HANDED)] if self.shape.walk in _WAITING else ())]
 
     @property
     def stretches(self) -> list[Question]:
-        """The questions whose answers one after another are that of this one."""
+        """The queries whose results, concatenated in order, form the result of this query."""
         shape = self.shape
         if shape.walk is not Walk.WAITING_BY_URGENCY or shape.task or not shape.undated:
             return [self]
@@ -45,19 +45,19 @@ class Question(NamedTuple):
         ]
 
     def up_to(self, limit: int) -> Question:
-        """Return the same question about so many rows."""
+        """Return the same query with a row limit."""
         return Question(self.shape._replace(limit=limit), self.values)
 
-    def by(self, walk: Walk) -> Question:
-        """Return the same question in another way."""
-        return Question(self.shape._replace(walk=walk), self.values)
+    def by(self, strategy: Walk) -> Question:
+        """Return the same query with a different scan strategy."""
+        return Question(self.shape._replace(walk=strategy), self.values)
 
     def within(self, start: dt.datetime | None, end: dt.datetime | None, *, undated: bool = True) -> Question | None:
-        """Return the part that is due from a moment on and before another; None where there is no such moment."""
+        """Restrict the query to tasks due from `start` and before `end`. Return None if the range is empty."""
         start = max(filter(None, (start, self.values.get("due_from"))), default=None)
         undated = undated and end is None and self.shape.undated
-        known = self.values.get("due_before") if self.shape.ends else None
-        end = min(filter(None, (end, known)), default=None)
+        current_end = self.values.get("due_before") if self.shape.ends else None
+        end = min(filter(None, (end, current_end)), default=None)
         if start is not None and end is not None and start >= end:
             return None
         shape = self.shape._replace(starts=start is not None, ends=end is not None, undated=undated)
@@ -65,7 +65,7 @@ class Question(NamedTuple):
         return Question(shape, values)
 
     def after(self, cursor: Cursor | None) -> Question:
-        """Return what comes after the end of a page."""
+        """Return the query for the rows after a cursor."""
         if cursor is None:
             return self
         after = After.DATED if cursor.at is not None else After.UNDATED

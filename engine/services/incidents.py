@@ -1,4 +1,4 @@
-"""Incidents: list them, retry their jobs after repair, or lay them down."""
+"""Lists incidents, retries their jobs after a repair, and resolves them."""
 
 from __future__ import annotations
 
@@ -28,7 +28,8 @@ _I: Final = InstanceRow.__table__.c
 _FIND: Final = select(IncidentRow.__table__).where(_N.id == bindparam("key"))
 _WORK_AT: Final = select(_J.wait_id).where(_J.id == bindparam("key"), _J.kind.in_([JobKind.EXTERNAL, JobKind.CONTINUE]))
 _RETRIES_SET: Final = select(_J.retries).where(_J.id == bindparam("key"), _J.state == JobState.FAILED)
-# External work stays on offer while nobody takes it, or since a value was corrected, and is an incident meanwhile.
+# An external job can have an incident while it is still available to workers, either because no worker has fetched it
+# or because a variable was corrected.
 _RETRY: Final = (
     update(JobRow)
     .where(_J.id == bindparam("key"), OPEN_JOB, or_(_J.state == JobState.FAILED, _J.kind == JobKind.EXTERNAL))
@@ -89,9 +90,9 @@ class Incidents:
         Raises:
             InstanceNotFound: The instance does not exist.
         """
-        run = lock_run(self._tx, number(instance_id, InstanceNotFound))
-        incident_id = open_incident(self._tx, run, job_id=None, element_id=element_id, code=code, message=message)
-        run.save()
+        instance = lock_run(self._tx, number(instance_id, InstanceNotFound))
+        incident_id = open_incident(self._tx, instance, job_id=None, element_id=element_id, code=code, message=message)
+        instance.save()
         self._tx.dispatch()
         return self.get(incident_id)
 
@@ -106,9 +107,11 @@ class Incidents:
             StateConflict: The incident is already resolved, or has no job to retry; use `resolve` for the latter.
             NotAuthorized: The actor lacks permission.
         """
-        run, row = self._lock(incident_id, "retry_incident")
+        instance, row = self._lock(incident_id, "retry_incident")
         wait_id = self._tx.connection.execute(_WORK_AT, {"key": row["job_id"]}).scalar()
-        attempts = self._tx.config.job_retries if run is None or wait_id is None else attempts_at(run, wait_id)
+        attempts = (
+            self._tx.config.job_retries if instance is None or wait_id is None else attempts_at(instance, wait_id)
+        )
         attempts = self._tx.connection.execute(_RETRIES_SET, {"key": row["job_id"]}).scalar() or attempts
         values = {"key": row["job_id"], "at": self._tx.now, "left": attempts}
         job = self._tx.connection.execute(_RETRY, values).first() if row["job_id"] else None
@@ -119,17 +122,25 @@ class Incidents:
             )
         if job.kind != JobKind.EXTERNAL:
             self._tx.woken.append(job.id)
-        elif run is not None and self._begins_anew(run, job, row["code"]):
-            place = {"element_id": job.element_id, "wait_id": job.wait_id, "part": job.part}
-            facts = {"instance_id": run.id, "definition_id": run.definition_id, "payload": {"anew": True}}
-            insert_immediate(self._tx, JobKind.CONTINUE, **place, **facts, retries=attempts)
+        elif instance is not None and self._begins_anew(instance, job, row["code"]):
+            position = {"element_id": job.element_id, "wait_id": job.wait_id, "part": job.part}
+            job_fields = {
+                "instance_id": instance.id,
+                "definition_id": instance.definition_id,
+                "payload": {"anew": True},
+            }
+            insert_immediate(self._tx, JobKind.CONTINUE, **position, **job_fields, retries=attempts)
         elif row["code"] == NO_WORKER:
             return incident_view(row)
-        return self._close(run, row)
+        return self._close(instance, row)
 
-    def _begins_anew(self, run: Run, job: AnyRow, code: str) -> bool:
-        """Tell whether more can be done than to offer work again: here is its handler, or its type is worked out."""
-        work = run.deployed.process.elements[job.element_id].work
+    def _begins_anew(self, instance: Run, job: AnyRow, code: str) -> bool:
+        """Return whether to restart the step instead of only offering its job again.
+
+        A restart helps if this engine has a handler for the job, or if no worker fetched a job whose type is a FEEL
+        expression.
+        """
+        work = instance.deployed.process.elements[job.element_id].work
         return job.type in self._tx.ports.handlers or (code == NO_WORKER and work is not None and work.type.is_feel)
 
     def resolve(self, incident_id: int) -> Incident:
@@ -140,28 +151,31 @@ class Incidents:
             StateConflict: The incident is already resolved.
             NotAuthorized: The actor lacks permission.
         """
-        run, row = self._lock(incident_id, "resolve_incident")
-        return self._close(run, row)
+        instance, row = self._lock(incident_id, "resolve_incident")
+        return self._close(instance, row)
 
-    def _lock(self, incident_id: int, act: str) -> tuple[Run | None, dict[str, Any]]:
+    def _lock(self, incident_id: int, action: str) -> tuple[Run | None, dict[str, Any]]:
+        """Lock the incident's instance, check permission and that the incident is open, and return both."""
         row = self._row(incident_id)
-        run = lock_run(self._tx, row["instance_id"]) if row["instance_id"] is not None else None
+        instance = lock_run(self._tx, row["instance_id"]) if row["instance_id"] is not None else None
         row = self._row(incident_id)
-        instance = None
-        if run is not None:
-            found = self._tx.connection.execute(select(InstanceRow.__table__).where(_I.id == run.id)).mappings().one()
-            instance = instance_view(found, run.deployed.definition)
-        check(self._tx, act, instance)
+        instance_snapshot = None
+        if instance is not None:
+            instance_row = (
+                self._tx.connection.execute(select(InstanceRow.__table__).where(_I.id == instance.id)).mappings().one()
+            )
+            instance_snapshot = instance_view(instance_row, instance.deployed.definition)
+        check(self._tx, action, instance_snapshot)
         if row["state"] != IncidentState.OPEN:
             raise StateConflict(
                 "Expected an open incident, but it is resolved.", incident_id=incident_id, by=row["resolved_by"]
             )
-        return run, row
+        return instance, row
 
-    def _close(self, run: Run | None, row: dict[str, Any]) -> Incident:
-        resolve_incident(self._tx, run, row["id"], row["element_id"])
-        if run is not None:
-            run.save()
+    def _close(self, instance: Run | None, row: dict[str, Any]) -> Incident:
+        resolve_incident(self._tx, instance, row["id"], row["element_id"])
+        if instance is not None:
+            instance.save()
         self._tx.dispatch()
         return self.get(row["id"])
 

@@ -1,4 +1,4 @@
-"""Conditions that leave a database on its walk along an index, or tell it where to begin."""
+"""SQL conditions that keep the database on an ordered index scan, or determine where the scan starts."""
 
 from __future__ import annotations
 
@@ -11,29 +11,31 @@ from sqlalchemy.sql.functions import FunctionElement
 from sqlalchemy.types import NullType
 
 
-def asked_for_each(found: Select[Any]) -> ColumnElement[bool]:
-    """Return that a question about a row has an answer, asked for each row of a walk as it comes.
+def asked_for_each(subquery: Select[Any]) -> ColumnElement[bool]:
+    """Return the condition that a correlated subquery has a result, evaluated for each scanned row.
 
-    It says what EXISTS says, but PostgreSQL would turn that into a join and leave the order of the walk.
+    This is equivalent to EXISTS, which PostgreSQL would turn into a join that abandons the scan order.
     """
-    return found.limit(literal_column("1")).scalar_subquery().is_not(None)
+    return subquery.limit(literal_column("1")).scalar_subquery().is_not(None)
 
 
-def among(key: ColumnElement[Any], found: Select[Any]) -> ColumnElement[bool]:
-    """Return that a key is among those found, which are gathered once, before the walk.
+def among(key: ColumnElement[Any], subquery: Select[Any]) -> ColumnElement[bool]:
+    """Return the condition that a key is in the result of a subquery that runs once, before the scan.
 
-    It says what IN says, but stands in a CASE, or PostgreSQL would begin at them and leave the order of the walk.
+    This is equivalent to IN. It is wrapped in CASE because PostgreSQL would otherwise start from the subquery's rows
+    and abandon the scan order.
     """
-    return as_it_comes(key.in_(found))
+    return as_it_comes(key.in_(subquery))
 
 
-class beginning_at(FunctionElement[Any]):  # noqa: N801 - a function of SQL
-    """A key is among those found, and the database begins at them: at each it goes to its place in an index.
+class beginning_at(FunctionElement[Any]):  # noqa: N801 - named like an SQL function
+    """The condition that a key is in a subquery's result, evaluated with one index lookup per result row.
 
-    It says what IN says. PostgreSQL would guess how many are found, and where that seems much read all rows instead.
+    This is equivalent to IN. With IN, PostgreSQL would estimate the size of the result and read the whole table if the
+    estimate is large.
     """
 
-    type = NullType()  # else SQLite would be asked whether it is 1, and use no index
+    type = NullType()  # Otherwise the SQLite statement would compare the result with 1 and use no index.
     inherit_cache = True
 
     def __init__(self, key: ColumnElement[Any], found: Select[Any]) -> None:
@@ -42,19 +44,20 @@ class beginning_at(FunctionElement[Any]):  # noqa: N801 - a function of SQL
 
 @compiles(beginning_at)
 def _in(element: beginning_at, compiler: SQLCompiler, **options: Any) -> str:
-    key, found = (compiler.process(clause, **options) for clause in element.clauses)
-    return f"{key} IN {found}"
+    key, subquery = (compiler.process(clause, **options) for clause in element.clauses)
+    return f"{key} IN {subquery}"
 
 
 @compiles(beginning_at, "postgresql")
 def _any_of_array(element: beginning_at, compiler: SQLCompiler, **options: Any) -> str:
-    key, found = (compiler.process(clause, **options) for clause in element.clauses)
-    return f"{key} = ANY (ARRAY{found})"
+    key, subquery = (compiler.process(clause, **options) for clause in element.clauses)
+    return f"{key} = ANY (ARRAY{subquery})"
 
 
 def as_it_comes(condition: ColumnElement[bool]) -> ColumnElement[bool]:
-    """Return a condition about whose rarity PostgreSQL guesses nothing: it takes it to hold for every second row.
+    """Wrap a condition so that PostgreSQL assumes that it is true for half of the rows.
 
-    Of a question about other tables it would think that hardly a row passes, and read all instead of walking.
+    For a condition on other tables, PostgreSQL would expect almost no matches, and read all rows instead of scanning
+    the index in order.
     """
     return case((condition, true()), else_=false())

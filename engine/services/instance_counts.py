@@ -1,4 +1,4 @@
-"""Where the runs of a version stand: counted by element for its diagram, and the very runs behind each number."""
+"""Counts a version's running instances by diagram element, and lists the instances behind each count."""
 
 from __future__ import annotations
 
@@ -54,14 +54,14 @@ class InstanceCounts:
         Raises:
             ProcessNotFound: The process version does not exist.
         """
-        places = self._places(definition_id).subquery()
-        runs, late, stuck = places.c.run, places.c.late, places.c.stuck
+        positions = self._places(definition_id).subquery()
+        instance_id, late, stuck = positions.c.run, positions.c.late, positions.c.stuck
         statement = select(
-            places.c.element_id,
-            func.count(distinct(runs)).label("runs"),
-            func.count(distinct(case((late == 1, runs)))).label("late"),
-            func.count(distinct(case((stuck == 1, runs)))).label("stuck"),
-        ).group_by(places.c.element_id)
+            positions.c.element_id,
+            func.count(distinct(instance_id)).label("runs"),
+            func.count(distinct(case((late == 1, instance_id)))).label("late"),
+            func.count(distinct(case((stuck == 1, instance_id)))).label("stuck"),
+        ).group_by(positions.c.element_id)
         rows = self._tx.connection.execute(statement)
         return {row.element_id: StepCount(row.runs, row.late, row.stuck) for row in rows}
 
@@ -80,12 +80,12 @@ class InstanceCounts:
         Raises:
             ProcessNotFound: The process version does not exist.
         """
-        places = self._places(definition_id).subquery()
-        here = select(places.c.run).where(places.c.element_id == element_id)
-        for wanted, column in ((late, places.c.late), (stuck, places.c.stuck)):
+        positions = self._places(definition_id).subquery()
+        instance_ids = select(positions.c.run).where(positions.c.element_id == element_id)
+        for wanted, column in ((late, positions.c.late), (stuck, positions.c.stuck)):
             if wanted:
-                here = here.where(column == 1)
-        statement = select(InstanceRow.__table__).where(_I.id.in_(here))
+                instance_ids = instance_ids.where(column == 1)
+        statement = select(InstanceRow.__table__).where(_I.id.in_(instance_ids))
         if after is not None:
             statement = statement.where(_I.id < number(after, InstanceNotFound))
         rows = self._tx.connection.execute(statement.order_by(_I.id.desc()).limit(bounded(self._tx, limit)))
@@ -101,21 +101,24 @@ class InstanceCounts:
         return InstanceOverview(self._tx, definition_id, inside)
 
     def _places(self, definition_id: int) -> CompoundSelect[Any]:
-        """Return a row for each thing for which a run waits; what only listens beside a step is no place."""
-        elements = self._tx.models.get(self._tx.connection, definition_id).process.elements.values()
-        listening = [element.id for element in elements if element.kind in _LISTEN]
-        runs = select(_I.id).where(_I.definition_id == definition_id, _I.state.in_(_GOING))
+        """Return a query with a row for everything for which an instance is waiting.
 
-        def found(run: Any, element: Any, *, late: Any = 0, stuck: int = 0) -> Select[Any]:
-            marks = (cast(late, Integer).label("late"), cast(literal(stuck), Integer).label("stuck"))
-            return select(run.label("run"), element.label("element_id"), *marks).where(run.in_(runs))
+        Jobs and subscriptions of boundary and start events are excluded, because those events only listen.
+        """
+        elements = self._tx.models.get(self._tx.connection, definition_id).process.elements.values()
+        listener_ids = [element.id for element in elements if element.kind in _LISTEN]
+        running_ids = select(_I.id).where(_I.definition_id == definition_id, _I.state.in_(_GOING))
+
+        def select_waits(run: Any, element: Any, *, late: Any = 0, stuck: int = 0) -> Select[Any]:
+            flags = (cast(late, Integer).label("late"), cast(literal(stuck), Integer).label("stuck"))
+            return select(run.label("run"), element.label("element_id"), *flags).where(run.in_(running_ids))
 
         is_late = case((_T.due_at < bindparam("now", self._tx.now, type_=_T.due_at.type), 1), else_=0)
-        below = _BELOW.c
+        child = _BELOW.c
         return union_all(
-            found(_T.instance_id, _T.element_id, late=is_late).where(OPEN_TASK),
-            found(_J.instance_id, _J.element_id).where(OPEN_JOB, _J.element_id.not_in(listening)),
-            found(_S.instance_id, _S.element_id).where(_S.element_id.not_in(listening)),
-            found(below.parent_id, below.parent_element_id).where(below.state.in_(_GOING)),
-            found(_N.instance_id, _N.element_id, stuck=1).where(OPEN_INCIDENT, _N.element_id.is_not(None)),
+            select_waits(_T.instance_id, _T.element_id, late=is_late).where(OPEN_TASK),
+            select_waits(_J.instance_id, _J.element_id).where(OPEN_JOB, _J.element_id.not_in(listener_ids)),
+            select_waits(_S.instance_id, _S.element_id).where(_S.element_id.not_in(listener_ids)),
+            select_waits(child.parent_id, child.parent_element_id).where(child.state.in_(_GOING)),
+            select_waits(_N.instance_id, _N.element_id, stuck=1).where(OPEN_INCIDENT, _N.element_id.is_not(None)),
         )

@@ -50,7 +50,7 @@ class InstanceOverview:
             return {}
         grouped = select(self._waits, case(dict(groups), value=self._waits.c.element).label("name")).subquery()
         rows = self._tx.connection.execute(self._counts(grouped).add_columns(grouped.c.name).group_by(grouped.c.name))
-        return {name: StepCount(runs, late, stuck) for runs, late, stuck, name in rows if name is not None}
+        return {name: StepCount(total, late, stuck) for total, late, stuck, name in rows if name is not None}
 
     def most_urgent(
         self,
@@ -64,24 +64,28 @@ class InstanceOverview:
         """List the instances at some elements, or at any: those with an incident first, and then by due date."""
         waits = self._waits.c
         urgency = [column.nulls_last() for column in (waits.incident, waits.due_at, waits.task, waits.element)]
-        chosen = select(self._waits, func.row_number().over(partition_by=waits.run, order_by=urgency).label("rank"))
+        ranked_waits = select(
+            self._waits, func.row_number().over(partition_by=waits.run, order_by=urgency).label("rank")
+        )
         if elements is not None:
-            chosen = chosen.where(waits.element.in_(list(elements)))
+            ranked_waits = ranked_waits.where(waits.element.in_(list(elements)))
         if late:
-            chosen = chosen.where(waits.due_at < self._tx.now)
+            ranked_waits = ranked_waits.where(waits.due_at < self._tx.now)
         if stuck:
-            chosen = chosen.where(waits.incident.is_not(None))
-        first = chosen.subquery().c
+            ranked_waits = ranked_waits.where(waits.incident.is_not(None))
+        ranked = ranked_waits.subquery().c
         statement = (
-            select(InstanceRow.__table__, first.element, first.task, first.incident)
-            .where(_I.id == first.run, first.rank == 1)
-            .order_by(first.incident.nulls_last(), first.due_at.nulls_last(), _I.id.desc())
+            select(InstanceRow.__table__, ranked.element, ranked.task, ranked.incident)
+            .where(_I.id == ranked.run, ranked.rank == 1)
+            .order_by(ranked.incident.nulls_last(), ranked.due_at.nulls_last(), _I.id.desc())
             .limit(bounded(self._tx, limit))
             .offset(offset)
         )
         rows = self._tx.connection.execute(statement).mappings().all()
-        failed = select(IncidentRow.__table__).where(_N.id.in_([row["incident"] for row in rows if row["incident"]]))
-        incidents = {row["id"]: incident_view(row) for row in self._tx.connection.execute(failed).mappings()}
+        incident_query = select(IncidentRow.__table__).where(
+            _N.id.in_([row["incident"] for row in rows if row["incident"]])
+        )
+        incidents = {row["id"]: incident_view(row) for row in self._tx.connection.execute(incident_query).mappings()}
         return [
             WaitingInstance(
                 instance=instance_view(row, self._model.definition),
@@ -93,11 +97,11 @@ class InstanceOverview:
         ]
 
     def _counts(self, waits: Subquery) -> Select[int, int, int]:
-        run = waits.c.run
+        instance_id = waits.c.run
         return select(
-            func.count(distinct(run)),
-            func.count(distinct(case((waits.c.due_at < self._tx.now, run)))),
-            func.count(distinct(case((waits.c.incident.is_not(None), run)))),
+            func.count(distinct(instance_id)),
+            func.count(distinct(case((waits.c.due_at < self._tx.now, instance_id)))),
+            func.count(distinct(case((waits.c.incident.is_not(None), instance_id)))),
         )
 
     def _all_waits(self, definition_id: int, inside: str | None) -> Subquery:
@@ -116,15 +120,15 @@ class InstanceOverview:
         no_id = cast(null(), BIG)
         no_date = cast(null(), _T.due_at.type)
 
-        def waits(table: Any, task: Any = no_id, due_at: Any = no_date, incident: Any = no_id) -> Select[Any]:
+        def select_waits(table: Any, task: Any = no_id, due_at: Any = no_date, incident: Any = no_id) -> Select[Any]:
             element = func.coalesce(family.c.caller, table.element_id).label("element")
             details = (task.label("task"), due_at.label("due_at"), incident.label("incident"))
             return select(family.c.run, element, *details).where(table.instance_id == family.c.member)
 
         return union_all(
-            waits(_T, _T.id, _T.due_at).where(OPEN_TASK),
-            waits(_J).where(OPEN_JOB, _J.element_id.not_in(listeners)),
-            waits(_S).where(_S.element_id.not_in(listeners)),
-            waits(_N, incident=_N.id).where(OPEN_INCIDENT),
+            select_waits(_T, _T.id, _T.due_at).where(OPEN_TASK),
+            select_waits(_J).where(OPEN_JOB, _J.element_id.not_in(listeners)),
+            select_waits(_S).where(_S.element_id.not_in(listeners)),
+            select_waits(_N, incident=_N.id).where(OPEN_INCIDENT),
             select(family.c.run, family.c.caller, cast(null(), BIG), no_date, cast(null(), BIG)),
         ).subquery()

@@ -1,4 +1,4 @@
-"""Process instances: start, cancel, suspend, resume; look them up, with their variables and tokens."""
+"""Starts, cancels, suspends and resumes process instances, and reads their variables and tokens."""
 
 from __future__ import annotations
 
@@ -97,10 +97,10 @@ class Instances:
             NotAuthorized: The actor lacks permission.
             IdempotencyMismatch: The idempotency key was used for a different command.
         """
-        handed = checked_variables(self._tx, variables)
+        valid_variables = checked_variables(self._tx, variables)
         arguments = {
             "process": process_id,
-            "variables": handed,
+            "variables": valid_variables,
             "business_key": business_key,
             "version": version,
             "version_tag": version_tag,
@@ -108,16 +108,16 @@ class Instances:
             **({"tenant": tenant} if checked_tenant(tenant) else {}),
         }
 
-        def act() -> Instance:
+        def execute_start() -> Instance:
             definition_id = find_version(self._tx, process_id, version=version, version_tag=version_tag)
-            check_start(self._tx, definition_id, handed, tenant, business_key)
+            check_start(self._tx, definition_id, valid_variables, tenant, business_key)
             try:
-                plain = start_event and plain_start(self._tx, definition_id, start_event)
-                run = start_run(
+                start_element_id = start_event and plain_start(self._tx, definition_id, start_event)
+                instance = start_run(
                     self._tx,
                     definition_id,
-                    handed,
-                    start_element_id=plain,
+                    valid_variables,
+                    start_element_id=start_element_id,
                     isolated_in=tenant or "",
                     business_key=business_key,
                 )
@@ -127,9 +127,9 @@ class Instances:
                     element_id=failure.element_id,
                     reason=failure.code,
                 ) from failure
-            return self.get(str(run.id)) if with_variables else self._plain(run.id)
+            return self.get(str(instance.id)) if with_variables else self._plain(instance.id)
 
-        return self._commands.once(Instance, "start", arguments, act, idempotency_key)
+        return self._commands.once(Instance, "start", arguments, execute_start, idempotency_key)
 
     def cancel(self, instance_id: str, *, reason: str) -> Instance:
         """Cancel an instance and all instances that it called.
@@ -140,15 +140,15 @@ class Instances:
             StateConflict: Another instance called this one. Cancel the root instance instead.
             NotAuthorized: The actor lacks permission.
         """
-        run = self._lock(instance_id, "cancel", InstanceState.CANCELLED)
-        if run.parent_id is not None:
+        instance = self._lock(instance_id, "cancel", InstanceState.CANCELLED)
+        if instance.parent_id is not None:
             raise StateConflict(
                 "Expected a run that no other run has called, but this one is a child; cancel its root.",
                 instance_id=instance_id,
-                root_id=str(run.root_id),
+                root_id=str(instance.root_id),
             )
-        close_run(self._tx, run, InstanceState.CANCELLED, reason)
-        return self._saved(run)
+        close_run(self._tx, instance, InstanceState.CANCELLED, reason)
+        return self._saved(instance)
 
     def suspend(self, instance_id: str, *, reason: str = "") -> Instance:
         """Suspend an instance and all instances that it called. Their tasks cannot be completed and no jobs run.
@@ -158,9 +158,9 @@ class Instances:
             InstanceNotActive: The instance is suspended or has ended.
             NotAuthorized: The actor lacks permission.
         """
-        run = self._lock(instance_id, "suspend", InstanceState.SUSPENDED)
-        self._hold_tree(run, InstanceState.SUSPENDED, reason)
-        return self._saved(run)
+        instance = self._lock(instance_id, "suspend", InstanceState.SUSPENDED)
+        self._hold_tree(instance, InstanceState.SUSPENDED, reason)
+        return self._saved(instance)
 
     def resume(self, instance_id: str) -> Instance:
         """Resume a suspended instance and all instances that it called. Work that became due meanwhile runs once.
@@ -170,9 +170,9 @@ class Instances:
             InstanceNotActive: The instance is not suspended.
             NotAuthorized: The actor lacks permission.
         """
-        run = self._lock(instance_id, "resume", InstanceState.ACTIVE)
-        self._hold_tree(run, InstanceState.ACTIVE, "")
-        return self._saved(run)
+        instance = self._lock(instance_id, "resume", InstanceState.ACTIVE)
+        self._hold_tree(instance, InstanceState.ACTIVE, "")
+        return self._saved(instance)
 
     def set_variables(
         self,
@@ -193,35 +193,39 @@ class Instances:
             DecidedByOthers: A variable belongs to a protected decision step.
             IdempotencyMismatch: The idempotency key was used for a different command.
         """
-        handed = checked_variables(self._tx, variables)
-        run_id = number(instance_id, InstanceNotFound)
-        check(self._tx, "set_variables", self._plain(run_id), variables=handed)
-        arguments = {"instance": instance_id, "variables": handed, "reason": reason}
+        valid_variables = checked_variables(self._tx, variables)
+        numeric_id = number(instance_id, InstanceNotFound)
+        check(self._tx, "set_variables", self._plain(numeric_id), variables=valid_variables)
+        arguments = {"instance": instance_id, "variables": valid_variables, "reason": reason}
         return self._commands.once(
-            Instance, "set_variables", arguments, lambda: self._set_variables(run_id, handed, reason), idempotency_key
+            Instance,
+            "set_variables",
+            arguments,
+            lambda: self._set_variables(numeric_id, valid_variables, reason),
+            idempotency_key,
         )
 
-    def _set_variables(self, run_id: int, handed: dict[str, object], reason: str) -> Instance:
-        run = lock_run(self._tx, run_id)
-        run.ensure_active()
-        expect_free(self._tx, run.deployed.process, handed)
-        expect_no_steering(run, handed)
-        run.record("variables_set", None, {"variables": handed, "reason": reason}, by=self._tx.actor)
-        process_id = run.deployed.process.id
+    def _set_variables(self, numeric_id: int, valid_variables: dict[str, object], reason: str) -> Instance:
+        instance = lock_run(self._tx, numeric_id)
+        instance.ensure_active()
+        expect_free(self._tx, instance.deployed.process, valid_variables)
+        expect_no_steering(instance, valid_variables)
+        instance.record("variables_set", None, {"variables": valid_variables, "reason": reason}, by=self._tx.actor)
+        process_id = instance.deployed.process.id
 
         def repair(process: LoadedProcess) -> None:
-            process.set_variables(process_id, handed)
+            process.set_variables(process_id, valid_variables)
             process.take_up()
 
         try:
-            stepper.advance(run, repair, submitted=handed)
+            stepper.advance(instance, repair, submitted=valid_variables)
         except StepFailed as failure:
             raise ExpressionError(
                 f"Expected values that the steps can work with, but at {failure.element_id!r}: {failure.message}",
                 element_id=failure.element_id,
                 reason=failure.code,
             ) from failure
-        return self._saved(run)
+        return self._saved(instance)
 
     def hold(self, instance_id: str) -> None:
         """Lock an instance until the transaction ends. To avoid deadlocks, call this before locking your own rows.
@@ -237,12 +241,13 @@ class Instances:
         Raises:
             InstanceNotFound: The instance does not exist.
         """
-        found = self._plain(number(instance_id, InstanceNotFound))
-        if found.state in (InstanceState.ACTIVE, InstanceState.SUSPENDED):
+        instance = self._plain(number(instance_id, InstanceNotFound))
+        if instance.state in (InstanceState.ACTIVE, InstanceState.SUSPENDED):
             return replace(
-                found, variables=stepper.visible_variables(self._tx, int(found.id), definition_id=found.definition_id)
+                instance,
+                variables=stepper.visible_variables(self._tx, int(instance.id), definition_id=instance.definition_id),
             )
-        return found
+        return instance
 
     def find(
         self,
@@ -270,9 +275,9 @@ class Instances:
         for column, value in ((_I.definition_id, definition_id), (_I.business_key, business_key)):
             if value is not None:
                 statement = statement.where(column == value)
-        for column, text in ((_I.parent_id, parent_id), (_I.root_id, root_id)):
-            if text is not None:
-                statement = statement.where(column == number(text, InstanceNotFound))
+        for column, related_id in ((_I.parent_id, parent_id), (_I.root_id, root_id)):
+            if related_id is not None:
+                statement = statement.where(column == number(related_id, InstanceNotFound))
         if state is not None:
             statement = statement.where(_I.state == str(InstanceState(state)))
         statement = statement if tenants is None else statement.where(_I.tenant.in_(tenants))
@@ -285,30 +290,34 @@ class Instances:
         return self._views(statement)
 
     def get_many(self, instance_ids: Collection[str]) -> dict[str, Instance]:
-        """Return those of these instances that exist, by ID, without the variables of running ones."""
-        wanted = _I.id.in_([number(one, InstanceNotFound) for one in instance_ids])
-        return {one.id: one for one in self._views(select(InstanceRow.__table__).where(wanted))}
+        """Return instances by ID, without the variables of running ones. Unknown IDs are omitted."""
+        has_requested_id = _I.id.in_([number(instance_id, InstanceNotFound) for instance_id in instance_ids])
+        return {
+            instance.id: instance for instance in self._views(select(InstanceRow.__table__).where(has_requested_id))
+        }
 
     def _views(self, statement: Select[Any]) -> list[Instance]:
-        get = self._tx.models.get
+        get_model = self._tx.models.get
         return [
-            instance_view(row, get(self._tx.connection, row["definition_id"]).definition)
+            instance_view(row, get_model(self._tx.connection, row["definition_id"]).definition)
             for row in self._tx.connection.execute(statement).mappings().all()
         ]
 
     def count_by_version(self, process_id: str | None = None) -> dict[int, dict[str, int]]:
         """Count instances by definition ID and state. The extra key `incidents` counts those with an open incident."""
-        runs = select(_I.definition_id, _I.state, func.count().label("runs")).group_by(_I.definition_id, _I.state)
-        open_ones = select(_N.instance_id).where(OPEN_INCIDENT)
-        stuck = select(_I.definition_id, func.count().label("runs")).where(_I.id.in_(open_ones))
-        stuck = stuck.group_by(_I.definition_id)
+        count_by_state = select(_I.definition_id, _I.state, func.count().label("runs")).group_by(
+            _I.definition_id, _I.state
+        )
+        ids_with_incident = select(_N.instance_id).where(OPEN_INCIDENT)
+        count_with_incident = select(_I.definition_id, func.count().label("runs")).where(_I.id.in_(ids_with_incident))
+        count_with_incident = count_with_incident.group_by(_I.definition_id)
         if process_id is not None:
             versions = _I.definition_id.in_(select(_D.id).where(_D.key == process_id))
-            runs, stuck = runs.where(versions), stuck.where(versions)
+            count_by_state, count_with_incident = count_by_state.where(versions), count_with_incident.where(versions)
         counts: dict[int, dict[str, int]] = {}
-        for row in self._tx.connection.execute(runs):
+        for row in self._tx.connection.execute(count_by_state):
             counts.setdefault(row.definition_id, {"incidents": 0})[row.state] = row.runs
-        for row in self._tx.connection.execute(stuck):
+        for row in self._tx.connection.execute(count_with_incident):
             counts.setdefault(row.definition_id, {})["incidents"] = row.runs
         return counts
 
@@ -319,10 +328,10 @@ class Instances:
             InstanceNotFound: The instance does not exist.
         """
         key = number(instance_id, InstanceNotFound)
-        found = self._plain(key)
-        if found.state not in (InstanceState.ACTIVE, InstanceState.SUSPENDED):
+        instance = self._plain(key)
+        if instance.state not in (InstanceState.ACTIVE, InstanceState.SUSPENDED):
             return []
-        return stepper.tokens(self._tx, key, found.definition_id)
+        return stepper.tokens(self._tx, key, instance.definition_id)
 
     def waiting_at(self, instance_id: str) -> list[tuple[str, str]]:
         """Return where an instance and all instances that it called are waiting, with one statement.
@@ -347,9 +356,10 @@ class Instances:
         """
         return self.get(instance_id).variables
 
-    def _hold_tree(self, run: Run, state: InstanceState, reason: str) -> None:
+    def _hold_tree(self, instance: Run, state: InstanceState, reason: str) -> None:
+        """Suspend or resume an instance and its descendants. The caller saves the instance itself."""
         suspends = state is InstanceState.SUSPENDED
-        pending = [run]
+        pending = [instance]
         while pending:
             current = pending.pop()
             if state in INSTANCE_TRANSITIONS[current.state]:
@@ -359,28 +369,30 @@ class Instances:
                 current.record(kind, None, {"reason": reason} if reason else None, by=self._tx.actor)
                 event = events.InstanceSuspended if suspends else events.InstanceResumed
                 self._tx.emit(event(**run_facts(self._tx, current)))
-                if current is not run:
+                if current is not instance:
                     current.save()
-            below = self._tx.connection.execute(_BELOW, {"run": current.id}).scalars().all()
-            pending += [lock_run(self._tx, child) for child in sorted(below)]
+            child_ids = self._tx.connection.execute(_BELOW, {"run": current.id}).scalars().all()
+            pending += [lock_run(self._tx, child) for child in sorted(child_ids)]
 
-    def _lock(self, instance_id: str, act: str, becomes: InstanceState) -> Run:
-        run = lock_run(self._tx, number(instance_id, InstanceNotFound))
-        check(self._tx, act, self._plain(run.id))
-        if becomes not in INSTANCE_TRANSITIONS[run.state]:
+    def _lock(self, instance_id: str, action: str, new_state: InstanceState) -> Run:
+        """Lock an instance, and check that the actor has permission and that the state change is allowed."""
+        instance = lock_run(self._tx, number(instance_id, InstanceNotFound))
+        check(self._tx, action, self._plain(instance.id))
+        if new_state not in INSTANCE_TRANSITIONS[instance.state]:
             raise InstanceNotActive(
-                f"Expected a run that can be {becomes}, but {instance_id} is {run.state}.",
+                f"Expected a run that can be {new_state}, but {instance_id} is {instance.state}.",
                 instance_id=instance_id,
-                state=str(run.state),
+                state=str(instance.state),
             )
-        return run
+        return instance
 
-    def _saved(self, run: Run) -> Instance:
-        run.save()
+    def _saved(self, instance: Run) -> Instance:
+        instance.save()
         self._tx.dispatch()
-        return self.get(str(run.id))
+        return self.get(str(instance.id))
 
     def _plain(self, key: int) -> Instance:
+        """Load an instance without reading the variables of a running one."""
         row = _FIND.row(self._tx.connection, {"key": key})
         if row is None:
             raise InstanceNotFound(instance_id=str(key))

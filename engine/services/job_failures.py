@@ -1,4 +1,4 @@
-"""A job has failed: why, and what becomes of it, another attempt or an incident."""
+"""Records why a job failed, and either schedules another attempt or opens an incident."""
 
 from __future__ import annotations
 
@@ -38,16 +38,17 @@ _LONGEST_ERROR: Final = 10_000
 
 @dataclass(frozen=True, slots=True)
 class Failure:
-    """Why a job failed: a stable code, an element, words."""
+    """The cause of a job's failure: a stable code, a message and the element."""
 
     code: str
     message: str
     element_id: str | None = None
-    is_expected: bool = False  # the diagram, its data or the host's code are to blame; the words say all about it
+    # Caused by the diagram, its data or application code; the message fully explains it.
+    is_expected: bool = False
 
     @classmethod
     def of(cls, error: Exception) -> Failure:
-        """Read a failure off what was raised."""
+        """Create a failure from an exception."""
         if isinstance(error, StepFailed):
             return cls(error.code, error.message, error.element_id or None, is_expected=True)
         if isinstance(error, EngineError):
@@ -57,14 +58,14 @@ class Failure:
 
 def fail_job(
     tx: Transaction,
-    run: Run | None,
+    instance: Run | None,
     job: Mapping[str, Any],
     failure: Failure,
     *,
     retries: int | None = None,
     back_off: dt.timedelta | None = None,
 ) -> None:
-    """Record a failed attempt of a job whose run is locked; `retries` and `back_off` are what a worker has said."""
+    """Record a failed attempt of a job whose instance is locked. A worker may supply `retries` and `back_off`."""
     decision = decide(
         tx.config,
         retries=job["retries"] if retries is None else retries + 1,
@@ -73,7 +74,8 @@ def fail_job(
         attempt=job["attempts"],
     )
     due_at = decision.due_at if back_off is None or decision.due_at is None else tx.now + back_off
-    message = failure.message[:_LONGEST_ERROR].replace("\0", "?").encode(errors="replace").decode()  # can be stored
+    # Safe to store.
+    message = failure.message[:_LONGEST_ERROR].replace("\0", "?").encode(errors="replace").decode()
     values = {
         "key": job["id"],
         "seen_state": job["state"],
@@ -85,36 +87,36 @@ def fail_job(
     }
     if tx.connection.execute(_PUT, values).rowcount != 1:
         return  # another worker has recorded its own failure of the same attempt
-    element = _element(run, failure.element_id or job["element_id"])
-    if run is not None:
-        if job["kind"] == JobKind.EXTERNAL:  # whose lease ran out may still answer
-            resolve_of_job(tx, run, job["id"])
+    element = _element(instance, failure.element_id or job["element_id"])
+    if instance is not None:
+        if job["kind"] == JobKind.EXTERNAL:  # A worker whose lease has expired may still report a result.
+            resolve_of_job(tx, instance, job["id"])
         details = {"job": job["id"], "code": failure.code, "error": message, "retries": decision.retries}
-        run.record("job_failed", element, details)
+        instance.record("job_failed", element, details)
     tx.emit(
         JobFailed(
             at=tx.now,
             actor=tx.actor.id,
             capacity=tx.actor.capacity,
             job_id=job["id"],
-            instance_id=str(run.id) if run else None,
+            instance_id=str(instance.id) if instance else None,
             element_id=element,
             error=message,
             retries=decision.retries,
         )
     )
     if due_at is None:
-        open_incident(tx, run, job_id=job["id"], element_id=element, code=failure.code, message=message)
+        open_incident(tx, instance, job_id=job["id"], element_id=element, code=failure.code, message=message)
     else:
         tx.will_be_due(due_at)
-    if run is not None:
-        run.save()
+    if instance is not None:
+        instance.save()
     tx.dispatch()
 
 
-def _element(run: Run | None, failed_at: str | None) -> str | None:
-    """Name an element of the diagram: a flow whose condition fails belongs to the element it leaves."""
-    if run is None or failed_at is None:
+def _element(instance: Run | None, failed_at: str | None) -> str | None:
+    """Return the ID of the failed element. A failed flow condition is attributed to the flow's source."""
+    if instance is None or failed_at is None:
         return failed_at
-    flow = run.deployed.process.flows.get(failed_at)
+    flow = instance.deployed.process.flows.get(failed_at)
     return flow.source if flow is not None else failed_at

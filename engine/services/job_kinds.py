@@ -1,4 +1,4 @@
-"""What each kind of internal job does when it is its turn; the job itself is taken in the same transaction."""
+"""Executes each kind of internal job. The caller claims the job in the same transaction."""
 
 from __future__ import annotations
 
@@ -32,97 +32,101 @@ _PARENT: Final = select(_I.parent_id, _I.root_id, _I.tenant, _I.isolated, _I.bus
 Job = Columns
 
 
-def run_in_instance(tx: Transaction, run: Run, job: Job, payload: Mapping[str, Any]) -> None:
-    """Do a job that acts in a locked instance."""
-    _IN_INSTANCE[JobKind(job["kind"])](tx, run, job, payload)
-    run.save()
+def run_in_instance(tx: Transaction, instance: Run, job: Job, payload: Mapping[str, Any]) -> None:
+    """Run a job in an instance that the caller has locked."""
+    _IN_INSTANCE[JobKind(job["kind"])](tx, instance, job, payload)
+    instance.save()
     tx.dispatch()
 
 
 def run_alone(tx: Transaction, job: Job, payload: Mapping[str, Any]) -> None:
-    """Do a job that starts an instance."""
+    """Run a job that starts an instance."""
     _ALONE[JobKind(job["kind"])](tx, job, payload)
     tx.dispatch()
 
 
-def _fire_timer(tx: Transaction, run: Run, job: Job, _payload: Mapping[str, Any]) -> None:
-    run.record("timer_fired", job["element_id"], _lateness(tx, job))
-    wait, part = job["wait_id"], job["part"]
-    stepper.advance(run, lambda process: process.fire(wait, part), part=part)
+def _fire_timer(tx: Transaction, instance: Run, job: Job, _payload: Mapping[str, Any]) -> None:
+    instance.record("timer_fired", job["element_id"], _lateness(tx, job))
+    wait_id, part = job["wait_id"], job["part"]
+    stepper.advance(instance, lambda process: process.fire(wait_id, part), part=part)
 
 
-def _continue(_tx: Transaction, run: Run, job: Job, payload: Mapping[str, Any]) -> None:
+def _continue(_tx: Transaction, instance: Run, job: Job, payload: Mapping[str, Any]) -> None:
+    """Restart a step, retry a token or simply advance the instance, as the job specifies."""
     if payload.get("anew"):
-        wait, part = job["wait_id"], job["part"]
-        stepper.advance(run, lambda process: process.work_anew(wait, part), part=part)
+        wait_id, part = job["wait_id"], job["part"]
+        stepper.advance(instance, lambda process: process.work_anew(wait_id, part), part=part)
         return
     if (token := job["wait_id"]) is not None:
-        stepper.advance(run, lambda process: process.take_up(token), keep=False, retried=token)
+        stepper.advance(instance, lambda process: process.take_up(token), keep=False, retried=token)
         return
-    stepper.advance(run, _nothing, keep=False, steps_before=payload.get("steps", 0))
+    stepper.advance(instance, _nothing, keep=False, steps_before=payload.get("steps", 0))
 
 
-def _deliver_message(tx: Transaction, run: Run, job: Job, payload: Mapping[str, Any]) -> None:
-    number, wait, part = payload["message"], job["wait_id"], job["part"]
-    if not correlation.expects(tx, run.id, wait, number):
-        return  # whoever took the wait away has sent the message on
-    message = correlation.read_message(tx, number)
+def _deliver_message(tx: Transaction, instance: Run, job: Job, payload: Mapping[str, Any]) -> None:
+    message_id, wait_id, part = payload["message"], job["wait_id"], job["part"]
+    if not correlation.expects(tx, instance.id, wait_id, message_id):
+        return  # The operation that removed the wait has already forwarded the message.
+    message = correlation.read_message(tx, message_id)
     variables = stepper.read_variables(message.variables)
     if tx.ports.reserved is not None and message.name not in tx.ports.reserved.messages:
-        variables = without_decisions(run, [job["element_id"]], variables)
-    ignored = ignored_variables(run, [job["element_id"]], variables) if message.tenant else set()
+        variables = without_decisions(instance, [job["element_id"]], variables)
+    ignored = ignored_variables(instance, [job["element_id"]], variables) if message.tenant else set()
     variables = {name: value for name, value in variables.items() if name not in ignored}
-    tx.delivering.add(number)
-    details = {"name": message.name, "key": message.correlation_key, "message": number, "variables": variables}
+    tx.delivering.add(message_id)
+    details = {"name": message.name, "key": message.correlation_key, "message": message_id, "variables": variables}
     details |= {"ignored": sorted(ignored)} if ignored else {}
-    run.record("message_received", job["element_id"], details)
+    instance.record("message_received", job["element_id"], details)
     key = message.correlation_key
-    stepper.advance(run, lambda process: process.fire(wait, part, variables, key), part=part, submitted=variables)
-    correlation.release_subscription(tx, run.id, wait, number)
+    stepper.advance(
+        instance, lambda process: process.fire(wait_id, part, variables, key), part=part, submitted=variables
+    )
+    correlation.release_subscription(tx, instance.id, wait_id, message_id)
 
 
-def _deliver_signal(_tx: Transaction, run: Run, _job: Job, payload: Mapping[str, Any]) -> None:
+def _deliver_signal(_tx: Transaction, instance: Run, _job: Job, payload: Mapping[str, Any]) -> None:
     elements = [element for *_wait, element in payload["waits"]]
-    variables = without_decisions(run, elements, payload["variables"])
-    ignored = ignored_variables(run, elements, variables) if payload.get("tenant") else set()
+    variables = without_decisions(instance, elements, payload["variables"])
+    ignored = ignored_variables(instance, elements, variables) if payload.get("tenant") else set()
     variables = {name: value for name, value in variables.items() if name not in ignored}
-    waits = [(wait, part) for wait, part, _element in payload["waits"]]
+    waits = [(wait_id, part) for wait_id, part, _element in payload["waits"]]
     details = {"name": payload["signal"], "variables": variables}
     details |= {"ignored": sorted(ignored)} if ignored else {}
-    run.record("signal_received", elements[0], details)
-    stepper.advance(run, lambda process: process.signal(waits, variables), part=waits[0][1], submitted=variables)
+    instance.record("signal_received", elements[0], details)
+    stepper.advance(instance, lambda process: process.signal(waits, variables), part=waits[0][1], submitted=variables)
 
 
-def _child_is_done(_tx: Transaction, run: Run, job: Job, payload: Mapping[str, Any]) -> None:
-    for told in payload.get("told") or (payload,):
-        if run.state is not InstanceState.ACTIVE or not stepper.is_waiting(run, job["wait_id"], job["part"]):
-            return  # the call was left at the moment when the child told of itself, or by what it told first
-        _hear_child(run, job, {"child": str(payload["child"])}, told)
+def _child_is_done(_tx: Transaction, instance: Run, job: Job, payload: Mapping[str, Any]) -> None:
+    for report in payload.get("told") or (payload,):
+        if instance.state is not InstanceState.ACTIVE or not stepper.is_waiting(instance, job["wait_id"], job["part"]):
+            return  # The parent left the call activity, either concurrently or because of an earlier report.
+        _hear_child(instance, job, {"child": str(payload["child"])}, report)
 
 
-def _hear_child(run: Run, job: Job, child: Mapping[str, Any], told: Mapping[str, Any]) -> None:
-    wait, part, variables = job["wait_id"], job["part"], dict(told.get("variables") or {})
-    escalation, error = told.get("escalation"), told.get("error")
+def _hear_child(instance: Run, job: Job, child: Mapping[str, Any], report: Mapping[str, Any]) -> None:
+    """Pass a child instance's completion, error or escalation to the parent's call activity."""
+    wait_id, part, variables = job["wait_id"], job["part"], dict(report.get("variables") or {})
+    escalation, error = report.get("escalation"), report.get("error")
     if escalation is None and error is None:
-        run.record("child_completed", job["element_id"], child)
-        stepper.advance(run, lambda process: process.child_completed(wait, part, variables), part=part)
+        instance.record("child_completed", job["element_id"], child)
+        stepper.advance(instance, lambda process: process.child_completed(wait_id, part, variables), part=part)
         return
-    handed = dict(told.get("handed") or {})
+    event_variables = dict(report.get("handed") or {})
 
     def throw(process: LoadedProcess) -> None:
-        process.child_told(wait, part, variables)
+        process.child_told(wait_id, part, variables)
         if error is not None:
-            process.throw_error(wait, part, error, told.get("message") or "", handed)
+            process.throw_error(wait_id, part, error, report.get("message") or "", event_variables)
         else:
-            process.escalate(wait, part, str(escalation), handed)
+            process.escalate(wait_id, part, str(escalation), event_variables)
 
     kind = "child_escalated" if error is None else "child_failed"
-    run.record(kind, job["element_id"], {**child, "code": error or escalation})
-    stepper.advance(run, throw, part=part)
+    instance.record(kind, job["element_id"], {**child, "code": error or escalation})
+    stepper.advance(instance, throw, part=part)
 
 
-def _cancel_child(tx: Transaction, run: Run, _job: Job, _payload: Mapping[str, Any]) -> None:
-    close_run(tx, run, InstanceState.CANCELLED, "caller_left")
+def _cancel_child(tx: Transaction, instance: Run, _job: Job, _payload: Mapping[str, Any]) -> None:
+    close_run(tx, instance, InstanceState.CANCELLED, "caller_left")
 
 
 def _start_child(tx: Transaction, job: Job, payload: Mapping[str, Any]) -> None:
@@ -155,38 +159,44 @@ def _start_by_timer(tx: Transaction, job: Job, payload: Mapping[str, Any]) -> No
 
 
 def _start_by_message(tx: Transaction, job: Job, payload: Mapping[str, Any]) -> None:
-    number = payload["message"]
-    message = correlation.read_message(tx, number)
+    message_id = payload["message"]
+    message = correlation.read_message(tx, message_id)
     correlation.lock_correlation(tx, [(message.name, message.correlation_key)])
     if correlation.is_running_for(tx, message.name, message.correlation_key, tenant=message.tenant):
-        correlation.put_back(tx, number)
+        correlation.put_back(tx, message_id)
         return
     start = _start_of(tx, job)
     part = part_of(start, EventKind.MESSAGE, message.name)
     variables = stepper.read_variables(message.variables)
-    if message.correlation_key and len(start.keeps) == 1:  # the run belongs to this conversation, whatever was sent
+    # Keep the correlation key even if the variables omit it.
+    if message.correlation_key and len(start.keeps) == 1:
         variables = {start.keeps[0].target: message.correlation_key, **variables}
     cause = {"message": message.name, "key": message.correlation_key}
-    arrival = Arrival(part or 0, variables, cause, number, message.name, message.correlation_key, message.tenant)
-    run = _begin(tx, job, part, arrival, message_name=message.name, message_key=message.correlation_key or None)
-    if run is not None:
-        correlation.set_receiver(tx, number, run.id)
+    trigger = Arrival(part or 0, variables, cause, message_id, message.name, message.correlation_key, message.tenant)
+    instance = _begin(tx, job, part, trigger, message_name=message.name, message_key=message.correlation_key or None)
+    if instance is not None:
+        correlation.set_receiver(tx, message_id, instance.id)
 
 
 def _start_by_signal(tx: Transaction, job: Job, payload: Mapping[str, Any]) -> None:
     part = part_of(_start_of(tx, job), EventKind.SIGNAL, payload["signal"])
-    arrival = Arrival(
+    trigger = Arrival(
         part or 0, dict(payload["variables"]), {"signal": payload["signal"]}, tenant=payload.get("tenant", "")
     )
-    _begin(tx, job, part, arrival)
+    _begin(tx, job, part, trigger)
 
 
-def _begin(tx: Transaction, job: Job, part: int | None, arrival: Arrival, **columns: Any) -> Run | None:
-    """Start a run by one event, or note it where several have to come."""
+def _begin(tx: Transaction, job: Job, part: int | None, trigger: Arrival, **columns: Any) -> Run | None:
+    """Start an instance, or store the trigger if the start event is still waiting for other triggers."""
     if part is not None:
-        return gather(tx, job["definition_id"], job["element_id"], len(awaited_by(_start_of(tx, job))), arrival)
-    found = {"start_element_id": job["element_id"], "cause": arrival.cause, "isolated_in": arrival.tenant, **columns}
-    return start_run(tx, job["definition_id"], arrival.variables, **found)
+        return gather(tx, job["definition_id"], job["element_id"], len(awaited_by(_start_of(tx, job))), trigger)
+    start_options = {
+        "start_element_id": job["element_id"],
+        "cause": trigger.cause,
+        "isolated_in": trigger.tenant,
+        **columns,
+    }
+    return start_run(tx, job["definition_id"], trigger.variables, **start_options)
 
 
 def _start_of(tx: Transaction, job: Job) -> Element:
@@ -194,7 +204,7 @@ def _start_of(tx: Transaction, job: Job) -> Element:
 
 
 def _nothing(_process: LoadedProcess) -> None:
-    """Going on needs no act."""
+    """Do nothing, because advancing an instance needs no prior action."""
 
 
 def _lateness(tx: Transaction, job: Job) -> dict[str, object]:
@@ -206,7 +216,7 @@ def _caller_of(tx: Transaction, job: Job) -> AnyRow:
     """Read the calling instance, and refuse a call that is nested too deeply.
 
     Raises:
-        StepFailed: Calls are nested deeper than the engine's limit: a process that calls itself.
+        StepFailed: Calls are nested deeper than the engine's limit, as when a process calls itself.
     """
     depth, current = 1, tx.connection.execute(_PARENT, {"key": job["instance_id"]}).one()
     caller = current

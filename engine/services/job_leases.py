@@ -1,4 +1,4 @@
-"""External work: a worker holds a job for a time (`EngineConfig.lock_duration`), extends that, and answers."""
+"""Leases external jobs to workers for `EngineConfig.lock_duration`, renews leases and accepts results."""
 
 from __future__ import annotations
 
@@ -130,31 +130,31 @@ class JobLeases:
             raise InvalidArgument("Expected the name of the worker, but got none.")
         until = self._until(lock)
         count = bounded(self._tx, limit)
-        wanted = {"work": work, "now": self._tx.now, "count": count}
-        free = _free(tenants, process_ids).with_for_update(skip_locked=True)
-        while True:  # an empty answer tells a worker that nothing is left
-            rows = self._tx.connection.execute(free, wanted).mappings().all()
-            offered, given_up = still_offered(self._tx, rows)
-            if offered or not given_up:
+        parameters = {"work": work, "now": self._tx.now, "count": count}
+        statement = _free(tenants, process_ids).with_for_update(skip_locked=True)
+        while True:  # Look past failed jobs, because an empty result tells the worker that no jobs are left.
+            rows = self._tx.connection.execute(statement, parameters).mappings().all()
+            offered, failed_count = still_offered(self._tx, rows)
+            if offered or not failed_count:
                 break
-        found = UnclaimedJobs(self._tx).taken(offered, leaves_more=len(rows) == count)
-        if found:
-            ids = [row["id"] for row in found]
+        jobs = UnclaimedJobs(self._tx).taken(offered, leaves_more=len(rows) == count)
+        if jobs:
+            ids = [row["id"] for row in jobs]
             self._tx.connection.execute(_LEASE, {"jobs": ids, "worker": worker, "until": until})
-        leased = {"state": str(JobState.LOCKED), "lock_owner": worker, "lock_until": until}
-        return [{**row, **leased} for row in found]
+        lease_columns = {"state": str(JobState.LOCKED), "lock_owner": worker, "lock_until": until}
+        return [{**row, **lease_columns} for row in jobs]
 
     def is_available(
         self, work: str, *, tenants: Collection[str] | None = None, process_ids: Collection[str] | None = None
     ) -> bool:
-        """Tell whether `fetch` would find a job. This only reads, so it never waits for a write lock.
+        """Return whether `fetch` would find a job. This only reads, so it never waits for a write lock.
 
         Raises:
             NotAuthorized: The actor may not fetch these jobs.
         """
         check(self._tx, "fetch_jobs", name=work, tenants=tenants, process_ids=process_ids)
-        wanted = {"work": work, "now": self._tx.now, "count": 1}
-        return self._tx.connection.execute(_free(tenants, process_ids), wanted).first() is not None
+        parameters = {"work": work, "now": self._tx.now, "count": 1}
+        return self._tx.connection.execute(_free(tenants, process_ids), parameters).first() is not None
 
     def count_available(self, types: Collection[str]) -> dict[tuple[str, str | None, str], int]:
         """Count the external jobs that can be fetched now, by job type, tenant and process ID."""
@@ -170,13 +170,13 @@ class JobLeases:
         """
         if retries < 1:
             raise InvalidArgument(f"Expected retries of at least 1, but got {retries}.")
-        run, job = self._lock_external(job_id, "fail_job")
+        instance, job = self._lock_external(job_id, "fail_job")
         if not self._tx.connection.execute(
             update(JobRow).where(_J.id == job_id, OPEN).values(retries=retries)
         ).rowcount:
             raise JobNotFound(job_id=job_id)
-        run.record("job_retries_set", job["element_id"], {"job": job_id, "retries": retries}, by=self._tx.actor)
-        return self._saved(run, job_id)
+        instance.record("job_retries_set", job["element_id"], {"job": job_id, "retries": retries}, by=self._tx.actor)
+        return self._saved(instance, job_id)
 
     def extend(self, job_id: int, *, worker: str = "worker", lock: dt.timedelta | None = None) -> Job:
         """Renew a worker's lease on a job for the duration `lock`.
@@ -214,18 +214,20 @@ class JobLeases:
             DecidedByOthers: A variable belongs to a protected decision step.
         """
         result = checked_variables(self._tx, variables)
-        run, job = self._lock_mine(job_id, worker, "finish_job", result)
-        expect_free(self._tx, run.deployed.process, result)
-        expect_no_steering(run, result, job)
+        instance, job = self._lock_mine(job_id, worker, "finish_job", result)
+        expect_free(self._tx, instance.deployed.process, result)
+        expect_no_steering(instance, result, job)
         self._tx.connection.execute(_FINISH, {"key": job_id, "worker": worker})
         details = {"job": job_id, "worker": worker, "variables": result}
-        run.record("job_finished", job["element_id"], details, by=self._tx.actor)
-        wait, part = job["wait_id"], job["part"]
+        instance.record("job_finished", job["element_id"], details, by=self._tx.actor)
+        wait_id, part = job["wait_id"], job["part"]
         try:
-            stepper.advance(run, lambda process: process.complete(wait, part, result), part=part, submitted=result)
+            stepper.advance(
+                instance, lambda process: process.complete(wait_id, part, result), part=part, submitted=result
+            )
         except StepFailed as failure:
-            fail_job(self._tx, run, self._row(job_id), Failure.of(failure), retries=0)
-        return self._answered(run, job, with_variables=with_variables)
+            fail_job(self._tx, instance, self._row(job_id), Failure.of(failure), retries=0)
+        return self._answered(instance, job, with_variables=with_variables)
 
     def fail(
         self,
@@ -248,15 +250,15 @@ class JobLeases:
         """
         if retries is not None and retries < 0:
             raise InvalidArgument(f"Expected retries of at least 0, but got {retries}.")
-        run, job = self._lock_mine(job_id, worker, "fail_job")
-        if handed := checked_variables(self._tx, variables):
-            expect_free(self._tx, run.deployed.process, handed)
+        instance, job = self._lock_mine(job_id, worker, "fail_job")
+        if valid_variables := checked_variables(self._tx, variables):
+            expect_free(self._tx, instance.deployed.process, valid_variables)
             payload = read_payload(job["payload"])
-            local = checked_variables(self._tx, {**payload.get("local", {}), **handed})
-            stored = codec.dumps({**payload, "local": local}).decode()
-            self._tx.connection.execute(update(JobRow).where(_J.id == job_id).values(payload=stored))
-        fail_job(self._tx, run, job, Failure("job_failed", str(error)), retries=retries, back_off=back_off)
-        return self._answered(run, job)
+            job_variables = checked_variables(self._tx, {**payload.get("local", {}), **valid_variables})
+            encoded_payload = codec.dumps({**payload, "local": job_variables}).decode()
+            self._tx.connection.execute(update(JobRow).where(_J.id == job_id).values(payload=encoded_payload))
+        fail_job(self._tx, instance, job, Failure("job_failed", str(error)), retries=retries, back_off=back_off)
+        return self._answered(instance, job)
 
     def throw_error(
         self,
@@ -275,23 +277,23 @@ class JobLeases:
             InvalidVariables: A variable cannot be stored without loss.
             DecidedByOthers: A variable belongs to a protected decision step.
         """
-        handed = checked_variables(self._tx, variables)
-        run, job = self._lock_mine(job_id, worker, "throw_error", handed)
-        expect_free(self._tx, run.deployed.process, handed)
-        expect_no_steering_error(run, handed, job, code, message)
-        details = {"job": job_id, "worker": worker, "code": code, "message": message, "variables": handed}
-        run.record("job_threw_error", job["element_id"], details, by=self._tx.actor)
-        wait, part = job["wait_id"], job["part"]
+        valid_variables = checked_variables(self._tx, variables)
+        instance, job = self._lock_mine(job_id, worker, "throw_error", valid_variables)
+        expect_free(self._tx, instance.deployed.process, valid_variables)
+        expect_no_steering_error(instance, valid_variables, job, code, message)
+        details = {"job": job_id, "worker": worker, "code": code, "message": message, "variables": valid_variables}
+        instance.record("job_threw_error", job["element_id"], details, by=self._tx.actor)
+        wait_id, part = job["wait_id"], job["part"]
         try:
             stepper.advance(
-                run,
-                lambda process: process.throw_error(wait, part, code, message, handed),
+                instance,
+                lambda process: process.throw_error(wait_id, part, code, message, valid_variables),
                 part=part,
-                submitted=handed,
+                submitted=valid_variables,
             )
         except StepFailed as failure:
-            fail_job(self._tx, run, job, Failure.of(failure), retries=0)
-        return self._answered(run, job)
+            fail_job(self._tx, instance, job, Failure.of(failure), retries=0)
+        return self._answered(instance, job)
 
     def _until(self, lock: dt.timedelta | None) -> dt.datetime:
         expect("lock", lock, (dt.timedelta, NoneType))
@@ -299,38 +301,39 @@ class JobLeases:
             raise InvalidArgument(f"Expected a lock that is not negative, but got {lock.total_seconds():g} seconds.")
         return self._tx.now + (self._tx.config.lock_duration if lock is None else lock)
 
-    def _check_job(self, act: str, job: Mapping[str, Any], variables: Mapping[str, object] | None = None) -> None:
-        place = {"instance_id": job["instance_id"], "element_id": job["element_id"]}
-        check_target(self._tx, act, name=job["type"] or "", variables=variables or {}, **place)
+    def _check_job(self, action: str, job: Mapping[str, Any], variables: Mapping[str, object] | None = None) -> None:
+        target = {"instance_id": job["instance_id"], "element_id": job["element_id"]}
+        check_target(self._tx, action, name=job["type"] or "", variables=variables or {}, **target)
 
     def _lock_external(
-        self, job_id: int, act: str, variables: Mapping[str, object] | None = None
+        self, job_id: int, action: str, variables: Mapping[str, object] | None = None
     ) -> tuple[Run, dict[str, Any]]:
-        check(self._tx, act)
+        """Check permission, lock the instance of an external job, and reload the job under that lock."""
+        check(self._tx, action)
         job = self._row(job_id)
         if job["kind"] != JobKind.EXTERNAL:
             raise JobNotFound(job_id=job_id)
-        self._check_job(act, job, variables)
-        run = lock_run(self._tx, job["instance_id"])
+        self._check_job(action, job, variables)
+        instance = lock_run(self._tx, job["instance_id"])
         job = self._row(job_id)
-        return run, job
+        return instance, job
 
     def _lock_mine(
-        self, job_id: int, worker: str, act: str, variables: Mapping[str, object] | None = None
+        self, job_id: int, worker: str, action: str, variables: Mapping[str, object] | None = None
     ) -> tuple[Run, dict[str, Any]]:
-        run, job = self._lock_external(job_id, act, variables)
+        instance, job = self._lock_external(job_id, action, variables)
         if job["state"] != JobState.LOCKED or job["lock_owner"] != worker:
             raise _not_locked(job)
-        run.ensure_active()
-        return run, job
+        instance.ensure_active()
+        return instance, job
 
-    def _answered(self, run: Run, job: Mapping[str, Any], *, with_variables: bool = True) -> Job:
-        saved = self._saved(run, job["id"], with_variables=with_variables)
+    def _answered(self, instance: Run, job: Mapping[str, Any], *, with_variables: bool = True) -> Job:
+        saved_job = self._saved(instance, job["id"], with_variables=with_variables)
         UnclaimedJobs(self._tx).answered(job)
-        return saved
+        return saved_job
 
-    def _saved(self, run: Run, job_id: int, *, with_variables: bool = True) -> Job:
-        run.save()
+    def _saved(self, instance: Run, job_id: int, *, with_variables: bool = True) -> Job:
+        instance.save()
         self._tx.dispatch()
         return job_view(self._row(job_id), with_variables=with_variables)
 
@@ -342,10 +345,10 @@ class JobLeases:
 
 
 def _free(tenants: Collection[str] | None, process_ids: Collection[str] | None) -> Select[Any]:
-    limits = [] if tenants is None else [_I.tenant.in_(tenants)]
+    conditions = [] if tenants is None else [_I.tenant.in_(tenants)]
     if process_ids is not None:
-        limits.append(_I.definition_id.in_(select(_D.id).where(_D.key.in_(process_ids))))
-    return _FREE.where(select(_I.id).where(_I.id == _J.instance_id, *limits).exists()) if limits else _FREE
+        conditions.append(_I.definition_id.in_(select(_D.id).where(_D.key.in_(process_ids))))
+    return _FREE.where(select(_I.id).where(_I.id == _J.instance_id, *conditions).exists()) if conditions else _FREE
 
 
 def _not_locked(job: Mapping[str, Any]) -> JobNotLocked:

@@ -1,4 +1,4 @@
-"""Jobs: look them up, run what is due, record failures; external work stands in `job_leases`."""
+"""Finds jobs, runs due jobs and records failures. External jobs are handled in `job_leases`."""
 
 from __future__ import annotations
 
@@ -38,11 +38,11 @@ _CANCEL: Final = update(JobRow).where(_STILL_WAITING).values(state=str(JobState.
 
 
 class Outcome(StrEnum):
-    """What came of an attempt to run a job."""
+    """The result of an attempt to run a job."""
 
     DONE = "done"
-    GONE = "gone"  # already done, cancelled or held: nothing to do
-    BUSY = "busy"  # another transaction works on its instance: later
+    GONE = "gone"  # The job is already done, cancelled or on hold.
+    BUSY = "busy"  # Another transaction has locked the job's instance, so try again later.
 
 
 class Jobs(JobLeases):
@@ -60,10 +60,10 @@ class Jobs(JobLeases):
         return as_they_are(self._tx, [row])[0] if with_variables else job_view(row, with_variables=False)
 
     def get_many(self, job_ids: Sequence[int]) -> list[Job]:
-        """Return those of these jobs that exist, in the given order and with their current variables."""
-        wanted = _J.id.in_([number(job_id, JobNotFound) for job_id in job_ids])
+        """Return jobs in the given order and with their current variables. Unknown IDs are omitted."""
+        condition = _J.id.in_([number(job_id, JobNotFound) for job_id in job_ids])
         rows = {
-            row["id"]: row for row in self._tx.connection.execute(select(JobRow.__table__).where(wanted)).mappings()
+            row["id"]: row for row in self._tx.connection.execute(select(JobRow.__table__).where(condition)).mappings()
         }
         return as_they_are(self._tx, [dict(rows[job_id]) for job_id in job_ids if job_id in rows])
 
@@ -77,8 +77,8 @@ class Jobs(JobLeases):
         after: int | None = None,
     ) -> list[Job]:
         """List waiting, leased and failed jobs, oldest first. `troubled` selects those whose last attempt failed."""
-        wanted = TROUBLED if troubled else OPEN
-        statement = select(JobRow.__table__).where(wanted).order_by(_J.id).limit(bounded(self._tx, limit))
+        condition = TROUBLED if troubled else OPEN
+        statement = select(JobRow.__table__).where(condition).order_by(_J.id).limit(bounded(self._tx, limit))
         if instance_id is not None:
             statement = statement.where(_J.instance_id == number(instance_id, InstanceNotFound))
         if kind is not None:
@@ -98,8 +98,8 @@ class Jobs(JobLeases):
 
     def earliest_due(self) -> dt.datetime | None:
         """Return the next time at which an internal job is due, or None if there is no such job."""
-        found: dt.datetime | None = _EARLIEST.scalar(self._tx.connection, {})
-        return found
+        due_at: dt.datetime | None = _EARLIEST.scalar(self._tx.connection, {})
+        return due_at
 
     def move_timers(self, instance_id: str, *, due_at: dt.datetime, to: dt.datetime) -> None:
         """Reschedule an instance's waiting timers that are due at `due_at`.
@@ -109,8 +109,8 @@ class Jobs(JobLeases):
             NotAuthorized: The actor may not run jobs early.
         """
         check(self._tx, "run_job")
-        run = lock_run(self._tx, number(instance_id, InstanceNotFound))
-        timers = (OPEN, _J.instance_id == run.id, _J.kind == str(JobKind.TIMER), _J.state == str(JobState.WAITING))
+        instance = lock_run(self._tx, number(instance_id, InstanceNotFound))
+        timers = (OPEN, _J.instance_id == instance.id, _J.kind == str(JobKind.TIMER), _J.state == str(JobState.WAITING))
         self._tx.connection.execute(update(JobRow).where(*timers, _J.due_at == due_at).values(due_at=to))
         self._tx.will_be_due(to)
 
@@ -140,15 +140,15 @@ class Jobs(JobLeases):
 
     def _run_in_instance(self, job: Columns, *, wait: bool) -> Outcome:
         tx = self._tx
-        run = lock_run(tx, job["instance_id"]) if wait else lock_run_or_skip(tx, job["instance_id"])
-        if run is None:
+        instance = lock_run(tx, job["instance_id"]) if wait else lock_run_or_skip(tx, job["instance_id"])
+        if instance is None:
             return Outcome.BUSY
-        if run.state is InstanceState.SUSPENDED and job["kind"] != JobKind.CANCEL_CHILD:
+        if instance.state is InstanceState.SUSPENDED and job["kind"] != JobKind.CANCEL_CHILD:
             tx.connection.execute(_HOLD, {"key": job["id"]})
-        elif run.state in (InstanceState.COMPLETED, InstanceState.CANCELLED):
+        elif instance.state in (InstanceState.COMPLETED, InstanceState.CANCELLED):
             tx.connection.execute(_CANCEL, {"key": job["id"]})
         elif take_job(tx, job["id"]):
-            run_in_instance(tx, run, job, read_payload(job["payload"]))
+            run_in_instance(tx, instance, job, read_payload(job["payload"]))
             return Outcome.DONE
         return Outcome.GONE
 
@@ -156,7 +156,7 @@ class Jobs(JobLeases):
         """Record the failure of an internal job, and schedule a retry or create an incident."""
         check(self._tx, "run_job")
         job = self._row(job_id)
-        run = lock_run(self._tx, job["instance_id"]) if job["instance_id"] is not None else None
+        instance = lock_run(self._tx, job["instance_id"]) if job["instance_id"] is not None else None
         job = self._row(job_id)
         if job["state"] == JobState.WAITING:
-            fail_job(self._tx, run, job, failure)
+            fail_job(self._tx, instance, job, failure)

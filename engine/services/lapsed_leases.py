@@ -1,4 +1,4 @@
-"""A lease that has run out is a line of history; work whose worker dies again and again becomes an incident."""
+"""Records expired leases in the history, and opens an incident if a job's lease expires repeatedly."""
 
 from __future__ import annotations
 
@@ -24,30 +24,32 @@ _COUNT: Final = update(JobRow).where(_J.id == bindparam("key")).values(payload=b
 
 
 def still_offered(tx: Transaction, jobs: Sequence[Columns]) -> tuple[list[Columns], int]:
-    """Note the leases that have run out; return the jobs that may be leased now, and how many were given up.
+    """Record expired leases. Return the jobs that can be leased and the number that have failed for good.
 
-    The rows of the jobs are locked, so that nobody may wait for their instances: one that is busy is left for later.
+    The job rows are already locked, so this function must not wait for an instance lock. A job whose instance is busy
+    is left for later.
     """
-    most, offered, given_up = tx.config.lapsed_leases, [], 0
+    max_lapses, offered, failed_count = tx.config.lapsed_leases, [], 0
     for job in jobs:
-        if most is None or job["state"] != JobState.LOCKED:
+        if max_lapses is None or job["state"] != JobState.LOCKED:
             offered.append(job)
             continue
-        run = lock_run_or_skip(tx, job["instance_id"])
-        if run is None:
+        instance = lock_run_or_skip(tx, job["instance_id"])
+        if instance is None:
             continue
         payload = read_payload(job["payload"])
-        count = payload.get("lapsed", 0) + 1
-        is_last = count >= most
-        counted = codec.dumps({**payload, "lapsed": 0 if is_last else count}).decode()  # a retry counts anew
-        tx.connection.execute(_COUNT, {"key": job["id"], "counted": counted})
-        failure = Failure(LEASE_LAPSED, _words(job, count))
-        fail_job(tx, run, dict(job), failure, retries=0 if is_last else job["retries"], back_off=dt.timedelta())
+        lapse_count = payload.get("lapsed", 0) + 1
+        is_last = lapse_count >= max_lapses
+        # A retry starts from zero.
+        encoded_payload = codec.dumps({**payload, "lapsed": 0 if is_last else lapse_count}).decode()
+        tx.connection.execute(_COUNT, {"key": job["id"], "counted": encoded_payload})
+        failure = Failure(LEASE_LAPSED, _words(job, lapse_count))
+        fail_job(tx, instance, dict(job), failure, retries=0 if is_last else job["retries"], back_off=dt.timedelta())
         if is_last:
-            given_up += 1
+            failed_count += 1
         else:
             offered.append({**job, "due_at": tx.now, "error": failure.message})
-    return offered, given_up
+    return offered, failed_count
 
 
 def _words(job: Columns, count: int) -> str:

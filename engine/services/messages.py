@@ -1,4 +1,4 @@
-"""Messages and signals from outside, and facts on which processes begin."""
+"""Accepts messages and signals from outside the engine, and evaluates conditional start events."""
 
 from __future__ import annotations
 
@@ -74,14 +74,20 @@ class Messages:
         is_authorised = self._tx.actor.id == SYSTEM.id and self._tx.is_delegated
         if reserved is not None and name in reserved.messages and not is_authorised:
             raise DecidedByOthers(message=name)
-        handed = checked_variables(self._tx, variables)
-        arguments = {"name": name, "key": key, "variables": handed, "message_id": message_id}
-        if own := checked_tenant(tenant):
-            arguments["tenant"] = own
+        valid_variables = checked_variables(self._tx, variables)
+        arguments = {"name": name, "key": key, "variables": valid_variables, "message_id": message_id}
+        if valid_tenant := checked_tenant(tenant):
+            arguments["tenant"] = valid_tenant
 
         def publish() -> Message:
             row = correlation.publish(
-                self._tx, name, key, handed, time_to_live=time_to_live, message_id=message_id, tenant=own
+                self._tx,
+                name,
+                key,
+                valid_variables,
+                time_to_live=time_to_live,
+                message_id=message_id,
+                tenant=valid_tenant,
             )
             self._tx.dispatch()
             return Message(
@@ -145,19 +151,23 @@ class Messages:
             StepFailed: A condition cannot be evaluated, or an instance cannot be started.
         """
         check(self._tx, "evaluate_conditions")
-        handed = checked_variables(self._tx, variables)
-        started = []
-        for definition_id, element in starts_that_hold(self._tx, handed):
+        valid_variables = checked_variables(self._tx, variables)
+        instance_ids = []
+        for definition_id, element in starts_that_hold(self._tx, valid_variables):
             part, cause = part_of(element, EventKind.CONDITIONAL), {"condition": element.id}
-            facts: dict[str, Any] = {"business_key": business_key}
-            run: Run | None
+            columns: dict[str, Any] = {"business_key": business_key}
+            instance: Run | None
             if part is not None:
                 parts = len(element.events)
-                run = gather(self._tx, definition_id, element.id, parts, Arrival(part, handed, cause), **facts)
+                instance = gather(
+                    self._tx, definition_id, element.id, parts, Arrival(part, valid_variables, cause), **columns
+                )
             else:
-                run = start_run(self._tx, definition_id, handed, start_element_id=element.id, cause=cause, **facts)
-            started += [str(run.id)] if run is not None else []
-        return started
+                instance = start_run(
+                    self._tx, definition_id, valid_variables, start_element_id=element.id, cause=cause, **columns
+                )
+            instance_ids += [str(instance.id)] if instance is not None else []
+        return instance_ids
 
 
 def _must_be_storable(text: str) -> None:

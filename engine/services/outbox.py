@@ -1,4 +1,4 @@
-"""The outbox: facts that the host wants to send, kept in the transaction that made them true, and housekeeping."""
+"""Stores outgoing entries in the transaction that produced them, and cleans up expired data."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ _FORGET: Final = delete(CommandRow).where(_K.at < bindparam("before"))
 
 @dataclass(frozen=True, slots=True)
 class OutboxEntry:
-    """One fact to be sent; `topic` is the event's name or the host's own."""
+    """An entry waiting to be sent. `topic` is an engine event's name or a name that the application chose."""
 
     id: int
     topic: str

@@ -1,4 +1,4 @@
-"""Every list has an end: pages and their longest length."""
+"""Limits the page size of every list."""
 
 from __future__ import annotations
 
@@ -7,10 +7,10 @@ from engine.execution.transaction import Transaction
 
 
 def bounded(tx: Transaction, limit: int) -> int:
-    """Return the length of a page within the engine's limit.
+    """Return the requested page size, reduced to the engine's limit if necessary.
 
     Raises:
-        InvalidArgument: The length is not positive.
+        InvalidArgument: The size is not positive.
     """
     if limit < 1:
         raise InvalidArgument(f"Expected a page of at least one, but got {limit}.")

@@ -1,6 +1,6 @@
-"""Start events that wait for several events: what has come is kept until all have, then a run begins.
+"""Handles parallel multiple start events, which start an instance only after all their triggers occur.
 
-An event that has come is a held job of its kind at the start event; messages go together by their correlation key.
+Each trigger received so far is stored as a held job at the start event. Messages are grouped by correlation key.
 """
 
 from __future__ import annotations
@@ -32,74 +32,79 @@ _TAKE: Final = update(JobRow).where(_J.id.in_(bindparam("jobs", expanding=True))
 
 @dataclass(frozen=True, slots=True)
 class Arrival:
-    """An event that has come to a start event; `part` says which of those that it waits for."""
+    """An event that a start event has received. `part` is its index among the awaited events."""
 
     part: int
     variables: Mapping[str, object]
     cause: Mapping[str, object]
     message: int | None = None
     message_name: str | None = None
-    key: str | None = None  # of a message
+    key: str | None = None  # The correlation key of a message.
     tenant: str = ""
 
 
 def part_of(element: Element, kind: EventKind, name: str | None = None) -> int | None:
-    """Return which of several events that all have to come this one is; None when one alone starts a run."""
+    """Return a trigger's index in a parallel multiple start event, or None if one trigger is enough."""
     events = awaited_by(element)
     if not element.parallel_multiple or len(events) < 2:  # noqa: PLR2004 - several
         return None
-    found = (number for number, event in enumerate(events) if event.kind is kind and name in (None, _name(event)))
-    return next(found, None)
+    indexes = (index for index, event in enumerate(events) if event.kind is kind and name in (None, _name(event)))
+    return next(indexes, None)
 
 
 def gather(
     tx: Transaction, definition_id: int, element_id: str, parts: int, arrival: Arrival, **columns: Any
 ) -> Run | None:
-    """Keep what has come; begin a run when all of `parts` have, with what they brought together, the oldest of each.
+    """Store a trigger, and start an instance once all `parts` triggers have been received.
+
+    The oldest trigger for each awaited event is used, and the instance receives their combined variables.
 
     Raises:
-        StepFailed: Not even the start of the run can be made.
+        StepFailed: The instance cannot be started.
     """
     correlation.lock_correlation(tx, [(f"start {definition_id}", element_id)])
     payload = {name: value for name, value in asdict(arrival).items() if name != "tenant" or value}
-    facts = {"definition_id": definition_id, "element_id": element_id, "held": True, "payload": payload}
-    insert_jobs(tx, [job_values(tx, JobKind.SIGNAL, tx.now, **facts)])
+    job_fields = {"definition_id": definition_id, "element_id": element_id, "held": True, "payload": payload}
+    insert_jobs(tx, [job_values(tx, JobKind.SIGNAL, tx.now, **job_fields)])
     rows = tx.connection.execute(_COME, {"definition": definition_id, "element": element_id}).all()
-    come = [(row.id, Arrival(**read_payload(row.payload))) for row in rows]
-    tenants = dict.fromkeys(one.tenant for _, one in come)
-    groups = ([(job, one) for job, one in come if one.tenant in ("", tenant)] for tenant in tenants)
-    found = next(filter(None, (_complete(group, parts) for group in groups)), None)
-    if found is None:
+    stored_triggers = [(row.id, Arrival(**read_payload(row.payload))) for row in rows]
+    tenants = dict.fromkeys(trigger.tenant for _, trigger in stored_triggers)
+    groups = (
+        [(job_id, trigger) for job_id, trigger in stored_triggers if trigger.tenant in ("", tenant)]
+        for tenant in tenants
+    )
+    complete_set = next(filter(None, (_complete(group, parts) for group in groups)), None)
+    if complete_set is None:
         return None
-    tx.connection.execute(_TAKE, {"jobs": [job for job, _ in found]})
-    variables = {name: value for _, one in found for name, value in one.variables.items()}
-    message = next((one for _, one in found if one.message is not None), None)
+    tx.connection.execute(_TAKE, {"jobs": [job_id for job_id, _ in complete_set]})
+    variables = {name: value for _, trigger in complete_set for name, value in trigger.variables.items()}
+    message = next((trigger for _, trigger in complete_set if trigger.message is not None), None)
     if message is not None:
         columns |= {"message_name": message.message_name, "message_key": message.key or None}
-    run = start_run(
+    instance = start_run(
         tx,
         definition_id,
         variables,
         start_element_id=element_id,
-        cause={"events": [one.cause for _, one in found]},
-        isolated_in=max(one.tenant for _, one in found),
+        cause={"events": [trigger.cause for _, trigger in complete_set]},
+        isolated_in=max(trigger.tenant for _, trigger in complete_set),
         **columns,
     )
-    for _, one in found:
-        if one.message is not None:
-            correlation.set_receiver(tx, one.message, run.id)
-    return run
+    for _, trigger in complete_set:
+        if trigger.message is not None:
+            correlation.set_receiver(tx, trigger.message, instance.id)
+    return instance
 
 
-def _complete(come: Sequence[tuple[int, Arrival]], parts: int) -> list[tuple[int, Arrival]] | None:
-    """Find one of each part, in the order in which they came; messages with one key."""
-    for key in dict.fromkeys(one.key for _, one in come):
-        found: dict[int, tuple[int, Arrival]] = {}
-        for job, one in come:
-            if one.key in (None, key):
-                found.setdefault(one.part, (job, one))
-        if len(found) == parts:
-            return sorted(found.values(), key=lambda pair: pair[0])
+def _complete(stored_triggers: Sequence[tuple[int, Arrival]], parts: int) -> list[tuple[int, Arrival]] | None:
+    """Find one trigger for each awaited event, in order of arrival. Messages must share a correlation key."""
+    for key in dict.fromkeys(trigger.key for _, trigger in stored_triggers):
+        triggers_by_part: dict[int, tuple[int, Arrival]] = {}
+        for job_id, trigger in stored_triggers:
+            if trigger.key in (None, key):
+                triggers_by_part.setdefault(trigger.part, (job_id, trigger))
+        if len(triggers_by_part) == parts:
+            return sorted(triggers_by_part.values(), key=lambda pair: pair[0])
     return None
 
 

@@ -75,7 +75,7 @@ class Queries:
     def definitions(self, query: Query) -> QueryResult[ProcessDefinition]:
         """Search process versions by `id`, `process_id`, `name`, `version`, `version_tag`, `file` and `is_latest`.
 
-        The hits belong to no instance, so their facts about one are empty.
+        The hits belong to no instance, so their instance fields are empty.
         """
         newer = _D.alias()
         has_newer = select(newer.c.id).where(newer.c.key == _D.c.key, newer.c.version > _D.c.version).exists()
@@ -154,8 +154,8 @@ class Queries:
 
     def receiver_of(self, message: int) -> str | None:
         """Return the ID of the instance that received a message or was started by it, if there is one yet."""
-        found = self._tx.connection.scalar(select(MessageRow.instance_id).where(MessageRow.id == message))
-        return None if found is None else str(found)
+        instance_id = self._tx.connection.scalar(select(MessageRow.instance_id).where(MessageRow.id == message))
+        return None if instance_id is None else str(instance_id)
 
     def _search(
         self, source: Select[Any], fields: Fields, query: Query, view: Callable[[RowMapping, ProcessDefinition], T]
@@ -188,9 +188,9 @@ def _has_token(wait_id: Column) -> ColumnElement[bool]:
 def _narrowed(query: Query, instance_field: str) -> Query:
     """Add the instances that a filter by element instance implies, so that the database can use an index."""
     implied = [
-        Condition(instance_field, [instance_id_in(value) for value in test.values if isinstance(value, int)])
-        for test in query.conditions
-        if (test.field, test.operator) == ("element_instance_id", "in") and None not in test.values
+        Condition(instance_field, [instance_id_in(value) for value in condition.values if isinstance(value, int)])
+        for condition in query.conditions
+        if (condition.field, condition.operator) == ("element_instance_id", "in") and None not in condition.values
     ]
     return replace(query, conditions=[*query.conditions, *implied])
 
@@ -201,6 +201,6 @@ def _element_at(instance_id: Column, wait_id: Column) -> Column:
 
 
 def _contains(names: Column, name: str) -> ColumnElement[bool]:
-    """Test whether a JSON array has a text. `LIKE` would ignore case on SQLite only."""
-    item = codec.dumps(name).decode()
-    return func.replace(func.replace(names, f"[{item}", ""), f",{item}", "") != names
+    """Test whether a JSON array contains a string. `LIKE` would ignore case on SQLite only."""
+    encoded_name = codec.dumps(name).decode()
+    return func.replace(func.replace(names, f"[{encoded_name}", ""), f",{encoded_name}", "") != names

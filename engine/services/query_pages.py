@@ -22,7 +22,7 @@ _COMPARISONS: Final = {"<": operator.lt, "<=": operator.le, ">": operator.gt, ">
 
 Column = ColumnElement[Any]
 Fields = Mapping[str, Column | Callable[[str], ColumnElement[bool]]]
-"""The searchable fields by name. A function stands for a list of texts, and tests whether it contains one."""
+"""The searchable fields by name. A list field is a function that tests whether the list contains a string."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -72,7 +72,7 @@ def _column(fields: Fields, name: str) -> Column:
 
 def _sorted(column: Column, *, descends: bool) -> Column:
     term = column.desc() if descends else column.asc()
-    # An explicit place for nulls can keep the database from using an index.
+    # An explicit NULLS LAST can prevent the database from using an index.
     return term.nulls_last() if getattr(column, "nullable", True) else term
 
 
@@ -91,6 +91,7 @@ def _test(fields: Fields, condition: Condition) -> ColumnElement[bool]:
 
 
 def _after(order: Sequence[tuple[Column, bool]], position: Sequence[object]) -> ColumnElement[bool]:
+    """Return the condition that a row sorts after `position`, with nulls last."""
     if len(position) != len(order):
         raise InvalidArgument("`after` belongs to another sort order. Start again from the first page.")
     later: ColumnElement[bool] = false()
@@ -105,6 +106,7 @@ def _after(order: Sequence[tuple[Column, bool]], position: Sequence[object]) -> 
 
 
 def _parameter(column: Column, value: object) -> Column:
+    """Return a value as an SQL parameter, after checking its type and range against the column."""
     if isinstance(column.type, UtcDateTime):
         if isinstance(value, dt.datetime) and value.tzinfo and dt.MINYEAR < value.year < dt.MAXYEAR:
             return literal(value, column.type)

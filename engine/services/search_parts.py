@@ -1,4 +1,8 @@
-"""Thai has no gaps between words: a name typed from memory is one word, of which a step may have only the parts."""
+"""Splits compound Thai search words.
+
+Thai has no spaces between words, so a step name typed from memory is a single search word. The real name may contain
+its parts with other text in between.
+"""
 
 from __future__ import annotations
 
@@ -12,24 +16,24 @@ from engine.search_text import sought_words
 from engine.store import TaskNameRow
 
 _N: Final = TaskNameRow.__table__.c
-_SHORTEST: Final = 3  # letters of a part
+_SHORTEST: Final = 3  # In characters.
 _COMPOUND: Final = re.compile(f"[ก-๎]{{{2 * _SHORTEST},}}")
 _BEGINS: Final = re.compile("[ก-ฮเ-ไ]")
-_MOST_NAMES: Final = 200  # that begin and end like a word
+_MOST_NAMES: Final = 200  # Limits the names that contain both the start and the end of a word.
 
 
 def in_parts(connection: Connection, text: str) -> Iterator[str]:
     """Yield variants of a query in which a compound word is split in two, to match a task name with text in between."""
     words = sought_words(text)
     for word in filter(_COMPOUND.fullmatch, words):
-        alike = select(_N.words).where(_N.words.like(f"%{word[:_SHORTEST]}%{word[-_SHORTEST:]}%")).distinct()
-        names = connection.scalars(alike.order_by(_N.words).limit(_MOST_NAMES))
+        similar_names = select(_N.words).where(_N.words.like(f"%{word[:_SHORTEST]}%{word[-_SHORTEST:]}%")).distinct()
+        names = connection.scalars(similar_names.order_by(_N.words).limit(_MOST_NAMES))
         for parts in dict.fromkeys(filter(None, [_parts(word, name) for name in names if word not in name])):
-            yield " ".join(parts if one == word else one for one in words)
+            yield " ".join(parts if query_word == word else query_word for query_word in words)
 
 
 def _parts(word: str, name: str) -> str:
-    """Return the word with a gap where a name has more; nothing where the name has no two parts of it."""
+    """Insert a space so that both parts of a word occur in a name, in order. Return "" if that is impossible."""
     for gap in range(_SHORTEST, len(word) - _SHORTEST + 1):
         if _BEGINS.match(word, gap) and word[gap:] in name.partition(word[:gap])[2]:
             return f"{word[:gap]} {word[gap:]}"

@@ -1,4 +1,4 @@
-"""How a run begins, whoever asks: a person, a message, a signal, a timer, or a call activity."""
+"""Starts process instances for users, messages, signals, timers and call activities."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ _TAGGED: Final = (
     .order_by(_D.version.desc())
     .limit(1)
 )
-# A version that did not change is not made again: what was newest at the caller's deployment came with it.
+# An unchanged process gets no new version, so use the version that was the latest when the caller was deployed.
 _TOGETHER: Final = (
     select(_D.id)
     .where(_D.key == bindparam("process"))
@@ -36,17 +36,17 @@ _TOGETHER: Final = (
     .order_by(_D.version.desc())
     .limit(1)
 )
-_STARTER: Final = "saanphaen:initiator"  # property of a process: the variable that takes who starts a run
+_STARTER: Final = "saanphaen:initiator"  # Names the variable that receives the initiator's ID.
 _LONGEST_KEY: Final = 255
 
 
 def find_version(
     tx: Transaction, process_id: str, *, version: int | None = None, version_tag: str | None = None
 ) -> int:
-    """Find the id of a version: the one asked for, else the newest.
+    """Return the definition ID of the requested version, or of the latest version by default.
 
     Raises:
-        ProcessNotFound: There is none.
+        ProcessNotFound: The process version does not exist.
     """
     values: dict[str, Any] = {"process": process_id}
     if version is not None:
@@ -62,7 +62,7 @@ def find_called(tx: Transaction, caller: int, call: Mapping[str, Any]) -> int:
     """Find the version that a call activity calls; `call` is the payload of its job.
 
     Raises:
-        ProcessNotFound: There is none.
+        ProcessNotFound: The process version does not exist.
     """
     process_id, binding = call["process_id"], call["binding"]
     if binding == "deployment":
@@ -76,17 +76,19 @@ def find_called(tx: Transaction, caller: int, call: Mapping[str, Any]) -> int:
 
 
 def plain_start(tx: Transaction, definition_id: int, element_id: str) -> str:
-    """Return a start event at which a person may begin a run.
+    """Return `element_id` after checking that it is a start event at which a user can start an instance.
 
     Raises:
-        InvalidArgument: There is no plain start event with this id.
+        InvalidArgument: The element is not a start event without a trigger.
     """
     process = tx.models.get(tx.connection, definition_id).model.process
     elements = [process.elements[child] for child in process.children[process.id]]
-    plain = [one.id for one in elements if one.kind is ElementKind.START_EVENT and not one.events]
-    if element_id not in plain:
+    start_event_ids = [
+        element.id for element in elements if element.kind is ElementKind.START_EVENT and not element.events
+    ]
+    if element_id not in start_event_ids:
         raise InvalidArgument(
-            f"Expected one of the plain start events {', '.join(plain) or '(there are none)'}, but got {element_id!r}.",
+            f"Expected one of the plain start events {', '.join(start_event_ids) or '(there are none)'}, but got {element_id!r}.",
             start_event=element_id,
         )
     return element_id
@@ -102,11 +104,11 @@ def start_run(
     isolated_in: str = "",
     **columns: Any,
 ) -> Run:
-    """Insert a run, start it, and save it at its first wait states.
+    """Create an instance, run it to its first wait states, and save it.
 
     Raises:
-        InvalidArgument: The business key is too long, or no text that can be stored.
-        StepFailed: Not even its start can be made.
+        InvalidArgument: The business key is too long or contains characters that cannot be stored.
+        StepFailed: The instance cannot be started.
     """
     business_key = columns.get("business_key")
     if business_key is not None and len(business_key) > _LONGEST_KEY:
@@ -114,27 +116,29 @@ def start_run(
     if business_key is not None and not storable(business_key):
         raise InvalidArgument(f"Expected a business key that can be stored, but got {business_key!r}.")
     columns["tenant"] = isolated_in or derived_tenant(tx, variables, business_key, columns.get("tenant"))
-    run = insert_run(tx, definition_id=definition_id, isolated=bool(isolated_in), **columns)
-    starter = run.deployed.process.properties.get(_STARTER)
-    if starter:
-        variables = {**variables, starter: tx.actor.id}
+    instance = insert_run(tx, definition_id=definition_id, isolated=bool(isolated_in), **columns)
+    initiator_variable = instance.deployed.process.properties.get(_STARTER)
+    if initiator_variable:
+        variables = {**variables, initiator_variable: tx.actor.id}
     note_subject(tx, business_key)
-    definition = run.deployed.definition
+    definition = instance.deployed.definition
     details: dict[str, object] = {"process": definition.key, "version": definition.version}
     details |= {"business_key": business_key} if business_key else {}
     details |= {"variables": dict(variables)} if variables else {}
     details |= dict(cause or {})
-    run.record("instance_started", start_element_id, details, by=tx.actor)
-    parent = str(run.parent_id) if run.parent_id is not None else None
-    tx.emit(InstanceStarted(**run_facts(tx, run), parent_id=parent, root_id=str(run.root_id)))
-    stepper.begin(run, variables, start_element_id=start_element_id)
-    run.save()
+    instance.record("instance_started", start_element_id, details, by=tx.actor)
+    parent = str(instance.parent_id) if instance.parent_id is not None else None
+    tx.emit(InstanceStarted(**run_facts(tx, instance), parent_id=parent, root_id=str(instance.root_id)))
+    stepper.begin(instance, variables, start_element_id=start_element_id)
+    instance.save()
     tx.dispatch()
-    return run
+    return instance
 
 
-def _found(row: Row[tuple[int]] | None, **facts: object) -> int:
+def _found(row: Row[tuple[int]] | None, **criteria: object) -> int:
     if row is None:
-        told = ", ".join(f"{name}={value!r}" for name, value in facts.items() if value is not None)
-        raise ProcessNotFound(f"Expected a deployed process with {told}, but there is none; deploy it first.", **facts)
+        description = ", ".join(f"{name}={value!r}" for name, value in criteria.items() if value is not None)
+        raise ProcessNotFound(
+            f"Expected a deployed process with {description}, but there is none; deploy it first.", **criteria
+        )
     return int(row.id)

@@ -21,69 +21,71 @@ _CATCHES: Final = frozenset(
 )
 
 
-def expect_no_steering(run: Run, variables: Mapping[str, object], wait: Columns | None = None) -> None:
+def expect_no_steering(instance: Run, variables: Mapping[str, object], wait: Columns | None = None) -> None:
     """Raise `DecidedByOthers` if a restricted actor changes a steering variable.
 
     Args:
-        run: The instance.
+        instance: The instance.
         variables: The variables that the actor sends.
         wait: The row of the job or task whose result they are, if any.
     """
-    if not _is_restricted(run):
+    if not _is_restricted(instance):
         return
-    element = None if wait is None else run.deployed.process.elements[wait["element_id"]]
+    element = None if wait is None else instance.deployed.process.elements[wait["element_id"]]
     if element is None or not element.outputs:
         if variables:
-            _expect_unchanged(run, variables, steering_variables(run, variables), wait)
+            _expect_unchanged(instance, variables, steering_variables(instance, variables), wait)
         return
-    names = steering_variables(run, variables)
-    if names and (missing := unset_sources(element, names, _current(run, wait))):
+    names = steering_variables(instance, variables)
+    if names and (missing := unset_sources(element, names, _current(instance, wait))):
         raise DecidedByOthers(
             f"An output mapping uses {missing[0]!r} to choose who does a step of this instance. "
             "An administrator must set that variable first, or change the diagram.",
             names=missing,
         )
-    _expect_unchanged(run, variables, steering_results(element, names), wait)
+    _expect_unchanged(instance, variables, steering_results(element, names), wait)
 
 
-def expect_no_steering_error(run: Run, variables: Mapping[str, object], job: Columns, code: str, message: str) -> None:
+def expect_no_steering_error(
+    instance: Run, variables: Mapping[str, object], job: Columns, code: str, message: str
+) -> None:
     """Check a job's BPMN error in the same way. It bypasses the task's output mappings, and events can store it."""
-    if not _is_restricted(run):
+    if not _is_restricted(instance):
         return
     written = dict(variables)
-    for element in run.deployed.process.elements.values():
+    for element in instance.deployed.process.elements.values():
         for event in element.events:
             stored = ((event.code_variable, code), (event.message_variable, message))
             written.update({name: value for name, value in stored if name})
-    _expect_unchanged(run, written, steering_variables(run, written), job)
+    _expect_unchanged(instance, written, steering_variables(instance, written), job)
 
 
-def ignored_variables(run: Run, element_ids: Collection[str], variables: Mapping[str, object]) -> set[str]:
+def ignored_variables(instance: Run, element_ids: Collection[str], variables: Mapping[str, object]) -> set[str]:
     """Return the variables to remove from a tenant's message or signal. Its sender can no longer get an error."""
-    if not (variables and _is_guarded(run)):
+    if not (variables and _is_guarded(instance)):
         return set()
-    names = steering_variables(run, variables)
+    names = steering_variables(instance, variables)
     ignored: set[str] = set()
-    for element in map(run.deployed.process.elements.get, element_ids):
+    for element in map(instance.deployed.process.elements.get, element_ids):
         ignored |= steering_results(element, names) if element and element.kind in _CATCHES else names
     return ignored.intersection(variables)
 
 
-def _is_guarded(run: Run) -> bool:
-    tenancy = run.tx.ports.tenancy
-    return tenancy is not None and tenancy.guards_assignments and isolated_starter(run) is None
+def _is_guarded(instance: Run) -> bool:
+    tenancy = instance.tx.ports.tenancy
+    return tenancy is not None and tenancy.guards_assignments and isolated_starter(instance) is None
 
 
-def _is_restricted(run: Run) -> bool:
-    tenancy = run.tx.ports.tenancy
-    return tenancy is not None and tenancy.restricts_author(run.tx.actor.id) and _is_guarded(run)
+def _is_restricted(instance: Run) -> bool:
+    tenancy = instance.tx.ports.tenancy
+    return tenancy is not None and tenancy.restricts_author(instance.tx.actor.id) and _is_guarded(instance)
 
 
-def _expect_unchanged(run: Run, variables: Mapping[str, object], names: set[str], wait: Columns | None) -> None:
+def _expect_unchanged(instance: Run, variables: Mapping[str, object], names: set[str], wait: Columns | None) -> None:
     """Accept values that are already set, because many workers return all variables that they received."""
     if names.isdisjoint(variables):
         return
-    current = _current(run, wait)
+    current = _current(instance, wait)
     if changed := sorted(
         name for name in names.intersection(variables) if _differs(variables[name], current.get(name))
     ):
@@ -94,9 +96,9 @@ def _expect_unchanged(run: Run, variables: Mapping[str, object], names: set[str]
         )
 
 
-def _current(run: Run, wait: Columns | None) -> Mapping[str, object]:
+def _current(instance: Run, wait: Columns | None) -> Mapping[str, object]:
     wait_id, part = (None, "") if wait is None else (wait["wait_id"], wait["part"])
-    return stepper.visible_variables(run.tx, run.id, wait_id, part, definition_id=run.definition_id)
+    return stepper.visible_variables(instance.tx, instance.id, wait_id, part, definition_id=instance.definition_id)
 
 
 def _differs(sent: object, stored: object) -> bool:

@@ -34,20 +34,25 @@ _MAX_CALL_DEPTH: Final = 8
 def proposal_problems(tx: Transaction, result: GateResult, files: Files, *, goes_back: bool) -> list[Problem]:
     """Apply the stricter rules for proposals to a validation result. See `Deployments.check_proposed`."""
     ports = tx.ports
-    refusing = {*ports.need_grounds, *(() if goes_back else (*OPEN_WAYS, *ports.not_approved))}
-    problems = [replace(one, severity=Severity.ERROR) if one.rule in refusing else one for one in result.problems]
+    blocking_rules = {*ports.need_grounds, *(() if goes_back else (*OPEN_WAYS, *ports.not_approved))}
+    problems = [
+        replace(problem, severity=Severity.ERROR) if problem.rule in blocking_rules else problem
+        for problem in result.problems
+    ]
     # An unfinished diagram is refused already, and its stuck paths would only repeat the cause.
-    is_unfinished = not result.deployable or any(one.rule in OPEN_WAYS & refusing for one in problems)
+    is_unfinished = not result.deployable or any(problem.rule in OPEN_WAYS & blocking_rules for problem in problems)
     if is_unfinished or not ports.refuse_stuck:
         return problems
     files = {**files, **forms_inside(result.definitions)}
     bundles = [
-        bundle_of(one.file, process, files) for one in result.definitions for process in executable_processes(one)
+        bundle_of(definitions.file, process, files)
+        for definitions in result.definitions
+        for process in executable_processes(definitions)
     ]
-    found = list(StuckVersions(tx, bundles).in_draft())
+    stuck_paths = list(StuckVersions(tx, bundles).in_draft())
     return [
-        *(one.problem for one in found),
-        *(old for old in problems if not any(_explains(new, old) for new in found)),
+        *(stuck.problem for stuck in stuck_paths),
+        *(problem for problem in problems if not any(_explains(stuck, problem) for stuck in stuck_paths)),
     ]
 
 
@@ -82,13 +87,13 @@ class StuckVersions:
         linked = walk_from((self._source(name, ()) for name in roots), lambda source: dict(source.calls).values())
         covered = {source.content_hash for source in linked}
         roots += [name for name, bundle in self._drafted.items() if bundle.sha256 not in covered]
-        found = [stuck for name in roots for stuck in self.find(name)]
+        stuck_paths = [stuck for name in roots for stuck in self.find(name)]
         for caller in self._callers():
             if after := self.find(caller):
                 before = {stuck.place for stuck in StuckVersions(self._tx).find(caller)}
-                found += [stuck for stuck in after if stuck.place not in before]
+                stuck_paths += [stuck for stuck in after if stuck.place not in before]
         seen: set[tuple[str, str]] = set()
-        for stuck in found:
+        for stuck in stuck_paths:
             if stuck.place not in seen and (problem := self._located(stuck)):
                 seen.add(stuck.place)
                 yield replace(stuck, problem=problem)
@@ -111,12 +116,17 @@ class StuckVersions:
         """Return the current versions that use the results of a drafted process, directly or through others."""
         tx = self._tx
         ids = tx.connection.execute(_LATEST).scalars().all()
-        current: dict[int, Process] = {one: tx.models.get(tx.connection, one).process for one in ids}
+        current: dict[int, Process] = {
+            definition_id: tx.models.get(tx.connection, definition_id).process for definition_id in ids
+        }
         calls = {process.id: _results_used_by(process) for process in current.values()}
         callers = set(walk_from(self._drafted, lambda called: (name for name in calls if called in calls[name])))
-        return [one for one, process in current.items() if process.id in callers - self._drafted.keys()]
+        return [
+            definition_id for definition_id, process in current.items() if process.id in callers - self._drafted.keys()
+        ]
 
     def _source(self, version: int | str, callers: tuple[int | str, ...]) -> Source:
+        """Return a version's source, linked to the processes it calls. Recursive or too deep calls are omitted."""
         if version not in self._linked:
             source, callers = self._unlinked(version), (*callers, version)
             calls = []
@@ -130,12 +140,18 @@ class StuckVersions:
     def _lost_flows(self, version: int | str, source: Source) -> frozenset[str]:
         """Return the elements that have lost a flow since the previous version, while their other conditions stayed."""
         tx, process = self._tx, source.process
-        now = {name: tests for name, tests in _conditions(process).items() if tests and None not in tests}
+        current_conditions = {
+            name: conditions
+            for name, conditions in _conditions(process).items()
+            if conditions and None not in conditions
+        }
         earlier = select(func.max(_D.id)).where(_D.key == process.id, _D.bundle_hash != source.content_hash)
         earlier = earlier.where(_D.id < version) if isinstance(version, int) else earlier
-        previous = tx.connection.execute(earlier).scalar() if now else None
-        before = {} if previous is None else _conditions(tx.models.get(tx.connection, previous).process)
-        return frozenset(name for name, tests in now.items() if tests < before.get(name, set()))
+        previous = tx.connection.execute(earlier).scalar() if current_conditions else None
+        previous_conditions = {} if previous is None else _conditions(tx.models.get(tx.connection, previous).process)
+        return frozenset(
+            name for name, conditions in current_conditions.items() if conditions < previous_conditions.get(name, set())
+        )
 
     def _unlinked(self, version: int | str) -> Source:
         if isinstance(version, str):
@@ -155,15 +171,23 @@ class StuckVersions:
         binding = "latest" if isinstance(caller, str) and call.binding == "deployment" else call.binding
         if binding == "latest" and name in self._drafted:
             return name
-        wanted = {"process_id": name, "binding": binding, "version_tag": call.version_tag, "version": call.version}
+        call_payload = {
+            "process_id": name,
+            "binding": binding,
+            "version_tag": call.version_tag,
+            "version": call.version,
+        }
         try:
-            return find_called(self._tx, caller if isinstance(caller, int) else 0, wanted)
+            return find_called(self._tx, caller if isinstance(caller, int) else 0, call_payload)
         except ProcessNotFound:
             return None
 
 
 def _conditions(process: Process) -> dict[str, set[Expression | None]]:
-    return {one.id: {process.flows[flow].condition for flow in one.outgoing} for one in process.elements.values()}
+    return {
+        element.id: {process.flows[flow].condition for flow in element.outgoing}
+        for element in process.elements.values()
+    }
 
 
 def _source_of(bundle: Bundle) -> Source:

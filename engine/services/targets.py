@@ -35,10 +35,11 @@ _EVENTS: Final = {"correlate": "message", "broadcast": "signal"}
 
 @dataclass(frozen=True, slots=True)
 class CommandTarget:
-    """What a command acts on. A field that does not apply to the command is empty."""
+    """The target of a command. A field that does not apply to the command is empty."""
 
     versions: Callable[[Collection[str]], Sequence[Process]]  #: Returns all deployed versions of some process IDs.
-    processes: Sequence[Process] = ()  #: What is deployed or started, or an instance's process and then its callers.
+    # The deployed or started processes, or an instance's process and its callers.
+    processes: Sequence[Process] = ()
     decisions: Collection[str] = ()  #: The IDs of the decisions that are deployed.
     tenants: Collection[str | None] | None = None  #: The tenants that the command reaches, or None for all.
     process_ids: Collection[str] | None = None  #: The processes whose jobs are fetched, or None for all.
@@ -73,13 +74,16 @@ def check_target(tx: Transaction, act: str, *, instance_id: int | str | None = N
         row = tx.connection.execute(_INSTANCE, {"id": int(instance_id)}).one()
         facts.setdefault("tenants", [row.tenant])
         facts.setdefault("business_key", row.business_key)
-        facts["isolated"] = row.isolated or has_restricted_author(tx, row.definition_id)  # the root decides
+        # The root's value wins.
+        facts["isolated"] = row.isolated or has_restricted_author(tx, row.definition_id)
         definitions.append(row.definition_id)
         instance_id = row.parent_id
-    facts.setdefault("processes", [tx.models.get(tx.connection, one).process for one in definitions])
+    facts.setdefault(
+        "processes", [tx.models.get(tx.connection, definition_id).process for definition_id in definitions]
+    )
     policy.check_target(tx.session, act, tx.actor, tx.now, CommandTarget(partial(_versions, tx), **facts))
 
 
 def _versions(tx: Transaction, process_ids: Collection[str]) -> list[Process]:
-    found = tx.connection.scalars(_VERSIONS, {"keys": list(process_ids)}).all()
-    return [tx.models.get(tx.connection, one).process for one in found]
+    definition_ids = tx.connection.scalars(_VERSIONS, {"keys": list(process_ids)}).all()
+    return [tx.models.get(tx.connection, definition_id).process for definition_id in definition_ids]

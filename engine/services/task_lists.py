@@ -1,4 +1,4 @@
-"""Reading user tasks: one by id, lists by filter with keyset pages, counts."""
+"""Reads user tasks by ID, lists them by filter with keyset pagination, and counts them."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ _D: Final = DefinitionRow.__table__.c
 _I: Final = InstanceRow.__table__.c
 _P: Final = StatePartRow.__table__.c
 _FIND: Final = Prepared(select(TaskRow.__table__).where(_T.id == bindparam("key")))
-# A task, and while it is open the head of its run's state, which is read next.
+# Selects a task and, if it is open, the main part of its instance's state, which is needed next.
 WORK: Final = Prepared(
     select(TaskRow.__table__, _P.data.label("head"))
     .outerjoin(StatePartRow.__table__, and_(_P.instance_id == _T.instance_id, _P.part == "", OPEN))
@@ -47,7 +47,7 @@ _OPEN_FOR: Final = Prepared(
     .order_by(_T.id.desc())
     .limit(bindparam("most", type_=Integer))
 )
-_CANDIDATES_OF: Final = 500  # groups in one question; more is a mistake
+_CANDIDATES_OF: Final = 500  # A query with more groups than this is assumed to be a mistake.
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -116,10 +116,11 @@ class TaskLists:
     def _variables(self, row: Mapping[str, Any]) -> dict[str, object]:
         if row["state"] not in (TaskState.CREATED, TaskState.ASSIGNED):
             return {}
-        version = row["definition_id"]  # an open task goes with its run to another one
-        run, wait, part = row["instance_id"], row["wait_id"], row["part"]
-        head = None if part else row["head"]  # another part must be of the same moment: both are read together
-        return visible_variables(self._tx, run, wait, part, definition_id=version, head=head)
+        version = row["definition_id"]  # An open task migrates together with its instance.
+        instance_id, wait_id, part = row["instance_id"], row["wait_id"], row["part"]
+        # Another part must be read together with the head to be consistent.
+        head = None if part else row["head"]
+        return visible_variables(self._tx, instance_id, wait_id, part, definition_id=version, head=head)
 
     def named(self, task_ids: Collection[str]) -> dict[str, Task]:
         """Return tasks in any state by ID. IDs that match no task are omitted."""
@@ -127,9 +128,9 @@ class TaskLists:
         if not ids:
             return {}
         rows = self._tx.connection.execute(select(TaskRow.__table__).where(_T.id.in_(ids))).mappings().all()
-        get = self._tx.models.get
-        found = [task_view(row, get(self._tx.connection, row["definition_id"]).definition) for row in rows]
-        return {task.id: task for task in found}
+        get_model = self._tx.models.get
+        tasks = [task_view(row, get_model(self._tx.connection, row["definition_id"]).definition) for row in rows]
+        return {task.id: task for task in tasks}
 
     def ask_open_in_ahead(self, instance_id: str, *, limit: int) -> None:
         """Prefetch the result of `open_in` with the next query, to save a database round trip."""
@@ -137,15 +138,15 @@ class TaskLists:
 
     def open_in(self, instance_id: str, *, limit: int) -> list[Task]:
         """Return an instance's open tasks, oldest first, using a precompiled query."""
-        get = self._tx.models.get
+        get_model = self._tx.models.get
         rows = _OPEN_IN.rows(self._tx.connection, self._open_in(instance_id, limit))
-        return [task_view(row, get(self._tx.connection, row["definition_id"]).definition) for row in rows]
+        return [task_view(row, get_model(self._tx.connection, row["definition_id"]).definition) for row in rows]
 
     def open_for(self, business_key: str, *, limit: int) -> list[Task]:
         """Return the open tasks of all instances with a business key, newest first, using a precompiled query."""
-        get = self._tx.models.get
+        get_model = self._tx.models.get
         rows = _OPEN_FOR.rows(self._tx.connection, {"subject": business_key, "most": bounded(self._tx, limit)})
-        return [task_view(row, get(self._tx.connection, row["definition_id"]).definition) for row in rows]
+        return [task_view(row, get_model(self._tx.connection, row["definition_id"]).definition) for row in rows]
 
     def _open_in(self, instance_id: str, limit: int) -> dict[str, int]:
         return {"instance": number(instance_id, TaskNotFound), "most": bounded(self._tx, limit)}
@@ -170,8 +171,8 @@ class TaskLists:
         if after is not None:
             statement = statement.where(self._beyond(after, order))
         rows = self._tx.connection.execute(statement.limit(bounded(self._tx, limit))).mappings().all()
-        get = self._tx.models.get
-        return [task_view(row, get(self._tx.connection, row["definition_id"]).definition) for row in rows]
+        get_model = self._tx.models.get
+        return [task_view(row, get_model(self._tx.connection, row["definition_id"]).definition) for row in rows]
 
     def count(self, wanted: TaskFilter) -> int:
         """Return the number of tasks that match a filter."""
@@ -191,50 +192,52 @@ class TaskLists:
 
     def awaited_persons(self, *, limit: int, after: str = "") -> list[str]:
         """Return one sorted page of the assignees of open tasks and the candidate users of unassigned tasks."""
-        named = select(func.substr(_C.candidate, 3).label("person")).where(
+        candidate_users = select(func.substr(_C.candidate, 3).label("person")).where(
             _C.candidate > f"u:{after}", _C.candidate.startswith("u:"), _C.assignee == NOBODY
         )
-        having = select(_T.assignee).where(TAKEN, _T.assignee > after)
-        statement = union(named, having).order_by("person").limit(bounded(self._tx, limit))
+        assignees = select(_T.assignee).where(TAKEN, _T.assignee > after)
+        statement = union(candidate_users, assignees).order_by("person").limit(bounded(self._tx, limit))
         return list(self._tx.connection.execute(statement).scalars())
 
     def groups_of(self, actor: Actor) -> frozenset[str]:
         """Return the union of `actor.groups` and the groups that the identity provider reports for the actor."""
         identity = self._tx.ports.identity
-        told = identity.groups_of(self._tx.session, actor, self._tx.now) if identity else frozenset()
-        return actor.groups | told
+        provider_groups = identity.groups_of(self._tx.session, actor, self._tx.now) if identity else frozenset()
+        return actor.groups | provider_groups
 
-    def _where(self, wanted: TaskFilter) -> Sequence[ColumnElement[bool]]:
-        found = [*_by_state(wanted), *_by_instance(wanted)]
+    def _where(self, criteria: TaskFilter) -> Sequence[ColumnElement[bool]]:
+        conditions = [*_by_state(criteria), *_by_instance(criteria)]
         for column, value in (
-            (_T.definition_id, wanted.definition_id),
-            (_T.element_id, wanted.element_id),
-            (_T.assignee, wanted.assignee),
-            (_T.completed_by, wanted.completed_by),
+            (_T.definition_id, criteria.definition_id),
+            (_T.element_id, criteria.element_id),
+            (_T.assignee, criteria.assignee),
+            (_T.completed_by, criteria.completed_by),
         ):
             if value is not None:
-                found.append(column == value)
-        if wanted.business_key is not None:
-            found.append(_T.instance_id.in_(select(_I.id).where(_I.business_key == wanted.business_key)))
-        if wanted.process_id is not None:
-            found.append(_T.definition_id.in_(select(_D.id).where(_D.key == wanted.process_id)))
-        found += _by_due(wanted)
-        names = _candidates(wanted)
+                conditions.append(column == value)
+        if criteria.business_key is not None:
+            conditions.append(_T.instance_id.in_(select(_I.id).where(_I.business_key == criteria.business_key)))
+        if criteria.process_id is not None:
+            conditions.append(_T.definition_id.in_(select(_D.id).where(_D.key == criteria.process_id)))
+        conditions += _by_due(criteria)
+        names = _candidates(criteria)
         if names is not None:
-            found.append(_T.id.in_(select(_C.task_id).where(_C.candidate.in_(names))))
-        if wanted.actor is not None:
-            found.append(self._of_actor(wanted.actor))
-        if wanted.name_contains:
-            found.append(_T.name.contains(wanted.name_contains, autoescape=True))
-        return found
+            conditions.append(_T.id.in_(select(_C.task_id).where(_C.candidate.in_(names))))
+        if criteria.actor is not None:
+            conditions.append(self._of_actor(criteria.actor))
+        if criteria.name_contains:
+            conditions.append(_T.name.contains(criteria.name_contains, autoescape=True))
+        return conditions
 
     def _of_actor(self, actor: Actor) -> ColumnElement[bool]:
+        """Return the condition that a task is assigned to the actor or that the actor can claim it."""
         names = [f"g:{group}" for group in sorted(self.groups_of(actor))] + [f"u:{actor.id}"]
         candidate = _T.id.in_(select(_C.task_id).where(_C.candidate.in_(names)))
         for_anybody = and_(_T.candidate_groups.is_(None), _T.candidate_users.is_(None))
         return or_(_T.assignee == actor.id, and_(_T.assignee.is_(None), or_(candidate, for_anybody)))
 
     def _beyond(self, after: str | Task, order: str) -> ColumnElement[bool]:
+        """Return the condition that a task sorts after the last task of the previous page."""
         key = after.id if isinstance(after, Task) else after
         row = _FIND.row(self._tx.connection, {"key": number(key, TaskNotFound)})
         if row is None:
@@ -242,8 +245,8 @@ class TaskLists:
         if order == "created":
             return _T.id > number(key, TaskNotFound)
         if order == "ended":
-            at = row["ended_at"]
-            return or_(_T.ended_at < at, and_(_T.ended_at == at, _T.id < row["id"]))
+            ended_at = row["ended_at"]
+            return or_(_T.ended_at < ended_at, and_(_T.ended_at == ended_at, _T.id < row["id"]))
         due = row["due_at"]
         if due is None:
             return and_(_T.due_at.is_(None), _T.id > row["id"])
@@ -261,48 +264,48 @@ def _ordered(statement: Select[Any], order: str) -> Select[Any]:
     raise InvalidArgument(f"Expected the order created, due or ended, but got {order!r}.")
 
 
-def _by_instance(wanted: TaskFilter) -> list[ColumnElement[bool]]:
-    found: list[ColumnElement[bool]] = []
-    if wanted.instance_id is not None:
-        found.append(_T.instance_id == number(wanted.instance_id, TaskNotFound))
-    if wanted.instance_ids is not None:
-        found.append(_T.instance_id.in_([number(key, TaskNotFound) for key in wanted.instance_ids]))
-    if wanted.root_id is not None:
-        found.append(_T.instance_id.in_(_instances_of(number(wanted.root_id, TaskNotFound))))
-    return found
+def _by_instance(criteria: TaskFilter) -> list[ColumnElement[bool]]:
+    conditions: list[ColumnElement[bool]] = []
+    if criteria.instance_id is not None:
+        conditions.append(_T.instance_id == number(criteria.instance_id, TaskNotFound))
+    if criteria.instance_ids is not None:
+        conditions.append(_T.instance_id.in_([number(key, TaskNotFound) for key in criteria.instance_ids]))
+    if criteria.root_id is not None:
+        conditions.append(_T.instance_id.in_(_instances_of(number(criteria.root_id, TaskNotFound))))
+    return conditions
 
 
-def _by_state(wanted: TaskFilter) -> list[Any]:
-    if wanted.state is None:
-        return [OPEN if wanted.completed_by is None else _T.state == str(TaskState.COMPLETED)]
-    state = TaskState(wanted.state)
-    # The words of the partial indexes come first, or they would not serve.
+def _by_state(criteria: TaskFilter) -> list[Any]:
+    if criteria.state is None:
+        return [OPEN if criteria.completed_by is None else _T.state == str(TaskState.COMPLETED)]
+    state = TaskState(criteria.state)
+    # The database uses a partial index only if the query repeats its condition, `OPEN`, literally.
     return (
         [OPEN, _T.state == str(state)] if state in (TaskState.CREATED, TaskState.ASSIGNED) else [_T.state == str(state)]
     )
 
 
-def _by_due(wanted: TaskFilter) -> list[ColumnElement[bool]]:
-    found: list[ColumnElement[bool]] = []
-    if wanted.without_candidates:
-        found.append(_T.id.in_(select(_C.task_id).where(_C.candidate == ANYBODY, _C.assignee == NOBODY)))
-    if wanted.unassigned:
-        found.append(_T.assignee.is_(None))
-    if wanted.due_before is not None:
-        found.append(_T.due_at < wanted.due_before)
-    if wanted.due_from is not None:
-        found.append(_T.due_at >= wanted.due_from)
-    if wanted.without_due:
-        found.append(_T.due_at.is_(None))
-    return found
+def _by_due(criteria: TaskFilter) -> list[ColumnElement[bool]]:
+    conditions: list[ColumnElement[bool]] = []
+    if criteria.without_candidates:
+        conditions.append(_T.id.in_(select(_C.task_id).where(_C.candidate == ANYBODY, _C.assignee == NOBODY)))
+    if criteria.unassigned:
+        conditions.append(_T.assignee.is_(None))
+    if criteria.due_before is not None:
+        conditions.append(_T.due_at < criteria.due_before)
+    if criteria.due_from is not None:
+        conditions.append(_T.due_at >= criteria.due_from)
+    if criteria.without_due:
+        conditions.append(_T.due_at.is_(None))
+    return conditions
 
 
-def _candidates(wanted: TaskFilter) -> list[str] | None:
-    if wanted.candidate_groups is None and wanted.candidate_user is None:
+def _candidates(criteria: TaskFilter) -> list[str] | None:
+    if criteria.candidate_groups is None and criteria.candidate_user is None:
         return None
-    names = [f"g:{group}" for group in sorted(set(wanted.candidate_groups or ()))]
-    if wanted.candidate_user is not None:
-        names.append(f"u:{wanted.candidate_user}")
+    names = [f"g:{group}" for group in sorted(set(criteria.candidate_groups or ()))]
+    if criteria.candidate_user is not None:
+        names.append(f"u:{criteria.candidate_user}")
     if len(names) > _CANDIDATES_OF:
         raise InvalidArgument(
             f"Expected at most {_CANDIDATES_OF} candidate groups in one question, but got {len(names)}."

@@ -1,4 +1,4 @@
-"""The name of an open task, worked out again by the expression of its step."""
+"""Recomputes an open task's name from the name expression of its step."""
 
 from __future__ import annotations
 
@@ -16,26 +16,28 @@ from engine.search_text import own_words
 from engine.store import TaskRow
 
 
-def name_anew(tx: Transaction, run: Run, row: Mapping[str, Any], variables: Mapping[str, object]) -> dict[str, Any]:
-    """Return the row of a task with the name that it has now; where none can be worked out, it keeps its own."""
+def name_anew(
+    tx: Transaction, instance: Run, row: Mapping[str, Any], variables: Mapping[str, object]
+) -> dict[str, Any]:
+    """Update a task's name and return its row. If no name can be computed, the task keeps its current name."""
     from engine.feel import FeelError, compile_expression
 
     if tx.actor.id != SYSTEM.id:
         raise NotAuthorized("Expected the system to name a task, but a person asked for it.")
-    element = run.deployed.process.elements[row["element_id"]]
-    wording = element.user_task.name if element.user_task else None
-    if wording is None or not wording.is_feel:
+    element = instance.deployed.process.elements[row["element_id"]]
+    name_expression = element.user_task.name if element.user_task else None
+    if name_expression is None or not name_expression.is_feel:
         return dict(row)
     try:
-        name = compile_expression(wording.text).evaluate(
+        name = compile_expression(name_expression.text).evaluate(
             variables, now=tx.now, zone=tx.config.zone, names_are_variables=True
         )
     except FeelError:
         return dict(row)
     if not isinstance(name, str) or not name:
         return dict(row)
-    named = {"name": name, "words": own_words(name, element.name)}
-    tx.connection.execute(update(TaskRow).where(TaskRow.id == row["id"]).values(named))
-    changed = {**row, **named}
-    tx.emit(TaskRenamed(**run_facts(tx, run), **task_facts(changed)))
-    return changed
+    name_columns = {"name": name, "words": own_words(name, element.name)}
+    tx.connection.execute(update(TaskRow).where(TaskRow.id == row["id"]).values(name_columns))
+    updated_row = {**row, **name_columns}
+    tx.emit(TaskRenamed(**run_facts(tx, instance), **task_facts(updated_row)))
+    return updated_row

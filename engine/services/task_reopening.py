@@ -1,4 +1,4 @@
-"""Finished tasks that open again: somebody takes back what they have done, while nothing has come of it."""
+"""Reopens completed tasks, so that a user can undo a completion that has had no consequences yet."""
 
 from __future__ import annotations
 
@@ -21,8 +21,8 @@ from engine.views import Job, Task
 _OPEN = frozenset({TaskState.CREATED, TaskState.ASSIGNED})
 
 
-def _is_for(job: Job, run: Run) -> bool:
-    return job.kind in {JobKind.MESSAGE, JobKind.CHILD_DONE} and job.instance_id == str(run.id)
+def _is_for(job: Job, instance: Run) -> bool:
+    return job.kind in {JobKind.MESSAGE, JobKind.CHILD_DONE} and job.instance_id == str(instance.id)
 
 
 class Reopenings:
@@ -42,14 +42,14 @@ class Reopenings:
         Raises:
             TaskNotFound: The task does not exist.
         """
-        found = self._tasks.named([task_id]).get(task_id)
-        if found is None:
+        task = self._tasks.named([task_id]).get(task_id)
+        if task is None:
             raise TaskNotFound(task_id=task_id)
-        run = lock_run(self._tx, int(found.instance_id))
+        instance = lock_run(self._tx, int(task.instance_id))
         if self._tasks.named([task_id])[task_id].state not in _OPEN:
-            yield  # whoever was faster has finished it: that is for the verb inside to say
+            yield  # Someone else finished the task first. The command inside the block reports that.
             return
-        with task_reopening.keeping(run, int(task_id), go_on=self._go_on):
+        with task_reopening.keeping(instance, int(task_id), go_on=self._go_on):
             yield
 
     def refusal(self, task_id: str, actor: Actor | None = None) -> EngineError | None:
@@ -61,8 +61,8 @@ class Reopenings:
         task = self._tasks.get(task_id)
         try:
             self._check(task, actor)
-        except (NotAuthorized, TaskAlreadyClaimed, TaskFollowed) as refused:
-            return refused
+        except (NotAuthorized, TaskAlreadyClaimed, TaskFollowed) as error:
+            return error
         return None
 
     def reopen(self, task_id: str, *, reason: str = "") -> Task:
@@ -76,28 +76,33 @@ class Reopenings:
             NotAuthorized: The actor lacks permission.
         """
         key = number(task_id, TaskNotFound)
-        run = lock_run(self._tx, int(self._tasks.get(task_id).instance_id))
+        instance = lock_run(self._tx, int(self._tasks.get(task_id).instance_id))
         self._check(self._tasks.get(task_id))
-        task_reopening.reopen(run, key, reason=reason)
-        run.save()
+        task_reopening.reopen(instance, key, reason=reason)
+        instance.save()
         self._tx.dispatch()
         return self._tasks.get(task_id)
 
-    def _go_on(self, run: Run) -> bool:
-        """Do what a step has sent to its own run or its caller, else done after the commit; what fails is left."""
+    def _go_on(self, instance: Run) -> bool:
+        """Deliver the messages and child results that a step sent to its own instance or its caller.
+
+        These jobs would otherwise run after the commit. If one fails, roll them all back and return False.
+        """
         tx, jobs = self._tx, Jobs(self._tx)
-        marks = [(noted, len(noted)) for noted in (tx.happened, tx.worked, tx.woken)]
-        done: set[int] = set()
+        log_lengths = [(log, len(log)) for log in (tx.happened, tx.worked, tx.woken)]
+        done_ids: set[int] = set()
         try:
             with tx.savepoint():
-                while own := [job for job in tx.woken if job not in done and _is_for(jobs.get(job), run)]:
-                    done.add(own[0])
-                    jobs.run(own[0], wait=True)
+                while pending_ids := [
+                    job_id for job_id in tx.woken if job_id not in done_ids and _is_for(jobs.get(job_id), instance)
+                ]:
+                    done_ids.add(pending_ids[0])
+                    jobs.run(pending_ids[0], wait=True)
         except StepFailed:
-            for noted, length in marks:
-                del noted[length:]
+            for log, length in log_lengths:
+                del log[length:]
             tx.forget_events()
-            del tx.runs[run.id]  # it is read anew: what it knows is not so
+            del tx.runs[instance.id]  # The cached instance is stale after the rollback and must be reloaded.
             return False
         return True
 
@@ -105,6 +110,6 @@ class Reopenings:
         if task.state is not TaskState.COMPLETED:
             raise TaskFollowed(f"Expected a finished task, but it is {task.state}.", task_id=task.id, kind="")
         check_task(self._tx, "reopen", task, actor=actor)
-        followed = task_reopening.in_the_way(self._tx, int(task.instance_id), int(task.id))
-        if followed is not None:
-            raise task_reopening.error_of(int(task.id), followed)
+        obstacle = task_reopening.in_the_way(self._tx, int(task.instance_id), int(task.id))
+        if obstacle is not None:
+            raise task_reopening.error_of(int(task.id), obstacle)

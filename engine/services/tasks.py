@@ -1,4 +1,4 @@
-"""User tasks: claim, release, assign, complete, move the due date; inbox, queue and archive are lists of them."""
+"""Claims, releases, assigns and completes user tasks, and changes their due dates and priorities."""
 
 from __future__ import annotations
 
@@ -62,9 +62,12 @@ _OFFER: Final = Prepared(
 
 @cache
 def _update_of(*columns: str) -> Prepared:
-    """Return the update of these columns. It checks what was read, which on PostgreSQL may precede the lock."""
-    same = _T.state == bindparam("seen_state"), _T.assignee.is_not_distinct_from(bindparam("seen_assignee"))
-    statement = update(TaskRow).where(_T.id == bindparam("key"), *same)
+    """Return a statement that updates these columns if the task's state and assignee are unchanged.
+
+    The check is needed because, on PostgreSQL, the row may have been read before the lock was acquired.
+    """
+    unchanged = _T.state == bindparam("seen_state"), _T.assignee.is_not_distinct_from(bindparam("seen_assignee"))
+    statement = update(TaskRow).where(_T.id == bindparam("key"), *unchanged)
     return Prepared(statement.values({name: bindparam(f"new_{name}") for name in columns}))
 
 
@@ -84,14 +87,14 @@ class Tasks(TaskLists):
             TaskAlreadyClaimed: The task is assigned to another person.
             NotAuthorized: The actor is not a candidate for the task.
         """
-        run, row = self._lock(task_id)
-        check_task(self._tx, "claim", self._view(run, row))
+        instance, row = self._lock(task_id)
+        check_task(self._tx, "claim", self._view(instance, row))
         if row["assignee"] == self._tx.actor.id:
-            return self._view(run, row)
-        changed = self._change(row, state=TaskState.ASSIGNED, assignee=self._tx.actor.id, claimed_at=self._tx.now)
-        run.record("task_claimed", row["element_id"], {"task": str(row["id"])}, by=self._tx.actor)
-        self._tx.emit(TaskClaimed(**run_facts(self._tx, run), **task_facts(changed)))
-        return self._saved(run, changed)
+            return self._view(instance, row)
+        updated_row = self._change(row, state=TaskState.ASSIGNED, assignee=self._tx.actor.id, claimed_at=self._tx.now)
+        instance.record("task_claimed", row["element_id"], {"task": str(row["id"])}, by=self._tx.actor)
+        self._tx.emit(TaskClaimed(**run_facts(self._tx, instance), **task_facts(updated_row)))
+        return self._saved(instance, updated_row)
 
     def release(self, task_id: str) -> Task:
         """Remove a task's assignee so that its candidates can claim it again.
@@ -102,17 +105,17 @@ class Tasks(TaskLists):
             StateConflict: The task has no assignee.
             NotAuthorized: The actor is not the assignee.
         """
-        run, row = self._lock(task_id)
-        check_task(self._tx, "release", self._view(run, row))
+        instance, row = self._lock(task_id)
+        check_task(self._tx, "release", self._view(instance, row))
         if row["assignee"] is None:
             raise StateConflict("Expected a task that somebody has taken, but nobody has.", task_id=task_id)
-        changed = self._change(row, state=TaskState.CREATED, assignee=None, claimed_at=None)
+        updated_row = self._change(row, state=TaskState.CREATED, assignee=None, claimed_at=None)
         details = {"task": str(row["id"]), "assignee": row["assignee"]}
-        run.record("task_released", row["element_id"], details, by=self._tx.actor)
+        instance.record("task_released", row["element_id"], details, by=self._tx.actor)
         self._tx.emit(
-            TaskReleased(**run_facts(self._tx, run), **task_facts(changed), previous_assignee=row["assignee"])
+            TaskReleased(**run_facts(self._tx, instance), **task_facts(updated_row), previous_assignee=row["assignee"])
         )
-        return self._saved(run, changed)
+        return self._saved(instance, updated_row)
 
     def assign(self, task_id: str, assignee: str, *, reason: str = "") -> Task:
         """Assign a task to a person, replacing any current assignee.
@@ -124,19 +127,19 @@ class Tasks(TaskLists):
         """
         if not assignee:
             raise InvalidArgument("Expected the person who gets the task, but got nobody; use release.")
-        run, row = self._lock(task_id)
-        check_task(self._tx, "assign", self._view(run, row), assignee=assignee)
+        instance, row = self._lock(task_id)
+        check_task(self._tx, "assign", self._view(instance, row), assignee=assignee)
         had = (*read_names(row["handed_by"]), *([row["assignee"]] if row["assignee"] else []))
         handed_by = write_names(tuple(each for each in dict.fromkeys(had) if each != assignee))
-        changed = self._change(
+        updated_row = self._change(
             row, state=TaskState.ASSIGNED, assignee=assignee, claimed_at=self._tx.now, handed_by=handed_by
         )
         details = {"task": str(row["id"]), "assignee": assignee, "previous": row["assignee"], "reason": reason}
-        run.record("task_assigned", row["element_id"], details, by=self._tx.actor)
-        facts = run_facts(self._tx, run)
-        facts |= task_facts(changed)
-        self._tx.emit(TaskAssigned(**facts, previous_assignee=row["assignee"], reason=reason))
-        return self._saved(run, changed)
+        instance.record("task_assigned", row["element_id"], details, by=self._tx.actor)
+        event_fields = run_facts(self._tx, instance)
+        event_fields |= task_facts(updated_row)
+        self._tx.emit(TaskAssigned(**event_fields, previous_assignee=row["assignee"], reason=reason))
+        return self._saved(instance, updated_row)
 
     def set_due(self, task_id: str, due_at: dt.datetime | None, *, reason: str = "", order_ref: str = "") -> Task:
         """Change a task's due date. `order_ref` can cite the official order that authorises the change.
@@ -149,10 +152,10 @@ class Tasks(TaskLists):
             TaskNotActive: The task is already completed or cancelled.
             NotAuthorized: The actor lacks permission.
         """
-        run, row = self._lock(task_id, active=False)
-        check_task(self._tx, "set_due", self._view(run, row))
-        (changed,) = move_due(self._tx, [DueMove(run, row, due_at)], reason=reason, order_ref=order_ref)
-        return self._view(run, changed)
+        instance, row = self._lock(task_id, active=False)
+        check_task(self._tx, "set_due", self._view(instance, row))
+        (updated_row,) = move_due(self._tx, [DueMove(instance, row, due_at)], reason=reason, order_ref=order_ref)
+        return self._view(instance, updated_row)
 
     def set_due_of_many(
         self, moments: Mapping[str, dt.datetime], *, reason: str = "", order_ref: str = ""
@@ -164,11 +167,11 @@ class Tasks(TaskLists):
         Raises:
             NotAuthorized: The actor may not change one of the tasks. No task is changed.
         """
-        found = lock_tasks(self._tx, [number(task_id, TaskNotFound) for task_id in moments])
+        locked_tasks = lock_tasks(self._tx, [number(task_id, TaskNotFound) for task_id in moments])
         if self._tx.actor.id != SYSTEM.id:
-            for run, row in found:
-                check_task(self._tx, "set_due", self._view(run, row))
-        moves = [DueMove(run, row, moments[str(row["id"])]) for run, row in found]
+            for instance, row in locked_tasks:
+                check_task(self._tx, "set_due", self._view(instance, row))
+        moves = [DueMove(instance, row, moments[str(row["id"])]) for instance, row in locked_tasks]
         moved = move_due(self._tx, moves, reason=reason, order_ref=order_ref)
         return frozenset(str(row["id"]) for row in moved)
 
@@ -183,19 +186,19 @@ class Tasks(TaskLists):
         """
         if not 0 <= priority <= _HIGHEST_PRIORITY:
             raise InvalidArgument(f"Expected a priority from 0 to {_HIGHEST_PRIORITY}, but got {priority}.")
-        run, row = self._lock(task_id)
-        check_task(self._tx, "set_priority", self._view(run, row))
-        changed = self._change(row, priority=priority)
+        instance, row = self._lock(task_id)
+        check_task(self._tx, "set_priority", self._view(instance, row))
+        updated_row = self._change(row, priority=priority)
         details = {"task": str(row["id"]), "priority": priority, "previous": row["priority"], "reason": reason}
-        run.record("task_priority_changed", row["element_id"], details, by=self._tx.actor)
-        facts = {**run_facts(self._tx, run), **task_facts(changed)}
-        self._tx.emit(TaskPriorityChanged(**facts, previous_priority=row["priority"], reason=reason))
-        return self._saved(run, changed)
+        instance.record("task_priority_changed", row["element_id"], details, by=self._tx.actor)
+        event_fields = {**run_facts(self._tx, instance), **task_facts(updated_row)}
+        self._tx.emit(TaskPriorityChanged(**event_fields, previous_priority=row["priority"], reason=reason))
+        return self._saved(instance, updated_row)
 
     def name_anew(self, task_id: str, variables: Mapping[str, object]) -> Task:
         """Re-evaluate an open task's name expression with `variables`. Actors except `SYSTEM` get `NotAuthorized`."""
-        run, row = self._lock(task_id)
-        return self._saved(run, name_anew(self._tx, run, row, variables))
+        instance, row = self._lock(task_id)
+        return self._saved(instance, name_anew(self._tx, instance, row, variables))
 
     def offer(self, task_id: str, groups: Collection[str], *, reason: str = "") -> Task:
         """Add candidate groups to a task.
@@ -205,20 +208,20 @@ class Tasks(TaskLists):
             TaskNotActive: The task is already completed or cancelled.
             NotAuthorized: The actor lacks permission.
         """
-        run, row = self._lock(task_id)
-        check_task(self._tx, "offer", self._view(run, row))
-        known = read_names(row["candidate_groups"])
-        offered = [group for group in dict.fromkeys(groups) if group not in known]
-        if not offered:
-            return self._view(run, row)
-        changed = {**row, "candidate_groups": write_names((*known, *offered))}
-        _OFFER.put(self._tx.connection, {"key": row["id"], "new_groups": changed["candidate_groups"]})
-        move_candidates(self._tx, (row, changed))
-        details = {"task": str(row["id"]), "groups": offered, "reason": reason}
-        run.record("task_offered", row["element_id"], details, by=self._tx.actor)
-        facts = {**run_facts(self._tx, run), **task_facts(changed)}
-        self._tx.emit(TaskOffered(**facts, reason=reason, further_groups=tuple(offered)))
-        return self._saved(run, changed)
+        instance, row = self._lock(task_id)
+        check_task(self._tx, "offer", self._view(instance, row))
+        current_groups = read_names(row["candidate_groups"])
+        new_groups = [group for group in dict.fromkeys(groups) if group not in current_groups]
+        if not new_groups:
+            return self._view(instance, row)
+        updated_row = {**row, "candidate_groups": write_names((*current_groups, *new_groups))}
+        _OFFER.put(self._tx.connection, {"key": row["id"], "new_groups": updated_row["candidate_groups"]})
+        move_candidates(self._tx, (row, updated_row))
+        details = {"task": str(row["id"]), "groups": new_groups, "reason": reason}
+        instance.record("task_offered", row["element_id"], details, by=self._tx.actor)
+        event_fields = {**run_facts(self._tx, instance), **task_facts(updated_row)}
+        self._tx.emit(TaskOffered(**event_fields, reason=reason, further_groups=tuple(new_groups)))
+        return self._saved(instance, updated_row)
 
     def escalate(self, task_id: str, code: str, variables: Mapping[str, object] | None = None) -> None:
         """Throw a BPMN escalation from an open task, first to its boundary events and then to the enclosing scopes.
@@ -232,16 +235,21 @@ class Tasks(TaskLists):
             InvalidVariables: A variable cannot be stored without loss.
             NotAuthorized: The actor lacks permission.
         """
-        handed = checked_variables(self._tx, variables)
-        run, row = self._lock(task_id, opens=True)
-        check_task(self._tx, "escalate", self._view(run, row))
-        expect_free(self._tx, run.deployed.process, handed)
+        valid_variables = checked_variables(self._tx, variables)
+        instance, row = self._lock(task_id, opens=True)
+        check_task(self._tx, "escalate", self._view(instance, row))
+        expect_free(self._tx, instance.deployed.process, valid_variables)
         details: dict[str, object] = {"task": str(row["id"]), "code": code}
-        details |= {"variables": handed} if handed else {}
-        run.record("task_escalated", row["element_id"], details, by=self._tx.actor)
-        wait, part = row["wait_id"], row["part"]
-        stepper.advance(run, lambda process: process.escalate(wait, part, code, handed), part=part, submitted=handed)
-        run.save()
+        details |= {"variables": valid_variables} if valid_variables else {}
+        instance.record("task_escalated", row["element_id"], details, by=self._tx.actor)
+        wait_id, part = row["wait_id"], row["part"]
+        stepper.advance(
+            instance,
+            lambda process: process.escalate(wait_id, part, code, valid_variables),
+            part=part,
+            submitted=valid_variables,
+        )
+        instance.save()
         self._tx.dispatch()
 
     def hold(self, task_id: str) -> Task:
@@ -271,8 +279,8 @@ class Tasks(TaskLists):
         """
         try:
             check_task(self._tx, act, task, actor=actor, assignee=assignee)
-        except (NotAuthorized, TaskAlreadyClaimed) as refused:
-            return refused
+        except (NotAuthorized, TaskAlreadyClaimed) as error:
+            return error
         return None
 
     def complete(
@@ -315,33 +323,33 @@ class Tasks(TaskLists):
         variables: dict[str, object],
         outcome: str | None,
         comment: str | None,
-        words: dict[str, str],
+        outcome_labels: dict[str, str],
     ) -> Task:
         tx = self._tx
         tx.ask_ahead_of(number(task_id, TaskNotFound))
-        run, row = self._lock(task_id, opens=True)
-        check_task(tx, "complete", self._view(run, row), variables=variables)
-        expect_no_decision(run, row["element_id"], variables)
-        expect_no_steering(run, variables, row)
-        changed = self._change(row, state=TaskState.COMPLETED, ended_at=tx.now, completed_by=tx.actor.id)
+        instance, row = self._lock(task_id, opens=True)
+        check_task(tx, "complete", self._view(instance, row), variables=variables)
+        expect_no_decision(instance, row["element_id"], variables)
+        expect_no_steering(instance, variables, row)
+        updated_row = self._change(row, state=TaskState.COMPLETED, ended_at=tx.now, completed_by=tx.actor.id)
         drop_candidates(tx, row)
         details: dict[str, object] = {"task": str(row["id"])}
         details |= {"variables": variables} if variables else {}
         details |= {"outcome": outcome} if outcome is not None else {}
         details |= {"comment": comment} if comment else {}
-        details |= {"words": words} if words else {}
-        run.record("task_completed", row["element_id"], details, by=tx.actor)
-        facts = {**run_facts(tx, run), **task_facts(changed)}
-        tx.emit(TaskCompleted(**facts, variables=variables, outcome=outcome, comment=comment))
-        wait, part = row["wait_id"], row["part"]
-        tx.finished = FinishedTask(str(row["id"]), words, outcome)
+        details |= {"words": outcome_labels} if outcome_labels else {}
+        instance.record("task_completed", row["element_id"], details, by=tx.actor)
+        event_fields = {**run_facts(tx, instance), **task_facts(updated_row)}
+        tx.emit(TaskCompleted(**event_fields, variables=variables, outcome=outcome, comment=comment))
+        wait_id, part = row["wait_id"], row["part"]
+        tx.finished = FinishedTask(str(row["id"]), outcome_labels, outcome)
         try:
             stepper.advance(
-                run,
-                lambda process: process.complete(wait, part, variables),
+                instance,
+                lambda process: process.complete(wait_id, part, variables),
                 part=part,
                 submitted=variables,
-                handled=frozenset({wait}),
+                handled=frozenset({wait_id}),
             )
         except StepFailed as failure:
             raise ExpressionError(
@@ -351,18 +359,24 @@ class Tasks(TaskLists):
             ) from failure
         finally:
             tx.finished = None
-        return self._saved(run, changed)
+        return self._saved(instance, updated_row)
 
     def _lock(self, task_id: str, *, opens: bool = False, active: bool = True) -> tuple[Run, dict[str, Any]]:
-        """Lock an open task's instance. With `opens`, more tasks may follow. With `active`, it must be running."""
+        """Lock an open task's instance, and return the instance and the task's row.
+
+        Pass `opens` if the command may create tasks, to reserve a task ID in the same round trip. With `active`, the
+        instance must be running.
+        """
         key = number(task_id, TaskNotFound)
         tx = self._tx
         ask_ahead(tx)
-        run, (row, *ids) = _OWNER.find(tx, {"key": key}, (WORK, {"key": key}), *(one_ahead(tx) if opens else ()))
-        if run is None or row is None:
+        instance, (row, *id_rows) = _OWNER.find(
+            tx, {"key": key}, (WORK, {"key": key}), *(one_ahead(tx) if opens else ())
+        )
+        if instance is None or row is None:
             raise TaskNotFound(task_id=task_id)
-        tx.task_ids += [found["id"] for found in ids if found is not None]
-        run.head = row.pop("head")
+        tx.task_ids += [id_row["id"] for id_row in id_rows if id_row is not None]
+        instance.head = row.pop("head")
         if not TASK_TRANSITIONS[row["state"]]:
             raise TaskNotActive(
                 f"Expected an open task, but it is {row['state']}.",
@@ -372,26 +386,26 @@ class Tasks(TaskLists):
                 at=row["ended_at"],
             )
         if active:
-            run.ensure_active()
-        return run, row
+            instance.ensure_active()
+        return instance, row
 
     def _change(self, row: dict[str, Any], **values: object) -> dict[str, Any]:
-        changed = {**row, **values}
+        updated_row = {**row, **values}
         if "state" in values:
-            changed["state"] = str(values["state"])
-        parameters = {f"new_{name}": changed[name] for name in values}
+            updated_row["state"] = str(values["state"])
+        parameters = {f"new_{name}": updated_row[name] for name in values}
         parameters |= {"key": row["id"], "seen_state": row["state"], "seen_assignee": row["assignee"]}
         _update_of(*values).put(
             self._tx.connection, parameters, otherwise=lambda: ConcurrentUpdate(task_id=str(row["id"]))
         )
-        if changed["ended_at"] is None:
-            move_candidates(self._tx, (row, changed))
-        return changed
+        if updated_row["ended_at"] is None:
+            move_candidates(self._tx, (row, updated_row))
+        return updated_row
 
     def _view(self, run: Run, row: Mapping[str, Any]) -> Task:
         return task_view(row, run.deployed.definition)
 
-    def _saved(self, run: Run, row: Mapping[str, Any]) -> Task:
-        run.save()
+    def _saved(self, instance: Run, row: Mapping[str, Any]) -> Task:
+        instance.save()
         self._tx.dispatch()
-        return self._view(run, row)
+        return self._view(instance, row)

@@ -1,4 +1,4 @@
-"""Deployments and approvals take turns, so that each sees the version that the one before it has put in force."""
+"""Serialises deployments and approvals, so that each sees the version that the previous one deployed."""
 
 from __future__ import annotations
 
@@ -8,10 +8,10 @@ from sqlalchemy import text
 
 from engine.execution.transaction import Transaction
 
-_ONE_AT_A_TIME: Final = text("SELECT pg_advisory_xact_lock(5170020)")  # any constant number; ends with the transaction
+_ONE_AT_A_TIME: Final = text("SELECT pg_advisory_xact_lock(5170020)")  # The number is arbitrary.
 
 
 def hold_versions(tx: Transaction) -> None:
-    """Let the versions in force stay so until the transaction ends; SQLite has one writer at a time anyway."""
+    """Block other deployments until the transaction ends. SQLite needs no lock, because it has one writer."""
     if tx.connection.dialect.name == "postgresql":
         tx.connection.execute(_ONE_AT_A_TIME)

@@ -1,4 +1,4 @@
-"""What the host's rules find in a new version of a process beside the one that is in force."""
+"""Applies the application's rules that compare a new process version with the current one."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from engine.views import ProcessDefinition
 
 
 class Versions(Protocol):
-    """Reads what is deployed."""
+    """Reads deployed process versions."""
 
     def latest(self, process_id: str) -> ProcessDefinition:
         """Return the newest version of a process."""
@@ -31,17 +31,20 @@ class Versions(Protocol):
 def of_change(
     tx: Transaction, versions: Versions, result: GateResult, deployed: Collection[str], files: Files
 ) -> Iterator[Problem]:
-    """Yield the findings of `Ports.change_rules` and `Ports.version_rules` for files that the gate has read."""
-    rules, comparing = tx.ports.change_rules, tx.ports.version_rules
-    for definitions in result.definitions if rules or comparing else ():
+    """Yield the problems that `Ports.change_rules` and `Ports.version_rules` find in validated files."""
+    change_rules, version_rules = tx.ports.change_rules, tx.ports.version_rules
+    for definitions in result.definitions if change_rules or version_rules else ():
         for process in executable_processes(definitions):
-            newest = versions.latest(process.id).id if process.id in deployed else None
-            in_force = versions.process(newest) if newest is not None else None
-            for rule in rules:
-                yield from rule(tx.session, definitions.file, process, in_force)
-            if comparing and newest is not None and in_force is not None:
-                both = (process, {**files, **forms_inside([definitions])}), (in_force, versions.files(newest))
-                yield from (found for compare in comparing for found in compare(definitions.file, *both))
+            current_id = versions.latest(process.id).id if process.id in deployed else None
+            current_process = versions.process(current_id) if current_id is not None else None
+            for rule in change_rules:
+                yield from rule(tx.session, definitions.file, process, current_process)
+            if version_rules and current_id is not None and current_process is not None:
+                both = (
+                    (process, {**files, **forms_inside([definitions])}),
+                    (current_process, versions.files(current_id)),
+                )
+                yield from (found for compare in version_rules for found in compare(definitions.file, *both))
 
 
 def apply_proposal_rules(
@@ -51,8 +54,8 @@ def apply_proposal_rules(
     for definitions in result.definitions if result.deployable else ():
         for process in executable_processes(definitions):
             for rule in tx.ports.proposal_rules:
-                new = process, {**files, **forms_inside([definitions])}
-                problems = rule(problems, definitions.file, new, _current(versions, process.id))
+                new_version = process, {**files, **forms_inside([definitions])}
+                problems = rule(problems, definitions.file, new_version, _current(versions, process.id))
     return problems
 
 

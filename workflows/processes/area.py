@@ -1,4 +1,4 @@
-"""What the processes area contributes to the engine."""
+"""Declares the scheduled jobs that the processes area adds to the engine."""
 
 from __future__ import annotations
 

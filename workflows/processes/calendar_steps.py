@@ -8,13 +8,13 @@ from typing import Final
 
 @dataclass(frozen=True, slots=True)
 class CalendarStep:
-    """A step that has a due date in the calendar of a cycle; `days` from the circular when nobody says otherwise."""
+    """A step with a due date in a cycle's calendar. By default, it is due `days` days after the circular."""
 
     code: str
     name: str
     days: int
-    after: str = ""  # the step without whose result this one cannot be: the law, or the matter, leaves no other order
-    revises: bool = False  # only where an edition is revised, not where a new plan is made
+    after: str = ""  # The step that must come first, by law or because this step needs its result.
+    revises: bool = False  # Whether the step applies only to revisions, and not to new plans.
 
 
 CALENDAR: Final = (

@@ -6,9 +6,9 @@ from engine import Actor, Task, UnitOfWork
 
 
 def can_work_on(read: UnitOfWork, task: Task, actor: Actor) -> bool:
-    """Tell whether a task is open, and the actor holds it or could claim it."""
-    act = "save_draft" if task.assignee == actor.id else "claim"
-    return task.ended_at is None and read.tasks.refusal(act, task, actor) is None
+    """Return whether a task is open, and the actor holds it or could claim it."""
+    action = "save_draft" if task.assignee == actor.id else "claim"
+    return task.ended_at is None and read.tasks.refusal(action, task, actor) is None
 
 
 def claim_for_work(uow: UnitOfWork, task_id: str) -> Task:

@@ -1,4 +1,4 @@
-"""What a feature offers to the diagram of its process, and what it requires of that diagram.
+"""Contracts, which declare the actions that a feature offers to its diagram and the rules for that diagram.
 
 A contract is plain data. The deploy rule `declared_steps` checks drafts against it, the editor marks its steps, and the
 manual's page on what may be changed is generated from it. Whatever a contract does not require, an office may change.
@@ -23,18 +23,18 @@ APPROVE: Final = "approve"
 
 
 class Ground(StrEnum):
-    """Why something may not be changed."""
+    """The kind of reason for which part of a diagram may not be changed."""
 
     LAW = "law"
     MONEY = "money"
     PRIVACY = "privacy"
-    SEPARATION = "separation"  # of duties
-    RECORD = "record"  # later steps, or the record itself, cannot exist without it
+    SEPARATION = "separation"  # Separation of duties.
+    RECORD = "record"  # Later steps, or the record itself, depend on the protected step.
 
 
 @dataclass(frozen=True, slots=True)
 class Reason:
-    """One sentence of at most 200 characters that tells an administrator why, in both languages."""
+    """Explains a requirement to an administrator, in one sentence of at most 200 characters per language."""
 
     ground: Ground
     english: str
@@ -48,7 +48,7 @@ class Action:
     name: str
     step: str  #: The step that has this action in the shipped diagram. Diagrams of older releases have only this ID.
     answers: tuple[str, ...] = ()  #: The form fields that the action reads.
-    outcomes: tuple[str, ...] = ()  #: The only outcomes that the action can record, if it cannot record any.
+    outcomes: tuple[str, ...] = ()  # The outcomes that the action can record. Empty means any outcome.
 
 
 @dataclass(frozen=True, slots=True)
@@ -109,13 +109,13 @@ class Contract:
             return self.named(element.properties[ACTION])
         by_id = next((action for action in self.actions if action.step == element_id), None)
         if by_id is None and element is not None and element.work is not None:
-            alike = [action for action in self.actions if action.name == element.work.type.text]
-            exact = (
+            same_job_type = [action for action in self.actions if action.name == element.work.type.text]
+            same_headers = (
                 action
-                for action in alike
+                for action in same_job_type
                 if (work := self.shipped_step(action).work) and work.headers == element.work.headers
             )
-            return next(exact, alike[0] if alike else None)
+            return next(same_headers, same_job_type[0] if same_job_type else None)
         return by_id
 
     def named(self, name: str) -> Action | None:

@@ -1,4 +1,4 @@
-"""Dates of a cycle's calendar as diagrams write them: `cycle:draft`, or days from it, `cycle:draft:working-days:-5`."""
+"""Parses due dates that refer to a cycle's calendar, such as `cycle:draft` or `cycle:draft:working-days:-5`."""
 
 from __future__ import annotations
 
@@ -8,23 +8,23 @@ from typing import Final
 from workflows.core.calendar import Period, Unit, read_period
 
 CYCLE_DUE: Final = "cycle:"
-"""Start of a due date that a cycle's calendar answers."""
+"""The prefix of a due date that is looked up in a cycle's calendar."""
 _DAYS: Final = frozenset({Unit.WORKING, Unit.CALENDAR})
 
 
 @dataclass(frozen=True, slots=True)
 class CycleDate:
-    """A step of the calendar, and how many days after it, where negative before it; None is the day itself."""
+    """A calendar step and an offset from its date. A negative `distance` is earlier, and None means no offset."""
 
     step: str
     distance: Period | None = None
 
 
 def read_cycle_date(text: object) -> CycleDate | None:
-    """Return what a due date says of a cycle's calendar, None where it says another thing."""
+    """Parse a due date that refers to a cycle's calendar. Return None for any other value."""
     if not isinstance(text, str) or not text.startswith(CYCLE_DUE):
         return None
-    named = text.removeprefix(CYCLE_DUE)
-    step, _colon, distance = named.partition(":")
+    reference = text.removeprefix(CYCLE_DUE)
+    step, _colon, distance = reference.partition(":")
     period = read_period(distance)
-    return CycleDate(step, period) if period is not None and period.unit in _DAYS else CycleDate(named)
+    return CycleDate(step, period) if period is not None and period.unit in _DAYS else CycleDate(reference)

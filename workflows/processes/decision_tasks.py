@@ -22,7 +22,7 @@ SAYS: Final[Mapping[str, str]] = {
     "review.record": "decision",
     "review.record_letter": "letter",
 }
-"""By type of work: the input that is a resolution, a signature, a result of a screening or an announcement."""
+"""Maps a job type to the input that holds its resolution, signature, screening result or announcement."""
 IDENTIFIER: Final = re.compile(r"[^\W\d]\w*")
 SHIPPED_DECISIONS: Final[Mapping[tuple[str, str], frozenset[Body]]] = {
     (process, element): frozenset(bodies)
@@ -48,46 +48,48 @@ _SIGNER_OF: Final = {"provincial-plan": {Body.GOVERNOR}, "cluster-plan": {Body.C
 
 def deciding_bodies(process: Process) -> dict[str, frozenset[Body]]:
     """Map each decision task of a diagram to the bodies that have the authority for it."""
-    found: dict[str, frozenset[Body]] = {}
+    bodies_by_task: dict[str, frozenset[Body]] = {}
     for step in process.elements.values():
         if step.work is None:
             continue
         if (kind := SAYS.get(step.work.type.text)) == "decision":
-            named = step.work.headers.get("body", Body.CENTRAL_TEAM)  # only the screening has no such header
-            bodies = frozenset(body for body in Body if body == named)
+            body_code = step.work.headers.get("body", Body.CENTRAL_TEAM)  # only the screening has no such header
+            bodies = frozenset(body for body in Body if body == body_code)
         elif kind in {"signature", "invitation"}:
             bodies = frozenset(_SIGNER_OF.get(process.id, SIGNERS))
         else:
             continue
-        found |= {task: bodies.union(found.get(task, ())) for task in tasks_deciding(process, step.id)}
-    return found | {task: bodies for (owner, task), bodies in SHIPPED_DECISIONS.items() if owner == process.id}
+        bodies_by_task |= {
+            task: bodies.union(bodies_by_task.get(task, ())) for task in tasks_deciding(process, step.id)
+        }
+    return bodies_by_task | {task: bodies for (owner, task), bodies in SHIPPED_DECISIONS.items() if owner == process.id}
 
 
-def tasks_deciding(process: Process, work: str) -> list[str]:
+def tasks_deciding(process: Process, service_task_id: str) -> list[str]:
     """Return the tasks whose decision a service task may record. A task inserted after a decision does not hide it."""
-    names = decision_variables(process).get(work, set())
-    tasks = [one for one in process.elements.values() if one.user_task is not None]
-    writers = [one.id for one in tasks if any(output.target.partition(".")[0] in names for output in one.outputs)]
-    return last_steps_before(process, work, writers or [one.id for one in tasks])
+    names = decision_variables(process).get(service_task_id, set())
+    tasks = [element for element in process.elements.values() if element.user_task is not None]
+    writers = [task.id for task in tasks if any(output.target.partition(".")[0] in names for output in task.outputs)]
+    return last_steps_before(process, service_task_id, writers or [task.id for task in tasks])
 
 
 def decision_variables(process: Process) -> dict[str, set[str]]:
-    """Return the work that takes the word of a body, each with the variables from which it does."""
+    """Map each service task that records a body's decision to the variables from which it reads that decision."""
     return {
-        element.id: set(IDENTIFIER.findall(given.source.text))
+        element.id: set(IDENTIFIER.findall(mapping.source.text))
         for element in process.elements.values()
         if element.work is not None
-        for given in element.inputs
-        if given.target == SAYS.get(element.work.type.text)
+        for mapping in element.inputs
+        if mapping.target == SAYS.get(element.work.type.text)
     }
 
 
-def last_steps_before(process: Process, work: str, steps: Collection[str]) -> list[str]:
-    """Return those of some steps that are the last on a way to a work; all where no flows lead from one to it."""
+def last_steps_before(process: Process, service_task_id: str, steps: Collection[str]) -> list[str]:
+    """Return the `steps` that are the last on some path to a service task, or all of them if none leads there."""
 
-    def before(here: str) -> list[str]:
-        is_last = here in steps and here != work
+    def predecessors(here: str) -> list[str]:
+        is_last = here in steps and here != service_task_id
         return [] if is_last else [flow.source for flow in process.flows.values() if flow.target == here]
 
-    seen = set(walk_from([work], before))
+    seen = set(walk_from([service_task_id], predecessors))
     return [step for step in steps if step in seen] or list(steps)

@@ -30,7 +30,7 @@ MAX_TASKS: Final = 100
 
 @dataclass(frozen=True)
 class Effects(Generic[Record]):
-    """What an action does to its record. Each function runs in the transaction of its event, and may refuse it."""
+    """The effects of an action on its record. Each runs in its event's transaction and may reject the event."""
 
     opened: Callable[[Acting, Record, engine.events.TaskEvent], None] | None = None  #: Also runs after `undone`.
     completed: Callable[[Acting, Record, engine.events.TaskCompleted], None] | None = None
@@ -100,11 +100,11 @@ class Binding(Generic[Record]):
         return str(getattr(record, self.column.key) or "")
 
     def is_running(self, read: UnitOfWork, record: Record) -> bool:
-        """Tell whether a record has an instance that has not ended."""
+        """Return whether a record has an instance that has not ended."""
         return self._running(read, record) is not None
 
     def running(self, read: UnitOfWork, records: Sequence[Record]) -> list[Record]:
-        """Return those of some records whose instances have not ended."""
+        """Return the records whose instances have not ended."""
         instances = read.instances.get_many([self.instance_id(record) for record in records])
         return [record for record in records if instances[self.instance_id(record)].ended_at is None]
 
@@ -126,18 +126,18 @@ class Binding(Generic[Record]):
         return next((task for task in self.open_tasks(read, record) if self.action_of(read, task) == action), None)
 
     def has_completed(self, read: UnitOfWork, record: Record, action: Action) -> bool:
-        """Tell whether a task with an action has been completed in a record's instance."""
+        """Return whether a task with an action has been completed in a record's instance."""
         completed = TaskFilter(instance_id=self.instance_id(record), state=TaskState.COMPLETED)
         return any(self.action_of(read, task) == action for task in read.tasks.find(completed, limit=MAX_TASKS))
 
     def waits_at(self, read: UnitOfWork, record: Record, action: Action) -> bool:
-        """Tell whether a record's instance waits at the step of an action, which need not be a task."""
+        """Return whether a record's instance waits at the step of an action, which need not be a task."""
         instance = self._running(read, record)
         tokens = read.instances.tokens(instance.id) if instance else ()
         return instance is not None and self._includes(read, instance, (token.element_id for token in tokens), action)
 
     def has_passed(self, read: UnitOfWork, record: Record, action: Action) -> bool:
-        """Tell whether a record's instance is running and has left the step of an action."""
+        """Return whether a record's instance is running and has left the step of an action."""
         instance = self._running(read, record)
         if instance is None or self.waits_at(read, record, action):
             return False
@@ -154,8 +154,9 @@ class Binding(Generic[Record]):
     ) -> bool:
         """Complete the open task of an action, and return whether there was one.
 
-        The actor must hold the position to which the diagram gives the step, and takes the task over from a colleague
-        who has claimed it. With `for_anyone`, the task only asks for what the actor was entitled to record.
+        The actor must hold the position to which the diagram assigns the step, and takes the task over from a colleague
+        who has claimed it. Pass `for_anyone` if the task only asks for something that the actor was entitled to record.
+        The system then completes the task if the actor may not.
         """
         uow.session.flush()
         task = self.open_task(uow, record, action)

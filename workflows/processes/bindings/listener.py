@@ -30,7 +30,7 @@ _Effect = Callable[[Acting, Any, Any], None]
 
 
 def action_listener(bindings: Iterable[Binding[Any]]) -> EventListener:
-    """Return the listener for these bindings. An error of an action refuses the command that caused the event."""
+    """Return the listener for these bindings. An error in an action rejects the command that caused the event."""
     return by_process(*(for_processes(binding.contract.process_id)(partial(_handle, binding)) for binding in bindings))
 
 
@@ -96,7 +96,7 @@ def _review_later(binding: Binding[Any], session: Session, instance_id: str) -> 
 
 
 def review(binding: Binding[Any], instance_id: str, uow: UnitOfWork) -> None:
-    """Let a feature answer its instance's move, and open or close the incidents about missing steps."""
+    """Run the binding's `moved` callback, and open or close the incidents about missing steps."""
     record = binding.find(uow.session, instance_id)
     if record is None:
         return

@@ -22,8 +22,8 @@ def missing_step_message(name: str) -> str:
 
 def missing_step_in(message: str) -> str:
     """Return the name of the step that an incident's message reports as missing."""
-    found = _NAME.search(message)
-    return found[1] if found else ""
+    match = _NAME.search(message)
+    return match[1] if match else ""
 
 
 def report_missing_steps(uow: UnitOfWork, binding: Binding[Any], record: object) -> None:
@@ -31,14 +31,14 @@ def report_missing_steps(uow: UnitOfWork, binding: Binding[Any], record: object)
     instance_id = binding.instance_id(record)
     instance = uow.instances.get_many([instance_id])[instance_id]
     lacking = _lacking_now(uow, binding, record) if instance.ended_at is None else _never_done(uow, binding, instance)
-    wanted = {(step, missing_step_message(binding.contract.title(action))) for step, action in lacking}
+    needed_incidents = {(step, missing_step_message(binding.contract.title(action))) for step, action in lacking}
     for incident in uow.incidents.find(instance_id=instance_id) if instance.has_incident else ():
         reported = incident.element_id, incident.message
-        if reported in wanted:
-            wanted.remove(reported)
+        if reported in needed_incidents:
+            needed_incidents.remove(reported)
         elif incident.code == STEP_MISSING:
             uow.incidents.resolve(incident.id)
-    for step, message in sorted(wanted, key=str):
+    for step, message in sorted(needed_incidents, key=str):
         uow.incidents.open(instance_id, code=STEP_MISSING, message=message, element_id=step)
 
 

@@ -33,7 +33,7 @@ class OpenStep:
     is_blocked: bool = False  #: Whether the case is suspended, or lacks a step that this one needs.
 
     def is_for(self, actor: Actor) -> bool:
-        """Tell whether a person holds this task or has a position to which it is offered, and it can be completed."""
+        """Return whether the task can be completed and is assigned to the actor or offered to the actor's position."""
         task = self.task
         if task is None or self.is_blocked:
             return False
@@ -42,7 +42,7 @@ class OpenStep:
 
 @dataclass(frozen=True, slots=True)
 class Waiting:
-    """What a case waits for. The default describes a record whose case has ended or never began."""
+    """The steps for which a case is waiting. The default describes a case that has ended or never began."""
 
     steps: Sequence[OpenStep] = ()  #: The open tasks or, if there are none, the other waits. The earliest is first.
     is_running: bool = False
@@ -55,7 +55,7 @@ class Waiting:
         return next((step for step in self.steps if step.action == action and not step.is_blocked), None)
 
     def offers(self, action: Action, actor: Actor) -> bool:
-        """Tell whether a person may complete the step of an action now."""
+        """Return whether a person may complete the step of an action now."""
         return any(step.action == action and step.is_for(actor) for step in self.steps)
 
 
@@ -142,7 +142,7 @@ def _waiting(read: UnitOfWork, contract: Contract, instance: Instance, tasks: Se
 
 
 def _other_steps(read: UnitOfWork, contract: Contract, instance: Instance, process: Process) -> Iterator[OpenStep]:
-    """Yield the waits that are not tasks. Of a gateway's events, a timer says best how long the wait can last."""
+    """Yield the waits that are not tasks. At an event-based gateway, prefer timers, which show the longest wait."""
     timers = {job.element_id: job.due_at for job in read.jobs.find(instance_id=instance.id, kind=JobKind.TIMER)}
     waits_at = dict.fromkeys(token.element_id for token in read.instances.tokens(instance.id))
     gateways = [step for step in process.elements.values() if step.kind is ElementKind.EVENT_BASED_GATEWAY]

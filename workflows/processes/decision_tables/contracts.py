@@ -14,29 +14,30 @@ _MAX_PERCENT: Final = 10_000
 
 @dataclass(frozen=True, slots=True)
 class Input:
-    """A choice, a whole number, or otherwise yes or no."""
+    """An input of a table: a choice, a whole number, or a Boolean if it has neither choices nor numbers."""
 
     label: str
-    choices: Mapping[str, str] = field(default_factory=dict)  # labels by value
-    numbers: tuple[int, ...] = ()  # typical values, with which a table is tried at deployment
+    choices: Mapping[str, str] = field(default_factory=dict)  # Labels by value.
+    numbers: tuple[int, ...] = ()  # Typical values, used to test the table at deployment.
 
     @property
     def samples(self) -> tuple[object, ...]:
-        """The values with which a table is tried."""
+        """The values used to test a table."""
         return tuple(self.choices) or self.numbers or (False, True)
 
 
 @dataclass(frozen=True, slots=True)
 class Contract:
-    """What the application expects of one table of a process."""
+    """The inputs and outputs that the application expects of a decision table."""
 
     process: str
     inputs: Mapping[str, Input]
-    outputs: Mapping[str, str]  # FEEL types by name; every rule must give all of them
-    is_list: bool = False  # any number of rules may match; otherwise there is exactly one result
+    outputs: Mapping[str, str]  # FEEL types by name. Every rule must produce all of these outputs.
+    is_list: bool = False  # Whether any number of rules may match, instead of exactly one.
     accepts: Callable[[Row], bool] = lambda _row: True
     optional_outputs: tuple[str, ...] = ()
-    meanings: Mapping[str, Mapping[str, str]] = field(default_factory=dict)  # of all codes of an input or output
+    # Labels by input or output, then by code.
+    meanings: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
 
 
 WORKS: Final = {
@@ -101,7 +102,7 @@ CONTRACTS: Final = {
         meanings={"change_case": _CHANGE_CASES, "authority": _AUTHORITIES},
     ),
 }
-"""By decision id. Each table is in the file `<id>.dmn` of its process.
+"""The contracts by decision ID. Each table is in the file `<id>.dmn` of its process.
 
 Decision ids are global, so the prefix keeps a shipped table from becoming the latest version of an office's own.
 """
@@ -109,4 +110,4 @@ Decision ids are global, so the prefix keeps a shipped table from becoming the l
 
 def contracts_of(*process_ids: str) -> dict[str, Contract]:
     """Return the contracts of some processes by decision id."""
-    return {key: one for key, one in CONTRACTS.items() if one.process in process_ids}
+    return {key: contract for key, contract in CONTRACTS.items() if contract.process in process_ids}

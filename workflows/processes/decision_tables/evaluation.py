@@ -49,10 +49,10 @@ class Table:
         self._files = list(decisions.files.values())
         self._decision = self._files[0].decidable(key) if self._files else None
         self.grid: Grid | None = None
-        self.mentioned: set[str] = set()  # other inputs cannot affect its results
+        self.mentioned: set[str] = set()  # The inputs that the file names. No others can affect the results.
         with suppress(engine.DeploymentRejected):
             file = engine.DecisionGrids(data)
-            self.grid, text = next((one for one in file.grids() if one.id == key), None), file.written().decode()
+            self.grid, text = next((grid for grid in file.grids() if grid.id == key), None), file.written().decode()
             self.mentioned = {name for name in self.contract.inputs if name in text}
         self.names = {rule.id: _names_in(self.grid, rule) for rule in self.grid.rules} if self.grid else {}
 
@@ -68,16 +68,16 @@ class Table:
             return None
         matched = outcome.tables[-1].matched
         if self.contract.is_list and (matched or not outcome.value):
-            found = [Hit(self.grid.rules[one.rule - 1], one.outputs) for one in matched]
+            hits = [Hit(self.grid.rules[match.rule - 1], match.outputs) for match in matched]
         else:
             outputs = self.grid.outputs
-            found = [Hit(None, {outputs[0].text: outcome.value} if len(outputs) == 1 else outcome.value)]
-        return found if all(self._is_valid(one.row) for one in found) else None
+            hits = [Hit(None, {outputs[0].text: outcome.value} if len(outputs) == 1 else outcome.value)]
+        return hits if all(self._is_valid(hit.row) for hit in hits) else None
 
     def rows(self, inputs: Mapping[str, object]) -> list[Row] | None:
         """Return only the outputs of `hits`."""
-        found = self.hits(inputs)
-        return None if found is None else [one.row for one in found]
+        hits = self.hits(inputs)
+        return None if hits is None else [hit.row for hit in hits]
 
     def _is_valid(self, row: object) -> bool:
         return (
@@ -97,7 +97,7 @@ def latest_version(session: Session, process_id: str) -> int:
 
 @once_per_reading
 def table(session: Session, key: str, version: int | None = None) -> Table:
-    """Return a table as a version of its process has it, by default the latest."""
+    """Return a decision table from a version of its process, by default the latest."""
     process = CONTRACTS[key].process
     data = session.scalar(
         select(_RESOURCE.content).where(
@@ -120,6 +120,6 @@ def _names_in(grid: Grid, rule: GridRule) -> frozenset[str]:
     names: set[str] = set()
     for compile_text, text in cells:
         with suppress(engine.FeelError):
-            found = compile_text(text)
-            names |= found.names | (found.may_read & _CLOCK)
+            expression = compile_text(text)
+            names |= expression.names | (expression.may_read & _CLOCK)
     return frozenset(names - {"?"})

@@ -1,4 +1,4 @@
-"""The diagrams and forms as shipped: each process with the forms that its tasks use, and the stage of each element."""
+"""Loads the shipped diagrams with their forms, and reads the stage and legal basis of their elements."""
 
 from __future__ import annotations
 
@@ -24,44 +24,47 @@ def bundle(process_id: str) -> dict[str, bytes]:
 
 
 def form(form_id: str) -> bytes | None:
-    """Return a form of the shipped processes; None where none of them has one of this name."""
-    found = next((file for file in _FOLDER.glob("*.form") if file.stem == form_id), None)
-    return found.read_bytes() if found is not None else None
+    """Return a form of the shipped processes, or None if no form has this ID."""
+    form_file = next((file for file in _FOLDER.glob("*.form") if file.stem == form_id), None)
+    return form_file.read_bytes() if form_file is not None else None
 
 
 def ready_piece(name: str) -> dict[str, bytes]:
-    """Return the files of a piece that is put into other processes: its diagram first, then its forms."""
+    """Return the files of a building block for other processes: its diagram first, then its forms."""
     return _files(_FOLDER / "pieces", name)
 
 
 @cache
 def messages() -> frozenset[str]:
     """Return the names of the messages between the shipped processes, which are deployed one by one."""
-    found = (node for process_id in ORDER for node in _tree(process_id).iter(f"{_BPMN}message"))
-    return frozenset(str(message.get("name")) for message in found)
+    message_nodes = (node for process_id in ORDER for node in _tree(process_id).iter(f"{_BPMN}message"))
+    return frozenset(str(message.get("name")) for message in message_nodes)
 
 
 @cache
 def legal_bases() -> tuple[str, ...]:
-    """Return the laws on which steps of the shipped processes rest, each once."""
+    """Return the distinct laws that steps of the shipped processes cite as their legal basis."""
     nodes = (node for process_id in ORDER for node in _tree(process_id).iter() if isinstance(node.tag, str))
     return tuple(sorted({law for node in nodes if (law := node.get(f"{_SAANPHAEN}legalBasis"))}))
 
 
 @cache
 def required_by(process_id: str) -> dict[str, str]:
-    """Return the steps of a shipped process that the law asks for, each with that law; none of any other process."""
+    """Map each legally required step of a shipped process to its law. Other processes have no such steps."""
     nodes = _tree(process_id).iter("*") if process_id in ORDER else ()
     return {str(node.get("id")): law for node in nodes if (law := node.get(f"{_SAANPHAEN}requiredBy"))}
 
 
 @cache
 def flows_of(process_id: str) -> frozenset[tuple[str, str, str]]:
-    """Return the flows of a shipped process, each with source, target and condition; none of any other process."""
+    """Return the source, target and condition of each flow of a shipped process, or nothing for other processes."""
     flows = _tree(process_id).iter(f"{_BPMN}sequenceFlow") if process_id in ORDER else ()
-    asked = ((flow, flow.findtext(f"{_BPMN}conditionExpression", "").strip().removeprefix("=")) for flow in flows)
+    flow_conditions = (
+        (flow, flow.findtext(f"{_BPMN}conditionExpression", "").strip().removeprefix("=")) for flow in flows
+    )
     return frozenset(
-        (str(one.get("sourceRef")), str(one.get("targetRef")), " ".join(text.split())) for one, text in asked
+        (str(flow.get("sourceRef")), str(flow.get("targetRef")), " ".join(text.split()))
+        for flow, text in flow_conditions
     )
 
 
@@ -77,7 +80,7 @@ def stages() -> dict[tuple[str, str], str]:
 
 
 def stage_of(process_id: str, element_id: str) -> str:
-    """Return the stage of an element; one that a changed diagram brought in is a stage of its own."""
+    """Return the stage of an element. An element that an edited diagram added is a stage of its own."""
     return stages().get((process_id, element_id), element_id)
 
 
@@ -92,14 +95,14 @@ def _words() -> dict[tuple[str, str], str]:
 
 
 def basis_of(process_id: str, element_id: str) -> str:
-    """Return what the shipped diagram says about an element: its law, else its explanation; or nothing."""
+    """Return an element's legal basis in the shipped diagram, or else its documentation, or an empty string."""
     return _words().get((process_id, element_id), "")
 
 
 def _files(folder: Path, name: str) -> dict[str, bytes]:
     tree = _tree(name, folder)
     forms = sorted({str(form.get("formId")) for form in tree.iter(f"{_ZEEBE}formDefinition")})
-    called = (str(one.get("decisionId")) for one in tree.iter(f"{_ZEEBE}calledDecision"))
+    called = (str(node.get("decisionId")) for node in tree.iter(f"{_ZEEBE}calledDecision"))
     tables = sorted({*called, *TABLES.get(name, ())})
     files = (f"{name}.bpmn", *(f"{form}.form" for form in forms), *(f"{table}.dmn" for table in tables))
     return {file: (folder / file).read_bytes() for file in files}

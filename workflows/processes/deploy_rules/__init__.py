@@ -1,1 +1,1 @@
-"""What the domain asks of a diagram before it is deployed, on top of the engine's own rules."""
+"""The domain rules that a diagram must satisfy before deployment, in addition to the engine's rules."""

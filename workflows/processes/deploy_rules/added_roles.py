@@ -19,7 +19,11 @@ if TYPE_CHECKING:
 def roles_of(step: Element) -> list[str]:
     """Return the codes of the roles that do a step, or that it passes to a called process."""
     groups = step.user_task.candidate_groups if step.user_task is not None else None
-    texts = (one.text for one in (groups, *(mapping.source for mapping in step.inputs)) if one is not None)
+    texts = (
+        expression.text
+        for expression in (groups, *(mapping.source for mapping in step.inputs))
+        if expression is not None
+    )
     return sorted({role for text in texts for role in re.findall(r"\b(\w+)@", text)})
 
 

@@ -28,75 +28,88 @@ class Bypass:
     """The paths that avoid one new task."""
 
     step: Element
-    joining: Sequence[SequenceFlow]  # reach the next step without it, which is probably a mistake
-    repeating: Sequence[SequenceFlow]  # come back to the next step without doing a plain task again
-    branching: Sequence[Line]  # turn away earlier, and can end without it
+    joining: Sequence[SequenceFlow]  # Flows that reach the next step without the task, probably by mistake.
+    # Flows that return to the next step without repeating a non-approval task.
+    repeating: Sequence[SequenceFlow]
+    branching: Sequence[Line]  # Edges that branch off earlier and can reach an end without the task.
 
 
 def bypasses(process: Process, in_force: Process | None) -> list[Bypass]:
     """Return each task that the version in force does not have, with the paths that avoid it."""
     if in_force is None:
         return []
-    added = [one for one in process.elements.values() if one.user_task is not None and one.id not in in_force.elements]
-    ways = Ways(process)
-    return [_bypass(step, ways, in_force) for step in added]
+    added = [
+        element
+        for element in process.elements.values()
+        if element.user_task is not None and element.id not in in_force.elements
+    ]
+    graph = Ways(process)
+    return [_bypass(step, graph, in_force) for step in added]
 
 
 def steps_on_one_way(_session: Session | None, file: str, process: Process, in_force: Process | None) -> list[Problem]:
     """Warn of the bypasses that are probably mistakes (engine.ChangeRule)."""
     return [
         STEP_ON_ONE_WAY.problem(
-            element_id=one.step.id,
+            element_id=bypass.step.id,
             file=file,
-            line=one.step.line,
-            source=", ".join(sorted({flow.source for flow in one.joining})),
-            target=one.joining[0].target,
-            flows=", ".join(flow.id for flow in one.joining),
+            line=bypass.step.line,
+            source=", ".join(sorted({flow.source for flow in bypass.joining})),
+            target=bypass.joining[0].target,
+            flows=", ".join(flow.id for flow in bypass.joining),
         )
-        for one in bypasses(process, in_force)
-        if one.joining
+        for bypass in bypasses(process, in_force)
+        if bypass.joining
     ]
 
 
-def repeating_flows(ways: Ways, step: str) -> list[SequenceFlow]:
+def repeating_flows(graph: Ways, step: str) -> list[SequenceFlow]:
     """Return the flows that bring work back to a step after another task. Postponements and returns do not count."""
-    process, shut = ways.process, ways.leaving(step)
-    earlier = ways.reached(shut)
-    tasks = {one.id for one in ways.elements if one.user_task is not None} - earlier
+    process, closed = graph.process, graph.leaving(step)
+    earlier = graph.reached(closed)
+    tasks = {element.id for element in graph.elements if element.user_task is not None} - earlier
     flows = (process.flows[flow] for flow in process.elements[step].incoming)
     return [
         flow
         for flow in flows
-        if flow.source not in earlier and tasks & ways.leading_to([flow.source], shut)
+        if flow.source not in earlier and tasks & graph.leading_to([flow.source], closed)
         if flow.condition is None or '"return"' not in flow.condition.text
     ]
 
 
-def _bypass(step: Element, ways: Ways, in_force: Process) -> Bypass:
-    process = ways.process
-    both = in_force.elements.keys() & process.elements.keys()
-    old, new = ({(flow.source, flow.target) for flow in one.flows.values()} for one in (in_force, process))
-    sources, targets = (beside(step.id, process, both, ahead=way) for way in (False, True))
-    target = min((end for start, end in old - new if start in sources and end in targets), default=step.id)
-    shut = ways.leaving(step.id) | ways.leaving(target)
-    earlier = ways.reached(shut)
+def _bypass(step: Element, graph: Ways, in_force: Process) -> Bypass:
+    """Find the paths that avoid a new task, which was inserted before `target`."""
+    process = graph.process
+    common_ids = in_force.elements.keys() & process.elements.keys()
+    old_edges, new_edges = (
+        {(flow.source, flow.target) for flow in version.flows.values()} for version in (in_force, process)
+    )
+    sources, targets = (beside(step.id, process, common_ids, ahead=is_forward) for is_forward in (False, True))
+    target = min((end for start, end in old_edges - new_edges if start in sources and end in targets), default=step.id)
+    closed = graph.leaving(step.id) | graph.leaving(target)
+    earlier = graph.reached(closed)
     joining, repeating = list[SequenceFlow](), list[SequenceFlow]()
     if target != step.id and not process.elements[target].kind.endswith(("Event", "Gateway")):
         flows = (process.flows[flow] for flow in process.elements[target].incoming)
-        joining = [flow for flow in flows if flow.source in earlier and flow.source in both]
+        joining = [flow for flow in flows if flow.source in earlier and flow.source in common_ids]
         following = (process.elements[process.flows[flow].target] for flow in step.outgoing)
-        is_approval = any(one.kind is ElementKind.EXCLUSIVE_GATEWAY for one in following)
-        (joining if is_approval else repeating).extend(repeating_flows(ways, target))
-    ahead = earlier & ways.leading_to([step.id], shut)
-    closed = {line for one in ahead - {process.id} for line in ways.leaving(one)}
+        is_approval = any(element.kind is ElementKind.EXCLUSIVE_GATEWAY for element in following)
+        (joining if is_approval else repeating).extend(repeating_flows(graph, target))
+    upstream = earlier & graph.leading_to([step.id], closed)
+    upstream_edges = {edge for element_id in upstream - {process.id} for edge in graph.leaving(element_id)}
     reported = {(flow.source, flow.target) for flow in joining}
-    ending = ways.leading_to(ways.ends(), closed | reported) - ahead
-    choices = (line for one in ways.elements if one.id in ahead and one is not step for line in _choices(one, process))
-    return Bypass(step, joining, repeating, [line for line in choices if line[1] in ending and line not in reported])
+    ending = graph.leading_to(graph.ends(), upstream_edges | reported) - upstream
+    choices = (
+        edge
+        for element in graph.elements
+        if element.id in upstream and element is not step
+        for edge in _choices(element, process)
+    )
+    return Bypass(step, joining, repeating, [edge for edge in choices if edge[1] in ending and edge not in reported])
 
 
 def _choices(element: Element, process: Process) -> Iterator[Line]:
-    """Yield the moves from an element that a case makes instead of another move, and not in addition to it."""
+    """Yield the edges from an element that are alternatives to another edge, as opposed to parallel ones."""
     flows = [process.flows[flow] for flow in element.outgoing]
     chooses = element.kind.endswith("Gateway") and element.kind is not ElementKind.PARALLEL_GATEWAY
     if chooses or any(flow.condition is not None for flow in flows):

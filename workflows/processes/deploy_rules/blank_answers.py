@@ -1,4 +1,7 @@
-"""What a condition or a table compares is asked for as required: a blank is neither more nor less than anything."""
+"""Finds optional form fields that a condition or decision table compares.
+
+Such fields should be required, because a blank value is neither greater nor less than any other value.
+"""
 
 from __future__ import annotations
 
@@ -42,27 +45,29 @@ def blank_answers(
             optional.setdefault(name, []).append((step, field))
     if not optional:
         return
-    tables_mind = any(_CELL_FOR_BLANKS.search(content) for name, content in files.items() if name.endswith(".dmn"))
-    for at, _line, place, text in expressions_read(process, files):
+    tables_handle_blanks = any(
+        _CELL_FOR_BLANKS.search(content) for name, content in files.items() if name.endswith(".dmn")
+    )
+    for element_id, _line, place, text in expressions_read(process, files):
         is_table = place == _TABLE
-        if not (place.endswith("condition") or (is_table and not tables_mind)) or _MINDS_BLANKS.search(text):
+        if not (place.endswith("condition") or (is_table and not tables_handle_blanks)) or _MINDS_BLANKS.search(text):
             continue
         names = names_read(text)
         for name in sorted(names & optional.keys()):
-            alone = not is_table and len(names) == 1
-            asking = [
+            reads_single_name = not is_table and len(names) == 1
+            risky_fields = [
                 (step, field)
                 for step, field in optional.get(name, ())
-                if (_has_no_answer(text) if alone else field["type"] in _ORDERED)
+                if (_has_no_answer(text) if reads_single_name else field["type"] in _ORDERED)
             ]
-            reader = process.flows[at].source if at in process.flows else at
-            yield from ((step, str(field.get("label") or field["key"]), reader) for step, field in asking)
-            if asking:
-                del optional[name]  # told once
+            reader = process.flows[element_id].source if element_id in process.flows else element_id
+            yield from ((step, str(field.get("label") or field["key"]), reader) for step, field in risky_fields)
+            if risky_fields:
+                del optional[name]  # Report each answer only once.
 
 
 def _has_no_answer(condition: str) -> bool:
-    """Tell whether a condition is neither true nor false where what it reads is blank."""
+    """Return whether a condition is neither true nor false when its variables are blank."""
     try:
         return not isinstance(compile_expression(condition).evaluate({}, now=_ANY_MOMENT, zone=BANGKOK), bool)
     except FeelError:
@@ -82,8 +87,8 @@ def _given_by(step: Element, forms: Mapping[str, Field]) -> Iterator[tuple[str, 
 
 
 def _optional_in(form: Field) -> Iterator[Field]:
-    for part in fields_of(form):
-        if part["key"] and str(part.get("type")) in _ASKED and not (part.get("readonly") or part.get("disabled")):
-            asks = part.get("validate")
-            if not (isinstance(asks, dict) and asks.get("required") is True):
-                yield part
+    for field in fields_of(form):
+        if field["key"] and str(field.get("type")) in _ASKED and not (field.get("readonly") or field.get("disabled")):
+            validation = field.get("validate")
+            if not (isinstance(validation, dict) and validation.get("required") is True):
+                yield field

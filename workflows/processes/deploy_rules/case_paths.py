@@ -54,17 +54,17 @@ class CasePaths:
     def reached_without(self, action: Action, case: Known, after: Action | None = None) -> set[str]:
         """Return the steps that a case can reach without an action, while the feature's other decisions approve it.
 
-        With `after`, the case starts behind that step, and the office's own approvals approve it too.
+        With `after`, the case starts after that step, and the office's own approvals approve it too.
         """
         steps = self.steps(action)
         approving = self.process.elements if after else self._actions
         known = {**self._approvals(approving.keys() - steps), **self._trusted(case)}
-        closed = {line for step in steps for line in self._ways.leaving(step)} | self._closed(known)
+        closed = {edge for step in steps for edge in self._ways.leaving(step)} | self._closed(known)
         if after is None:
             return self._ways.reached_through_joins(closed)
         closed |= {(step, event) for step in steps for event in self.process.elements[step].boundary}
-        lines = {line for step in self.steps(after) for line in self._ways.leaving(step)} - closed
-        return {step for _source, start in lines for step in self._ways.reached(closed, start)}
+        edges = {edge for step in self.steps(after) for edge in self._ways.leaving(step)} - closed
+        return {step for _source, start in edges for step in self._ways.reached(closed, start)}
 
     def reached_after(self, action: Action) -> set[str]:
         """Return the steps that any case can reach after an action."""
@@ -76,18 +76,18 @@ class CasePaths:
         """Return the steps that a case can reach after an outcome other than approval, before it is decided again."""
         steps = self.steps(action)
         approvals = {**self._trusted(case), **self._approvals(self._actions.keys() - steps)}
-        again = {(source, step) for source in self.process.elements for step in steps}
+        reentries = {(source, step) for source in self.process.elements for step in steps}
         reached: set[str] = set()
         for step in self._ways.reached(self._closed(approvals)).intersection(steps):
             interruptions = {(step, event) for event in self.process.elements[step].boundary}
             for outcome in self.outcomes(step):
                 if outcome != APPROVE:
                     closed = self._closed({**approvals, **self._decided(step, outcome)})
-                    reached |= self._ways.reached(closed | again | interruptions, step)
+                    reached |= self._ways.reached(closed | reentries | interruptions, step)
         return reached
 
     def can_finish_without(self, action: Action, case: Known, after: Action | None = None) -> bool:
-        """Tell whether a case that nobody refuses or interrupts can end without an action."""
+        """Return whether a case that nobody rejects or interrupts can end without an action."""
         steps = self.steps(action)
         closed = self._closed({**self._approvals(self.process.elements.keys() - steps), **self._trusted(case)})
         moves = {
@@ -98,13 +98,15 @@ class CasePaths:
         ends = (step.id for step in self.process.elements.values() if step.kind is ElementKind.END_EVENT)
         ending = {end for end in ends if not self._ways.following(end)} - set(steps)
         starts = self.steps(after) if after else [self.process.id]
-        ahead = [source for source in walk_from(starts, lambda source: moves.get(source, ())) if source in moves]
-        while found := [step for step in ahead if step not in ending and self._can_end(step, moves[step], ending)]:
-            ending.update(found)
+        reachable = [source for source in walk_from(starts, lambda source: moves.get(source, ())) if source in moves]
+        while newly_ending := [
+            step for step in reachable if step not in ending and self._can_end(step, moves[step], ending)
+        ]:
+            ending.update(newly_ending)
         return not ending.isdisjoint(starts)
 
     def reached_after_outcomes(self, action: Action, outcomes: Collection[str]) -> set[str]:
-        """Return the steps that any case can reach after an action has had one of some outcomes."""
+        """Return the steps that any case can reach after an action has had one of the specified outcomes."""
         reached: set[str] = set()
         for step in self.steps(action):
             for outcome in set(outcomes).intersection(map(str, self.outcomes(step))):
@@ -129,7 +131,7 @@ class CasePaths:
             step = self.process.elements[step].scope
 
     def _can_end(self, source: str, targets: Collection[str], ending: Collection[str]) -> bool:
-        """Tell whether a case can end from an element. Where it splits, every branch must be able to."""
+        """Return whether a case can end from an element. At a split, every branch must be able to end."""
         element = self.process.elements.get(source)
         certain = []
         if element is not None and element.kind not in _CHOOSING:
@@ -138,6 +140,7 @@ class CasePaths:
         return any(target in ending for target in targets) and all(target in ending for target in certain)
 
     def _regular_moves(self, source: str) -> Iterator[str]:
+        """Yield an element's successors, except boundary events and event sub-processes."""
         for target in self._ways.following(source):
             element = self.process.elements[target]
             if element.attached_to is None and not element.triggered_by_event:
@@ -151,7 +154,7 @@ class CasePaths:
         return action
 
     def _trusted(self, case: Known) -> Known:
-        """Leave out the variables that one of the office's own steps can overwrite."""
+        """Return a case's values, except those that one of the office's own steps can overwrite."""
         own_steps = self._results.keys() - self._actions.keys()
         overwritten = {name for step in own_steps for name in self._results[step]}
         return {name: value for name, value in case.items() if name.partition(".")[0] not in overwritten}
@@ -163,7 +166,7 @@ class CasePaths:
         return [option.get("value") for option in options if isinstance(option, Mapping)]
 
     def _approvals(self, steps: Collection[str]) -> Known:
-        """Return what the diagram knows after these steps have approved. Without `approve`, the first outcome does."""
+        """Return the variable values after these steps approve. A step without `approve` uses its first outcome."""
         known: dict[str, object] = {}
         for step in steps:
             if step not in self._approved:
@@ -190,7 +193,7 @@ class CasePaths:
         return {name: outcome for name in names if name.partition(".")[0] not in shared}
 
     def _closed(self, known: Known) -> frozenset[Line]:
-        """Return the moves that a case with these values certainly does not make."""
+        """Return the edges that a case with these values certainly does not take."""
         values = repr(sorted(known.items()))
         if values not in self._closed_by_values:
             self._closed_by_values[values] = frozenset(self._find_closed(known))
@@ -204,6 +207,7 @@ class CasePaths:
         return closed
 
     def _open_targets(self, element: Element, known: Known) -> Iterator[str]:
+        """Yield the targets of the flows that a case with these values may take from an element."""
         is_taken = False
         for flow in (self.process.flows[flow] for flow in element.outgoing if flow != element.default_flow):
             is_conditional = flow.condition is not None and element.kind is not ElementKind.PARALLEL_GATEWAY
@@ -218,7 +222,7 @@ class CasePaths:
 
 
 def _nature(step: Element) -> tuple[object, ...]:
-    """Return what a step must keep to perform its action."""
+    """Return the settings that a step must keep to perform its action."""
     return (
         step.kind,
         step.work and step.work.type.text,
@@ -248,7 +252,7 @@ def holds(condition: str, known: Known) -> bool | None:
 
 @lru_cache(maxsize=1024)
 def _operands(condition: str, operator: str) -> tuple[str, ...]:
-    """Split a condition at an operator that stands outside all brackets."""
+    """Split a condition at each occurrence of an operator outside all brackets."""
     operands = []
     depth = start = 0
     for token in _TOKEN.finditer(condition):
@@ -273,6 +277,7 @@ def _leaves(condition: str) -> frozenset[str]:
 
 
 def _nested(known: Known) -> dict[str, Any]:
+    """Convert dotted names such as `committee.outcome` to nested variables."""
     variables: dict[str, Any] = {}
     for name, value in known.items():
         variable, _, part = name.partition(".")

@@ -27,7 +27,9 @@ _TYPES: Final[dict[str, Callable[..., object]]] = {
 def declared_rules() -> tuple[DefinitionRule, ...]:
     """Return the same rules as `workflows.install.rules`."""
     handlers, contracts = read_declarations()
-    return definition_rules(roles=ROLES, handlers=handlers, contracts={each.process_id: each for each in contracts})
+    return definition_rules(
+        roles=ROLES, handlers=handlers, contracts={contract.process_id: contract for contract in contracts}
+    )
 
 
 def read_declarations() -> tuple[list[str], list[Contract]]:
@@ -44,8 +46,8 @@ def declarations_text(handlers: Iterable[str], contracts: Iterable[Contract]) ->
 
 def _encode(value: object) -> dict[str, object]:
     assert is_dataclass(value)
-    given = (field.name for field in fields(value) if getattr(value, field.name) != field.default)
-    return {_TYPE: type(value).__name__, **{name: getattr(value, name) for name in given}}
+    non_default_names = (field.name for field in fields(value) if getattr(value, field.name) != field.default)
+    return {_TYPE: type(value).__name__, **{name: getattr(value, name) for name in non_default_names}}
 
 
 def _decode(stored: dict[str, Any]) -> object:

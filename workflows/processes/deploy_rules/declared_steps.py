@@ -127,9 +127,11 @@ class DeclaredSteps:
 
 def breaches(paths: CasePaths) -> Iterator[Breach]:
     """Yield the first breach of each requirement, and the steps that cannot perform the action that they name."""
-    found = [breach for requirement in paths.contract.requirements if (breach := _breach(paths, requirement))]
-    missing = {breach.action: breach for breach in found if breach.rule is NEEDED_STEP_MISSING}
-    yield from missing.values() or found  # the other breaches mostly follow from a missing step
+    requirement_breaches = [
+        breach for requirement in paths.contract.requirements if (breach := _breach(paths, requirement))
+    ]
+    missing = {breach.action: breach for breach in requirement_breaches if breach.rule is NEEDED_STEP_MISSING}
+    yield from missing.values() or requirement_breaches  # the other breaches mostly follow from a missing step
     yield from _action_breaches(paths)
     if reason := paths.contract.closed:
         steps = (step for step in paths.process.elements.values() if step.incoming and step.outgoing)
@@ -147,7 +149,7 @@ def _breach(paths: CasePaths, requirement: Requirement) -> Breach | None:
 
 
 def order_breach(paths: CasePaths, required: Required) -> Breach | None:
-    """Return how a case can get past a required step, if it can."""
+    """Return a breach if a case can bypass a required step."""
     if required.only_with and required.only_with not in paths.process.elements:
         return None
     action, reason = required.action, required.reason
@@ -210,22 +212,23 @@ def _assignment(step: Element) -> tuple[str, ...]:
 
 def _action_breaches(paths: CasePaths) -> Iterator[Breach]:
     contract = paths.contract
-    of_tasks = [action for action in contract.actions if contract.shipped_step(action).user_task is not None]
-    names = [action.name for action in of_tasks]
+    task_actions = [action for action in contract.actions if contract.shipped_step(action).user_task is not None]
+    names = [action.name for action in task_actions]
     for step in paths.process.elements.values():
         name = step.properties.get(ACTION)
         if name and (step.user_task is None or name not in names):
             yield Breach(ACTION_UNKNOWN, step.id, facts={"value": name, "known": ", ".join(names)})
-    for action in of_tasks:
+    for action in task_actions:
         for step_id in paths.steps(action):
             yield from _task_breaches(paths, action, step_id)
 
 
 def _task_breaches(paths: CasePaths, action: Action, step: str) -> Iterator[Breach]:
-    """Yield why a task's answers do not fit its action."""
+    """Yield a breach for each mismatch between a task's answers and its action."""
     task = paths.process.elements[step].user_task
     form = paths.forms.get(task.form_id or "") if task else None
-    for key in sorted(set(action.answers).difference(answers_in(form))) if form else ():  # other rules report no form
+    # A missing form is reported elsewhere.
+    for key in sorted(set(action.answers).difference(answers_in(form))) if form else ():
         yield Breach(ACTION_ANSWER_MISSING, step, action, facts={"value": key})
     for outcome in paths.outcomes(step) if action.outcomes else ():
         if outcome not in action.outcomes:
@@ -238,7 +241,7 @@ def _task_breaches(paths: CasePaths, action: Action, step: str) -> Iterator[Brea
 
 
 def _problem(breach: Breach, contract: Contract, process: Process, file: str) -> Problem:
-    place = process.elements.get(breach.step) or process
+    element = process.elements.get(breach.step) or process
     facts = dict(breach.facts)
     if breach.action:
         facts["name"] = step_name(process, breach.step) if breach.step else contract.title(breach.action)
@@ -246,7 +249,7 @@ def _problem(breach: Breach, contract: Contract, process: Process, file: str) ->
         facts["other"] = step_name(process, breach.other)
     if breach.reason:
         facts |= {"why": breach.reason.english, "why_th": breach.reason.thai}
-    return breach.rule.problem(element_id=place.id, file=file, line=place.line, **facts)
+    return breach.rule.problem(element_id=element.id, file=file, line=element.line, **facts)
 
 
 def step_name(process: Process, step: str) -> str:

@@ -20,15 +20,22 @@ _RESULT: Final = re.compile(r"(?<![\w.])(\w+)\.outcome\b")
 
 def default_outcomes(problems: Sequence[Problem], file: str, new: Version, in_force: Version | None) -> list[Problem]:
     """Add an error for each such outcome, in place of the step's other outcome findings (`Ports.proposal_rules`)."""
-    outcomes, before = outcomes_of(*new), outcomes_of(*in_force) if in_force else None
-    found = [(task, facts) for task in new[0].elements.values() for facts in outcomes.without_flow(task, before)]
-    if in_force and before:
-        found += _deleted_flows(new[0], in_force[0], before.variables())
-    added = (OUTCOME_WITHOUT_WAY.problem(element_id=at.id, file=file, line=at.line, **facts) for at, facts in found)
-    replaced = {(rule.code, file, at.id) for at, _facts in found for rule in (OUTCOME_WITHOUT_WAY, OUTCOMES_ALIKE)}
+    outcomes, previous_outcomes = outcomes_of(*new), outcomes_of(*in_force) if in_force else None
+    findings = [
+        (task, facts) for task in new[0].elements.values() for facts in outcomes.without_flow(task, previous_outcomes)
+    ]
+    if in_force and previous_outcomes:
+        findings += _deleted_flows(new[0], in_force[0], previous_outcomes.variables())
+    added = (
+        OUTCOME_WITHOUT_WAY.problem(element_id=element.id, file=file, line=element.line, **facts)
+        for element, facts in findings
+    )
+    replaced = {
+        (rule.code, file, element.id) for element, _facts in findings for rule in (OUTCOME_WITHOUT_WAY, OUTCOMES_ALIKE)
+    }
     return [
-        *(replace(one, severity=Severity.ERROR) for one in added),
-        *(one for one in problems if (one.rule, one.file, one.element_id) not in replaced),
+        *(replace(problem, severity=Severity.ERROR) for problem in added),
+        *(problem for problem in problems if (problem.rule, problem.file, problem.element_id) not in replaced),
     ]
 
 
@@ -41,11 +48,14 @@ def _deleted_flows(new: Process, old: Process, from_forms: set[str]) -> Iterator
         if not results or flow.id in new.flows or gateway is None or gateway.default_flow is None:
             continue
         default, values = new.flows[gateway.default_flow], re.findall(r'"[^"]*"', text)
-        candidates = rewritten | ({text} & {_condition(new.flows[one]) for one in gateway.outgoing})
-        is_named = any(results <= set(_RESULT.findall(one)) and all(v in one for v in values) for one in candidates)
+        candidates = rewritten | ({text} & {_condition(new.flows[flow_id]) for flow_id in gateway.outgoing})
+        is_named = any(
+            results <= set(_RESULT.findall(condition)) and all(value in condition for value in values)
+            for condition in candidates
+        )
         if not is_named and default.target != flow.target:
-            same = default.name or new.elements[default.target].name or default.id
-            yield gateway, {"name": flow.name or text, "outcomes": f"`{same}`"}
+            default_name = default.name or new.elements[default.target].name or default.id
+            yield gateway, {"name": flow.name or text, "outcomes": f"`{default_name}`"}
 
 
 def _condition(flow: SequenceFlow) -> str:

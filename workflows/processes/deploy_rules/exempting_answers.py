@@ -1,4 +1,7 @@
-"""A field of a form can overwrite what frees a run of a step that the law asks for; no diagram shows that."""
+"""Finds new form fields that can overwrite a variable which exempts an instance from a legally required step.
+
+Such a change is not visible in the diagram.
+"""
 
 from __future__ import annotations
 
@@ -16,27 +19,30 @@ if TYPE_CHECKING:
 
 
 def exempting_answers(file: str, new: Version, in_force: Version) -> list[Problem]:
-    """Return the steps of the law whose exemptions read what a form now answers, and did not (engine.VersionRule)."""
+    """Report required steps whose exemptions read a variable that a form newly sets (engine.VersionRule)."""
     laws = laws_of(in_force[0])
     if not laws:
         return []
-    before, now = Given(*in_force), Given(*new)
-    tasks = (one.id for one in new[0].elements.values() if one.user_task is not None)
-    added = {task: now.own[task] & now.outwards[task] - before.outwards.get(task, set()) for task in tasks}
+    old_results, new_results = Given(*in_force), Given(*new)
+    tasks = (element.id for element in new[0].elements.values() if element.user_task is not None)
+    added = {
+        task: new_results.own[task] & new_results.outwards[task] - old_results.outwards.get(task, set())
+        for task in tasks
+    }
     if not any(added.values()):
         return []
-    old, ways, found = Ways(in_force[0]), Ways(new[0]), []
-    for step in (one for one in new[0].elements.values() if one.id in laws):
-        asked = Exemptions(step.id, old, ways, laws).names
-        asked |= set(_made_from(asked, new[0], now))
-        if source := next((task for task, names in added.items() if names & asked), None):
+    old_graph, new_graph, problems = Ways(in_force[0]), Ways(new[0]), []
+    for step in (element for element in new[0].elements.values() if element.id in laws):
+        exemption_variables = Exemptions(step.id, old_graph, new_graph, laws).names
+        exemption_variables |= set(_made_from(exemption_variables, new[0], new_results))
+        if source := next((task for task, names in added.items() if names & exemption_variables), None):
             facts = {"name": " ".join((step.name or step.id).split()), "law": laws[step.id], "source": source}
-            found.append(REQUIRED_STEP_EXEMPTED.problem(element_id=step.id, file=file, line=step.line, **facts))
-    return found
+            problems.append(REQUIRED_STEP_EXEMPTED.problem(element_id=step.id, file=file, line=step.line, **facts))
+    return problems
 
 
-def _made_from(names: Collection[str], process: Process, given: Given) -> Iterator[str]:
-    """Yield what steps read, beside their own answers, to work some values out."""
+def _made_from(names: Collection[str], process: Process, results: Given) -> Iterator[str]:
+    """Yield the variables from which output mappings compute `names`, except each step's own answers."""
     for step in process.elements.values():
-        for mapping in (one for one in step.outputs if one.target in names):
-            yield from {name.partition(".")[0] for name in names_read(mapping.source.text)} - given.own[step.id]
+        for mapping in (output for output in step.outputs if output.target in names):
+            yield from {name.partition(".")[0] for name in names_read(mapping.source.text)} - results.own[step.id]

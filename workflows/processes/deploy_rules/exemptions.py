@@ -1,4 +1,4 @@
-"""Where the version in force lets runs pass a step that the law asks for, and which steps say that they may."""
+"""Finds where the current version exempts instances from a legally required step, and which steps decide that."""
 
 from __future__ import annotations
 
@@ -17,81 +17,108 @@ if TYPE_CHECKING:
 
 
 class Exemptions:
-    """The ways past one step. Each may get further steps and ways back, but leads to nothing new behind it."""
+    """The permitted bypasses of one required step.
+
+    A new version may add steps and return paths to a bypass, but the bypass must not lead to any new required step or
+    end event.
+    """
 
     def __init__(self, step: str, old: Ways, new: Ways, required: Collection[str]) -> None:
         self._step, self._old, self._new = step, old, new
         self._shipped = shipped = shipped_ways(old.process.id) or old
         self._marks = {*required, *old.ends()} & new.process.elements.keys()
-        asked = {old.when(flow) for flow in old.exceptions(step)}
-        if step in shipped.process.elements:  # they stay exemptions, whatever was put between choice and step
-            asked |= {shipped.when(flow) for flow in shipped.exceptions(step)}
-        self._gateways = {when[0] for when in asked}
+        guards = {old.when(flow) for flow in old.exceptions(step)}
+        # Shipped exemptions remain valid even if steps were inserted after the gateway.
+        if step in shipped.process.elements:
+            guards |= {shipped.when(flow) for flow in shipped.exceptions(step)}
+        self._gateways = {guard[0] for guard in guards}
         flows = [
-            flow for flow in old.process.flows.values() if flow.source in self._gateways and old.when(flow) in asked
+            flow for flow in old.process.flows.values() if flow.source in self._gateways and old.when(flow) in guards
         ]
-        lines = {(flow.source, flow.target) for flow in flows}
-        shut = old.leaving(step) | lines
-        earlier = old.reached(shut) & old.leading_to({step}, shut) & self._marks
-        back = {step, *self._gateways, *earlier}
-        self._allowed = {old.when(flow): old.first(flow.target, self._marks, back) for flow in flows}
-        joined = old.reached(lines, step).intersection(flow.target for flow in flows) - self._marks
-        self._back = back | joined  # from there on, those that were exempted go the ways of all
-        texts = {text for _at, own, others in self._allowed for text in (own, *others) if text}
+        bypass_edges = {(flow.source, flow.target) for flow in flows}
+        closed = old.leaving(step) | bypass_edges
+        earlier = old.reached(closed) & old.leading_to({step}, closed) & self._marks
+        return_points = {step, *self._gateways, *earlier}
+        self._allowed = {old.when(flow): old.first(flow.target, self._marks, return_points) for flow in flows}
+        joined = old.reached(bypass_edges, step).intersection(flow.target for flow in flows) - self._marks
+        self._back = return_points | joined  # From a join onwards, exempt instances follow the common path.
+        texts = {
+            text
+            for _gateway, condition, other_conditions in self._allowed
+            for text in (condition, *other_conditions)
+            if text
+        }
         self._names = {name.partition(".")[0] for text in texts for name in names_read(text)}
 
-    def shut(self, ways: Ways) -> set[Line]:
-        """Return the lines of a version that are no way around the step."""
-        return ways.shut(self._step, self._allowed, self._marks, self._back)
+    def shut(self, graph: Ways) -> set[Line]:
+        """Return the edges of a version to ignore when searching for a forbidden bypass of the step."""
+        return graph.shut(self._step, self._allowed, self._marks, self._back)
 
     @property
     def names(self) -> frozenset[str]:
-        """The values that the exemptions ask for."""
+        """The variables that the exemption conditions read."""
         return frozenset(self._names)
 
     def reworded(self) -> str | None:
-        """Return a step that works out differently what the exemptions ask for; as it is shipped is lawful."""
-        for one in self._writers(self._old):
-            now, shipped = (ways.process.elements.get(one) for ways in (self._new, self._shipped))
-            lawful = (self._says(step) for step in (self._old.process.elements[one], shipped) if step is not None)
-            if now is not None and self._says(now) not in lawful:
-                return one
+        """Return a step that now computes an exemption variable differently. The shipped expression is allowed."""
+        for writer_id in self._writers(self._old):
+            new_step, shipped_step = (graph.process.elements.get(writer_id) for graph in (self._new, self._shipped))
+            allowed_assignments = (
+                self._says(step) for step in (self._old.process.elements[writer_id], shipped_step) if step is not None
+            )
+            if new_step is not None and self._says(new_step) not in allowed_assignments:
+                return writer_id
         return None
 
     def out_of_turn(self) -> str | None:
-        """Return a step that can now overwrite what the exemptions ask for, while the step is still owed."""
+        """Return a step that can newly overwrite an exemption variable while the required step is still pending."""
         if not self._names:
             return None
-        known = [self._old.process.id, *self._writers(self._old)]
-        new = self._overwritten(self._new, known) - self._overwritten(self._old, known)
-        return min((writer for _first, writer in new), default=None)
+        origins = [self._old.process.id, *self._writers(self._old)]
+        new_overwrites = self._overwritten(self._new, origins) - self._overwritten(self._old, origins)
+        return min((writer for _origin, writer in new_overwrites), default=None)
 
-    def _overwritten(self, ways: Ways, firsts: Collection[str]) -> set[Line]:
-        """Return after what which other step can say it anew, before a run has done the step or is exempted."""
-        shut = self.shut(ways)
-        heard = ways.leading_to(self._gateways, shut).intersection(self._writers(ways))
-        return {(first, writer) for first in firsts for writer in heard & ways.reached(shut, first) if writer != first}
+    def _overwritten(self, graph: Ways, origins: Collection[str]) -> set[Line]:
+        """Return pairs of an origin and a later step that can overwrite an exemption variable.
 
-    def _writers(self, ways: Ways) -> list[str]:
-        return [one.id for one in ways.elements if self._says(one)] if self._names else []
+        Only paths on which the instance has neither done the required step nor been exempted are considered.
+        """
+        closed = self.shut(graph)
+        effective_writers = graph.leading_to(self._gateways, closed).intersection(self._writers(graph))
+        return {
+            (origin, writer)
+            for origin in origins
+            for writer in effective_writers & graph.reached(closed, origin)
+            if writer != origin
+        }
+
+    def _writers(self, graph: Ways) -> list[str]:
+        return [element.id for element in graph.elements if self._says(element)] if self._names else []
 
     def _says(self, element: Element) -> dict[str, list[str]]:
-        """Return what an element writes of the names asked for; that the step is still owed frees nobody of it."""
-        model = self._shipped.process.elements.get(self._step)
-        owed = {f"{one.target} = true" for one in model.outputs} if model is not None else set()
-        results = (one.result_variable for one in (element.decision, element.script) if one is not None)
-        written = [(name, "") for name in results if name]
-        written += [(one.target, " ".join(one.source.text.split())) for one in (*element.outputs, *element.keeps)]
+        """Return the expressions that an element assigns to exemption variables, each split at `or`.
+
+        Terms that only say that the required step is still pending are omitted, because they exempt nobody.
+        """
+        shipped_step = self._shipped.process.elements.get(self._step)
+        pending_terms = (
+            {f"{mapping.target} = true" for mapping in shipped_step.outputs} if shipped_step is not None else set()
+        )
+        results = (settings.result_variable for settings in (element.decision, element.script) if settings is not None)
+        assignments = [(name, "") for name in results if name]
+        assignments += [
+            (mapping.target, " ".join(mapping.source.text.split())) for mapping in (*element.outputs, *element.keeps)
+        ]
         return {
-            name: [part for part in text.split(" or ") if part not in owed]
-            for name, text in written
+            name: [term for term in text.split(" or ") if term not in pending_terms]
+            for name, text in assignments
             if name.partition(".")[0] in self._names
         }
 
 
 @cache
 def shipped_ways(process_id: str) -> Ways | None:
-    """Return the paths of a shipped process, or None for any other process."""
+    """Return the graph of a shipped process, or None for any other process."""
     if process_id not in ORDER:
         return None
     file = f"{process_id}.bpmn"

@@ -47,7 +47,8 @@ def _avoidable_steps(contract: Contract, process: Process, step: str) -> Iterato
     action = contract.action_at(process, step)
     if action is None:
         return
-    paths = CasePaths(contract, process, bundle(process.id))  # the shipped forms stand in for those of the version
+    # Uses the shipped forms instead of the version's own.
+    paths = CasePaths(contract, process, bundle(process.id))
     for required in contract.requirements:
         if not isinstance(required, Required) or action not in required.before:
             continue

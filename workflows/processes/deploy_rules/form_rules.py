@@ -1,4 +1,4 @@
-"""A form uses only the fields that pages can show, each under a key of its own."""
+"""Checks that a form uses only supported field types, and that each field has a unique key."""
 
 from __future__ import annotations
 
@@ -50,9 +50,9 @@ MAX_FORM_DEPTH = 8
 def form_problems(form: Mapping[str, object]) -> Iterator[tuple[Rule, dict[str, str]]]:
     """Yield each rule that a form breaks, with its facts."""
     seen: set[str] = set()
-    waiting: list[tuple[object, int, bool]] = [(form.get("components"), 0, False)]
-    while waiting:
-        components, depth, in_list = waiting.pop()
+    pending: list[tuple[object, int, bool]] = [(form.get("components"), 0, False)]
+    while pending:
+        components, depth, in_list = pending.pop()
         if not isinstance(components, list) or depth > MAX_FORM_DEPTH:
             yield FORM_SHAPE, {}
             continue
@@ -73,7 +73,7 @@ def form_problems(form: Mapping[str, object]) -> Iterator[tuple[Rule, dict[str, 
                 yield FORM_FIELD_TWICE, {"key": key}
             seen.update(() if in_list else [key])
             if kind in ("group", "dynamiclist"):
-                waiting.append((component.get("components"), depth + 1, in_list or kind == "dynamiclist"))
+                pending.append((component.get("components"), depth + 1, in_list or kind == "dynamiclist"))
 
 
 def read_forms(resources: Mapping[str, bytes]) -> dict[str, Mapping[str, object]]:

@@ -1,4 +1,4 @@
-"""Checks the job types that a diagram writes out."""
+"""Checks the literal job types in a diagram."""
 
 from __future__ import annotations
 

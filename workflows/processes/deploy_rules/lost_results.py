@@ -1,4 +1,4 @@
-"""What a step, a way or a table reads is still given: a new version that takes its source out is told so."""
+"""Warns when a new version removes the source of a value that a step, flow or decision table still reads."""
 
 from __future__ import annotations
 
@@ -43,90 +43,105 @@ _PATH: Final = re.compile(rf"{ONE_WORD}\.{ONE_WORD}")
 
 
 def lost_results(file: str, new: Version, in_force: Version) -> list[Problem]:
-    """Return where a version reads what only the one in force gives (engine.VersionRule)."""
-    before, now = Given(*in_force), Given(*new)
-    gone = before.everywhere.keys() - now.everywhere.keys()
-    unasked = {step: was - now.everywhere.keys() - now.own.get(step, set()) for step, was in before.own.items()}
-    givers = {name: before.everywhere[name] for name in gone} | dict(_left_empty(new[0], before, now))
-    if not givers and not any(unasked.values()):
+    """Report expressions that read a value which only the current version supplies (engine.VersionRule)."""
+    old_results, new_results = Given(*in_force), Given(*new)
+    removed_names = old_results.everywhere.keys() - new_results.everywhere.keys()
+    removed_answers = {
+        step: old_names - new_results.everywhere.keys() - new_results.own.get(step, set())
+        for step, old_names in old_results.own.items()
+    }
+    supplier_ids = {name: old_results.everywhere[name] for name in removed_names} | dict(
+        _left_empty(new[0], old_results, new_results)
+    )
+    if not supplier_ids and not any(removed_answers.values()):
         return []
-    found: dict[tuple[str, str], Problem] = {}
+    problems: dict[tuple[str, str], Problem] = {}
     for element_id, line, place, text in expressions_read(*new):
-        own, names = now.own.get(element_id, set()), names_read(text) if givers or unasked.get(element_id) else set()
-        passes_on = place.startswith("output mapping")
-        lost = {name: (RESULT_GONE, givers[name]) for name in names & givers.keys() - own}
-        if passes_on:  # its own answers; who reads them later is told there
-            lost = {name: said for name, said in lost.items() if name not in before.own.get(element_id, ())}
-            lost |= dict.fromkeys(names & unasked.get(element_id, set()), (ANSWER_GONE, element_id))
+        local_names, names = (
+            new_results.own.get(element_id, set()),
+            names_read(text) if supplier_ids or removed_answers.get(element_id) else set(),
+        )
+        is_output_mapping = place.startswith("output mapping")
+        lost = {name: (RESULT_GONE, supplier_ids[name]) for name in names & supplier_ids.keys() - local_names}
+        # The step's own answers get a separate warning. Later readers are reported at their steps.
+        if is_output_mapping:
+            lost = {name: finding for name, finding in lost.items() if name not in old_results.own.get(element_id, ())}
+            lost |= dict.fromkeys(names & removed_answers.get(element_id, set()), (ANSWER_GONE, element_id))
         for name, (rule, step) in sorted(lost.items()):
-            giver = in_force[0].elements[step]
-            facts = {"value": name, "name": " ".join((giver.name or giver.id).split()), "place": place}
-            found.setdefault((element_id, name), rule.problem(element_id=element_id, file=file, line=line, **facts))
-    return list(found.values())
+            supplier = in_force[0].elements[step]
+            facts = {"value": name, "name": " ".join((supplier.name or supplier.id).split()), "place": place}
+            problems.setdefault((element_id, name), rule.problem(element_id=element_id, file=file, line=line, **facts))
+    return list(problems.values())
 
 
-def _left_empty(process: Process, before: Given, now: Given) -> Iterator[tuple[str, str]]:
-    """Yield the names, and parts of them, that only pass on answers which are no longer asked; each with its step."""
-    filled: dict[str, list[tuple[str, bool]]] = {}
+def _left_empty(process: Process, old_results: Given, new_results: Given) -> Iterator[tuple[str, str]]:
+    """Yield each variable or dotted path that only copies a removed answer, together with its step."""
+    writers: dict[str, list[tuple[str, bool]]] = {}
     for step in process.elements.values():
-        own = now.own[step.id]
-        unasked = before.own.get(step.id, set()) - own
-        for name in own if step.brings_all or not step.outputs else ():
-            filled.setdefault(name, []).append((step.id, True))
+        local_names = new_results.own[step.id]
+        removed_answers = old_results.own.get(step.id, set()) - local_names
+        for name in local_names if step.brings_all or not step.outputs else ():
+            writers.setdefault(name, []).append((step.id, True))
         for mapping in step.outputs:
             source = mapping.source.text.strip()
             parts = [(f"{mapping.target}.{part}", inner.strip()) for part, inner in _PARTS.findall(source)]
-            for name, said in (*parts, (mapping.target, source)):
-                filled.setdefault(name, []).append((step.id, said not in unasked))
-    yield from ((name, steps[0][0]) for name, steps in filled.items() if not any(holds for _step, holds in steps))
+            for name, expression in (*parts, (mapping.target, source)):
+                writers.setdefault(name, []).append((step.id, expression not in removed_answers))
+    yield from (
+        (name, steps[0][0]) for name, steps in writers.items() if not any(has_value for _step, has_value in steps)
+    )
 
 
 class Given:
-    """The names that the steps of a version give: to all others, and to their own output mappings."""
+    """The variables that the steps of a version supply to other steps and to their own output mappings."""
 
     def __init__(self, process: Process, files: Mapping[str, bytes]) -> None:
         forms = {form: files[name] for form, name in form_ids(files).items()}
-        self.everywhere: dict[str, str] = {}  # by which step
+        self.everywhere: dict[str, str] = {}  # Maps each exported variable to the first step that supplies it.
+        # Each step's form answers and result variables.
         self.own: dict[str, set[str]] = {}
-        self.outwards: dict[str, set[str]] = {}  # what each step gives to all others
+        self.outwards: dict[str, set[str]] = {}  # The variables that each step exports to other steps.
         for step in process.elements.values():
             form = forms.get(step.user_task.form_id or "") if step.user_task is not None else None
-            results = [one.result_variable for one in (step.decision, step.script) if one is not None]
-            self.own[step.id] = own = {*_answers(form), *filter(None, results)}
-            given = (*_passed_on(step), *(own if step.brings_all or not step.outputs else ()))
-            self.outwards[step.id] = {name.partition(".")[0] for name in given}
+            results = [settings.result_variable for settings in (step.decision, step.script) if settings is not None]
+            self.own[step.id] = local_names = {*_answers(form), *filter(None, results)}
+            exported = (*_passed_on(step), *(local_names if step.brings_all or not step.outputs else ()))
+            self.outwards[step.id] = {name.partition(".")[0] for name in exported}
             for name in self.outwards[step.id]:
                 self.everywhere.setdefault(name, step.id)
 
 
 def _passed_on(step: Element) -> Iterator[str]:
     yield from (mapping.target for mapping in (*step.outputs, *step.keeps))
-    for many in (step.multi_instance, step.ad_hoc):
-        if many is not None and many.output_collection:
-            yield many.output_collection
+    for settings in (step.multi_instance, step.ad_hoc):
+        if settings is not None and settings.output_collection:
+            yield settings.output_collection
 
 
 def _answers(form: bytes | None) -> Iterator[str]:
-    with suppress(ValueError, RecursionError):  # the gate says that it cannot be read
+    with suppress(ValueError, RecursionError):  # Validation reports an unreadable form.
         yield from answers_in(json.loads(form or b"{}"))
 
 
 def answers_in(form: object) -> Iterator[str]:
     """Yield the names under which a form keeps its answers."""
-    waiting = [form]
-    while waiting:
-        part = waiting.pop()
-        if not isinstance(part, dict):
+    pending = [form]
+    while pending:
+        component = pending.pop()
+        if not isinstance(component, dict):
             continue
-        if name := part.get("path" if part.get("type") == "dynamiclist" else "key"):
+        if name := component.get("path" if component.get("type") == "dynamiclist" else "key"):
             yield str(name)
-        elif isinstance(inner := part.get("components"), list):
-            waiting += inner
+        elif isinstance(children := component.get("components"), list):
+            pending += children
 
 
 def expressions_read(process: Process, files: Mapping[str, bytes]) -> Iterator[tuple[str, int | None, str, str]]:
-    """Yield every expression with its step or way, line and place; what a table looks at stands at its steps."""
-    yield from ((at.id, at.line, place, text) for at, place, text in expressions_in(process))
+    """Yield the element ID, line, setting name and text of every expression in a process.
+
+    The input expressions of a decision table are attributed to the steps that call it.
+    """
+    yield from ((element.id, element.line, place, text) for element, place, text in expressions_in(process))
     columns: dict[str, list[str]] = {}
     for name, content in files.items():
         if name.lower().endswith(".dmn"):
@@ -141,10 +156,10 @@ def expressions_read(process: Process, files: Mapping[str, bytes]) -> Iterator[t
 
 
 def names_read(text: str) -> set[str]:
-    """Return the names that an expression reads, and the parts of them."""
+    """Return the variables that an expression reads, including dotted paths such as `committee.outcome`."""
     try:
         compiled = compile_expression(text)
-    except FeelError:  # the gate says so
+    except FeelError:  # Validation reports an invalid expression.
         return set()
     names = {name.partition(".")[0] for name in compiled.names | compiled.like_functions}
     return names | {path for path in _PATH.findall(text) if path.partition(".")[0] in names}

@@ -1,4 +1,4 @@
-"""Which steps a new version has moved: other steps come before them, and others after them."""
+"""Finds the steps that a new version has moved, meaning that both their predecessors and successors changed."""
 
 from __future__ import annotations
 
@@ -12,22 +12,27 @@ if TYPE_CHECKING:
 
 
 def moved_steps(steps: Collection[str], old: Process, new: Process) -> list[str]:
-    """Return those of some steps that stand elsewhere; what was only added or taken out beside them moves nothing."""
-    both = old.elements.keys() & new.elements.keys()
+    """Return the `steps` that have moved. Adding or removing a neighbour does not count as a move."""
+    common_ids = old.elements.keys() & new.elements.keys()
     return [
         step
         for step in steps
-        if step in both
-        and all(beside(step, old, both, ahead=way) != beside(step, new, both, ahead=way) for way in (True, False))
+        if step in common_ids
+        and all(
+            beside(step, old, common_ids, ahead=is_forward) != beside(step, new, common_ids, ahead=is_forward)
+            for is_forward in (True, False)
+        )
     ]
 
 
 def beside(step: str, process: Process, among: Collection[str], *, ahead: bool) -> set[str]:
-    """Return the nearest of some elements after a step, or before it."""
+    """Return the nearest elements of `among` after a step, or before it if `ahead` is False."""
 
-    def next_to(one: str) -> list[str]:
-        near = process.elements[one]
-        flows = [process.flows[flow] for flow in (near.outgoing if ahead else near.incoming)]
+    def neighbours(element_id: str) -> list[str]:
+        element = process.elements[element_id]
+        flows = [process.flows[flow] for flow in (element.outgoing if ahead else element.incoming)]
         return [flow.target if ahead else flow.source for flow in flows]
 
-    return set(walk_from(next_to(step), lambda one: () if one in among else next_to(one))).intersection(among)
+    return set(
+        walk_from(neighbours(step), lambda element_id: () if element_id in among else neighbours(element_id))
+    ).intersection(among)

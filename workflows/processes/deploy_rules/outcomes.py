@@ -1,4 +1,4 @@
-"""Outcomes that change nothing: whoever finishes a task chooses among them, and all that follows treats them alike."""
+"""Finds task outcomes that have no effect, because the rest of the process treats them like another outcome."""
 
 from __future__ import annotations
 
@@ -41,7 +41,8 @@ OUTCOME_NOT_RECORDABLE: Final = Rule(
 _OUTCOME: Final = "outcome"
 _DECISION: Final = "decision"
 _RECORDABLE: Final = tuple(Outcome)
-_APPROVING: Final = ("approve", "approve_with_observations", "note")  # share a default flow in the built-in processes
+# These share a default flow in shipped processes.
+_APPROVING: Final = ("approve", "approve_with_observations", "note")
 _UNKNOWN: Final = "\0"  # an outcome that no condition names
 _NOW: Final = dt.datetime(2026, 1, 1, tzinfo=dt.UTC)
 Form = Mapping[str, Any]
@@ -49,18 +50,18 @@ Values = dict[str, Any]
 
 
 class Stance(StrEnum):
-    """What whoever chooses an outcome expects of it."""
+    """The effect that a user expects of an outcome: the case proceeds, is rejected or is sent back."""
 
     ON = "on"
     NO = "no"
     BACK = "back"
 
 
-def stance_of(code: str, words: str) -> Stance:
-    """Tell by its usual code, or by its words, whether an outcome sends a matter back, refuses it or lets it go on."""
-    if code in {"return", "revise"} or any(said in words for said in ("ส่งกลับ", "ตีกลับ", "ส่งคืน")):
+def stance_of(code: str, label: str) -> Stance:
+    """Infer from an outcome's standard code or its label whether it returns, rejects or advances a case."""
+    if code in {"return", "revise"} or any(keyword in label for keyword in ("ส่งกลับ", "ตีกลับ", "ส่งคืน")):
         return Stance.BACK
-    return Stance.NO if code == "reject" or words.startswith(("ไม่เห็นชอบ", "ไม่อนุมัติ", "ไม่ผ่าน")) else Stance.ON
+    return Stance.NO if code == "reject" or label.startswith(("ไม่เห็นชอบ", "ไม่อนุมัติ", "ไม่ผ่าน")) else Stance.ON
 
 
 class Outcomes:
@@ -74,7 +75,10 @@ class Outcomes:
         self._links = link_targets(process)
 
     def findings(self, task: Element) -> Iterator[tuple[Rule, dict[str, str]]]:
-        """Yield each outcome that goes the way of one that means something else; else those that only go one way."""
+        """Yield a finding for each outcome that cannot be recorded or that shares its path with another.
+
+        Outcomes with different stances get `OUTCOME_WITHOUT_WAY`, and equivalent ones get `OUTCOMES_ALIKE`.
+        """
         if unrecordable := self._unrecordable(task):
             yield from ((OUTCOME_NOT_RECORDABLE, {"name": name}) for name in unrecordable)
             return
@@ -85,37 +89,45 @@ class Outcomes:
             if self._are_named_together(task, field, group):
                 continue
             mildest = min(map(_stance, group), key=list(Stance).index)
-            harmless = {mildest, Stance.NO} if self._is_last(task) else {mildest}  # the answer itself is the result
-            same = ", ".join(f"`{_words(one)}`" for one in group if _stance(one) in harmless)
-            others = [one for one in group if _stance(one) not in harmless]
-            for one in others:
-                way = {"stance": str(_stance(one)), "condition": _condition(task, field, one)}
-                yield OUTCOME_WITHOUT_WAY, {"name": _words(one), "outcomes": same, **way}
-            if len(group) - len(others) > 1:
-                yield OUTCOMES_ALIKE, {"outcomes": same}
+            # A final task needs no separate path for a rejection.
+            harmless = {mildest, Stance.NO} if self._is_last(task) else {mildest}
+            labels = ", ".join(f"`{_words(option)}`" for option in group if _stance(option) in harmless)
+            conflicting = [option for option in group if _stance(option) not in harmless]
+            for option in conflicting:
+                flow_facts = {"stance": str(_stance(option)), "condition": _condition(task, field, option)}
+                yield OUTCOME_WITHOUT_WAY, {"name": _words(option), "outcomes": labels, **flow_facts}
+            if len(group) - len(conflicting) > 1:
+                yield OUTCOMES_ALIKE, {"outcomes": labels}
 
     def without_flow(self, task: Element, before: Outcomes | None) -> Iterator[dict[str, str]]:
         """Yield the facts of each outcome that shares another's default flow, unless it did so in version `before`."""
         field = next(filter(_is_outcome, self._asked(task)), None)
         named, unnamed = self.by_naming(task.id)
-        if field is None or not unnamed[1:] or self._unrecordable(task):  # A flow would not help the latter.
+        # A flow cannot fix an unrecordable outcome.
+        if field is None or not unnamed[1:] or self._unrecordable(task):
             return
         was_named, was_unnamed = before.by_naming(task.id) if before else ([], [])
         if not named and not was_named:  # The task only records an answer.
             return
-        accepted = [one.get("value") for one in was_unnamed]
-        owners = [one for one in unnamed if one.get("value") in accepted] or [
-            min(unnamed, key=lambda one: (one.get("value") not in _APPROVING, list(Stance).index(_stance(one))))
+        accepted = [option.get("value") for option in was_unnamed]
+        owners = [option for option in unnamed if option.get("value") in accepted] or [
+            min(
+                unnamed, key=lambda option: (option.get("value") not in _APPROVING, list(Stance).index(_stance(option)))
+            )
         ]
-        if any(one.get("value") in _APPROVING for one in owners):
-            owners = [one for one in unnamed if one in owners or one.get("value") in _APPROVING]
-        same = ", ".join(f"`{_words(one)}`" for one in owners)
+        if any(option.get("value") in _APPROVING for option in owners):
+            owners = [option for option in unnamed if option in owners or option.get("value") in _APPROVING]
+        labels = ", ".join(f"`{_words(option)}`" for option in owners)
         # The editor draws the flow right after the task, where it would bypass a step that records the decision.
         is_recorded = any(self._process.elements[self._process.flows[flow].target].work for flow in task.outgoing)
-        for one in unnamed:
-            if one not in owners:
-                flow = {} if is_recorded else {"stance": str(_stance(one)), "condition": _condition(task, field, one)}
-                yield {"name": _words(one), "outcomes": same, **flow}
+        for option in unnamed:
+            if option not in owners:
+                flow = (
+                    {}
+                    if is_recorded
+                    else {"stance": str(_stance(option)), "condition": _condition(task, field, option)}
+                )
+                yield {"name": _words(option), "outcomes": labels, **flow}
 
     def variables(self) -> set[str]:
         """Return the variables that the tasks with outcomes set."""
@@ -132,8 +144,8 @@ class Outcomes:
         field = next(filter(_is_outcome, self._asked(task)), None) if task else None
         if task is None or field is None or task.multi_instance is not None:
             return [], []
-        options = [one for one in field["values"] if isinstance(one, Mapping)]
-        values = [one.get("value") for one in options]
+        options = [option for option in field["values"] if isinstance(option, Mapping)]
+        values = [option.get("value") for option in options]
         unknown, *cases = (self._recorded(task, field, value) for value in (_UNKNOWN, *values))
         names = {name for case in cases for name in case if case[name] != unknown.get(name)}
         named, closed = set[int](), set[str]()
@@ -145,93 +157,111 @@ class Outcomes:
                 if condition is None or not _reads(text := condition.text, names):
                     continue
                 otherwise = _value(text, unknown)
-                differing = {number for number, case in enumerate(cases) if _value(text, case) != otherwise}
+                differing = {index for index, case in enumerate(cases) if _value(text, case) != otherwise}
                 # A condition that also needs other data can be false for every outcome here.
-                named |= differing | {number for number, value in enumerate(values) if f'"{value}"' in text}
+                named |= differing | {index for index, value in enumerate(values) if f'"{value}"' in text}
                 if differing and otherwise is False:
                     closed.add(flow)
             if self._computes_from(element, names) or (element.outgoing and closed.issuperset(element.outgoing)):
                 return options, []
-        return [options[n] for n in sorted(named)], [one for n, one in enumerate(options) if n not in named]
+        return [options[index] for index in sorted(named)], [
+            option for index, option in enumerate(options) if index not in named
+        ]
 
     def _unrecordable(self, task: Element) -> list[str]:
         """Return the names of a task's outcomes that the register of decisions would reject."""
         form = self._forms.get(task.user_task.form_id or "", {}) if task.user_task else {}
-        options = [one for one in _agenda_options(form) if one.get("value") not in _RECORDABLE]
+        options = [option for option in _agenda_options(form) if option.get("value") not in _RECORDABLE]
         for field in filter(_is_outcome, self._asked(task)):
-            custom = (one for one in _objects(field["values"]) if one.get("value") not in _RECORDABLE)
-            options += [one for one in custom if self._is_rejected(task, {field["key"]: one.get("value")})]
+            custom = (option for option in _objects(field["values"]) if option.get("value") not in _RECORDABLE)
+            options += [option for option in custom if self._is_rejected(task, {field["key"]: option.get("value")})]
         return list(dict.fromkeys(map(_words, options)))
 
     def _is_rejected(self, task: Element, answer: Values) -> bool:
-        """Tell whether an answer reaches a step that records a decision, with a code which that step does not know."""
-        process, known = self._process, _brought(task, answer)
-        names = set(known)
+        """Return whether an answer reaches a step that records decisions but does not know the answer's code."""
+        process, variables = self._process, _brought(task, answer)
+        names = set(variables)
 
-        def onward(step_id: str) -> list[str]:
+        def successors(step_id: str) -> list[str]:
             step = process.elements[step_id]
             if step is not task and self._writes_anew(step, names):
                 return []
-            flows = [process.flows[one] for one in step.outgoing if one in process.flows]
-            texts = {one.id: one.condition.text for one in flows if one.condition}
-            holds = {flow: _value(text, known) for flow, text in texts.items() if _reads(text, names)}
+            flows = [process.flows[flow_id] for flow_id in step.outgoing if flow_id in process.flows]
+            texts = {flow.id: flow.condition.text for flow in flows if flow.condition}
+            holds = {flow: _value(text, variables) for flow, text in texts.items() if _reads(text, names)}
             if step.default_flow and True in holds.values():
                 holds[step.default_flow] = False
-            return [one.target for one in flows if holds.get(one.id) is not False and one.target in process.elements]
+            return [
+                flow.target for flow in flows if holds.get(flow.id) is not False and flow.target in process.elements
+            ]
 
-        steps = (process.elements[one] for one in walk_from([task.id], onward))
-        recording = (one for one in steps if one.work and SAYS.get(one.work.type.text) == _DECISION)
-        given = [_value(one.source.text, known) for step in recording for one in step.inputs if one.target == _DECISION]
-        return any(one.get(_OUTCOME) not in (None, *_RECORDABLE) for one in _objects(given))
+        steps = (process.elements[step_id] for step_id in walk_from([task.id], successors))
+        recording = (step for step in steps if step.work and SAYS.get(step.work.type.text) == _DECISION)
+        decisions = [
+            _value(mapping.source.text, variables)
+            for step in recording
+            for mapping in step.inputs
+            if mapping.target == _DECISION
+        ]
+        return any(decision.get(_OUTCOME) not in (None, *_RECORDABLE) for decision in _objects(decisions))
 
     def _recorded(self, task: Element, field: Form, value: object) -> Values:
         """Return the variables after an outcome. A handler that records it next repeats it in its own result."""
-        known = _brought(task, {field["key"]: value})
+        variables = _brought(task, {field["key"]: value})
         elements = self._process.elements
         steps = [elements[self._process.flows[flow].target] for flow in task.outgoing]
-        if any(step.user_task for step in steps):  # An inserted review can stand between the task and its handler.
+        # An inserted review can come between the task and its handler.
+        if any(step.user_task for step in steps):
             after_handlers = {flow for step in elements.values() if step.work for flow in step.outgoing}
-            steps = list(self._following(task, set(known), after_handlers))
+            steps = list(self._following(task, set(variables), after_handlers))
         for step in steps:
-            if step.work is not None and any(one.source.text.strip() in known for one in step.inputs):
-                known = {one.target: {_OUTCOME: value} for one in step.outputs} | known
-        return known
+            if step.work is not None and any(mapping.source.text.strip() in variables for mapping in step.inputs):
+                variables = {mapping.target: {_OUTCOME: value} for mapping in step.outputs} | variables
+        return variables
 
     def _computes_from(self, element: Element, names: set[str]) -> bool:
+        """Return whether an element is a decision or script task that reads one of these variables."""
         if element.decision is None and element.kind is not ElementKind.SCRIPT_TASK:
             return False
         return any(_reads(text, names) for text in (self._tables if element.decision else "", *_expressions(element)))
 
     def _are_named_together(self, task: Element, field: Form, group: Sequence[Form]) -> bool:
-        """Tell whether one condition gives outcomes the same flow on purpose. No return may go with an approval."""
-        if any(one.get("value") in (*_APPROVING, "sign") for one in group) and set(map(_stance, group)) != {Stance.ON}:
+        """Return whether one condition deliberately gives these outcomes the same flow.
+
+        An approval may never share its flow with a return or a rejection.
+        """
+        if any(option.get("value") in (*_APPROVING, "sign") for option in group) and set(map(_stance, group)) != {
+            Stance.ON
+        }:
             return False
         names = set(_brought(task, {field["key"]: _UNKNOWN}))
         flows = (self._process.flows.get(flow) for step in self._following(task, names) for flow in step.outgoing)
         texts = (text for text in _expressions(tuple(flows)) if _reads(text, names))
-        return any(all(f'"{one.get("value")}"' in text for one in group) for text in texts)
+        return any(all(f'"{option.get("value")}"' in text for option in group) for text in texts)
 
     def _alike(self, task: Element, field: Form) -> list[list[Form]]:
-        """Return those outcomes of a task that nothing tells apart, in their groups."""
-        options = [one for one in field["values"] if isinstance(one, Mapping)]
-        cases = [_brought(task, {field["key"]: one.get("value")}) for one in options]
+        """Return the groups of a task's outcomes that no later expression distinguishes."""
+        options = [option for option in field["values"] if isinstance(option, Mapping)]
+        cases = [_brought(task, {field["key"]: option.get("value")}) for option in options]
         names = {name for case in cases for name in case if case[name] != cases[0].get(name)}
-        marks = [""] * len(cases)
+        signatures = [""] * len(cases)
         for element in self._following(task, names):
             if element.decision is not None and any(name in self._tables for name in names):
                 return []
             for text in self._read_at(element, is_behind=element is not task):
                 if any(name in text for name in names):
-                    marks = [f"{mark}{_value(text, case)!r}," for mark, case in zip(marks, cases, strict=True)]
-            if len(set(marks)) == len(marks):
+                    signatures = [
+                        f"{signature}{_value(text, case)!r}," for signature, case in zip(signatures, cases, strict=True)
+                    ]
+            if len(set(signatures)) == len(signatures):
                 return []
         groups: dict[str, list[Form]] = {}
-        for mark, option in zip(marks, options, strict=True):
-            groups.setdefault(mark, []).append(option)
+        for signature, option in zip(signatures, options, strict=True):
+            groups.setdefault(signature, []).append(option)
         return [group for group in groups.values() if len(group) > 1]
 
     def _is_last(self, task: Element) -> bool:
-        """Tell whether the process ends with a task."""
+        """Return whether the process ends with a task."""
         process = self._process
         targets = (process.flows[flow].target for flow in task.outgoing if flow in process.flows)
         ends = (name in process.elements and process.elements[name].kind is ElementKind.END_EVENT for name in targets)
@@ -241,44 +271,47 @@ class Outcomes:
         return self._fields.get(element.user_task.form_id or "", ()) if element.user_task is not None else ()
 
     def _is_one_of_several(self, element: Element) -> bool:
-        """Tell whether a task's answer goes into a list, where no way can ask for it."""
+        """Return whether a task's answer is collected into a list, where no flow condition can test it."""
         while element.multi_instance is None and element.scope in self._process.elements:
             element = self._process.elements[element.scope]
         return element.multi_instance is not None
 
     def _following(self, task: Element, names: set[str], closed: Container[str] = ()) -> Iterator[Element]:
-        """Yield a task and what follows it, as far as these values are still the task's, without the `closed` flows."""
-        process, seen, waiting = self._process, {task.id}, [task]
-        while waiting:
-            element = waiting.pop()
+        """Yield a task and the elements after it until `names` are overwritten, skipping the `closed` flows."""
+        process, seen, pending = self._process, {task.id}, [task]
+        while pending:
+            element = pending.pop()
             yield element
             if element is not task and self._writes_anew(element, names):
                 continue
             flows = (flow for flow in element.outgoing if flow in process.flows and flow not in closed)
-            ahead = [process.flows[flow].target for flow in flows]
-            ahead += [*element.boundary, *process.children.get(element.id, ())]
+            successors = [process.flows[flow].target for flow in flows]
+            successors += [*element.boundary, *process.children.get(element.id, ())]
             if not element.outgoing:
-                ahead.append(self._links.get(element.id, element.scope))
-            fresh = [name for name in dict.fromkeys(ahead) if name not in seen and name in process.elements]
-            seen.update(fresh)
-            waiting += [process.elements[name] for name in fresh]
+                successors.append(self._links.get(element.id, element.scope))
+            unvisited = [name for name in dict.fromkeys(successors) if name not in seen and name in process.elements]
+            seen.update(unvisited)
+            pending += [process.elements[name] for name in unvisited]
 
     def _writes_anew(self, element: Element, names: set[str]) -> bool:
-        asked = {field.get("key") for field in self._asked(element)}
+        """Return whether an element has a form and overwrites all of these variables."""
+        field_keys = {field.get("key") for field in self._asked(element)}
         written = {mapping.target.partition(".")[0] for mapping in element.outputs}
-        return bool(asked) and names <= (written if element.outputs and not element.brings_all else asked | written)
+        return bool(field_keys) and names <= (
+            written if element.outputs and not element.brings_all else field_keys | written
+        )
 
     def _read_at(self, element: Element, *, is_behind: bool) -> Iterator[str]:
-        """Yield the expressions of a step and of its ways; what a later task answers itself is not asked about."""
-        asks = bool(self._asked(element))
+        """Yield the expressions of a step and its flows, except those that read a later task's own answers."""
+        has_form = bool(self._asked(element))
         if is_behind:
-            yield from _expressions(dataclasses.replace(element, outputs=()) if asks else element)
+            yield from _expressions(dataclasses.replace(element, outputs=()) if has_form else element)
         if not (is_behind and any(map(_is_outcome, self._asked(element)))):
             yield from _expressions(tuple(self._process.flows.get(flow) for flow in element.outgoing))
 
 
-def _objects(items: object) -> list[Form]:
-    return [one for one in items if isinstance(one, Mapping)] if isinstance(items, list) else []
+def _objects(entries: object) -> list[Form]:
+    return [entry for entry in entries if isinstance(entry, Mapping)] if isinstance(entries, list) else []
 
 
 def _agenda_options(form: Form) -> Iterator[Form]:
@@ -306,29 +339,29 @@ def _stance(option: Form) -> Stance:
 
 
 def _condition(task: Element, field: Form, option: Form) -> str:
-    """Return what holds behind a task after an outcome; empty where no one way behind it could ask for that."""
+    """Return a FEEL condition that is true after an outcome, or "" if no single flow after the task can test it."""
     if len(task.outgoing) != 1:
         return ""
-    waiting = deque(_brought(task, {field["key"]: option.get("value")}).items())
-    while waiting:
-        name, value = waiting.popleft()
+    pending = deque(_brought(task, {field["key"]: option.get("value")}).items())
+    while pending:
+        name, value = pending.popleft()
         if value == option.get("value"):
             return f"={name} = {json.dumps(value, ensure_ascii=False)}"
         if isinstance(value, dict):
-            waiting.extend((f"{name}.{part}", inner) for part, inner in value.items())
+            pending.extend((f"{name}.{part}", inner) for part, inner in value.items())
     return ""
 
 
 def fields_of(form: Form) -> Iterator[Form]:
     """Yield the fields of a form that have a key, without those in rows of lists."""
-    waiting: list[object] = [form]
-    while waiting:
-        part = waiting.pop()
-        if isinstance(part, Mapping) and part.get("type") != "dynamiclist":
-            inner = part.get("components")
-            waiting += inner if isinstance(inner, list) else []
-            if isinstance(part.get("key"), str):
-                yield part
+    pending: list[object] = [form]
+    while pending:
+        component = pending.pop()
+        if isinstance(component, Mapping) and component.get("type") != "dynamiclist":
+            children = component.get("components")
+            pending += children if isinstance(children, list) else []
+            if isinstance(component.get("key"), str):
+                yield component
 
 
 def outcome_field(task: Element, forms: Mapping[str, Form]) -> Form | None:
@@ -338,38 +371,39 @@ def outcome_field(task: Element, forms: Mapping[str, Form]) -> Form | None:
 
 
 def _is_outcome(field: Form) -> bool:
-    own = field.get("saanphaen")
-    role = own.get("role") if isinstance(own, Mapping) else None
+    extension = field.get("saanphaen")
+    role = extension.get("role") if isinstance(extension, Mapping) else None
     return (role or field["key"]) == _OUTCOME and isinstance(field.get("values"), list)
 
 
 def _brought(task: Element, answer: Values) -> Values:
-    """Return what a run knows of an answer behind the task."""
-    found = dict(answer) if not task.outputs or task.brings_all else {}
+    """Return the process variables that result from completing a task with an answer."""
+    variables = dict(answer) if not task.outputs or task.brings_all else {}
     for mapping in task.outputs:
-        *around, name = mapping.target.split(".")
-        place = found
-        for part in around:
-            if not isinstance(place.get(part), dict):
-                place[part] = {}
-            place = place[part]
-        place[name] = _value(mapping.source.text, answer) if mapping.source.is_feel else mapping.source.text
-    return found
+        *parents, name = mapping.target.split(".")
+        container = variables
+        for part in parents:
+            if not isinstance(container.get(part), dict):
+                container[part] = {}
+            container = container[part]
+        container[name] = _value(mapping.source.text, answer) if mapping.source.is_feel else mapping.source.text
+    return variables
 
 
 def _expressions(part: object) -> Iterator[str]:
+    """Yield the text of every FEEL expression in a part of the process model."""
     if isinstance(part, Expression):
         if part.is_feel:
             yield part.text
     elif isinstance(part, tuple):
-        for one in part:
-            yield from _expressions(one)
+        for child in part:
+            yield from _expressions(child)
     elif dataclasses.is_dataclass(part):
         yield from _expressions(tuple(getattr(part, field.name) for field in dataclasses.fields(part)))
 
 
-def _value(text: str, known: Values) -> object:
+def _value(text: str, variables: Values) -> object:
     try:
-        return compile_expression(text).evaluate(known, now=_NOW, zone=dt.UTC)
-    except FeelError:  # the engine's own rules tell of it
+        return compile_expression(text).evaluate(variables, now=_NOW, zone=dt.UTC)
+    except FeelError:  # The engine's own rules report this error.
         return None

@@ -1,4 +1,4 @@
-"""Where a run can go in a process, and where a choice lets it pass a step."""
+"""Models a process as a graph, to find the elements that an instance can reach and the bypasses of a step."""
 
 from __future__ import annotations
 
@@ -14,13 +14,13 @@ if TYPE_CHECKING:
 _CHOOSING: Final = frozenset({ElementKind.EXCLUSIVE_GATEWAY, ElementKind.INCLUSIVE_GATEWAY})
 
 Line = tuple[str, str]
-"""From where to where a run can go in one move."""
+"""The source and target of one move of an instance."""
 When = tuple[str, str, frozenset[str]]
-"""At which element a flow is taken, by which condition; without one, which conditions the others have."""
+"""A flow's source, its condition and, if it has no condition, the conditions of the source's other flows."""
 
 
 class Ways:
-    """Where a run can go from each element of a process; the id of the process stands for its beginning."""
+    """The possible moves between the elements of a process. The process ID represents the start."""
 
     def __init__(self, process: Process) -> None:
         self.process = process
@@ -31,55 +31,67 @@ class Ways:
             self._ahead[source].append(target)
             self._behind[target].append(source)
 
-    def reached(self, shut: Collection[Line] = (), start: str = "") -> set[str]:
-        """Return where a run can come from its beginning, or from an element, without these lines."""
-        return _spread([start or self.process.id], self._ahead, lambda near, far: (near, far) not in shut)
+    def reached(self, closed: Collection[Line] = (), start: str = "") -> set[str]:
+        """Return the elements reachable from `start`, by default the process start, without the `closed` edges."""
+        return _spread(
+            [start or self.process.id], self._ahead, lambda current, neighbour: (current, neighbour) not in closed
+        )
 
     def following(self, element: str) -> Sequence[str]:
-        """Return the elements that a run can come to in one move."""
+        """Return the elements that an instance can reach in one move."""
         return self._ahead.get(element, ())
 
-    def reached_through_joins(self, shut: Collection[Line]) -> set[str]:
-        """Return where a run can come without these lines, given that parallel joins wait for all their flows."""
-        return self._patiently(self.process.id, lambda near, far: (near, far) not in shut)[0]
+    def reached_through_joins(self, closed: Collection[Line]) -> set[str]:
+        """Return the elements reachable without the `closed` edges if parallel joins wait for all their flows."""
+        return self._patiently(self.process.id, lambda current, neighbour: (current, neighbour) not in closed)[0]
 
-    def leading_to(self, targets: Iterable[str], shut: Collection[Line]) -> set[str]:
-        """Return from where a run can come to one of these without these lines."""
-        return _spread(targets, self._behind, lambda near, far: (far, near) not in shut)
+    def leading_to(self, targets: Iterable[str], closed: Collection[Line]) -> set[str]:
+        """Return the elements from which one of `targets` is reachable without the `closed` edges."""
+        return _spread(targets, self._behind, lambda current, neighbour: (neighbour, current) not in closed)
 
-    def shortest(self, sources: Collection[str], targets: Iterable[str], shut: Collection[Line]) -> Line | None:
-        """Return both ends of the shortest way from one of some elements to one of others without these lines."""
+    def shortest(self, sources: Collection[str], targets: Iterable[str], closed: Collection[Line]) -> Line | None:
+        """Return both ends of the shortest path from `sources` to `targets` that avoids the `closed` edges."""
         leads_to = {target: target for target in sorted(targets)}
-        waiting = deque(leads_to)
-        while waiting:
-            near = waiting.popleft()
-            if near in sources:
-                return near, leads_to[near]
-            for far in self._behind.get(near, ()):
-                if far not in leads_to and (far, near) not in shut:
-                    leads_to[far] = leads_to[near]
-                    waiting.append(far)
+        queue = deque(leads_to)
+        while queue:
+            current = queue.popleft()
+            if current in sources:
+                return current, leads_to[current]
+            for neighbour in self._behind.get(current, ()):
+                if neighbour not in leads_to and (neighbour, current) not in closed:
+                    leads_to[neighbour] = leads_to[current]
+                    queue.append(neighbour)
         return None
 
     def first(self, start: str, marks: Collection[str], back: Collection[str]) -> set[str]:
-        """Return those of some elements to which a run can come first, unless it has come `back` before."""
+        """Return the checkpoints that an instance can reach first from `start` without passing a return point."""
         stops = {*marks, *back}
-        return self._patiently(start, lambda near, _far: near not in stops)[0].intersection(marks).difference(back)
+        return (
+            self._patiently(start, lambda current, _far: current not in stops)[0].intersection(marks).difference(back)
+        )
 
-    def work(self, among: Collection[str]) -> set[str]:
-        """Return the types of work that some elements do."""
-        return {one.work.type.text for one in self.elements if one.work is not None and one.id in among}
+    def work(self, element_ids: Collection[str]) -> set[str]:
+        """Return the job types of the specified elements."""
+        return {
+            element.work.type.text
+            for element in self.elements
+            if element.work is not None and element.id in element_ids
+        }
 
     def when(self, flow: SequenceFlow) -> When:
-        """Return where and when a flow is taken: by its condition, or when none of the others holds."""
+        """Return the guard of a flow. A flow without a condition is taken when no sibling's condition is true."""
         if flow.condition is not None:
             return flow.source, " ".join(flow.condition.text.split()), frozenset()
-        beside = (self.process.flows[other] for other in self.process.elements[flow.source].outgoing)
-        return flow.source, "", frozenset(self.when(other)[1] for other in beside if other.condition is not None)
+        siblings = (self.process.flows[other] for other in self.process.elements[flow.source].outgoing)
+        return flow.source, "", frozenset(self.when(other)[1] for other in siblings if other.condition is not None)
 
     def exceptions(self, step: str) -> Iterator[SequenceFlow]:
-        """Yield those flows of the gateways from which one leads straight to a step that can end without it."""
-        straight = _spread([step], self._behind, lambda _near, far: len(self._ahead[far]) == 1)
+        """Yield the flows that exempt an instance from a step.
+
+        Such a flow can reach an end without the step, and leaves a gateway where another flow leads straight to the
+        step.
+        """
+        straight = _spread([step], self._behind, lambda _near, neighbour: len(self._ahead[neighbour]) == 1)
         before = self.reached(self.leaving(step))
         for gateway in self.elements:
             flows = [self.process.flows[flow] for flow in gateway.outgoing]
@@ -88,63 +100,85 @@ class Ways:
                 yield from (flow for flow in flows if flow.target in ending and flow.target not in straight)
 
     def ends(self) -> set[str]:
-        """Return the ends of the process itself."""
-        return {one.id for one in self.elements if one.kind is ElementKind.END_EVENT and one.scope == self.process.id}
+        """Return the end events of the process itself, excluding those of sub-processes."""
+        return {
+            element.id
+            for element in self.elements
+            if element.kind is ElementKind.END_EVENT and element.scope == self.process.id
+        }
 
     def shut(
-        self, step: str, allowed: Mapping[When, set[str]], marks: Collection[str], back: Collection[str]
+        self, step: str, allowed: Mapping[When, set[str]], checkpoints: Collection[str], return_points: Collection[str]
     ) -> set[Line]:
-        """Return the lines that are no way around a step: from it, exceptions, and from joins that wait for it."""
-        shut = self.leaving(step)
-        for gateway in {when[0] for when in allowed} & self.process.elements.keys():
+        """Return the edges to ignore when searching for a forbidden bypass of a step.
+
+        These are the edges that leave the step, the `allowed` exemptions, and the edges that leave joins which wait for
+        the step.
+        """
+        closed = self.leaving(step)
+        for gateway in {guard[0] for guard in allowed} & self.process.elements.keys():
             flows = [self.process.flows[flow] for flow in self.process.elements[gateway].outgoing]
-            others = {
+            non_exempt_targets = {
                 flow.target
                 for flow in flows
                 if self.when(flow) not in allowed
-                or not self.first(flow.target, marks, back) <= allowed[self.when(flow)]
+                or not self.first(flow.target, checkpoints, return_points) <= allowed[self.when(flow)]
             }
-            shut |= {(gateway, flow.target) for flow in flows if flow.target not in others}
-        _reached, waiting = self._patiently(self.process.id, lambda near, far: (near, far) not in shut)
-        return shut | {line for join in waiting for line in self.leaving(join)}
+            closed |= {(gateway, flow.target) for flow in flows if flow.target not in non_exempt_targets}
+        _reached, waiting_joins = self._patiently(
+            self.process.id, lambda current, neighbour: (current, neighbour) not in closed
+        )
+        return closed | {edge for join in waiting_joins for edge in self.leaving(join)}
 
-    def _patiently(self, start: str, passes: Callable[[str, str], bool]) -> tuple[set[str], set[str]]:
-        """Return where a run comes when parallel joins wait for all their flows, and the joins that go on waiting."""
-        come: dict[str, set[str]] = defaultdict(set)
+    def _patiently(self, start: str, can_pass: Callable[[str, str], bool]) -> tuple[set[str], set[str]]:
+        """Return the reachable elements if parallel joins wait for all their flows, and the joins still waiting."""
+        arrivals: dict[str, set[str]] = defaultdict(set)
 
-        def goes_on(near: str, far: str) -> bool:
-            if not passes(near, far):
+        def can_enter(current: str, neighbour: str) -> bool:
+            if not can_pass(current, neighbour):
                 return False
-            if self.process.elements[far].kind is not ElementKind.PARALLEL_GATEWAY:
+            if self.process.elements[neighbour].kind is not ElementKind.PARALLEL_GATEWAY:
                 return True
-            come[far].add(near)
-            return come[far].issuperset(self._behind[far])
+            arrivals[neighbour].add(current)
+            return arrivals[neighbour].issuperset(self._behind[neighbour])
 
-        reached = _spread([start], self._ahead, goes_on)
-        return reached, come.keys() - reached
+        reached = _spread([start], self._ahead, can_enter)
+        return reached, arrivals.keys() - reached
 
     def leaving(self, step: str) -> set[Line]:
-        """Return the lines on which a run goes on when a step is done; what is attached to it cuts it short."""
+        """Return the edges taken when a step completes, which excludes those to its boundary events."""
         attached = self.process.elements[step].boundary
         return {(step, target) for target in self._ahead[step] if target not in attached}
 
     def _lines(self) -> Iterator[Line]:
-        """Yield all lines; a sub-process is left from where it ends inside."""
+        """Yield all edges. The edges out of a sub-process start at its last inner elements."""
         process, links = self.process, link_targets(self.process)
         yield from links.items()
-        for one in self.elements:
-            if one.kind is ElementKind.START_EVENT or one.instantiate or one.triggered_by_event or begins_alone(one):
-                yield one.scope, one.id
-            yield from ((one.id, attached) for attached in one.boundary)
-            inside = [process.elements[child] for child in process.children.get(one.id, ())]
-            last = [child.id for child in inside if not child.outgoing and _ends_its_scope(child, links)]
-            for source in last if last and one.ad_hoc is None else [one.id]:
-                yield from ((source, process.flows[flow].target) for flow in one.outgoing)
+        for element in self.elements:
+            if (
+                element.kind is ElementKind.START_EVENT
+                or element.instantiate
+                or element.triggered_by_event
+                or begins_alone(element)
+            ):
+                yield element.scope, element.id
+            yield from ((element.id, attached) for attached in element.boundary)
+            children = [process.elements[child] for child in process.children.get(element.id, ())]
+            last_children = [child.id for child in children if not child.outgoing and _ends_its_scope(child, links)]
+            for source in last_children if last_children and element.ad_hoc is None else [element.id]:
+                yield from ((source, process.flows[flow].target) for flow in element.outgoing)
 
 
 def _ends_its_scope(element: Element, links: Collection[str]) -> bool:
     return not (element.triggered_by_event or element.for_compensation or element.id in links)
 
 
-def _spread(starts: Iterable[str], lines: Mapping[str, Sequence[str]], passes: Callable[[str, str], bool]) -> set[str]:
-    return set(walk_from(starts, lambda near: (far for far in lines.get(near, ()) if passes(near, far))))
+def _spread(
+    starts: Iterable[str], adjacency: Mapping[str, Sequence[str]], can_pass: Callable[[str, str], bool]
+) -> set[str]:
+    return set(
+        walk_from(
+            starts,
+            lambda current: (neighbour for neighbour in adjacency.get(current, ()) if can_pass(current, neighbour)),
+        )
+    )

@@ -1,7 +1,7 @@
-"""Steps that the law asks for: a new version keeps them, and has no way around them that the one in force lacks.
+"""Checks that a new version keeps the legally required steps and adds no path around them.
 
-They are those of the version in force that are marked (`saanphaen:requiredBy`), there or in the shipped diagram.
-The ways of the shipped diagram itself are lawful.
+A step of the current version is required if it is marked `saanphaen:requiredBy`, either there or in the shipped
+diagram. The paths of the shipped diagram itself are always allowed.
 """
 
 from __future__ import annotations
@@ -86,7 +86,7 @@ _RECENT: Final = RecentFindings()
 
 
 def required_steps(_session: Session | None, file: str, process: Process, in_force: Process | None) -> list[Problem]:
-    """Return the steps that the law asks for, or that rest on one, and a new version goes without (ChangeRule)."""
+    """Report the required steps that a new version weakens, and removed steps with a legal basis (ChangeRule)."""
     if in_force is None:
         return []
     return _RECENT.get_or_check([process, in_force], file, lambda: _compare(file, process, in_force))
@@ -96,23 +96,31 @@ def _compare(file: str, process: Process, in_force: Process) -> list[Problem]:
     laws = laws_of(in_force)
 
     def finding(rule: Rule, step: str, law: str, facts: Mapping[str, str]) -> Problem:
-        name, at = " ".join((in_force.elements[step].name or step).split()), process.elements.get(step) or process
-        return rule.problem(element_id=at.id, file=file, line=at.line, name=name, law=law, **facts)
+        name, location = " ".join((in_force.elements[step].name or step).split()), process.elements.get(step) or process
+        return rule.problem(element_id=location.id, file=file, line=location.line, name=name, law=law, **facts)
 
-    broken = _broken(laws, in_force, process) if laws else {}
-    if broken and (lawful := _rerouted_as_shipped(laws, in_force, process)):
-        broken = _broken(laws, in_force, process, lawful)
-    gone = (one for one in in_force.elements.values() if one.id not in process.elements and one.id not in laws)
+    violations = _broken(laws, in_force, process) if laws else {}
+    if violations and (lawful := _rerouted_as_shipped(laws, in_force, process)):
+        violations = _broken(laws, in_force, process, lawful)
+    removed = (
+        element
+        for element in in_force.elements.values()
+        if element.id not in process.elements and element.id not in laws
+    )
     return [
-        *(finding(rule, step, laws[step], facts) for step, (rule, facts) in broken.items()),
-        *(finding(STEP_WITH_BASIS_GONE, one.id, law, {}) for one in gone if (law := one.properties.get(_BASIS))),
+        *(finding(rule, step, laws[step], facts) for step, (rule, facts) in violations.items()),
+        *(
+            finding(STEP_WITH_BASIS_GONE, element.id, law, {})
+            for element in removed
+            if (law := element.properties.get(_BASIS))
+        ),
     ]
 
 
 def _rerouted_as_shipped(laws: Collection[str], in_force: Process, process: Process) -> Collection[str]:
     """Return the steps whose new paths come from the shipped diagram, also if it is merged with an office's changes."""
-    ways = Ways(process)
-    if {(flow.source, flow.target, ways.when(flow)[1]) for flow in process.flows.values()} == flows_of(process.id):
+    graph = Ways(process)
+    if {(flow.source, flow.target, graph.when(flow)[1]) for flow in process.flows.values()} == flows_of(process.id):
         return laws
     if (shipped := shipped_ways(process.id)) is None:
         return ()
@@ -124,63 +132,72 @@ def _rerouted_as_shipped(laws: Collection[str], in_force: Process, process: Proc
 def _broken(
     laws: Collection[str], in_force: Process, process: Process, lawful: Collection[str] = ()
 ) -> dict[str, tuple[Rule, dict[str, str]]]:
-    """Return what is wrong with each step that the law asks for; what only follows from a move is said of the moved."""
-    old, new, kept = Ways(in_force), Ways(process), laws_of(process)
-    cut_off, moved = old.reached() - new.reached(), moved_steps(laws, in_force, process)
+    """Return the rule that each required step violates. A bypass caused by a move is reported at the moved step."""
+    old_graph, new_graph, new_laws = Ways(in_force), Ways(process), laws_of(process)
+    unreachable, moved = old_graph.reached() - new_graph.reached(), moved_steps(laws, in_force, process)
 
-    def way_around(step: str, apart: Collection[str] = ()) -> Line | None:
-        ways = (_way_around(one, old, new, laws, apart) for one in _with_scopes(step, in_force, process))
-        return (process.id, _an_end(process)) if step in cut_off else next(filter(None, ways), None)
+    def bypass_of(step: str, ignored: Collection[str] = ()) -> Line | None:
+        bypasses = (
+            _way_around(scope_id, old_graph, new_graph, laws, ignored)
+            for scope_id in _with_scopes(step, in_force, process)
+        )
+        return (process.id, _an_end(process)) if step in unreachable else next(filter(None, bypasses), None)
 
-    found: dict[str, tuple[Rule, dict[str, str]]] = {}
+    violations: dict[str, tuple[Rule, dict[str, str]]] = {}
     for step in laws:
-        before, now = in_force.elements[step], process.elements.get(step)
-        if now is None or step not in kept or _nature(now) != _nature(before):
-            found[step] = REQUIRED_STEP_GONE, {"how": _how_gone(before, now)}
-        elif _units(now) != _units(before) and (fixed_to_a_unit(now) or not fixed_to_a_unit(before)):
-            found[step] = REQUIRED_STEP_UNIT, {}
-        elif step not in lawful and (way := way_around(step)):
-            causes = (one for one in moved if one != step and not way_around(step, [one]))
+        old_step, new_step = in_force.elements[step], process.elements.get(step)
+        if new_step is None or step not in new_laws or _nature(new_step) != _nature(old_step):
+            violations[step] = REQUIRED_STEP_GONE, {"how": _how_gone(old_step, new_step)}
+        elif _units(new_step) != _units(old_step) and (fixed_to_a_unit(new_step) or not fixed_to_a_unit(old_step)):
+            violations[step] = REQUIRED_STEP_UNIT, {}
+        elif step not in lawful and (bypass := bypass_of(step)):
+            causes = (moved_step for moved_step in moved if moved_step != step and not bypass_of(step, [moved_step]))
             blamed = next(causes, step if step in moved else None)
             if blamed is None:
-                found[step] = REQUIRED_STEP_AVOIDED, {"source": way[0], "target": way[1]}
+                violations[step] = REQUIRED_STEP_AVOIDED, {"source": bypass[0], "target": bypass[1]}
             else:
-                found.setdefault(blamed, (REQUIRED_STEP_MOVED, {}))
-        elif source := Exemptions(step, old, new, laws).reworded():
-            found[step] = REQUIRED_STEP_EXEMPTED, {"source": source}
-        elif step not in lawful and not moved and (source := Exemptions(step, old, new, laws).out_of_turn()):
-            found[step] = REQUIRED_STEP_DECIDED_ANEW, {"source": source}
-    return found
+                violations.setdefault(blamed, (REQUIRED_STEP_MOVED, {}))
+        elif source := Exemptions(step, old_graph, new_graph, laws).reworded():
+            violations[step] = REQUIRED_STEP_EXEMPTED, {"source": source}
+        elif (
+            step not in lawful and not moved and (source := Exemptions(step, old_graph, new_graph, laws).out_of_turn())
+        ):
+            violations[step] = REQUIRED_STEP_DECIDED_ANEW, {"source": source}
+    return violations
 
 
-def _how_gone(before: Element, now: Element | None) -> str:
-    """Return whether a step is taken `out`, has another `doer` and is the same besides, or is changed `otherwise`."""
-    if now is None:
+def _how_gone(old_step: Element, new_step: Element | None) -> str:
+    """Return "out" if a step was removed, "doer" if only its assignment changed, and "otherwise" for the rest."""
+    if new_step is None:
         return "out"
-    same_doer = replace(now, user_task=before.user_task)
-    return "doer" if _nature(same_doer) == _nature(before) != _nature(now) else "otherwise"
+    with_old_assignment = replace(new_step, user_task=old_step.user_task)
+    return "doer" if _nature(with_old_assignment) == _nature(old_step) != _nature(new_step) else "otherwise"
 
 
 def _an_end(process: Process) -> str:
-    ends = (one for one in process.elements.values() if one.kind is ElementKind.END_EVENT)
-    return next((one.id for one in ends if one.scope == process.id), process.id)
+    ends = (element for element in process.elements.values() if element.kind is ElementKind.END_EVENT)
+    return next((element.id for element in ends if element.scope == process.id), process.id)
 
 
 def laws_of(process: Process) -> dict[str, str]:
-    """Return the steps of a version that the law asks for, each with that law."""
+    """Map each legally required step of a version to the law that requires it."""
     shipped = required_by(process.id)
-    found = ((one.id, one.properties.get(MARK) or shipped.get(one.id)) for one in process.elements.values())
-    return {step: law for step, law in found if law}
+    laws = (
+        (element.id, element.properties.get(MARK) or shipped.get(element.id)) for element in process.elements.values()
+    )
+    return {step: law for step, law in laws if law}
 
 
 def lawful_steps(process: Process) -> list[str]:
-    """Return the steps that the law asks for, and those that call a shipped process which has such steps."""
-    calls = (one for one in process.elements.values() if one.call and required_by(one.call.process_id.text))
-    return [*laws_of(process), *(one.id for one in calls)]
+    """Return the legally required steps, and those that call a shipped process which has such steps."""
+    calls = (
+        element for element in process.elements.values() if element.call and required_by(element.call.process_id.text)
+    )
+    return [*laws_of(process), *(element.id for element in calls)]
 
 
 def _with_scopes(step: str, old: Process, new: Process) -> Iterator[str]:
-    """Yield a step and the sub-processes around it that both versions have: to go around these is to go around it."""
+    """Yield a step and its enclosing sub-processes that both versions have. Bypassing these bypasses the step."""
     while step in old.elements:
         if step in new.elements:
             yield step
@@ -188,7 +205,7 @@ def _with_scopes(step: str, old: Process, new: Process) -> Iterator[str]:
 
 
 def _nature(step: Element) -> tuple[object, ...]:
-    """Return what makes a step the one that it is: its kind, whose it is, what it calls or waits for, how often."""
+    """Return the settings that define a step: its kind, assignment, called process, message and repetition."""
     task = step.user_task
     groups = task.candidate_groups.text if task and task.candidate_groups else ""
     return (
@@ -203,38 +220,43 @@ def _nature(step: Element) -> tuple[object, ...]:
 
 
 def _units(step: Element) -> set[str]:
-    """Return at which units the roles of a step are: as they are written out, or by what they are worked out."""
+    """Return the units of a step's roles, as literal codes or as the expressions that compute them."""
     task = step.user_task
     groups = task.candidate_groups.text if task and task.candidate_groups else ""
-    said = {"".join((named + added).split()) for named, added in _UNIT.findall(groups)}
-    return said | {one.source.text for one in step.inputs if one.target == UNIT and one.source.text.strip() != UNIT}
-
-
-def _way_around(step: str, old: Ways, new: Ways, laws: Collection[str], apart: Collection[str]) -> Line | None:
-    """Return from where a run can now come without a step to what it came to only through it; `apart` do not count.
-
-    Asked is from the beginning, and from every task that leads to the step, so that second rounds count, too. Where a
-    gateway of the version in force lets runs pass the step, it may go on doing so under the same conditions.
-    """
-    required = set(laws).difference(apart)
-    ends = {one.id for one in old.elements if one.kind is ElementKind.END_EVENT}
-    exemptions = Exemptions(step, old, new, required)
-    shut_before = exemptions.shut(old)
-    free = old.reached(shut_before)
-    guarded = {one.id for one in old.elements if one.id in required or one.id in ends or one.work} - free - {step}
-    guarded &= old.reached()
-    work = old.work(guarded) - old.work(free)
-    scope = old.process.elements[step].scope
-    must_pass = not any(old.process.elements[end].scope == scope for end in ends & free)
-    guarded_now = {
-        one.id
-        for one in new.elements
-        if one.id in guarded
-        or (one.work is not None and one.work.type.text in work)
-        or (must_pass and one.scope == scope and one.kind is ElementKind.END_EVENT)
+    units = {"".join((literal + expression).split()) for literal, expression in _UNIT.findall(groups)}
+    return units | {
+        mapping.source.text for mapping in step.inputs if mapping.target == UNIT and mapping.source.text.strip() != UNIT
     }
-    tasks = {one.id for one in old.elements if one.user_task is not None and one.id not in laws}
-    beginnings = ({old.process.id} | tasks) & (
-        old.leading_to({step}, shut_before) - old.leading_to(guarded, shut_before)
+
+
+def _way_around(step: str, old: Ways, new: Ways, laws: Collection[str], ignored: Collection[str]) -> Line | None:
+    """Return both ends of a new path to an element that used to be reachable only through `step`.
+
+    The search starts from the process start and from every task that leads to the step, so that second rounds are
+    covered too. A gateway of the current version that exempts instances from the step may still do so under the same
+    conditions. The steps in `ignored` are not treated as required.
+    """
+    required = set(laws).difference(ignored)
+    ends = {element.id for element in old.elements if element.kind is ElementKind.END_EVENT}
+    exemptions = Exemptions(step, old, new, required)
+    old_closed = exemptions.shut(old)
+    unguarded = old.reached(old_closed)
+    guarded = (
+        {element.id for element in old.elements if element.id in required or element.id in ends or element.work}
+        - unguarded
+        - {step}
     )
-    return new.shortest(beginnings, guarded_now, exemptions.shut(new))
+    guarded &= old.reached()
+    guarded_job_types = old.work(guarded) - old.work(unguarded)
+    scope = old.process.elements[step].scope
+    must_pass = not any(old.process.elements[end].scope == scope for end in ends & unguarded)
+    guarded_now = {
+        element.id
+        for element in new.elements
+        if element.id in guarded
+        or (element.work is not None and element.work.type.text in guarded_job_types)
+        or (must_pass and element.scope == scope and element.kind is ElementKind.END_EVENT)
+    }
+    tasks = {element.id for element in old.elements if element.user_task is not None and element.id not in laws}
+    origins = ({old.process.id} | tasks) & (old.leading_to({step}, old_closed) - old.leading_to(guarded, old_closed))
+    return new.shortest(origins, guarded_now, exemptions.shut(new))

@@ -1,4 +1,4 @@
-"""Steps that can be open at the same time and give the same result: the later one replaces the earlier one's."""
+"""Finds steps that can be open at the same time and write the same variable, so that one overwrites the other."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ ANSWERS_NOT_COLLECTED: Final = Rule(
     "Name a list that collects the answers, and what it takes of each.",
     Severity.WARNING,
 )
-_REMARK: Final = "comment"  # it stands with its task
+_REMARK: Final = "comment"  # A comment is stored with its task, so it is never lost.
 _JOINS: Final = frozenset({ElementKind.PARALLEL_GATEWAY, ElementKind.INCLUSIVE_GATEWAY, ElementKind.COMPLEX_GATEWAY})
 _ONE_WAY: Final = frozenset({ElementKind.EXCLUSIVE_GATEWAY, ElementKind.EVENT_BASED_GATEWAY})
 
@@ -33,102 +33,124 @@ _ONE_WAY: Final = frozenset({ElementKind.EXCLUSIVE_GATEWAY, ElementKind.EVENT_BA
 def shared_results(
     process: Process, answers: Mapping[str, Collection[str]]
 ) -> Iterator[tuple[Element, str, list[str]]]:
-    """Yield steps, each with one beside it and the results that both give; `answers` are the keys by form."""
-    gives = _givers(process, answers)
-    if not gives:
+    """Yield each step with a concurrent step and the variables that both write. `answers` has each form's keys."""
+    writers = _givers(process, answers)
+    if not writers:
         return
-    links, told = link_targets(process), set[str]()
-    for firsts in _branchings(process):
-        first_givers: dict[str, dict[int, str]] = {}  # by result, and by the branches that lead to them
-        for place, branches in _reached(process, firsts, links).items():
-            for name, step in gives.get(place, {}).items():
-                known = first_givers.setdefault(name, {})
-                other = next((one for theirs, one in known.items() if not theirs & branches), None)
-                known.setdefault(branches, step)
-                if other is not None and step not in told:
-                    told.add(step)
-                    yield process.elements[step], other, sorted(gives[step].keys() & gives[other].keys() or [name])
+    links, reported = link_targets(process), set[str]()
+    for branching in _branchings(process):
+        # By variable, then by the bit mask of the writer's branches.
+        first_writers: dict[str, dict[int, str]] = {}
+        for element_id, branches in _reached(process, branching, links).items():
+            for name, step in writers.get(element_id, {}).items():
+                writers_by_branches = first_writers.setdefault(name, {})
+                other = next(
+                    (
+                        writer
+                        for writer_branches, writer in writers_by_branches.items()
+                        if not writer_branches & branches
+                    ),
+                    None,
+                )
+                writers_by_branches.setdefault(branches, step)
+                if other is not None and step not in reported:
+                    reported.add(step)
+                    yield process.elements[step], other, sorted(writers[step].keys() & writers[other].keys() or [name])
 
 
 def not_collected(process: Process, answers: Mapping[str, Collection[str]]) -> Iterator[tuple[Element, list[str]]]:
-    """Yield the tasks that several people do side by side, with the results of which only the last one's stay."""
+    """Yield the parallel multi-instance tasks that keep only the last person's answers, with those variables."""
     for step in process.elements.values():
-        several = step.multi_instance
-        if step.user_task is None or several is None or several.sequential or several.output_collection:
+        multi_instance = step.multi_instance
+        if (
+            step.user_task is None
+            or multi_instance is None
+            or multi_instance.sequential
+            or multi_instance.output_collection
+        ):
             continue
-        if not step.outputs and (names := _results(step, answers)):  # mappings may add them up
+        if not step.outputs and (names := _results(step, answers)):  # Output mappings may combine the answers.
             yield step, sorted(names)
 
 
 def _givers(process: Process, answers: Mapping[str, Collection[str]]) -> dict[str, dict[str, str]]:
-    """Return by element the results that come out of it and that several steps give, each with the step that does."""
+    """For each element, map the variables it exports to the steps that write them, if they have several writers."""
     steps: dict[str, list[Element]] = {}
     for step in process.elements.values():
         for name in _results(step, answers):
             steps.setdefault(name, []).append(step)
-    gives: dict[str, dict[str, str]] = {}
-    for name, several in steps.items():
-        for step in several if len(several) > 1 else ():
-            gives.setdefault(step.id, {})[name] = step.id
-            around = process.elements.get(step.scope)
-            while around is not None and not _keeps_inside(around, name):
-                gives.setdefault(around.id, {}).setdefault(name, step.id)
-                around = process.elements.get(around.scope)
-    return gives
+    writers: dict[str, dict[str, str]] = {}
+    for name, writing_steps in steps.items():
+        for step in writing_steps if len(writing_steps) > 1 else ():
+            writers.setdefault(step.id, {})[name] = step.id
+            scope = process.elements.get(step.scope)
+            while scope is not None and not _keeps_inside(scope, name):
+                writers.setdefault(scope.id, {}).setdefault(name, step.id)
+                scope = process.elements.get(scope.scope)
+    return writers
 
 
 def _results(step: Element, answers: Mapping[str, Collection[str]]) -> set[str]:
-    if step.events or step.kind is ElementKind.RECEIVE_TASK:  # of news the latest is meant to count
+    # For events and messages, the latest value should win.
+    if step.events or step.kind is ElementKind.RECEIVE_TASK:
         return set()
     if step.multi_instance is not None and step.multi_instance.output_collection:
         return {step.multi_instance.output_collection}
-    own = {one.result_variable for one in (step.decision, step.script) if one is not None and one.result_variable}
-    own.update(answers.get(step.user_task.form_id or "", ()) if step.user_task is not None else ())
-    mapped = {one.target for one in step.outputs}
-    return (mapped | own if step.brings_all or not mapped else mapped) - {_REMARK}
+    local_names = {
+        settings.result_variable
+        for settings in (step.decision, step.script)
+        if settings is not None and settings.result_variable
+    }
+    local_names.update(answers.get(step.user_task.form_id or "", ()) if step.user_task is not None else ())
+    mapped = {mapping.target for mapping in step.outputs}
+    return (mapped | local_names if step.brings_all or not mapped else mapped) - {_REMARK}
 
 
 def _keeps_inside(scope: Element, name: str) -> bool:
     collects = scope.multi_instance is not None and bool(scope.multi_instance.output_collection)
-    return collects or name in scope.data_objects or any(one.target == name for one in scope.inputs)
+    return collects or name in scope.data_objects or any(mapping.target == name for mapping in scope.inputs)
 
 
 def _branchings(process: Process) -> Iterator[tuple[str, Sequence[str]]]:
-    """Yield the places at which several ways begin together, with the first element of each."""
+    """Yield each point at which concurrent branches begin, with the first element of every branch."""
     for element in process.elements.values():
         flows = [process.flows[flow] for flow in element.outgoing if flow in process.flows]
         if len(flows) > 1 and element.kind not in _ONE_WAY:
-            together = [one.target for one in flows if one.id != element.default_flow]
-            if len(together) > 1:
-                yield element.id, together
+            targets = [flow.target for flow in flows if flow.id != element.default_flow]
+            if len(targets) > 1:
+                yield element.id, targets
         if element.ad_hoc is not None and not element.ad_hoc.sequential:
-            inside = (process.elements[one] for one in process.children.get(element.id, ()))
-            yield "", [one.id for one in inside if not one.incoming and one.attached_to is None]
-        beside = [one for one in element.boundary if not process.elements[one].interrupting]
-        if beside:
-            yield "", [element.id, *beside]
+            children = (process.elements[child_id] for child_id in process.children.get(element.id, ()))
+            yield "", [child.id for child in children if not child.incoming and child.attached_to is None]
+        non_interrupting = [event_id for event_id in element.boundary if not process.elements[event_id].interrupting]
+        if non_interrupting:
+            yield "", [element.id, *non_interrupting]
 
 
 def _reached(process: Process, branching: tuple[str, Sequence[str]], links: Mapping[str, str]) -> dict[str, int]:
-    """Return what some ways lead to until they have met again, each with a bit for every way that does."""
-    origin, firsts = branching
-    every = (1 << len(firsts)) - 1
-    waiting = deque((first, 1 << number, "") for number, first in enumerate(firsts))
-    found: dict[str, int] = {}
-    come: dict[str, set[str]] = {}
-    while waiting:
-        place, branches, source = waiting.popleft()
-        element = process.elements.get(place)
-        if element is None or place == origin:
+    """Map each element that branches reach before they join to a bit mask of the branches that reach it."""
+    origin, branch_starts = branching
+    all_branches = (1 << len(branch_starts)) - 1
+    queue = deque((start, 1 << index, "") for index, start in enumerate(branch_starts))
+    masks: dict[str, int] = {}
+    arrivals: dict[str, set[str]] = {}
+    while queue:
+        element_id, branches, source = queue.popleft()
+        element = process.elements.get(element_id)
+        if element is None or element_id == origin:
             continue
-        before, ways_in = found.get(place, 0), come.setdefault(place, set())
-        if before | branches == before and source in ways_in:
+        previous_mask, sources = masks.get(element_id, 0), arrivals.setdefault(element_id, set())
+        if previous_mask | branches == previous_mask and source in sources:
             continue
-        ways_in.add(source)
-        branches = found[place] = before | branches
-        if element.kind in _JOINS and (branches == every or len(ways_in) < len(element.incoming)):
+        sources.add(source)
+        branches = masks[element_id] = previous_mask | branches
+        if element.kind in _JOINS and (branches == all_branches or len(sources) < len(element.incoming)):
             continue
-        ahead = [(process.flows[flow].target, flow) for flow in element.outgoing if flow in process.flows]
-        ahead += [(one, place) for one in (*element.boundary, links.get(place, "")) if one not in firsts]
-        waiting += ((target, branches, way) for target, way in ahead)
-    return found
+        successors = [(process.flows[flow].target, flow) for flow in element.outgoing if flow in process.flows]
+        successors += [
+            (target, element_id)
+            for target in (*element.boundary, links.get(element_id, ""))
+            if target not in branch_starts
+        ]
+        queue += ((target, branches, via) for target, via in successors)
+    return masks

@@ -101,12 +101,13 @@ def contract_problems(key: str, data: bytes) -> tuple[Problem, ...]:
 
 
 def _failing_inputs(table: Table) -> str | None:
-    chance = random.Random(0)  # noqa: S311 - repeatable samples
+    """Describe the first sample of inputs for which a table fails, or return None if all succeed."""
+    generator = random.Random(0)  # noqa: S311 - repeatable samples
     for _ in range(_SAMPLES):
-        inputs = {name: chance.choice(expected.samples) for name, expected in table.contract.inputs.items()}
+        inputs = {name: generator.choice(expected.samples) for name, expected in table.contract.inputs.items()}
         if table.hits(inputs) is None:
-            read = {name for names in table.names.values() for name in names} or inputs.keys()
-            return ", ".join(f"{name} = {json.dumps(value)}" for name, value in inputs.items() if name in read)
+            used_names = {name for names in table.names.values() for name in names} or inputs.keys()
+            return ", ".join(f"{name} = {json.dumps(value)}" for name, value in inputs.items() if name in used_names)
     return None
 
 
@@ -172,7 +173,10 @@ def _cell(rule: GridRule, index: int) -> str:
 
 
 def misspelt_table_inputs(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:
-    """Report only names that resemble a known one, because handlers and callers may supply any other."""
+    """Report misspelt table inputs.
+
+    Only names that resemble a known one are reported, because handlers and callers may supply any other.
+    """
     problems: list[Problem] = []
     for process in definitions.processes:
         called = {step.decision.decision_id.text for step in process.elements.values() if step.decision is not None}

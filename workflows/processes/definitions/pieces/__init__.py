@@ -1,1 +1,1 @@
-"""Ready pieces of processes as BPMN with their forms: each could run alone, and is put into other processes whole."""
+"""Building blocks as BPMN files with their forms. Each can run alone, and is inserted whole into a process."""
