@@ -85,7 +85,8 @@ class CameLate:
 
     def condition(self, task_id: Any) -> ColumnElement[bool]:
         """Return the SQL condition that applies this filter to a task ID column."""
-        task_columns, (begun_task_id, begun_at) = _CAME.c, self.begun.subquery().c
+        task_columns = _CAME.c
+        begun_task_id, begun_at = self.begun.subquery().c
         in_time = (
             select(literal(1)).where(begun_task_id == task_columns.id, begun_at <= task_columns.due_at).correlate(_CAME)
         )
@@ -247,14 +248,16 @@ def _through_subjects(shape: Shape) -> Select[Any]:
     search_words = shape.sought.words if shape.sought is not None else ()
     scans_whole_list = not shape.ends_soon
     if search_words and search_words[0].only_few_subjects:
-        user_subjects, scans_whole_list = user_subjects.where(_MINE.c.business_key.in_(search_words[0].keys())), False
+        user_subjects = user_subjects.where(_MINE.c.business_key.in_(search_words[0].keys()))
+        scans_whole_list = False
         search_words = search_words if search_words[0].elsewhere else search_words[1:]
     if shape.ends_soon:
         user_subjects = _newest(user_subjects)
     # Without OFFSET, PostgreSQL would check a subject's visibility once for each of its completed tasks.
     subjects = user_subjects.offset(literal_column("0")).subquery("subjects")
     subject_conditions = [word.condition(subjects.c) for word in search_words if word.only_subjects]
-    subject_conditions += [] if shape.withheld is None else [_is_shown(shape.withheld, subjects.c.business_key)]
+    if shape.withheld is not None:
+        subject_conditions.append(_is_shown(shape.withheld, subjects.c.business_key))
     task_words = tuple(word for word in search_words if not word.only_subjects)
     task_conditions = _with_others(
         shape._replace(withheld=None, sought=Sought(task_words) if task_words else None), whole=scans_whole_list
@@ -282,7 +285,8 @@ def _at_steps(shape: Shape) -> Select[Any]:
 
 def _ordered(shape: Shape, query: Select[Any], task: Any = T) -> Select[Any]:
     """Sort a query in list order and skip the rows up to the cursor."""
-    cursor_time, cursor_id = _moment("after_at"), bindparam("after_last", type_=BigInteger())
+    cursor_time = _moment("after_at")
+    cursor_id = bindparam("after_last", type_=BigInteger())
     if shape.walk is Walk.DONE:
         query = query.order_by(task.ended_at.desc(), task.id.desc())
         after_cursor = [task.ended_at <= cursor_time, tuple_(task.ended_at, task.id) < tuple_(cursor_time, cursor_id)]
@@ -332,7 +336,8 @@ def _held_by(shape: Shape, name: Any, holder: Any) -> Select[Any]:
     if shape.came_late is not None:
         query = query.where(shape.came_late.condition(_C.task_id))
     if shape.after is not After.NOTHING:
-        cursor_time, cursor_id = _moment("after_at"), bindparam("after_last", type_=BigInteger())
+        cursor_time = _moment("after_at")
+        cursor_id = bindparam("after_last", type_=BigInteger())
         query = query.where(_C.due_at >= cursor_time, tuple_(_C.due_at, _C.task_id) > tuple_(cursor_time, cursor_id))
     return query.order_by(_C.due_at, _C.task_id)
 
@@ -354,7 +359,8 @@ def _with_others(shape: Shape, *, whole: bool = False) -> list[Any]:
 
 def _narrow(shape: Shape) -> list[ColumnElement[bool]]:
     """Return the conditions for the process, search, visibility and lateness filters."""
-    conditions, by_step = _of_process(shape), shape.walks_steps
+    conditions = _of_process(shape)
+    by_step = shape.walks_steps
     search = shape.sought.without_first() if shape.sought is not None and shape.begins_at_names else shape.sought
     if search is not None:
         by_subject = shape.walk is not Walk.WAITING_BY_SUBJECT and not shape.begins_at_names

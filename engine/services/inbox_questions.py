@@ -31,7 +31,9 @@ class Question(NamedTuple):
         """The queries whose counts add up to the count of this query."""
         if self.shape.walk is Walk.WAITING_BY_SUBJECT and self.shape.sought is None:
             return [Question(self.shape._replace(ends_soon=True), self.values), self.by(Walk.HANDED)]
-        return [*self.stretches, *([self.by(Walk.HANDED)] if self.shape.walk in _WAITING else ())]
+        if self.shape.walk in _WAITING:
+            return [*self.stretches, self.by(Walk.HANDED)]
+        return self.stretches
 
     @property
     def stretches(self) -> list[Question]:

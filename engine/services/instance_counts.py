@@ -55,7 +55,9 @@ class InstanceCounts:
             ProcessNotFound: The process version does not exist.
         """
         positions = self._places(definition_id).subquery()
-        instance_id, late, stuck = positions.c.run, positions.c.late, positions.c.stuck
+        instance_id = positions.c.run
+        late = positions.c.late
+        stuck = positions.c.stuck
         statement = select(
             positions.c.element_id,
             func.count(distinct(instance_id)).label("runs"),
@@ -82,9 +84,10 @@ class InstanceCounts:
         """
         positions = self._places(definition_id).subquery()
         instance_ids = select(positions.c.run).where(positions.c.element_id == element_id)
-        for wanted, column in ((late, positions.c.late), (stuck, positions.c.stuck)):
-            if wanted:
-                instance_ids = instance_ids.where(column == 1)
+        if late:
+            instance_ids = instance_ids.where(positions.c.late == 1)
+        if stuck:
+            instance_ids = instance_ids.where(positions.c.stuck == 1)
         statement = select(InstanceRow.__table__).where(_I.id.in_(instance_ids))
         if after is not None:
             statement = statement.where(_I.id < number(after, InstanceNotFound))

@@ -313,7 +313,8 @@ class Instances:
         count_with_incident = count_with_incident.group_by(_I.definition_id)
         if process_id is not None:
             versions = _I.definition_id.in_(select(_D.id).where(_D.key == process_id))
-            count_by_state, count_with_incident = count_by_state.where(versions), count_with_incident.where(versions)
+            count_by_state = count_by_state.where(versions)
+            count_with_incident = count_with_incident.where(versions)
         counts: dict[int, dict[str, int]] = {}
         for row in self._tx.connection.execute(count_by_state):
             counts.setdefault(row.definition_id, {"incidents": 0})[row.state] = row.runs

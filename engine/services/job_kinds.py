@@ -47,14 +47,16 @@ def run_alone(tx: Transaction, job: Job, payload: Mapping[str, Any]) -> None:
 
 def _fire_timer(tx: Transaction, instance: Run, job: Job, _payload: Mapping[str, Any]) -> None:
     instance.record("timer_fired", job["element_id"], _lateness(tx, job))
-    wait_id, part = job["wait_id"], job["part"]
+    wait_id = job["wait_id"]
+    part = job["part"]
     stepper.advance(instance, lambda process: process.fire(wait_id, part), part=part)
 
 
 def _continue(_tx: Transaction, instance: Run, job: Job, payload: Mapping[str, Any]) -> None:
     """Restart a step, retry a token or simply advance the instance, as the job specifies."""
     if payload.get("anew"):
-        wait_id, part = job["wait_id"], job["part"]
+        wait_id = job["wait_id"]
+        part = job["part"]
         stepper.advance(instance, lambda process: process.work_anew(wait_id, part), part=part)
         return
     if (token := job["wait_id"]) is not None:
@@ -64,7 +66,9 @@ def _continue(_tx: Transaction, instance: Run, job: Job, payload: Mapping[str, A
 
 
 def _deliver_message(tx: Transaction, instance: Run, job: Job, payload: Mapping[str, Any]) -> None:
-    message_id, wait_id, part = payload["message"], job["wait_id"], job["part"]
+    message_id = payload["message"]
+    wait_id = job["wait_id"]
+    part = job["part"]
     if not correlation.expects(tx, instance.id, wait_id, message_id):
         return  # The operation that removed the wait has already forwarded the message.
     message = correlation.read_message(tx, message_id)
@@ -75,7 +79,8 @@ def _deliver_message(tx: Transaction, instance: Run, job: Job, payload: Mapping[
     variables = {name: value for name, value in variables.items() if name not in ignored}
     tx.delivering.add(message_id)
     details = {"name": message.name, "key": message.correlation_key, "message": message_id, "variables": variables}
-    details |= {"ignored": sorted(ignored)} if ignored else {}
+    if ignored:
+        details["ignored"] = sorted(ignored)
     instance.record("message_received", job["element_id"], details)
     key = message.correlation_key
     stepper.advance(
@@ -91,7 +96,8 @@ def _deliver_signal(_tx: Transaction, instance: Run, _job: Job, payload: Mapping
     variables = {name: value for name, value in variables.items() if name not in ignored}
     waits = [(wait_id, part) for wait_id, part, _element in payload["waits"]]
     details = {"name": payload["signal"], "variables": variables}
-    details |= {"ignored": sorted(ignored)} if ignored else {}
+    if ignored:
+        details["ignored"] = sorted(ignored)
     instance.record("signal_received", elements[0], details)
     stepper.advance(instance, lambda process: process.signal(waits, variables), part=waits[0][1], submitted=variables)
 
@@ -105,8 +111,11 @@ def _child_is_done(_tx: Transaction, instance: Run, job: Job, payload: Mapping[s
 
 def _hear_child(instance: Run, job: Job, child: Mapping[str, Any], report: Mapping[str, Any]) -> None:
     """Pass a child instance's completion, error or escalation to the parent's call activity."""
-    wait_id, part, variables = job["wait_id"], job["part"], dict(report.get("variables") or {})
-    escalation, error = report.get("escalation"), report.get("error")
+    wait_id = job["wait_id"]
+    part = job["part"]
+    variables = dict(report.get("variables") or {})
+    escalation = report.get("escalation")
+    error = report.get("error")
     if escalation is None and error is None:
         instance.record("child_completed", job["element_id"], child)
         stepper.advance(instance, lambda process: process.child_completed(wait_id, part, variables), part=part)
@@ -130,8 +139,10 @@ def _cancel_child(tx: Transaction, instance: Run, _job: Job, _payload: Mapping[s
 
 
 def _start_child(tx: Transaction, job: Job, payload: Mapping[str, Any]) -> None:
-    parent, caller = job["instance_id"], _caller_of(tx, job)
-    definition_id, key = find_called(tx, job["definition_id"], payload), payload.get("business_key")
+    parent = job["instance_id"]
+    caller = _caller_of(tx, job)
+    definition_id = find_called(tx, job["definition_id"], payload)
+    key = payload.get("business_key")
     isolated = caller.isolated or has_restricted_author(tx, job["definition_id"])
     if isolated and (refusal := call_refusal(tx, definition_id, None if key == caller.business_key else key)):
         raise StepFailed(job["element_id"], "process_not_found", refusal)
@@ -172,7 +183,15 @@ def _start_by_message(tx: Transaction, job: Job, payload: Mapping[str, Any]) -> 
     if message.correlation_key and len(start.keeps) == 1:
         variables = {start.keeps[0].target: message.correlation_key, **variables}
     cause = {"message": message.name, "key": message.correlation_key}
-    trigger = Arrival(part or 0, variables, cause, message_id, message.name, message.correlation_key, message.tenant)
+    trigger = Arrival(
+        part=part or 0,
+        variables=variables,
+        cause=cause,
+        message=message_id,
+        message_name=message.name,
+        key=message.correlation_key,
+        tenant=message.tenant,
+    )
     instance = _begin(tx, job, part, trigger, message_name=message.name, message_key=message.correlation_key or None)
     if instance is not None:
         correlation.set_receiver(tx, message_id, instance.id)
@@ -218,7 +237,8 @@ def _caller_of(tx: Transaction, job: Job) -> AnyRow:
     Raises:
         StepFailed: Calls are nested deeper than the engine's limit, as when a process calls itself.
     """
-    depth, current = 1, tx.connection.execute(_PARENT, {"key": job["instance_id"]}).one()
+    depth = 1
+    current = tx.connection.execute(_PARENT, {"key": job["instance_id"]}).one()
     caller = current
     while current.parent_id is not None:
         depth += 1

@@ -171,9 +171,8 @@ class JobLeases:
         if retries < 1:
             raise InvalidArgument(f"Expected retries of at least 1, but got {retries}.")
         instance, job = self._lock_external(job_id, "fail_job")
-        if not self._tx.connection.execute(
-            update(JobRow).where(_J.id == job_id, OPEN).values(retries=retries)
-        ).rowcount:
+        statement = update(JobRow).where(_J.id == job_id, OPEN).values(retries=retries)
+        if not self._tx.connection.execute(statement).rowcount:
             raise JobNotFound(job_id=job_id)
         instance.record("job_retries_set", job["element_id"], {"job": job_id, "retries": retries}, by=self._tx.actor)
         return self._saved(instance, job_id)
@@ -220,7 +219,8 @@ class JobLeases:
         self._tx.connection.execute(_FINISH, {"key": job_id, "worker": worker})
         details = {"job": job_id, "worker": worker, "variables": result}
         instance.record("job_finished", job["element_id"], details, by=self._tx.actor)
-        wait_id, part = job["wait_id"], job["part"]
+        wait_id = job["wait_id"]
+        part = job["part"]
         try:
             stepper.advance(
                 instance, lambda process: process.complete(wait_id, part, result), part=part, submitted=result
@@ -283,7 +283,8 @@ class JobLeases:
         expect_no_steering_error(instance, valid_variables, job, code, message)
         details = {"job": job_id, "worker": worker, "code": code, "message": message, "variables": valid_variables}
         instance.record("job_threw_error", job["element_id"], details, by=self._tx.actor)
-        wait_id, part = job["wait_id"], job["part"]
+        wait_id = job["wait_id"]
+        part = job["part"]
         try:
             stepper.advance(
                 instance,

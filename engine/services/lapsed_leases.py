@@ -29,7 +29,9 @@ def still_offered(tx: Transaction, jobs: Sequence[Columns]) -> tuple[list[Column
     The job rows are already locked, so this function must not wait for an instance lock. A job whose instance is busy
     is left for later.
     """
-    max_lapses, offered, failed_count = tx.config.lapsed_leases, [], 0
+    max_lapses = tx.config.lapsed_leases
+    offered = []
+    failed_count = 0
     for job in jobs:
         if max_lapses is None or job["state"] != JobState.LOCKED:
             offered.append(job)

@@ -154,7 +154,8 @@ class Messages:
         valid_variables = checked_variables(self._tx, variables)
         instance_ids = []
         for definition_id, element in starts_that_hold(self._tx, valid_variables):
-            part, cause = part_of(element, EventKind.CONDITIONAL), {"condition": element.id}
+            part = part_of(element, EventKind.CONDITIONAL)
+            cause = {"condition": element.id}
             columns: dict[str, Any] = {"business_key": business_key}
             instance: Run | None
             if part is not None:
@@ -166,7 +167,8 @@ class Messages:
                 instance = start_run(
                     self._tx, definition_id, valid_variables, start_element_id=element.id, cause=cause, **columns
                 )
-            instance_ids += [str(instance.id)] if instance is not None else []
+            if instance is not None:
+                instance_ids.append(str(instance.id))
         return instance_ids
 
 

@@ -88,7 +88,17 @@ class Queries:
         hits = []
         for row, position in rows:
             definition = definition_view(SimpleNamespace(**row))
-            hits.append(Hit(definition, definition, None, "", "", None, position))
+            hits.append(
+                Hit(
+                    record=definition,
+                    definition=definition,
+                    tenant=None,
+                    root_id="",
+                    root_process_id="",
+                    token=None,
+                    position=position,
+                )
+            )
         return QueryResult(hits, min(total, MAX_TOTAL), total > MAX_TOTAL)
 
     def element_instances(self, query: Query) -> QueryResult[ElementInstance]:
@@ -160,7 +170,9 @@ class Queries:
     def _search(
         self, source: Select[Any], fields: Fields, query: Query, view: Callable[[RowMapping, ProcessDefinition], T]
     ) -> QueryResult[T]:
-        tx, root, version = self._tx, _I.alias(), _D.alias()
+        tx = self._tx
+        root = _I.alias()
+        version = _D.alias()
         root_process = select(version.c.key).where(root.c.id == _I.c.root_id, version.c.id == root.c.definition_id)
         source = source.join(_D, _D.c.id == _I.c.definition_id).add_columns(root_process.label("root_process"))
         rows, total = read_page(tx, source, fields, query)
@@ -170,7 +182,15 @@ class Queries:
             token = (row["wait_id"] or "").partition(":")[0] or None
             record = view(row, definition)
             hits.append(
-                Hit(record, definition, row["tenant"], str(row["root_id"]), row["root_process"], token, position)
+                Hit(
+                    record=record,
+                    definition=definition,
+                    tenant=row["tenant"],
+                    root_id=str(row["root_id"]),
+                    root_process_id=row["root_process"],
+                    token=token,
+                    position=position,
+                )
             )
         return QueryResult(hits, min(total, MAX_TOTAL), total > MAX_TOTAL)
 

@@ -77,7 +77,8 @@ def _sorted(column: Column, *, descends: bool) -> Column:
 
 
 def _test(fields: Fields, condition: Condition) -> ColumnElement[bool]:
-    field, values = fields.get(condition.field), condition.values
+    field = fields.get(condition.field)
+    values = condition.values
     if callable(field) and condition.operator == "in" and None not in values:
         return or_(false(), *(field(str(value)) for value in values))
     column = _column(fields, condition.field)

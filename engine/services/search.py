@@ -214,9 +214,11 @@ class Found:
         """
         terms = []
         for word, named, values in self.words:
-            people, groups = named.people, named.groups
+            people = named.people
+            groups = named.groups
             if owner is not None:
-                people, groups = people & owner.people, groups & owner.groups
+                people = people & owner.people
+                groups = groups & owner.groups
             is_held = owner is not None or values["is_held"]
             effective_word = word._replace(people=bool(people and is_held), groups=bool(groups and is_held))
             if effective_word.is_nowhere:
@@ -240,7 +242,8 @@ def seek(connection: Connection, text: str, named: Iterable[Named] = ()) -> Foun
 
 def _seek(connection: Connection, named: Named) -> tuple[Word, Named, Mapping[str, object]]:
     """Look up one word in step names, subjects and tasks. Return the matches with their SQL parameters."""
-    word, on_sqlite = named.word, connection.dialect.name == "sqlite"
+    word = named.word
+    on_sqlite = connection.dialect.name == "sqlite"
     values: dict[str, object] = {"like": pattern(word), "phrase": phrase(word), "number": _number(word)}
     values |= _whose(named.people, named.groups) | {"steps": _json(named.steps)}
     is_common = len(named.people) + len(named.groups) > _MANY_HOLDERS
@@ -248,17 +251,24 @@ def _seek(connection: Connection, named: Named) -> tuple[Word, Named, Mapping[st
         _IN_NAMES,
         _some_subjects(on_sqlite=on_sqlite, by_phrase=_by_phrase(connection, word)),
         _some_tasks(MANY_TASKS, on_sqlite=on_sqlite),
-        *([_some_held(MANY_TASKS, on_sqlite=on_sqlite)] if (named.people or named.groups) and not is_common else []),
     ]
+    if (named.people or named.groups) and not is_common:
+        statements.append(_some_held(MANY_TASKS, on_sqlite=on_sqlite))
     in_names, subjects, *tasks = (
         row or {} for row in first_rows(connection, *((statement, values) for statement in statements))
     )
+    if subjects["found"] > MANY:
+        subject_matches = Hits.MANY
+    elif subjects["found"]:
+        subject_matches = Hits.FEW
+    else:
+        subject_matches = Hits.NONE
     search_word = Word(
         place=0,
         on_sqlite=on_sqlite,
         in_names=bool(in_names["found"] or named.steps),
         names_steps=bool(named.steps),
-        subjects=Hits.MANY if subjects["found"] > MANY else Hits.FEW if subjects["found"] else Hits.NONE,
+        subjects=subject_matches,
         in_tasks=bool(tasks[0]["found"]),
         scattered=is_common or any(matches["found"] > MANY_TASKS for matches in tasks),
     )

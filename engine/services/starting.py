@@ -64,7 +64,8 @@ def find_called(tx: Transaction, caller: int, call: Mapping[str, Any]) -> int:
     Raises:
         ProcessNotFound: The process version does not exist.
     """
-    process_id, binding = call["process_id"], call["binding"]
+    process_id = call["process_id"]
+    binding = call["binding"]
     if binding == "deployment":
         row = tx.connection.execute(_TOGETHER, {"process": process_id, "caller": caller}).first()
         return _found(row, process_id=process_id, binding=binding)
@@ -87,9 +88,9 @@ def plain_start(tx: Transaction, definition_id: int, element_id: str) -> str:
         element.id for element in elements if element.kind is ElementKind.START_EVENT and not element.events
     ]
     if element_id not in start_event_ids:
+        choices = ", ".join(start_event_ids) or "(there are none)"
         raise InvalidArgument(
-            f"Expected one of the plain start events {', '.join(start_event_ids) or '(there are none)'}, but got {element_id!r}.",
-            start_event=element_id,
+            f"Expected one of the plain start events {choices}, but got {element_id!r}.", start_event=element_id
         )
     return element_id
 
@@ -123,8 +124,10 @@ def start_run(
     note_subject(tx, business_key)
     definition = instance.deployed.definition
     details: dict[str, object] = {"process": definition.key, "version": definition.version}
-    details |= {"business_key": business_key} if business_key else {}
-    details |= {"variables": dict(variables)} if variables else {}
+    if business_key:
+        details["business_key"] = business_key
+    if variables:
+        details["variables"] = dict(variables)
     details |= dict(cause or {})
     instance.record("instance_started", start_element_id, details, by=tx.actor)
     parent = str(instance.parent_id) if instance.parent_id is not None else None

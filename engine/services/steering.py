@@ -86,9 +86,8 @@ def _expect_unchanged(instance: Run, variables: Mapping[str, object], names: set
     if names.isdisjoint(variables):
         return
     current = _current(instance, wait)
-    if changed := sorted(
-        name for name in names.intersection(variables) if _differs(variables[name], current.get(name))
-    ):
+    changed = sorted(name for name in names.intersection(variables) if _differs(variables[name], current.get(name)))
+    if changed:
         raise DecidedByOthers(
             f"The variable {changed[0]!r} chooses who does a step of this instance, so only a person may change it. "
             "Leave it out.",

@@ -104,7 +104,8 @@ class StuckVersions:
         step = next((step for step in reversed(path) if step.process_id in self._drafted), None)
         if step is None:
             return None
-        file, last = self._drafted[step.process_id].file, path[-1]
+        file = self._drafted[step.process_id].file
+        last = path[-1]
         if step is last:
             return replace(stuck.problem, file=file)
         problem = c.STUCK_IN_OTHER_PROCESS.problem(
@@ -128,7 +129,8 @@ class StuckVersions:
     def _source(self, version: int | str, callers: tuple[int | str, ...]) -> Source:
         """Return a version's source, linked to the processes it calls. Recursive or too deep calls are omitted."""
         if version not in self._linked:
-            source, callers = self._unlinked(version), (*callers, version)
+            source = self._unlinked(version)
+            callers = (*callers, version)
             calls = []
             for element in source.process.elements.values() if len(callers) < _MAX_CALL_DEPTH else ():
                 called = self._called(version, element.call) if element.call else None
@@ -139,7 +141,8 @@ class StuckVersions:
 
     def _lost_flows(self, version: int | str, source: Source) -> frozenset[str]:
         """Return the elements that have lost a flow since the previous version, while their other conditions stayed."""
-        tx, process = self._tx, source.process
+        tx = self._tx
+        process = source.process
         current_conditions = {
             name: conditions
             for name, conditions in _conditions(process).items()

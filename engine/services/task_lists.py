@@ -93,9 +93,8 @@ class TaskLists:
         row = self._row(task_id)
         try:
             variables = self._variables(row)
-        except (
-            LookupError
-        ):  # where this transaction may write: another one has finished the task since its row was read
+        except LookupError:
+            # In a writable transaction, another transaction may have completed the task since its row was read.
             row = self._row(task_id)
             variables = self._variables(row)
         definition = self._tx.models.get(self._tx.connection, row["definition_id"]).definition
@@ -117,7 +116,9 @@ class TaskLists:
         if row["state"] not in (TaskState.CREATED, TaskState.ASSIGNED):
             return {}
         version = row["definition_id"]  # An open task migrates together with its instance.
-        instance_id, wait_id, part = row["instance_id"], row["wait_id"], row["part"]
+        instance_id = row["instance_id"]
+        wait_id = row["wait_id"]
+        part = row["part"]
         # Another part must be read together with the head to be consistent.
         head = None if part else row["head"]
         return visible_variables(self._tx, instance_id, wait_id, part, definition_id=version, head=head)
@@ -280,9 +281,9 @@ def _by_state(criteria: TaskFilter) -> list[Any]:
         return [OPEN if criteria.completed_by is None else _T.state == str(TaskState.COMPLETED)]
     state = TaskState(criteria.state)
     # The database uses a partial index only if the query repeats its condition, `OPEN`, literally.
-    return (
-        [OPEN, _T.state == str(state)] if state in (TaskState.CREATED, TaskState.ASSIGNED) else [_T.state == str(state)]
-    )
+    if state in (TaskState.CREATED, TaskState.ASSIGNED):
+        return [OPEN, _T.state == str(state)]
+    return [_T.state == str(state)]
 
 
 def _by_due(criteria: TaskFilter) -> list[ColumnElement[bool]]:

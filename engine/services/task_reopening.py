@@ -88,7 +88,8 @@ class Reopenings:
 
         These jobs would otherwise run after the commit. If one fails, roll them all back and return False.
         """
-        tx, jobs = self._tx, Jobs(self._tx)
+        tx = self._tx
+        jobs = Jobs(self._tx)
         log_lengths = [(log, len(log)) for log in (tx.happened, tx.worked, tx.woken)]
         done_ids: set[int] = set()
         try:

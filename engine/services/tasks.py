@@ -129,8 +129,10 @@ class Tasks(TaskLists):
             raise InvalidArgument("Expected the person who gets the task, but got nobody; use release.")
         instance, row = self._lock(task_id)
         check_task(self._tx, "assign", self._view(instance, row), assignee=assignee)
-        had = (*read_names(row["handed_by"]), *([row["assignee"]] if row["assignee"] else []))
-        handed_by = write_names(tuple(each for each in dict.fromkeys(had) if each != assignee))
+        previous_assignees = list(read_names(row["handed_by"]))
+        if row["assignee"]:
+            previous_assignees.append(row["assignee"])
+        handed_by = write_names(tuple(person for person in dict.fromkeys(previous_assignees) if person != assignee))
         updated_row = self._change(
             row, state=TaskState.ASSIGNED, assignee=assignee, claimed_at=self._tx.now, handed_by=handed_by
         )
@@ -240,9 +242,11 @@ class Tasks(TaskLists):
         check_task(self._tx, "escalate", self._view(instance, row))
         expect_free(self._tx, instance.deployed.process, valid_variables)
         details: dict[str, object] = {"task": str(row["id"]), "code": code}
-        details |= {"variables": valid_variables} if valid_variables else {}
+        if valid_variables:
+            details["variables"] = valid_variables
         instance.record("task_escalated", row["element_id"], details, by=self._tx.actor)
-        wait_id, part = row["wait_id"], row["part"]
+        wait_id = row["wait_id"]
+        part = row["part"]
         stepper.advance(
             instance,
             lambda process: process.escalate(wait_id, part, code, valid_variables),
@@ -334,14 +338,19 @@ class Tasks(TaskLists):
         updated_row = self._change(row, state=TaskState.COMPLETED, ended_at=tx.now, completed_by=tx.actor.id)
         drop_candidates(tx, row)
         details: dict[str, object] = {"task": str(row["id"])}
-        details |= {"variables": variables} if variables else {}
-        details |= {"outcome": outcome} if outcome is not None else {}
-        details |= {"comment": comment} if comment else {}
-        details |= {"words": outcome_labels} if outcome_labels else {}
+        if variables:
+            details["variables"] = variables
+        if outcome is not None:
+            details["outcome"] = outcome
+        if comment:
+            details["comment"] = comment
+        if outcome_labels:
+            details["words"] = outcome_labels
         instance.record("task_completed", row["element_id"], details, by=tx.actor)
         event_fields = {**run_facts(tx, instance), **task_facts(updated_row)}
         tx.emit(TaskCompleted(**event_fields, variables=variables, outcome=outcome, comment=comment))
-        wait_id, part = row["wait_id"], row["part"]
+        wait_id = row["wait_id"]
+        part = row["part"]
         tx.finished = FinishedTask(str(row["id"]), outcome_labels, outcome)
         try:
             stepper.advance(

@@ -74,7 +74,8 @@ class UnclaimedJobs:
 
     def report(self, patience: dt.timedelta) -> int:
         """Create incidents for a batch of jobs left unfetched for the duration `patience`, and return their number."""
-        tx, incident_count = self._tx, 0
+        tx = self._tx
+        incident_count = 0
         overdue_jobs = (job for since, job in _lying(tx.connection) if since + patience <= tx.now)
         for job in list(islice(overdue_jobs, _PAGE)):
             instance = lock_run_or_skip(tx, job["instance_id"])

@@ -32,7 +32,8 @@ def of_change(
     tx: Transaction, versions: Versions, result: GateResult, deployed: Collection[str], files: Files
 ) -> Iterator[Problem]:
     """Yield the problems that `Ports.change_rules` and `Ports.version_rules` find in validated files."""
-    change_rules, version_rules = tx.ports.change_rules, tx.ports.version_rules
+    change_rules = tx.ports.change_rules
+    version_rules = tx.ports.version_rules
     for definitions in result.definitions if change_rules or version_rules else ():
         for process in executable_processes(definitions):
             current_id = versions.latest(process.id).id if process.id in deployed else None
@@ -40,11 +41,10 @@ def of_change(
             for rule in change_rules:
                 yield from rule(tx.session, definitions.file, process, current_process)
             if version_rules and current_id is not None and current_process is not None:
-                both = (
-                    (process, {**files, **forms_inside([definitions])}),
-                    (current_process, versions.files(current_id)),
-                )
-                yield from (found for compare in version_rules for found in compare(definitions.file, *both))
+                new_version = process, {**files, **forms_inside([definitions])}
+                current_version = current_process, versions.files(current_id)
+                for compare in version_rules:
+                    yield from compare(definitions.file, new_version, current_version)
 
 
 def apply_proposal_rules(

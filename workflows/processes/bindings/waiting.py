@@ -90,19 +90,22 @@ def added_decisions(
         return []
     process = read.deployments.process(read.instances.get_many([instance_id])[instance_id].definition_id)
     newest = max(entry.seq for entry in last_of_task.values())
-    return [
-        AddedDecision(
-            element.name or "",
-            str(answers_of(entry)["outcome"]),
-            str(answers_of(entry).get("comment") or ""),
-            entry.actor,
-            entry.at,
-            is_latest=entry.seq == newest,
-        )
-        for entry in decided
-        if (element := process.elements.get(entry.element_id or ""))
-        if binding.contract.action_at(process, element.id) is None
-    ]
+    decisions: list[AddedDecision] = []
+    for entry in decided:
+        element = process.elements.get(entry.element_id or "")
+        if element and binding.contract.action_at(process, element.id) is None:
+            answers = answers_of(entry)
+            decisions.append(
+                AddedDecision(
+                    step_name=element.name or "",
+                    outcome=str(answers["outcome"]),
+                    comment=str(answers.get("comment") or ""),
+                    person=entry.actor,
+                    at=entry.at,
+                    is_latest=entry.seq == newest,
+                )
+            )
+    return decisions
 
 
 def waiting_of(read: UnitOfWork, binding: Binding[Record], records: Sequence[Record]) -> list[Waiting]:
@@ -129,14 +132,16 @@ def _waiting(read: UnitOfWork, contract: Contract, instance: Instance, tasks: Se
     blocked = {incident.element_id for incident in missing}
     steps = [
         OpenStep(
-            task.name,
-            contract.action_at(process, task.element_id),
-            task.due_at,
-            task,
+            name=task.name,
+            action=contract.action_at(process, task.element_id),
+            due_at=task.due_at,
+            task=task,
             is_blocked=is_suspended or task.element_id in blocked,
         )
         for task in tasks
-    ] or list(_other_steps(read, contract, instance, process))
+    ]
+    if not steps:
+        steps = list(_other_steps(read, contract, instance, process))
     steps.sort(key=lambda step: (step.due_at is None, step.due_at or read.now))
     return Waiting(steps, is_running=True, is_suspended=is_suspended, has_incident=bool(incidents), missing_steps=names)
 

@@ -42,7 +42,9 @@ class Table:
     """A compiled table. If its file is missing or invalid, every evaluation fails."""
 
     def __init__(self, key: str, data: bytes) -> None:
-        self.key, self.data, self.contract = key, data, CONTRACTS[key]
+        self.key = key
+        self.data = data
+        self.contract = CONTRACTS[key]
         self.sha256 = hashlib.sha256(data).hexdigest()
         decisions = engine.read_decisions({f"{key}.dmn": data}, engine.Limits())
         self.problems = decisions.problems
@@ -52,7 +54,8 @@ class Table:
         self.mentioned: set[str] = set()  # The inputs that the file names. No others can affect the results.
         with suppress(engine.DeploymentRejected):
             file = engine.DecisionGrids(data)
-            self.grid, text = next((grid for grid in file.grids() if grid.id == key), None), file.written().decode()
+            self.grid = next((grid for grid in file.grids() if grid.id == key), None)
+            text = file.written().decode()
             self.mentioned = {name for name in self.contract.inputs if name in text}
         self.names = {rule.id: _names_in(self.grid, rule) for rule in self.grid.rules} if self.grid else {}
 

@@ -65,7 +65,8 @@ def steps_on_one_way(_session: Session | None, file: str, process: Process, in_f
 
 def repeating_flows(graph: Ways, step: str) -> list[SequenceFlow]:
     """Return the flows that bring work back to a step after another task. Postponements and returns do not count."""
-    process, closed = graph.process, graph.leaving(step)
+    process = graph.process
+    closed = graph.leaving(step)
     earlier = graph.reached(closed)
     tasks = {element.id for element in graph.elements if element.user_task is not None} - earlier
     flows = (process.flows[flow] for flow in process.elements[step].incoming)
@@ -88,13 +89,17 @@ def _bypass(step: Element, graph: Ways, in_force: Process) -> Bypass:
     target = min((end for start, end in old_edges - new_edges if start in sources and end in targets), default=step.id)
     closed = graph.leaving(step.id) | graph.leaving(target)
     earlier = graph.reached(closed)
-    joining, repeating = list[SequenceFlow](), list[SequenceFlow]()
+    joining = list[SequenceFlow]()
+    repeating = list[SequenceFlow]()
     if target != step.id and not process.elements[target].kind.endswith(("Event", "Gateway")):
         flows = (process.flows[flow] for flow in process.elements[target].incoming)
         joining = [flow for flow in flows if flow.source in earlier and flow.source in common_ids]
         following = (process.elements[process.flows[flow].target] for flow in step.outgoing)
         is_approval = any(element.kind is ElementKind.EXCLUSIVE_GATEWAY for element in following)
-        (joining if is_approval else repeating).extend(repeating_flows(graph, target))
+        if is_approval:
+            joining.extend(repeating_flows(graph, target))
+        else:
+            repeating.extend(repeating_flows(graph, target))
     upstream = earlier & graph.leading_to([step.id], closed)
     upstream_edges = {edge for element_id in upstream - {process.id} for edge in graph.leaving(element_id)}
     reported = {(flow.source, flow.target) for flow in joining}
@@ -105,7 +110,8 @@ def _bypass(step: Element, graph: Ways, in_force: Process) -> Bypass:
         if element.id in upstream and element is not step
         for edge in _choices(element, process)
     )
-    return Bypass(step, joining, repeating, [edge for edge in choices if edge[1] in ending and edge not in reported])
+    branching = [edge for edge in choices if edge[1] in ending and edge not in reported]
+    return Bypass(step, joining, repeating, branching)
 
 
 def _choices(element: Element, process: Process) -> Iterator[Line]:

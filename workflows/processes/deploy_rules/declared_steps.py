@@ -152,7 +152,8 @@ def order_breach(paths: CasePaths, required: Required) -> Breach | None:
     """Return a breach if a case can bypass a required step."""
     if required.only_with and required.only_with not in paths.process.elements:
         return None
-    action, reason = required.action, required.reason
+    action = required.action
+    reason = required.reason
     steps = paths.steps(action)
     later = paths.steps(*required.before)
     for case in required.when:

@@ -20,7 +20,8 @@ _RESULT: Final = re.compile(r"(?<![\w.])(\w+)\.outcome\b")
 
 def default_outcomes(problems: Sequence[Problem], file: str, new: Version, in_force: Version | None) -> list[Problem]:
     """Add an error for each such outcome, in place of the step's other outcome findings (`Ports.proposal_rules`)."""
-    outcomes, previous_outcomes = outcomes_of(*new), outcomes_of(*in_force) if in_force else None
+    outcomes = outcomes_of(*new)
+    previous_outcomes = outcomes_of(*in_force) if in_force else None
     findings = [
         (task, facts) for task in new[0].elements.values() for facts in outcomes.without_flow(task, previous_outcomes)
     ]
@@ -43,11 +44,13 @@ def _deleted_flows(new: Process, old: Process, from_forms: set[str]) -> Iterator
     """Yield the gateways that lost the flow of an outcome which no form here lists, such as a national body's."""
     rewritten = set(map(_condition, new.flows.values())) - set(map(_condition, old.flows.values()))
     for flow in old.flows.values():
-        gateway, text = new.elements.get(flow.source), _condition(flow)
+        gateway = new.elements.get(flow.source)
+        text = _condition(flow)
         results = set(_RESULT.findall(text)) - from_forms
         if not results or flow.id in new.flows or gateway is None or gateway.default_flow is None:
             continue
-        default, values = new.flows[gateway.default_flow], re.findall(r'"[^"]*"', text)
+        default = new.flows[gateway.default_flow]
+        values = re.findall(r'"[^"]*"', text)
         candidates = rewritten | ({text} & {_condition(new.flows[flow_id]) for flow_id in gateway.outgoing})
         is_named = any(
             results <= set(_RESULT.findall(condition)) and all(value in condition for value in values)

@@ -23,7 +23,8 @@ def exempting_answers(file: str, new: Version, in_force: Version) -> list[Proble
     laws = laws_of(in_force[0])
     if not laws:
         return []
-    old_results, new_results = Given(*in_force), Given(*new)
+    old_results = Given(*in_force)
+    new_results = Given(*new)
     tasks = (element.id for element in new[0].elements.values() if element.user_task is not None)
     added = {
         task: new_results.own[task] & new_results.outwards[task] - old_results.outwards.get(task, set())
@@ -31,7 +32,9 @@ def exempting_answers(file: str, new: Version, in_force: Version) -> list[Proble
     }
     if not any(added.values()):
         return []
-    old_graph, new_graph, problems = Ways(in_force[0]), Ways(new[0]), []
+    old_graph = Ways(in_force[0])
+    new_graph = Ways(new[0])
+    problems = []
     for step in (element for element in new[0].elements.values() if element.id in laws):
         exemption_variables = Exemptions(step.id, old_graph, new_graph, laws).names
         exemption_variables |= set(_made_from(exemption_variables, new[0], new_results))

@@ -24,7 +24,9 @@ class Exemptions:
     """
 
     def __init__(self, step: str, old: Ways, new: Ways, required: Collection[str]) -> None:
-        self._step, self._old, self._new = step, old, new
+        self._step = step
+        self._old = old
+        self._new = new
         self._shipped = shipped = shipped_ways(old.process.id) or old
         self._marks = {*required, *old.ends()} & new.process.elements.keys()
         guards = {old.when(flow) for flow in old.exceptions(step)}

@@ -33,7 +33,8 @@ def _handle(
     try:
         return handler(context)
     except (DomainError, DecidedByOthers) as error:
-        contract, process = contracts.get(context.process_id), context.process
+        contract = contracts.get(context.process_id)
+        process = context.process
         if contract is None or process is None:
             raise
         missing = next(_avoidable_steps(contract, process, context.element_id), None)

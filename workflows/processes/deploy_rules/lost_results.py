@@ -44,7 +44,8 @@ _PATH: Final = re.compile(rf"{ONE_WORD}\.{ONE_WORD}")
 
 def lost_results(file: str, new: Version, in_force: Version) -> list[Problem]:
     """Report expressions that read a value which only the current version supplies (engine.VersionRule)."""
-    old_results, new_results = Given(*in_force), Given(*new)
+    old_results = Given(*in_force)
+    new_results = Given(*new)
     removed_names = old_results.everywhere.keys() - new_results.everywhere.keys()
     removed_answers = {
         step: old_names - new_results.everywhere.keys() - new_results.own.get(step, set())
@@ -57,10 +58,8 @@ def lost_results(file: str, new: Version, in_force: Version) -> list[Problem]:
         return []
     problems: dict[tuple[str, str], Problem] = {}
     for element_id, line, place, text in expressions_read(*new):
-        local_names, names = (
-            new_results.own.get(element_id, set()),
-            names_read(text) if supplier_ids or removed_answers.get(element_id) else set(),
-        )
+        local_names = new_results.own.get(element_id, set())
+        names = names_read(text) if supplier_ids or removed_answers.get(element_id) else set()
         is_output_mapping = place.startswith("output mapping")
         lost = {name: (RESULT_GONE, supplier_ids[name]) for name in names & supplier_ids.keys() - local_names}
         # The step's own answers get a separate warning. Later readers are reported at their steps.
@@ -105,7 +104,9 @@ class Given:
             form = forms.get(step.user_task.form_id or "") if step.user_task is not None else None
             results = [settings.result_variable for settings in (step.decision, step.script) if settings is not None]
             self.own[step.id] = local_names = {*_answers(form), *filter(None, results)}
-            exported = (*_passed_on(step), *(local_names if step.brings_all or not step.outputs else ()))
+            exported = list(_passed_on(step))
+            if step.brings_all or not step.outputs:
+                exported.extend(local_names)
             self.outwards[step.id] = {name.partition(".")[0] for name in exported}
             for name in self.outwards[step.id]:
                 self.everywhere.setdefault(name, step.id)

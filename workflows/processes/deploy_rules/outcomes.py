@@ -110,11 +110,13 @@ class Outcomes:
         if not named and not was_named:  # The task only records an answer.
             return
         accepted = [option.get("value") for option in was_unnamed]
-        owners = [option for option in unnamed if option.get("value") in accepted] or [
-            min(
+        # The owners are the outcomes that may keep using the default flow.
+        owners = [option for option in unnamed if option.get("value") in accepted]
+        if not owners:
+            mildest = min(
                 unnamed, key=lambda option: (option.get("value") not in _APPROVING, list(Stance).index(_stance(option)))
             )
-        ]
+            owners = [mildest]
         if any(option.get("value") in _APPROVING for option in owners):
             owners = [option for option in unnamed if option in owners or option.get("value") in _APPROVING]
         labels = ", ".join(f"`{_words(option)}`" for option in owners)
@@ -148,7 +150,8 @@ class Outcomes:
         values = [option.get("value") for option in options]
         unknown, *cases = (self._recorded(task, field, value) for value in (_UNKNOWN, *values))
         names = {name for case in cases for name in case if case[name] != unknown.get(name)}
-        named, closed = set[int](), set[str]()
+        named = set[int]()
+        closed = set[str]()
         for element in self._following(task, names, closed):
             if element is not task and self._writes_anew(element, names):
                 continue
@@ -179,7 +182,8 @@ class Outcomes:
 
     def _is_rejected(self, task: Element, answer: Values) -> bool:
         """Return whether an answer reaches a step that records decisions but does not know the answer's code."""
-        process, variables = self._process, _brought(task, answer)
+        process = self._process
+        variables = _brought(task, answer)
         names = set(variables)
 
         def successors(step_id: str) -> list[str]:
@@ -278,7 +282,9 @@ class Outcomes:
 
     def _following(self, task: Element, names: set[str], closed: Container[str] = ()) -> Iterator[Element]:
         """Yield a task and the elements after it until `names` are overwritten, skipping the `closed` flows."""
-        process, seen, pending = self._process, {task.id}, [task]
+        process = self._process
+        seen = {task.id}
+        pending = [task]
         while pending:
             element = pending.pop()
             yield element
@@ -359,7 +365,8 @@ def fields_of(form: Form) -> Iterator[Form]:
         component = pending.pop()
         if isinstance(component, Mapping) and component.get("type") != "dynamiclist":
             children = component.get("components")
-            pending += children if isinstance(children, list) else []
+            if isinstance(children, list):
+                pending += children
             if isinstance(component.get("key"), str):
                 yield component
 

@@ -152,7 +152,8 @@ class Ways:
 
     def _lines(self) -> Iterator[Line]:
         """Yield all edges. The edges out of a sub-process start at its last inner elements."""
-        process, links = self.process, link_targets(self.process)
+        process = self.process
+        links = link_targets(self.process)
         yield from links.items()
         for element in self.elements:
             if (

@@ -96,7 +96,8 @@ def _compare(file: str, process: Process, in_force: Process) -> list[Problem]:
     laws = laws_of(in_force)
 
     def finding(rule: Rule, step: str, law: str, facts: Mapping[str, str]) -> Problem:
-        name, location = " ".join((in_force.elements[step].name or step).split()), process.elements.get(step) or process
+        name = " ".join((in_force.elements[step].name or step).split())
+        location = process.elements.get(step) or process
         return rule.problem(element_id=location.id, file=file, line=location.line, name=name, law=law, **facts)
 
     violations = _broken(laws, in_force, process) if laws else {}
@@ -133,8 +134,11 @@ def _broken(
     laws: Collection[str], in_force: Process, process: Process, lawful: Collection[str] = ()
 ) -> dict[str, tuple[Rule, dict[str, str]]]:
     """Return the rule that each required step violates. A bypass caused by a move is reported at the moved step."""
-    old_graph, new_graph, new_laws = Ways(in_force), Ways(process), laws_of(process)
-    unreachable, moved = old_graph.reached() - new_graph.reached(), moved_steps(laws, in_force, process)
+    old_graph = Ways(in_force)
+    new_graph = Ways(process)
+    new_laws = laws_of(process)
+    unreachable = old_graph.reached() - new_graph.reached()
+    moved = moved_steps(laws, in_force, process)
 
     def bypass_of(step: str, ignored: Collection[str] = ()) -> Line | None:
         bypasses = (
@@ -145,7 +149,8 @@ def _broken(
 
     violations: dict[str, tuple[Rule, dict[str, str]]] = {}
     for step in laws:
-        old_step, new_step = in_force.elements[step], process.elements.get(step)
+        old_step = in_force.elements[step]
+        new_step = process.elements.get(step)
         if new_step is None or step not in new_laws or _nature(new_step) != _nature(old_step):
             violations[step] = REQUIRED_STEP_GONE, {"how": _how_gone(old_step, new_step)}
         elif _units(new_step) != _units(old_step) and (fixed_to_a_unit(new_step) or not fixed_to_a_unit(old_step)):

@@ -37,7 +37,8 @@ def shared_results(
     writers = _givers(process, answers)
     if not writers:
         return
-    links, reported = link_targets(process), set[str]()
+    links = link_targets(process)
+    reported = set[str]()
     for branching in _branchings(process):
         # By variable, then by the bit mask of the writer's branches.
         first_writers: dict[str, dict[int, str]] = {}
@@ -139,7 +140,8 @@ def _reached(process: Process, branching: tuple[str, Sequence[str]], links: Mapp
         element = process.elements.get(element_id)
         if element is None or element_id == origin:
             continue
-        previous_mask, sources = masks.get(element_id, 0), arrivals.setdefault(element_id, set())
+        previous_mask = masks.get(element_id, 0)
+        sources = arrivals.setdefault(element_id, set())
         if previous_mask | branches == previous_mask and source in sources:
             continue
         sources.add(source)
