@@ -1,1 +1,1 @@
-"""BPMN 2.0 files as plain values: the hardened reader, and the model that the gate checks and the interpreter runs."""
+"""Reads BPMN 2.0 files safely into the plain model that validation checks and the interpreter runs."""

@@ -1,4 +1,8 @@
-"""Whether a token that is put elsewhere passes by a step at which it would have had to stop; data decide nothing."""
+"""Finds the steps that a token would bypass if it were moved to another element.
+
+A "stop" is a step at which a token has to wait. Only the diagram's structure counts; conditions and variables are
+ignored.
+"""
 
 from __future__ import annotations
 
@@ -11,91 +15,120 @@ from engine.bpmn.walks import walk_from
 
 
 class Bypasses:
-    """What a token would pass by in a process, its sub-processes included."""
+    """Finds the stops that a moved token would bypass in a process, including its sub-processes."""
 
     def __init__(self, process: Process) -> None:
         self._process = process
         self._links = link_targets(process)
         self._next = {element_id: tuple(self._after(element_id)) for element_id in process.elements}
 
-    def passed_by(self, here: str, there: str, stops: Collection[str], entered: Collection[str]) -> str | None:
-        """Return a stop that a token would never come to if it were put from one element to another.
+    def passed_by(self, source_id: str, target_id: str, stops: Collection[str], entered: Collection[str]) -> str | None:
+        """Return a stop that a token would never reach if it were moved from the source to the target.
 
-        One lies between both where every way leads over it or another, and is behind the token where it can end without
-        it. Where no way leads there at all, the stop counts at which it stands, unless it can come there again, and
-        each that lies before its new place and to which the run has never come. Going back to where every way here has
-        led over passes by nothing.
+        If the target can be reached from the source, a stop is bypassed when the token can finish from the target
+        without it, and every path to the target leads through this stop or another such stop.
+
+        If the target cannot be reached, two kinds of stop count: one that precedes the target and that the instance has
+        never entered, and the source itself, unless the token can return to it.
+
+        Moving back to an element that lies on every path to the source bypasses nothing.
         """
-        begins = list(self._begins(self._process.id))
-        if here not in {*begins, *self._reach(begins, without=there)}:
+        start_ids = list(self._begins(self._process.id))
+        if source_id not in {*start_ids, *self._reach(start_ids, without=target_id)}:
             return None
-        if there in self._reach([here]):
-            behind = [stop for stop in stops if stop != there and self._ends_without(stop, there)]
-            alone = next((stop for stop in behind if self._parts(stop, here, there)), None)
-            ahead = self._until(here, behind)
-            return alone or next((stop for stop in behind if stop in ahead and there not in ahead), None)
-        missed = self.first_before(there, [stop for stop in stops if stop not in entered])
-        return missed or (here if here in stops and here not in self._reach([there]) else None)
+        if target_id in self._reach([source_id]):
+            avoidable_stops = [stop for stop in stops if stop != target_id and self._ends_without(stop, target_id)]
+            separating_stop = next((stop for stop in avoidable_stops if self._parts(stop, source_id, target_id)), None)
+            reachable_ids = self._until(source_id, avoidable_stops)
+            return separating_stop or next(
+                (stop for stop in avoidable_stops if stop in reachable_ids and target_id not in reachable_ids), None
+            )
+        missed_stop = self.first_before(target_id, [stop for stop in stops if stop not in entered])
+        return missed_stop or (source_id if source_id in stops and source_id not in self._reach([target_id]) else None)
 
-    def first_before(self, there: str, stops: Collection[str]) -> str | None:
-        """Return a stop over which every way from the start to an element leads."""
-        begins = list(self._begins(self._process.id))
-        others = (stop for stop in stops if stop != there)
-        return next((stop for stop in others if there not in {*begins, *self._reach(begins, without=stop)}), None)
+    def first_before(self, target_id: str, stops: Collection[str]) -> str | None:
+        """Return a stop that lies on every path from the start to the target."""
+        start_ids = list(self._begins(self._process.id))
+        other_stops = (stop for stop in stops if stop != target_id)
+        return next(
+            (stop for stop in other_stops if target_id not in {*start_ids, *self._reach(start_ids, without=stop)}), None
+        )
 
-    def gone_around(self, here: str, there: str, stops: Collection[str], entered: Collection[str]) -> str | None:
-        """Return a stop to which the run has never come and that is the first on a way between two elements.
+    def gone_around(
+        self, source_id: str, target_id: str, stops: Collection[str], entered: Collection[str]
+    ) -> str | None:
+        """Return a stop that the instance has never entered and that comes first on a path to the target.
 
-        A gateway may lead around it, but only by what its conditions say.
+        A gateway may offer a path around the stop, but only if its conditions allow that.
         """
-        if here not in self._reach(self._begins(self._process.id), without=there):
+        if source_id not in self._reach(self._begins(self._process.id), without=target_id):
             return None
-        ahead = self._reach([here], without=there)
-        between = (stop for stop in stops if stop in ahead and stop not in entered and there in self._reach([stop]))
-        first = (stop for stop in between if not any(self._parts(one, here, stop) for one in stops if one != stop))
-        return next((stop for stop in first if self._ends_without(stop, there)), None)
+        reachable_ids = self._reach([source_id], without=target_id)
+        stops_between = (
+            stop for stop in stops if stop in reachable_ids and stop not in entered and target_id in self._reach([stop])
+        )
+        first_stops = (
+            stop
+            for stop in stops_between
+            if not any(self._parts(other_stop, source_id, stop) for other_stop in stops if other_stop != stop)
+        )
+        return next((stop for stop in first_stops if self._ends_without(stop, target_id)), None)
 
-    def comes_around(self, here: str, there: str, stops: Collection[str]) -> bool:
-        """Tell whether a token put at an element can come to another before any stop, as none from the start can."""
-        begins = self._begins(self._process.id)
-        return there in self._until(here, stops) and not any(there in self._until(one, stops) for one in begins)
+    def comes_around(self, source_id: str, target_id: str, stops: Collection[str]) -> bool:
+        """Return whether the target is reachable without a stop from the source, but not from the start."""
+        start_ids = self._begins(self._process.id)
+        return target_id in self._until(source_id, stops) and not any(
+            target_id in self._until(start_id, stops) for start_id in start_ids
+        )
 
     def inside(self, scope: str) -> Iterator[str]:
-        """Yield all that lies in an element, however deep."""
+        """Yield the IDs of all elements nested in a scope, at any depth."""
         for element_id in self._process.children.get(scope, ()):
             yield element_id
             yield from self.inside(element_id)
 
-    def _until(self, here: str, stops: Collection[str]) -> set[str]:
-        """Return all to which a token can come from an element without going on from a stop."""
-        return set(walk_from([here], lambda one: () if one in stops else self._next[one]))
+    def _until(self, source_id: str, stops: Collection[str]) -> set[str]:
+        """Return the elements that a token can reach from the source without continuing past a stop."""
+        return set(walk_from([source_id], lambda element_id: () if element_id in stops else self._next[element_id]))
 
-    def _parts(self, stop: str, here: str, there: str) -> bool:
-        return stop == here or there not in self._reach([here], without=stop)
+    def _parts(self, stop: str, source_id: str, target_id: str) -> bool:
+        """Return whether every path from the source to the target includes the stop."""
+        return stop == source_id or target_id not in self._reach([source_id], without=stop)
 
-    def _ends_without(self, stop: str, there: str) -> bool:
-        return any(not self._next[one] for one in (there, *self._reach([there], without=stop)))
+    def _ends_without(self, stop: str, target_id: str) -> bool:
+        """Return whether a token at the target can reach an end without entering the stop."""
+        return any(not self._next[element_id] for element_id in (target_id, *self._reach([target_id], without=stop)))
 
-    def _reach(self, begins: Iterable[str], *, without: str = "") -> set[str]:
-        """Return all to which a token can come in one move or more, without ever entering an element."""
+    def _reach(self, start_ids: Iterable[str], *, without: str = "") -> set[str]:
+        """Return the elements that a token can reach in one or more moves without entering `without`."""
 
-        def onward(one: str) -> list[str]:
-            return [after for after in self._next[one] if after != without]
+        def allowed_successors(element_id: str) -> list[str]:
+            return [successor_id for successor_id in self._next[element_id] if successor_id != without]
 
-        return set(walk_from((after for one in begins if one != without for after in onward(one)), onward))
+        return set(
+            walk_from(
+                (
+                    successor_id
+                    for element_id in start_ids
+                    if element_id != without
+                    for successor_id in allowed_successors(element_id)
+                ),
+                allowed_successors,
+            )
+        )
 
     def _after(self, element_id: str) -> Iterator[str]:
         element = self._process.elements[element_id]
         yield from element.boundary
         if element_id in self._links:
             yield self._links[element_id]
-        elif inside := list(self._begins(element_id)):
-            yield from inside
+        elif inner_start_ids := list(self._begins(element_id)):
+            yield from inner_start_ids
         else:
             yield from self._leaving(element_id)
 
     def _leaving(self, element_id: str) -> Iterator[str]:
-        """Yield what follows an element that is done: after the last one in a sub-process what follows that."""
+        """Yield the successors of a completed element, or of its sub-process if it is the last element there."""
         element = self._process.elements[element_id]
         if element.outgoing:
             yield from (self._process.flows[flow].target for flow in element.outgoing)
@@ -103,9 +136,9 @@ class Bypasses:
             yield from self._leaving(element.scope)
 
     def _begins(self, scope: str) -> Iterator[str]:
-        inside = (self._process.elements[one] for one in self._process.children.get(scope, ()))
+        children = (self._process.elements[child_id] for child_id in self._process.children.get(scope, ()))
         return (
-            one.id
-            for one in inside
-            if one.kind is ElementKind.START_EVENT or one.triggered_by_event or begins_alone(one)
+            child.id
+            for child in children
+            if child.kind is ElementKind.START_EVENT or child.triggered_by_event or begins_alone(child)
         )

@@ -1,4 +1,4 @@
-"""Pools and the messages between them: what the standard asks of their references (chapter 9)."""
+"""Checks the references of pools and message flows against chapter 9 of the BPMN standard."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from engine.bpmn.parse_context import ParseContext
 from engine.bpmn.vocabulary import GATEWAYS, MESSAGE_FLOW, NODE_KINDS, PROCESS, bpmn, reference
 
 _PARTICIPANT = bpmn("participant")
-# What a message flow neither leaves nor enters (table 7.5).
+# The kinds of element that cannot be the source or the target of a message flow (table 7.5).
 _NO_END: Final = {
     "sourceRef": GATEWAYS | {ElementKind.START_EVENT, ElementKind.INTERMEDIATE_CATCH_EVENT, ElementKind.BOUNDARY_EVENT},
     "targetRef": GATEWAYS | {ElementKind.END_EVENT, ElementKind.INTERMEDIATE_THROW_EVENT},
@@ -21,10 +21,13 @@ _NO_END: Final = {
 
 
 def read_collaboration(xml: etree._Element, context: ParseContext) -> None:
-    """Note a collaboration, which no token meets; report message flows that the standard does not allow."""
+    """Record a collaboration's parts as unread, and report message flows that the standard forbids.
+
+    A collaboration is not executed, because no token enters it.
+    """
     root = xml.getroottree().getroot()
     processes = {str(process.get("id")): process for process in root.iterchildren(PROCESS)}
-    pool_of: dict[str, str] = {}  # of pools and of what is in them
+    pool_of: dict[str, str] = {}  # pool ID by the ID of a pool or of a node in it
     kinds: dict[str, str] = {}
     for participant in xml.iterchildren(_PARTICIPANT):
         pool = str(participant.get("id") or "")
@@ -61,4 +64,4 @@ def _check_message_flow(
 
 
 def _all_ids(xml: etree._Element) -> set[str]:
-    return {str(each.get("id")) for each in xml.getroottree().getroot().iter("*") if each.get("id")}
+    return {str(node.get("id")) for node in xml.getroottree().getroot().iter("*") if node.get("id")}

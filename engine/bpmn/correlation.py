@@ -1,9 +1,9 @@
-"""The standard's correlation keys: which run a message belongs to is told by what the message says.
+"""Reads standard BPMN correlation keys, which match a message to an instance by its content.
 
-A key is made of properties, each read from a message by a path of its own (BPMN 2.0.2, 8.4.2). What the first message
-of a run says, sent or received, is kept in a variable and holds for all that follow; a run that knows no key yet takes
-any message. A subscription of the process says instead what is expected, by its own data. The values of several
-properties are joined by commas.
+A key consists of properties, and each property is read from a message through its own path (BPMN 2.0.2, 8.4.2). The key
+of the first message that an instance sends or receives is stored in a variable and applies to all later messages. An
+instance that has no key yet accepts any message. If the process has a correlation subscription, the expected key comes
+from the process data instead. The values of several properties are joined by commas.
 """
 
 from __future__ import annotations
@@ -30,14 +30,14 @@ _PROPERTY_REF: Final = bpmn("correlationPropertyRef")
 _BINDING: Final = bpmn("correlationPropertyBinding")
 _MESSAGE_PATH: Final = bpmn("messagePath")
 _OF_OPERATION: Final = (bpmn("inMessageRef"), bpmn("outMessageRef"))
-_EXPRESSION: Final = re.compile(r"[/@$#=(\[{]")  # what no words for people have in them
+_EXPRESSION: Final = re.compile(r"[/@$#=(\[{]")  # characters that distinguish an expression from prose
 _VARIABLE: Final = re.compile(r"[^\W\d]\w*(\.[^\W\d]\w*)*")
 _THROWING: Final = frozenset({ElementKind.SEND_TASK, ElementKind.INTERMEDIATE_THROW_EVENT, ElementKind.END_EVENT})
 
 
 @dataclass(frozen=True, slots=True)
 class _Key:
-    """A key: the variable that keeps it, and its properties."""
+    """A correlation key, with its properties and the variable that stores its value."""
 
     id: str
     variable: str
@@ -45,15 +45,15 @@ class _Key:
 
 
 class Correlation:
-    """The keys of one file, by the messages that carry them."""
+    """The correlation keys of one file, indexed by the messages that carry them."""
 
     def __init__(self, root: etree._Element, context: ParseContext) -> None:
-        """Read them; what cannot be read is left, and the gate tells of it."""
+        """Read the keys. Anything unsupported is recorded as unread, so that validation reports it."""
         self._context = context
         self._keys: dict[str, _Key] = {}
         self._of_message: dict[str, tuple[_Key, Expression]] = {}
         self._exchanged: set[str] | None = None
-        self._used = {reference(text_of(each)) for each in root.iter(_PROPERTY_REF)}
+        self._used = {reference(text_of(property_ref)) for property_ref in root.iter(_PROPERTY_REF)}
         paths = {str(xml.get("id")): self._paths(xml) for xml in root.iterchildren(PROPERTY)}
         for xml in root.iter(KEY):
             self._read_key(xml, paths)
@@ -69,97 +69,109 @@ class Correlation:
         return {key: self._with_keys(element, expected, process_id) for key, element in elements.items()}
 
     def _with_keys(self, element: Element, expected: Mapping[str, Expression], process_id: str) -> Element:
-        kept: dict[str, Mapping_] = {}
-        begins = element.kind is ElementKind.START_EVENT and element.scope == process_id
+        """Return the element with correlation keys on its messages and the mappings that store those keys."""
+        key_mappings: dict[str, Mapping_] = {}
+        starts_process = element.kind is ElementKind.START_EVENT and element.scope == process_id
 
         def with_key(message: Message | None) -> Message | None:
             if message is None or message.id not in self._of_message:
                 return message
-            key, told = self._of_message[message.id]
+            key, message_key = self._of_message[message.id]
             if key.id not in expected:
-                kept[key.variable] = Mapping_(told, key.variable)
-            if begins:
+                key_mappings[key.variable] = Mapping_(message_key, key.variable)
+            if starts_process:
                 return message
             if element.kind in _THROWING:
-                return replace(message, correlation_key=told if key.id in expected else _first(told, key.variable))
+                return replace(
+                    message, correlation_key=message_key if key.id in expected else _first(message_key, key.variable)
+                )
             if key.id in expected:
                 return replace(message, correlation_key=expected[key.id])
-            known = f"if {key.variable} = null then {told.text} else {key.variable}"
-            return replace(message, correlation_key=Expression(known, is_feel=True), any_until=key.variable)
+            key_feel = f"if {key.variable} = null then {message_key.text} else {key.variable}"
+            return replace(message, correlation_key=Expression(key_feel, is_feel=True), any_until=key.variable)
 
         events = tuple(replace(event, message=with_key(event.message)) for event in element.events)
         message = with_key(element.message)
-        return replace(element, events=events, message=message, keeps=tuple(kept.values()))
+        return replace(element, events=events, message=message, keeps=tuple(key_mappings.values()))
 
     def _paths(self, xml: etree._Element) -> dict[str, Expression] | None:
-        """Return how a property is read from each message; None where that cannot be read."""
-        found: dict[str, Expression] = {}
+        """Return the path of a property in each message, or None if the paths cannot be read."""
+        paths: dict[str, Expression] = {}
         for retrieval in xml.iterchildren(_RETRIEVAL):
             path = next((_path(child) for child in retrieval.iterchildren("*")), None)
             if path is None:
-                found.clear()
+                paths.clear()
                 break
-            found[reference(retrieval.get("messageRef"))] = path
-        if found:
-            return found
-        texts = " ".join(text_of(each) for each in xml.iter(_MESSAGE_PATH))
+            paths[reference(retrieval.get("messageRef"))] = path
+        if paths:
+            return paths
+        texts = " ".join(text_of(message_path) for message_path in xml.iter(_MESSAGE_PATH))
         if xml.get("id") in self._used and _EXPRESSION.search(texts) and self._is_exchanged(xml):
             self._context.leave(xml, xml.get("id"))
-        else:  # it says in words what is in the message, or speaks of one that nobody sends or waits for
+        else:  # the property is only described in prose, or nothing sends or awaits its message
             self._context.report(rules.WITHOUT_EFFECT, xml, xml.get("id"), name=local(str(xml.tag)))
         return None
 
     def _is_exchanged(self, xml: etree._Element) -> bool:
-        """Tell whether a step, a message flow or an operation names a message that a property is read from."""
+        """Return whether a step, message flow or operation uses a message that the property is read from."""
         if self._exchanged is None:
-            others = (each for each in xml.getroottree().iter("*") if each.tag != _RETRIEVAL)
+            other_nodes = (node for node in xml.getroottree().iter("*") if node.tag != _RETRIEVAL)
             self._exchanged = {
-                reference(each.text if each.tag in _OF_OPERATION else each.get("messageRef")) for each in others
+                reference(node.text if node.tag in _OF_OPERATION else node.get("messageRef")) for node in other_nodes
             }
-        return any(reference(each.get("messageRef")) in self._exchanged for each in xml.iterchildren(_RETRIEVAL))
+        return any(
+            reference(retrieval.get("messageRef")) in self._exchanged for retrieval in xml.iterchildren(_RETRIEVAL)
+        )
 
     def _read_key(self, xml: etree._Element, paths: Mapping[str, dict[str, Expression] | None]) -> None:
         key_id = str(xml.get("id") or xml.get("name") or "")
-        properties = tuple(reference(text_of(each)) for each in xml.iterchildren(_PROPERTY_REF))
+        properties = tuple(reference(text_of(property_ref)) for property_ref in xml.iterchildren(_PROPERTY_REF))
         for name in properties:
             if name not in paths:
                 with self._context.describing(only=not any(paths.values())):
                     self._context.dangling(xml, xml.get("id"), "correlationPropertyRef", name)
-        known = [paths.get(name) or {} for name in properties]
-        messages = [message for message in (known[0] if known else {}) if all(message in one for one in known)]
+        property_paths = [paths.get(name) or {} for name in properties]
+        messages = [
+            message
+            for message in (property_paths[0] if property_paths else {})
+            if all(message in paths_by_message for paths_by_message in property_paths)
+        ]
         if any(message in self._of_message for message in messages) or key_id in self._keys:
-            self._context.leave(xml, xml.get("id"))  # which of two keys counts is not said
+            self._context.leave(xml, xml.get("id"))  # the file does not specify which of the two keys applies
             return
         key = _Key(key_id, f"correlation_{variable_name(str(xml.get('name') or ''), key_id)}", properties)
         self._keys[key_id] = key
         for message in messages:
-            self._of_message[message] = (key, _joined([one[message] for one in known]))
+            self._of_message[message] = (
+                key,
+                _joined([paths_by_message[message] for paths_by_message in property_paths]),
+            )
         if not messages:
             self._context.report(rules.WITHOUT_EFFECT, xml, xml.get("id"), name=local(str(xml.tag)))
 
     def _read_subscription(self, xml: etree._Element) -> dict[str, Expression]:
-        """Return what a process expects of a key."""
+        """Return the expression for the key value that a process expects, by key ID."""
         key_id = reference(xml.get("correlationKeyRef"))
         key = self._keys.get(key_id)
         if key is None:
             self._context.dangling(xml, xml.get("id"), "correlationKeyRef", key_id)
             return {}
-        bound = {
+        bound_paths = {
             reference(binding.get("correlationPropertyRef")): next(
-                (_path(each) for each in binding.iterchildren("*")), None
+                (_path(child) for child in binding.iterchildren("*")), None
             )
             for binding in xml.iterchildren(_BINDING)
         }
-        found = [path for name in key.properties if (path := bound.get(name)) is not None]
-        if len(found) < len(key.properties) or len(bound) > len(found):
+        paths = [path for name in key.properties if (path := bound_paths.get(name)) is not None]
+        if len(paths) < len(key.properties) or len(bound_paths) > len(paths):
             self._context.leave(xml, xml.get("id"))
             return {}
-        return {key.id: _joined(found)}
+        return {key.id: _joined(paths)}
 
 
-def _first(told: Expression, known: str) -> Expression:
-    """Return what a message says; where it says nothing, it belongs to the conversation that the run is in."""
-    return Expression(f"if {told.text} = null then {known} else {told.text}", is_feel=True)
+def _first(message_key: Expression, key_variable: str) -> Expression:
+    """Return an expression for the message's key that falls back to the key stored in the instance."""
+    return Expression(f"if {message_key.text} = null then {key_variable} else {message_key.text}", is_feel=True)
 
 
 def _joined(paths: Iterable[Expression]) -> Expression:
@@ -174,5 +186,5 @@ def _path(xml: etree._Element) -> Expression | None:
     text, language = text_of(xml), str(xml.get("language") or "")
     if _VARIABLE.fullmatch(text):
         return Expression(text, is_feel=True)
-    found = expression(text)
-    return found if found.is_feel and (not language or "feel" in language.lower()) else None
+    path = expression(text)
+    return path if path.is_feel and (not language or "feel" in language.lower()) else None

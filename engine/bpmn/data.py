@@ -1,6 +1,6 @@
-"""Data of a diagram: objects, properties, inputs and outputs are variables, and associations are mappings between them.
+"""Reads data objects, properties, inputs and outputs as variables, and associations as mappings.
 
-A data object that nobody has given a value is null: nothing waits for data to become available.
+A data object without a value is null. No step waits for data to become available.
 """
 
 from __future__ import annotations
@@ -28,9 +28,10 @@ _STREAMED = frozenset({bpmn("whileExecutingInputRefs"), bpmn("whileExecutingOutp
 
 
 def read_data(xml: etree._Element, owner: str, data: Data, context: ParseContext) -> bool:
-    """Read a child of a process, sub-process, activity or event that is about data; False when it is none.
+    """Read a data-related child of a process, activity or event. Return False for any other child.
 
-    What hides a flow node, which a token would meet, is none either.
+    A child that contains a flow node or a sequence flow is not treated as data, because that would hide part of the
+    flow.
     """
     if xml.tag not in _ALL or next(xml.iterdescendants(*v.NODE_KINDS, v.SEQUENCE_FLOW), None) is not None:
         return False
@@ -40,7 +41,10 @@ def read_data(xml: etree._Element, owner: str, data: Data, context: ParseContext
 
 
 def _read_item(xml: etree._Element, owner: str, data: Data, context: ParseContext) -> None:
-    """Read one, or all in a specification; a data store has no variable: an association with it is left unread."""
+    """Read one data element, or all elements of an I/O specification.
+
+    A data store has no variable, so an association with it is recorded as unread.
+    """
     tag = str(xml.tag)
     for setting in xml.iterfind(f"{v.EXTENSION_ELEMENTS}/*"):
         context.leave(setting, owner)
@@ -63,36 +67,36 @@ def _read_item(xml: etree._Element, owner: str, data: Data, context: ParseContex
 
 
 def _read_object(xml: etree._Element, owner: str, data: Data) -> None:
-    """Read where a data object stands and what it holds from the beginning."""
-    object_id, first = str(xml.get("id", "")), xml.get(v.saanphaen("firstValue"))
+    """Read the scope and the initial value of a data object."""
+    object_id, initial_value = str(xml.get("id", "")), xml.get(v.saanphaen("firstValue"))
     data.object_scopes[object_id] = owner
-    if first is not None:
-        data.first_values[object_id] = expression(first)
+    if initial_value is not None:
+        data.first_values[object_id] = expression(initial_value)
 
 
 def apply_data(element: Element, data: Data, context: ParseContext) -> Element:
-    """Return an element with its associations as mappings, and its repetition over items as over variables."""
+    """Return the element with its associations as mappings and its multi-instance items as variables."""
     if element.id not in data.associations and element.id not in data.loops and element.id not in data.written:
         return element
     associations = list(data.associations.get(element.id, ()))
-    repeated = element.multi_instance
-    if repeated is not None and element.id in data.loops:
+    multi_instance = element.multi_instance
+    if multi_instance is not None and element.id in data.loops:
         loop = data.loops[element.id]
         data.name_items(loop)
-        if _goes_over_other(repeated, loop, associations, data):
+        if _goes_over_other(multi_instance, loop, associations, data):
             facts = {"name": "loopDataInputRef", "setting": "loopCharacteristics"}
             context.problems.append(
                 rules.SAID_OTHERWISE.problem(element_id=element.id, file=context.file, line=element.line, **facts)
             )
-        repeated, associations = _repeat(repeated, loop, associations, data)
+        multi_instance, associations = _repeat(multi_instance, loop, associations, data)
     inputs: list[Mapping_] = []
     outputs: list[Mapping_] = []
     for association in associations:
-        moved = _moves(association, data)
-        if moved is None:
+        mappings = _moves(association, data)
+        if mappings is None:
             context.leave(association.xml, element.id)
         else:
-            (inputs if association.is_input else outputs).extend(moved)
+            (inputs if association.is_input else outputs).extend(mappings)
     call = element.call
     if call is not None and inputs and call.is_standard:
         call = replace(call, propagate_all_parent_variables=False)
@@ -100,48 +104,55 @@ def apply_data(element: Element, data: Data, context: ParseContext) -> Element:
         element,
         inputs=(*element.inputs, *inputs),
         outputs=(*element.outputs, *outputs),
-        multi_instance=repeated,
+        multi_instance=multi_instance,
         call=call,
         data=tuple(data.written.get(element.id, ())),
     )
 
 
 def objects_of(scopes: Mapping[str, object], data: Data) -> dict[str, dict[str, Expression | None]]:
-    """Return the variables of data objects that have a value or take part in an association, by where they stand."""
-    used = {item for found in data.associations.values() for one in found for item in (*one.sources, one.target)}
-    found: dict[str, dict[str, Expression | None]] = {}
-    for item in sorted(used | set(data.first_values)):
-        object_id = data.references.get(item, item)
+    """Return, by scope, the variables of data objects that have an initial value or an association."""
+    used_ids = {
+        item_id
+        for associations in data.associations.values()
+        for association in associations
+        for item_id in (*association.sources, association.target)
+    }
+    variables_by_scope: dict[str, dict[str, Expression | None]] = {}
+    for item_id in sorted(used_ids | set(data.first_values)):
+        object_id = data.references.get(item_id, item_id)
         scope = data.object_scopes.get(object_id)
         if scope in scopes:
-            found.setdefault(str(scope), {})[data.variable(object_id) or ""] = data.first_values.get(object_id)
-    return found
+            variables_by_scope.setdefault(str(scope), {})[data.variable(object_id) or ""] = data.first_values.get(
+                object_id
+            )
+    return variables_by_scope
 
 
 def _read_association(xml: etree._Element, owner: str, context: ParseContext) -> Association:
-    found = Association(xml, xml.tag == _INPUT)
+    association = Association(xml, xml.tag == _INPUT)
     for child in xml.iterchildren("*"):
         tag = v.local(str(child.tag))
         if tag == "sourceRef":
-            found.sources.append(reference(text_of(child)))
+            association.sources.append(reference(text_of(child)))
         elif tag == "targetRef":
-            found.target = reference(text_of(child))
+            association.target = reference(text_of(child))
         elif tag == "transformation":
-            found.transformation = read_data_expression(child, context, owner)
+            association.transformation = read_data_expression(child, context, owner)
         elif tag == "assignment":
             ends = {v.local(str(end.tag)): end for end in child.iterchildren("*")}
             if "from" in ends and "to" in ends:
                 source = read_data_expression(ends["from"], context, owner)
-                found.assignments.append((source, text_of(ends["to"]).removeprefix("=").strip()))
+                association.assignments.append((source, text_of(ends["to"]).removeprefix("=").strip()))
             else:
                 context.leave(child, owner)
         elif child.tag != v.DOCUMENTATION:
             context.leave(child, owner)
-    return found
+    return association
 
 
 def _moves(association: Association, data: Data) -> list[Mapping_] | None:
-    """Return what an association moves: nothing, where it is only drawn; None where the engine cannot move it."""
+    """Return an association's mappings: empty if it is only drawn, None if the engine cannot execute it."""
     if association.assignments:
         return [Mapping_(source, data.variable(to) or to) for source, to in association.assignments]
     if data.is_placeholder(association.target) or not (association.sources or association.transformation):
@@ -161,33 +172,58 @@ def _read(item_id: str, data: Data) -> Expression:
 
 
 def _repeat(
-    repeated: MultiInstance, said: LoopData, associations: list[Association], data: Data
+    multi_instance: MultiInstance, loop: LoopData, associations: list[Association], data: Data
 ) -> tuple[MultiInstance, list[Association]]:
-    """Go over what the collection is filled from, and collect into what it is read from: once, not for each item."""
-    filled = [one for one in associations if one.is_input and said.collection and one.target == said.collection]
-    emptied = [one for one in associations if not one.is_input and said.results and said.results in one.sources]
-    source = next(_sources(filled, data), None) or (_read(said.collection, data) if said.collection else None)
-    target = emptied[0].target if emptied else said.results
-    collection = repeated.input_collection or source
-    item = data.variable(said.item) if said.item and collection is not None else None
-    results = repeated.output_collection or (data.variable(target) if target else None)
-    result = _read(said.result, data) if said.result and (results or target) else None
-    found = replace(
-        repeated,
-        input_collection=collection,
-        input_element=repeated.input_element or item,
-        output_collection=results,
-        output_element=repeated.output_element or result,
+    """Return the multi-instance settings with the loop's data resolved, and the remaining associations.
+
+    The associations that fill the input collection and read the output collection apply once for the whole loop, not
+    for each item. They therefore become the source and the target of the loop.
+    """
+    collection_inputs = [
+        association
+        for association in associations
+        if association.is_input and loop.collection and association.target == loop.collection
+    ]
+    result_outputs = [
+        association
+        for association in associations
+        if not association.is_input and loop.results and loop.results in association.sources
+    ]
+    source = next(_sources(collection_inputs, data), None) or (
+        _read(loop.collection, data) if loop.collection else None
     )
-    return found, [one for one in associations if one not in filled and one not in emptied]
+    target = result_outputs[0].target if result_outputs else loop.results
+    collection = multi_instance.input_collection or source
+    item = data.variable(loop.item) if loop.item and collection is not None else None
+    results = multi_instance.output_collection or (data.variable(target) if target else None)
+    result = _read(loop.result, data) if loop.result and (results or target) else None
+    resolved = replace(
+        multi_instance,
+        input_collection=collection,
+        input_element=multi_instance.input_element or item,
+        output_collection=results,
+        output_element=multi_instance.output_element or result,
+    )
+    return resolved, [
+        association
+        for association in associations
+        if association not in collection_inputs and association not in result_outputs
+    ]
 
 
-def _goes_over_other(repeated: MultiInstance, said: LoopData, associations: list[Association], data: Data) -> bool:
-    """Tell whether the standard's words name other items than the setting of this engine does."""
-    if repeated.input_collection is None or not said.collection:
+def _goes_over_other(
+    multi_instance: MultiInstance, loop: LoopData, associations: list[Association], data: Data
+) -> bool:
+    """Return whether the standard loop data and this engine's setting name different collections."""
+    if multi_instance.input_collection is None or not loop.collection:
         return False
-    theirs = _repeat(replace(repeated, input_collection=None), said, associations, data)[0].input_collection
-    return theirs is not None and theirs.text.strip() != repeated.input_collection.text.strip()
+    standard_collection = _repeat(replace(multi_instance, input_collection=None), loop, associations, data)[
+        0
+    ].input_collection
+    return (
+        standard_collection is not None
+        and standard_collection.text.strip() != multi_instance.input_collection.text.strip()
+    )
 
 
 def _sources(associations: list[Association], data: Data) -> Iterator[Expression]:

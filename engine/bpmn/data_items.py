@@ -1,4 +1,4 @@
-"""The data items of a file, by id, and the variables that they are."""
+"""Holds the data items of a BPMN file by ID and maps them to variable names."""
 
 from __future__ import annotations
 
@@ -12,12 +12,12 @@ from engine.bpmn.vocabulary import FEEL_WORDS
 from engine.name_patterns import ONE_WORD
 
 _WORD = re.compile(ONE_WORD)
-_PLACEHOLDER = "__targetRef_placeholder"  # drawn by modelers where an association has to end somewhere
+_PLACEHOLDER = "__targetRef_placeholder"  # modelers add it when an association needs a target
 
 
 @dataclass(slots=True)
 class Association:
-    """One data association; what it cannot move in the engine is left unread with its XML."""
+    """A data association. Its XML is kept so that it can be reported if the engine cannot execute it."""
 
     xml: etree._Element
     is_input: bool
@@ -29,7 +29,7 @@ class Association:
 
 @dataclass(slots=True)
 class LoopData:
-    """The standard's way to say over what a multi-instance goes: ids of items."""
+    """The IDs of the data items with which standard BPMN describes a multi-instance loop."""
 
     collection: str = ""
     item: str = ""
@@ -43,41 +43,42 @@ class Data:
 
     items: dict[str, str] = field(default_factory=dict)  # name by id
     references: dict[str, str] = field(default_factory=dict)  # data object by id of its reference
-    reference_names: dict[str, str] = field(default_factory=dict)  # by data object; it often bears none itself
+    # by data object, which is often unnamed itself
+    reference_names: dict[str, str] = field(default_factory=dict)
     object_scopes: dict[str, str] = field(default_factory=dict)
     first_values: dict[str, Expression] = field(default_factory=dict)  # by data object
     associations: dict[str, list[Association]] = field(default_factory=dict)
     loops: dict[str, LoopData] = field(default_factory=dict)
-    written: dict[str, list[str]] = field(default_factory=dict)  # all that is said of data, by whom it is said of
+    written: dict[str, list[str]] = field(default_factory=dict)  # data elements as text, by owner ID
 
     def keep(self, xml: etree._Element, owner: str) -> None:
-        """Keep what is written, in one line."""
-        words = []
-        for each in xml.iter("*"):
-            attributes = " ".join(f"{name}={value!r}" for name, value in sorted(each.attrib.items()))
-            words.append(f"{each.tag!s} {attributes} {(each.text or '').strip()}")
-        self.written.setdefault(owner, []).append("; ".join(words))
+        """Store a data element and its descendants as one line of text under the owner's ID."""
+        descriptions = []
+        for node in xml.iter("*"):
+            attributes = " ".join(f"{name}={value!r}" for name, value in sorted(node.attrib.items()))
+            descriptions.append(f"{node.tag!s} {attributes} {(node.text or '').strip()}")
+        self.written.setdefault(owner, []).append("; ".join(descriptions))
 
     def name_items(self, loop: LoopData) -> None:
-        """Let the collections of a loop that no item has as its id be variables of that name."""
+        """Treat a loop's collection references as variable names if no data item has them as its ID."""
         for name in (loop.collection, loop.results):
             if _WORD.fullmatch(name) and name not in self.references:
                 self.items.setdefault(name, name)
 
     def variable(self, item_id: str) -> str | None:
-        """Return the variable of an item; None when there is no such item, or it is none of the engine's."""
+        """Return the variable name of an item, or None if the item is unknown or unsupported."""
         item_id = self.references.get(item_id, item_id)
         if item_id not in self.items:
             return None
         return variable_name(self.items[item_id] or self.reference_names.get(item_id, ""), item_id)
 
     def is_placeholder(self, item_id: str) -> bool:
-        """Tell whether an item only gives an association an end to point at."""
+        """Return whether an item exists only to give an association a target."""
         return self.items.get(item_id) == _PLACEHOLDER
 
 
 def variable_name(name: str, item_id: str) -> str:
-    """Return what the variable of an item is called: its name where a variable can have it, else its id."""
+    """Return the item's name if it is a valid variable name, otherwise a name derived from its ID."""
     if _WORD.fullmatch(name.strip()) and name.strip() not in FEEL_WORDS:
         return name.strip()
     word = re.sub(r"\W", "_", item_id)

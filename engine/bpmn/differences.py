@@ -1,4 +1,4 @@
-"""What differs between two versions of a process: every fact of every element, nothing of the drawing alone."""
+"""Compares every attribute of two versions of a process, ignoring changes to the drawing."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from typing import Any, Final
 
 from engine.bpmn.model import Element, Expression, Mapping_, Process, SequenceFlow
 
-# Where a thing stands in its file, and what follows from flows and keys, which are compared themselves.
+# These fields only locate an element in its file, or are derived from flows and keys, which are compared separately.
 _NO_FACTS: Final = frozenset(
     {"broken_association", "id", "line", "incoming", "outgoing", "boundary", "written", "any_until"}
 )
@@ -45,27 +45,30 @@ class Change:
 
 def differences(old: Process, new: Process) -> tuple[Change, ...]:
     """Compare two process versions. Changes are returned in the order of the new version, followed by removals."""
-    found = [*_changed_facts("process", new.id, _of_process(old), _of_process(new))]
+    changes = [*_changed_facts("process", new.id, _of_process(old), _of_process(new))]
     for element_id, element in new.elements.items():
         before = old.elements.get(element_id)
         if before is None:
-            found.append(Change(ChangeKind.ADDED, element_id, str(element.kind)))
+            changes.append(Change(ChangeKind.ADDED, element_id, str(element.kind)))
         else:
-            found += _changed_facts(str(element.kind), element_id, _facts(before), _facts(element))
-    found += [
+            changes += _changed_facts(str(element.kind), element_id, _facts(before), _facts(element))
+    changes += [
         Change(ChangeKind.REMOVED, element.id, str(element.kind))
         for element in old.elements.values()
         if element.id not in new.elements
     ]
-    return (*found, *_flows(old, new))
+    return (*changes, *_flows(old, new))
 
 
 def _flows(old: Process, new: Process) -> Iterator[Change]:
-    """Compare the ways between steps that both versions have; those of a new or lost step go with it."""
+    """Compare the flows between steps that exist in both versions.
+
+    The flows of an added or removed step are covered by the change to that step.
+    """
     before, after = _by_ends(old), _by_ends(new)
-    both = old.elements.keys() & new.elements.keys()
+    common_ids = old.elements.keys() & new.elements.keys()
     for ends, flow in after.items():
-        if not both.issuperset(ends[:2]):
+        if not common_ids.issuperset(ends[:2]):
             continue
         earlier = before.get(ends)
         if earlier is None:
@@ -74,7 +77,7 @@ def _flows(old: Process, new: Process) -> Iterator[Change]:
         for change in _changed_facts("sequenceFlow", flow.id, _facts(earlier), _facts(flow)):
             yield dataclasses.replace(change, source=flow.source, target=flow.target)
     for ends, flow in before.items():
-        if ends not in after and both.issuperset(ends[:2]):
+        if ends not in after and common_ids.issuperset(ends[:2]):
             yield _of_flow(ChangeKind.REMOVED, flow)
 
 
@@ -83,13 +86,13 @@ def _of_flow(kind: ChangeKind, flow: SequenceFlow) -> Change:
 
 
 def _by_ends(process: Process) -> dict[tuple[str, str, int], SequenceFlow]:
-    """Return the ways by their ends; several between the same two steps are counted."""
-    found: dict[tuple[str, str, int], SequenceFlow] = {}
-    met = Counter[tuple[str, str]]()
+    """Index the flows by source, target and a number that separates flows between the same two steps."""
+    flows: dict[tuple[str, str, int], SequenceFlow] = {}
+    counts = Counter[tuple[str, str]]()
     for flow in process.flows.values():
-        found[flow.source, flow.target, met[flow.source, flow.target]] = flow
-        met[flow.source, flow.target] += 1
-    return found
+        flows[flow.source, flow.target, counts[flow.source, flow.target]] = flow
+        counts[flow.source, flow.target] += 1
+    return flows
 
 
 def _changed_facts(kind: str, element_id: str, before: Mapping[str, str], after: Mapping[str, str]) -> Iterator[Change]:
@@ -99,16 +102,16 @@ def _changed_facts(kind: str, element_id: str, before: Mapping[str, str], after:
 
 
 def _of_process(process: Process) -> dict[str, str]:
-    own = ("name", "version_tag", "documentation", "data", "properties", "executable")
-    return {path: text for name in own for path, text in _flat(name, getattr(process, name))}
+    field_names = ("name", "version_tag", "documentation", "data", "properties", "executable")
+    return {path: text for name in field_names for path, text in _flat(name, getattr(process, name))}
 
 
-def _facts(value: Element | SequenceFlow) -> dict[str, str]:
-    return dict(_flat("", value))
+def _facts(element: Element | SequenceFlow) -> dict[str, str]:
+    return dict(_flat("", element))
 
 
 def _flat(path: str, value: Any) -> Iterator[tuple[str, str]]:
-    """Yield every text inside a value with its path; what is unset has none."""
+    """Yield the path and the text of every simple value nested in a value, skipping unset values."""
     if value is None or value is False or value in ("", ()):
         return
     if isinstance(value, Expression):
@@ -123,12 +126,12 @@ def _flat(path: str, value: Any) -> Iterator[tuple[str, str]]:
 
 
 def _parts(value: Any) -> list[tuple[str, Any]] | None:
-    """Return what a value is made of by name; None for a simple one."""
+    """Return the named parts of a dataclass, mapping or tuple, or None for a simple value."""
     if dataclasses.is_dataclass(value):
         names = [field.name for field in dataclasses.fields(value) if field.name not in _NO_FACTS]
         return [(name, getattr(value, name)) for name in names]
     if isinstance(value, Mapping):
         return list(value.items())
     if isinstance(value, tuple):
-        return [(item.target if isinstance(item, Mapping_) else str(place), item) for place, item in enumerate(value)]
+        return [(item.target if isinstance(item, Mapping_) else str(index), item) for index, item in enumerate(value)]
     return None

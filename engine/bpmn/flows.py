@@ -1,4 +1,4 @@
-"""The sequence flows of one process: read, named where they have no id, and joined to their nodes."""
+"""Reads the sequence flows of a process, generates missing IDs and connects the flows to their nodes."""
 
 from __future__ import annotations
 
@@ -16,17 +16,19 @@ from engine.bpmn.settings import Settings, read_extensions, read_own_attributes
 
 
 def settle(processes: Sequence[etree._Element], context: ParseContext) -> None:
-    """Put each flow into the process that holds its ends: some tools write those of all pools into the first.
+    """Move each flow into the process that contains its ends. Some tools put all flows in the first pool.
 
-    A flow from pool to pool is reported and taken out.
+    A flow between two pools is reported and removed.
     """
     if len(processes) == 1:
         return
-    homes = {node.get("id"): process for process in processes for node in process.iter(*v.NODE_KINDS)}
+    process_by_node_id = {node.get("id"): process for process in processes for node in process.iter(*v.NODE_KINDS)}
     crossing: list[etree._Element] = []
     for process in processes:
         for xml in list(process.iter(v.SEQUENCE_FLOW)):
-            source, target = (homes.get((xml.get(end) or "").strip()) for end in ("sourceRef", "targetRef"))
+            source, target = (
+                process_by_node_id.get((xml.get(end) or "").strip()) for end in ("sourceRef", "targetRef")
+            )
             if source is None or target is None or source is target is process:
                 continue
             if source is target:
@@ -35,16 +37,16 @@ def settle(processes: Sequence[etree._Element], context: ParseContext) -> None:
             facts = {"source": source.get("id"), "target": target.get("id")}
             context.report(rules.FLOW_BETWEEN_POOLS, xml, xml.get("id"), **facts)
             crossing.append(xml)
-    taken = {xml.get("id") for xml in crossing}
-    told = (each for process in processes for each in process.iter(v.INCOMING, v.OUTGOING) if crossing)
-    for xml in (*crossing, *[each for each in told if (each.text or "").strip() in taken]):
+    crossing_ids = {xml.get("id") for xml in crossing}
+    flow_refs = (flow_ref for process in processes for flow_ref in process.iter(v.INCOMING, v.OUTGOING) if crossing)
+    for xml in (*crossing, *[flow_ref for flow_ref in flow_refs if (flow_ref.text or "").strip() in crossing_ids]):
         parent = xml.getparent()
         if parent is not None:
             parent.remove(xml)
 
 
 class Flows:
-    """Reads flows; a flow is in `read` only when both its ends exist, so that nobody meets a dangling one."""
+    """Reads sequence flows. `read` contains only flows whose source and target both exist."""
 
     def __init__(self, context: ParseContext) -> None:
         self._context = context
@@ -55,14 +57,14 @@ class Flows:
         self.outgoing: dict[str, list[str]] = {}
 
     def note(self, xml: etree._Element, scope: str) -> None:
-        """Keep a flow for the pass over the flows."""
+        """Queue a flow, to be read later by `connect`."""
         self._noted.append((xml, scope))
 
     def connect(self, nodes: Mapping[str, Node]) -> None:
-        """Read all noted flows in document order."""
-        taken = {xml.get("id") for xml, _ in self._noted} | set(nodes)
+        """Read all queued flows in document order."""
+        used_ids = {xml.get("id") for xml, _ in self._noted} | set(nodes)
         for xml, scope in self._noted:
-            flow = self._read(xml, scope, nodes, taken)
+            flow = self._read(xml, scope, nodes, used_ids)
             if flow is None or flow.id in self.read:
                 continue
             self.read[flow.id] = flow
@@ -70,7 +72,7 @@ class Flows:
             self.incoming.setdefault(flow.target, []).append(flow.id)
 
     def compare(self, node: Node, context: ParseContext) -> None:
-        """Report where a node's own list of flows contradicts the flows, which count."""
+        """Report where a node's incoming or outgoing list contradicts the flows. The flows take precedence."""
         element = node.element
         for direction, listed in (("incoming", node.incoming), ("outgoing", node.outgoing)):
             for reference in filter(None, listed):
@@ -87,12 +89,12 @@ class Flows:
                 context.problems.append(rules.in_description(problem))
 
     def _read(
-        self, xml: etree._Element, scope: str, nodes: Mapping[str, Node], taken: set[str | None]
+        self, xml: etree._Element, scope: str, nodes: Mapping[str, Node], used_ids: set[str | None]
     ) -> SequenceFlow | None:
         attributes = Attributes(xml, self._context)
         source = (attributes.text("sourceRef") or "").strip()
         target = (attributes.text("targetRef") or "").strip()
-        flow_id = attributes.name("id") or self._made_id(source, target, taken)
+        flow_id = attributes.name("id") or self._made_id(source, target, used_ids)
         attributes.element_id = flow_id
         name = attributes.name("name")
         settings = Settings()
@@ -115,14 +117,14 @@ class Flows:
             flow_id, source, target, condition, name, scope=scope, properties=settings.properties, line=xml.sourceline
         )
 
-    def _made_id(self, source: str, target: str, taken: set[str | None]) -> str:
-        """Name a flow by its ends, not by its place in the file: the name stands in saved state."""
+    def _made_id(self, source: str, target: str, used_ids: set[str | None]) -> str:
+        """Derive a flow ID from its ends, not from its position in the file, because saved state stores it."""
         stem = f"flow_{source}_{target}"
         number = self._next_number.get(stem, 1)
-        made = stem if number == 1 else f"{stem}_{number}"
-        while made in taken:
+        flow_id = stem if number == 1 else f"{stem}_{number}"
+        while flow_id in used_ids:
             number += 1
-            made = f"{stem}_{number}"
+            flow_id = f"{stem}_{number}"
         self._next_number[stem] = number + 1
-        taken.add(made)
-        return made
+        used_ids.add(flow_id)
+        return flow_id

@@ -1,4 +1,4 @@
-"""Global tasks: beside the processes of a file, called by call activities; each is read as a process of one task."""
+"""Reads global tasks, which call activities refer to. Each becomes a process with a single task."""
 
 from __future__ import annotations
 
@@ -21,11 +21,11 @@ GLOBAL_TASKS: Final = {
     bpmn("globalScriptTask"): ElementKind.SCRIPT_TASK,
     bpmn("globalBusinessRuleTask"): ElementKind.BUSINESS_RULE_TASK,
 }
-_TASK: Final = ".task"  # its only element is named by its id and this
+_TASK: Final = ".task"  # appended to the process ID to name its only element
 
 
 def read_global_task(xml: etree._Element, roots: Roots, context: ParseContext) -> Process:
-    """Read one; whether it is executed depends on who calls it."""
+    """Read a global task as a process. It is not executable until `mark_called` finds a caller."""
     context.process = str(xml.get("id", ""))
     element = read_node(xml, GLOBAL_TASKS[str(xml.tag)], context.process, roots, context).element
     context.process = ""
@@ -45,7 +45,7 @@ def read_global_task(xml: etree._Element, roots: Roots, context: ParseContext) -
 
 
 def mark_called(processes: Iterable[Process]) -> tuple[Process, ...]:
-    """Make those global tasks executable that a call activity of an executable process in the file names."""
+    """Mark a global task as executable if an executable process in the same file calls it."""
     processes = tuple(processes)
     called = {
         element.call.process_id.text.strip()

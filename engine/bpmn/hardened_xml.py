@@ -1,4 +1,4 @@
-"""Bytes from anyone → an XML tree that can do no harm: no DTD, no entities, no network, no odd encodings, bounded."""
+"""Parses untrusted XML safely: no DTD, entities, network access or unusual encodings, and limited size."""
 
 from __future__ import annotations
 
@@ -22,17 +22,17 @@ _DECLARATION = re.compile(
     r"""(\s+encoding\s*=\s*("[\w.\-]+"|'[\w.\-]+'))?(\s+standalone\s*=\s*("yes"|"no"|'yes'|'no'))?\s*\?>"""
 )
 _ALLOWED_ENCODINGS = frozenset({"utf-8", "utf8", "utf-16", "utf16", "utf-16le", "utf-16be", "us-ascii", "ascii"})
-# Files that hold nothing but ASCII mean the same in these, and several modelers declare one of them.
+# A pure ASCII file reads the same in all of these encodings, and several modelers declare one of them.
 _ASCII_SUPERSETS = re.compile(
     r"iso-8859-\d+|tis-620|windows-(874|125\d)|(x-)?mac-?roman|macintosh|gbk|gb2312|gb18030|big5|euc-(jp|kr)|koi8-[ru]"
 )
-_OF_ONE_BYTE = re.compile(r"iso-8859-\d+|tis-620|windows-(874|125\d)")  # as older tools write them
+_OF_ONE_BYTE = re.compile(r"iso-8859-\d+|tis-620|windows-(874|125\d)")  # used by older tools
 NO_XML = frozenset(rule.code for rule in (rules.WRONG_ENCODING, rules.DOCTYPE, rules.MALFORMED))
 _NO_BPMN = NO_XML | {rules.NOT_BPMN.code}
-_HEAD = 100_000  # bytes in which a root element names its namespace
+_HEAD = 100_000  # the root element declares its namespace within this range
 _SPELT = {"utf-8-sig": "UTF-8"}
 _PARSER_PLACE = re.compile(r"(, line \d+, column \d+)? \(<string>, line \d+\)$")
-# Attributes of BPMN whose type keeps its blanks; of ids, references, numbers and the like XML Schema drops them.
+# The BPMN attributes whose type preserves whitespace. XML Schema collapses it in IDs, references and numbers.
 _TEXTS = frozenset(
     {"name", "errorCode", "escalationCode", "exporter", "exporterVersion", "scriptFormat", "textFormat", "value"}
 )
@@ -43,22 +43,24 @@ _PROLOG_PART = re.compile(r"\s+|<\?.*?\?>|<!--.*?-->", re.DOTALL)
 
 
 def parse(data: bytes, file: str, limits: Limits, *, whole: bool = False) -> etree._Element:
-    """Return the root of a well-formed, bounded BPMN file; `whole` with comments and all, to be written again.
+    """Return the root of a well-formed BPMN file that is within the limits.
+
+    With `whole`, comments, processing instructions and CDATA are kept, so that the file can be written back.
 
     Raises:
-        UnreadableXml: The bytes are no BPMN 2.0 XML, are hostile, or are beyond the limits.
+        UnreadableXml: The bytes are not BPMN 2.0 XML, are unsafe, or exceed the limits.
     """
     root = parse_any(data, file, limits, whole=whole)
     if root.tag != DEFINITIONS:
-        of_no_vocabulary = root.tag == local(DEFINITIONS)  # the right word, but nobody's
-        raise _unreadable(rules.NOT_BPMN, file, tag='definitions xmlns=""' if of_no_vocabulary else str(root.tag))
-    if any(blank in data for blank in _BLANKS) or b"\0" in data:  # asked first: looking at each attribute takes longer
+        lacks_namespace = root.tag == local(DEFINITIONS)
+        raise _unreadable(rules.NOT_BPMN, file, tag='definitions xmlns=""' if lacks_namespace else str(root.tag))
+    if any(blank in data for blank in _BLANKS) or b"\0" in data:  # cheaper than checking every attribute
         _drop_blanks(root)
     return root
 
 
 def _drop_blanks(root: etree._Element) -> None:
-    """Drop the blanks around ids, references and the like, as every reader that knows their types does."""
+    """Collapse the whitespace in IDs, references and similar attributes, as a schema-aware parser does."""
     for xml in (*_WITH_BLANKS(root), *_DRAWN_WITH_BLANKS(root)):
         for name, value in xml.attrib.items():
             if name not in _TEXTS and not name.startswith("{"):
@@ -69,7 +71,7 @@ def parse_any(data: bytes, file: str, limits: Limits, *, whole: bool = False) ->
     """Return the root of a well-formed, bounded XML file of any vocabulary.
 
     Raises:
-        UnreadableXml: The bytes are no XML, are hostile, or are beyond the limits.
+        UnreadableXml: The bytes are not XML, are unsafe, or exceed the limits.
     """
     if len(data) > limits.max_bytes:
         raise _unreadable(rules.TOO_LARGE, file, limit=limits.max_bytes, size=len(data))
@@ -86,8 +88,10 @@ def parse_any(data: bytes, file: str, limits: Limits, *, whole: bool = False) ->
 
 
 def is_bpmn_beyond_limits(data: bytes, problems: Iterable[Problem]) -> bool:
-    """Tell whether bytes that `parse` refused with these problems are BPMN, just too large or too deep."""
-    return BPMN.encode() in data[:_HEAD].replace(b"\0", b"") and not any(found.rule in _NO_BPMN for found in problems)
+    """Return whether bytes that `parse` rejected are BPMN that is only too large or too deeply nested."""
+    return BPMN.encode() in data[:_HEAD].replace(b"\0", b"") and not any(
+        problem.rule in _NO_BPMN for problem in problems
+    )
 
 
 def _unreadable(rule: Rule, file: str, **facts: Any) -> UnreadableXml:
@@ -95,10 +99,10 @@ def _unreadable(rule: Rule, file: str, **facts: Any) -> UnreadableXml:
 
 
 def decoded(data: bytes, file: str) -> str:
-    """Return the text of a file in one of the encodings that are read.
+    """Decode a file that is in one of the supported encodings.
 
     Raises:
-        UnreadableXml: It is in another.
+        UnreadableXml: The file's encoding is not supported.
     """
     if data.startswith((codecs.BOM_UTF32_LE, codecs.BOM_UTF32_BE)):
         raise _unreadable(rules.WRONG_ENCODING, file, encoding="UTF-32")
@@ -113,8 +117,8 @@ def decoded(data: bytes, file: str) -> str:
     try:
         text = data.decode(codec)
     except UnicodeDecodeError as error:
-        if codec == "utf-8-sig" and (read := _of_one_byte(data)) is not None:
-            return read
+        if codec == "utf-8-sig" and (legacy_text := _of_one_byte(data)) is not None:
+            return legacy_text
         raise _unreadable(
             rules.WRONG_ENCODING, file, encoding=f"bytes that are not {_SPELT.get(codec, codec.upper())}"
         ) from error
@@ -127,7 +131,7 @@ def decoded(data: bytes, file: str) -> str:
 
 
 def _of_one_byte(data: bytes) -> str | None:
-    """Return the text of a file that names a character set with one byte a letter; None if it is not in such a one."""
+    """Decode a file that declares a single-byte encoding. Return None if it is not in such an encoding."""
     declared = _DECLARED.match(data[:1000].decode("latin-1"))
     encoding = declared[1].lower() if declared else ""
     if not _OF_ONE_BYTE.fullmatch(encoding):
@@ -139,7 +143,7 @@ def _of_one_byte(data: bytes) -> str | None:
 
 
 def _has_doctype(text: str) -> bool:
-    """Tell whether the prolog, the only place where XML allows one, has a document type declaration."""
+    """Return whether the prolog has a document type declaration. XML allows one nowhere else."""
     position = 0
     while part := _PROLOG_PART.match(text, position):
         position = part.end()
@@ -147,7 +151,7 @@ def _has_doctype(text: str) -> bool:
 
 
 def _tree(text: str, file: str, limits: Limits, *, whole: bool) -> etree._Element:
-    # The declaration is cut off because lxml would believe its encoding, though the text is decoded already.
+    # The declaration is blanked out because lxml would apply its encoding to text that is already decoded.
     declared = _ANY_DECLARATION.match(text)
     if declared and not _DECLARATION.fullmatch(declared[1]):
         raise _malformed(file, "its XML declaration is none", 1, 1)
@@ -182,14 +186,14 @@ def _malformed(file: str, reason: str, line: int, column: int) -> UnreadableXml:
 
 
 def _as_blanks(declaration: re.Match[str]) -> str:
-    """Return what keeps the lines and columns of all that follows."""
+    """Replace the declaration with spaces, which preserves the line and column numbers after it."""
     return re.sub(r"[^\n]", " ", declaration[0])
 
 
 def _beyond_limits(root: etree._Element, file: str, limits: Limits) -> list[Problem]:
     problems: list[Problem] = []
     depth = nodes = elements = 0
-    deepest: int | None = None
+    too_deep_line: int | None = None
     for event, xml in etree.iterwalk(root, events=("start", "end")):
         if event == "end":
             depth -= 1
@@ -198,9 +202,9 @@ def _beyond_limits(root: etree._Element, file: str, limits: Limits) -> list[Prob
         nodes += 1
         tag = str(xml.tag)
         elements += tag in NODE_KINDS
-        if depth > limits.max_depth and deepest is None:
-            deepest = xml.sourceline
-        if len(xml.attrib) > limits.max_attributes:  # asked first: reading them costs their number squared
+        if depth > limits.max_depth and too_deep_line is None:
+            too_deep_line = xml.sourceline
+        if len(xml.attrib) > limits.max_attributes:  # checked first, because reading them takes quadratic time
             raise _unreadable(
                 rules.TOO_MANY_ATTRIBUTES, file, limit=limits.max_attributes, size=len(xml.attrib), tag=local(tag)
             )
@@ -212,8 +216,8 @@ def _beyond_limits(root: etree._Element, file: str, limits: Limits) -> list[Prob
                 file=file, line=xml.sourceline, limit=limits.max_text, size=longest, tag=local(tag)
             )
             problems.append(problem)
-    if deepest is not None:
-        problems.append(rules.TOO_DEEP.problem(file=file, line=deepest, limit=limits.max_depth))
+    if too_deep_line is not None:
+        problems.append(rules.TOO_DEEP.problem(file=file, line=too_deep_line, limit=limits.max_depth))
     if nodes > limits.max_xml_nodes:
         problems.append(rules.TOO_MANY_ELEMENTS.problem(file=file, limit=limits.max_xml_nodes, size=nodes))
     if elements > limits.max_elements:

@@ -1,4 +1,4 @@
-"""What a file leaves out that engines other than Camunda 8 do without: conditions, and names of work and messages."""
+"""Fills in the conditions, task types and message names that only Camunda 8 requires in a file."""
 
 from __future__ import annotations
 
@@ -19,22 +19,26 @@ _WORK: Final = frozenset({ElementKind.SERVICE_TASK, ElementKind.SEND_TASK, Eleme
 
 
 def assume_conditions(nodes: Mapping[str, Node], flows: Flows, context: ParseContext) -> None:
-    """Let an inclusive gateway always take such a flow; of an exclusive one the only such flow is the default."""
+    """Give a meaning to the flows that leave a gateway without a condition.
+
+    An inclusive gateway always takes such flows. If an exclusive gateway has exactly one and no default, that flow
+    becomes the default.
+    """
     if context.of_camunda_8:
         return
     for node in nodes.values():
         element = node.element
         outgoing = [flows.read[flow_id] for flow_id in flows.outgoing.get(element.id, ())]
-        bare = [flow for flow in outgoing if flow.condition is None and flow.id != element.default_flow]
-        if len(outgoing) < 2 or not bare:  # noqa: PLR2004 - nothing is decided
+        unconditional = [flow for flow in outgoing if flow.condition is None and flow.id != element.default_flow]
+        if len(outgoing) < 2 or not unconditional:  # noqa: PLR2004 - nothing is decided
             continue
         if element.kind is ElementKind.INCLUSIVE_GATEWAY:
-            flows.read |= {flow.id: replace(flow, condition=Expression("true", is_feel=True)) for flow in bare}
-        elif element.kind is ElementKind.EXCLUSIVE_GATEWAY and element.default_flow is None and len(bare) == 1:
-            node.element = replace(element, default_flow=bare[0].id)
+            flows.read |= {flow.id: replace(flow, condition=Expression("true", is_feel=True)) for flow in unconditional}
+        elif element.kind is ElementKind.EXCLUSIVE_GATEWAY and element.default_flow is None and len(unconditional) == 1:
+            node.element = replace(element, default_flow=unconditional[0].id)
         else:
             continue
-        for flow in bare:
+        for flow in unconditional:
             problem = rules.ASSUMED_CONDITION.problem(
                 element_id=flow.id, file=context.file, line=flow.line, flow=flow.id
             )
@@ -42,7 +46,7 @@ def assume_conditions(nodes: Mapping[str, Node], flows: Flows, context: ParseCon
 
 
 def ignore_conditions(nodes: Mapping[str, Node], flows: Flows, context: ParseContext) -> None:
-    """Leave out the condition of a default flow, as the standard says (BPMN 2.0.2, 10.6.2)."""
+    """Ignore the condition of a default flow, as the standard requires (BPMN 2.0.2, 10.6.2)."""
     for default in filter(None, (node.element.default_flow for node in nodes.values())):
         flow = flows.read.get(default)
         if flow is None or flow.condition is None:
@@ -54,19 +58,20 @@ def ignore_conditions(nodes: Mapping[str, Node], flows: Flows, context: ParseCon
 
 
 def assume_names(nodes: Mapping[str, Node], root: etree._Element, context: ParseContext) -> None:
-    """Let work that names no type, and events and receive tasks that name no message, go by the element's id.
+    """Use an element's ID as its task type or message name if the file specifies none.
 
-    A task that calls an operation is work of the operation's name. What other engines would do instead is not touched.
+    A task that calls an operation uses the operation's name as its type. Elements that have another engine's
+    implementation are left unchanged.
     """
     if context.of_camunda_8:
         return
     operations = {str(xml.get("id")): str(xml.get("name") or xml.get("id")) for xml in root.iter(bpmn("operation"))}
     for node in nodes.values():
         element = node.element
-        named = _named(element, node.operation and operations.get(node.operation))
-        if named is element or node.is_foreign:
+        named_element = _named(element, node.operation and operations.get(node.operation))
+        if named_element is element or node.is_foreign:
             continue
-        node.element = named
+        node.element = named_element
         if node.operation is None:
             context.problems.append(
                 rules.NAMED_BY_ID.problem(

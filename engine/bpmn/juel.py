@@ -1,8 +1,8 @@
-"""Expressions in the Unified Expression Language (`${…}`, `#{…}`) → FEEL: values and conditions, hardly any calls.
+"""Translates values and conditions in the Unified Expression Language (`${…}`, `#{…}`) to FEEL.
 
-The grammar is that of JSR-341, chapter 1, without lambdas and assignments. `equals`, `size` and `isEmpty`, which every
-value has, are written with FEEL's own signs. What else reaches into Java (methods, functions, the engine's own objects)
-has no equal in FEEL and is refused with its reason.
+The grammar is that of JSR-341, chapter 1, without lambdas and assignments. The common methods `equals`, `size` and
+`isEmpty` become FEEL operators and functions. Anything else that needs Java (methods, functions, the other engine's
+objects) has no FEEL equivalent and is rejected with a reason.
 """
 
 from __future__ import annotations
@@ -25,28 +25,39 @@ _TOKEN: Final = re.compile(
 )
 _VARIABLE: Final = re.compile(r"[^\W\d]\w*")
 _LONGEST: Final = 10_000  # characters
-_DEEPEST: Final = 50  # brackets in brackets
+_DEEPEST: Final = 50  # levels of nested brackets
 
 _NO_VALUE: Final = "it is not a simple value or condition"
 _CALL: Final = "it calls a method or function"
 _OBJECT: Final = "it uses an object of the other engine"
 _NAME: Final = "it uses a name that no variable can have"
 
-# What the other engines put beside the variables.
+# The objects that other engines offer to expressions in addition to the variables.
 _OBJECTS: Final = frozenset({"execution", "task", "authenticatedUserId", "delegateTask", "caseExecution", "connector"})
-# Java engines count what a multi-instance does under these names, and its items from zero.
+# The Java engines' names for the multi-instance counters. Their `loopCounter` also differs: it starts at zero.
 _COUNTERS: Final = {
     "nrOfInstances": "numberOfInstances",
     "nrOfActiveInstances": "numberOfActiveInstances",
     "nrOfCompletedInstances": "numberOfCompletedInstances",
 }
 _WORDS: Final = {
-    "and": "&&", "or": "||", "not": "!", "eq": "==", "ne": "!=", "lt": "<", "gt": ">", "le": "<=", "ge": ">=",
-    "div": "/", "mod": "%", "empty": "empty", "instanceof": "instanceof",
-}  # fmt: skip
+    "and": "&&",
+    "or": "||",
+    "not": "!",
+    "eq": "==",
+    "ne": "!=",
+    "lt": "<",
+    "gt": ">",
+    "le": "<=",
+    "ge": ">=",
+    "div": "/",
+    "mod": "%",
+    "empty": "empty",
+    "instanceof": "instanceof",
+}
 _ESCAPES: Final = {"\\": "\\\\", '"': '\\"', "\n": "\\n", "\r": "\\r", "\t": "\\t"}
 
-_IF, _OR, _AND, _COMPARISON, _SUM, _PRODUCT, _UNARY, _WHOLE = range(8)  # how closely the parts of a FEEL text hold
+_IF, _OR, _AND, _COMPARISON, _SUM, _PRODUCT, _UNARY, _WHOLE = range(8)  # FEEL precedence, lowest first
 _BINARY: Final[dict[str, tuple[int, str]]] = {
     "||": (_OR, "or"),
     "&&": (_AND, "and"),
@@ -72,15 +83,15 @@ class Untranslatable(ValueError):
 
 
 def is_juel(text: str) -> bool:
-    """Tell whether a text holds an expression in `${…}` or `#{…}`."""
+    """Return whether a text contains an expression in `${…}` or `#{…}`."""
     return "${" in text or "#{" in text
 
 
 def to_feel(text: str) -> str:
-    """Return the FEEL of a text that is one expression, or a text with expressions in it, which are joined.
+    """Translate a single expression, or a text with embedded expressions, which becomes a concatenation.
 
     Raises:
-        Untranslatable: It calls Java, or is no expression of this language.
+        Untranslatable: The text calls Java or is not a valid expression.
     """
     if len(text) > _LONGEST:
         raise Untranslatable(_NO_VALUE)
@@ -106,7 +117,7 @@ def list_entries(text: str) -> tuple[tuple[str, ...], ...]:
 
 def quoted(text: str) -> str:
     """Return a text as a FEEL string."""
-    return f'"{"".join(_ESCAPES.get(sign, sign) for sign in text)}"'
+    return f'"{"".join(_ESCAPES.get(character, character) for character in text)}"'
 
 
 @dataclass(frozen=True, slots=True)
@@ -116,42 +127,43 @@ class _Part:
 
 
 def _parts(text: str) -> list[_Part]:
+    """Split a text into literal parts and expressions."""
     parts: list[_Part] = []
-    plain = ""
-    place = 0
-    while found := _OPENING.search(text, place):
-        plain += text[place : found.start()]
-        if found[0].startswith("\\"):
-            plain += found[0][1:]
-            place = found.end()
+    literal = ""
+    position = 0
+    while opening := _OPENING.search(text, position):
+        literal += text[position : opening.start()]
+        if opening[0].startswith("\\"):
+            literal += opening[0][1:]
+            position = opening.end()
             continue
-        end = _closing(text, found.end())
-        if plain:
-            parts.append(_Part(plain, is_expression=False))
-            plain = ""
-        parts.append(_Part(text[found.end() : end], is_expression=True))
-        place = end + 1
-    plain += text[place:]
-    if plain:
-        parts.append(_Part(plain, is_expression=False))
+        end = _closing(text, opening.end())
+        if literal:
+            parts.append(_Part(literal, is_expression=False))
+            literal = ""
+        parts.append(_Part(text[opening.end() : end], is_expression=True))
+        position = end + 1
+    literal += text[position:]
+    if literal:
+        parts.append(_Part(literal, is_expression=False))
     return parts
 
 
-def _closing(text: str, place: int) -> int:
-    """Return where the brace is that ends an expression; braces in strings do not count."""
+def _closing(text: str, position: int) -> int:
+    """Return the position of the brace that ends an expression, ignoring braces in strings."""
     quote = ""
-    while place < len(text):
-        sign = text[place]
+    while position < len(text):
+        character = text[position]
         if quote:
-            if sign == "\\":
-                place += 1
-            elif sign == quote:
+            if character == "\\":
+                position += 1
+            elif character == quote:
                 quote = ""
-        elif sign in "'\"":
-            quote = sign
-        elif sign == "}":
-            return place
-        place += 1
+        elif character in "'\"":
+            quote = character
+        elif character == "}":
+            return position
+        position += 1
     raise Untranslatable(_NO_VALUE)
 
 
@@ -160,37 +172,38 @@ def _translate(text: str) -> str:
 
 
 def _tokens(text: str) -> list[tuple[str, str]]:
+    """Split an expression into (kind, text) pairs. Operators and punctuation have the kind "sign"."""
     tokens: list[tuple[str, str]] = []
-    place = 0
+    position = 0
     end = len(text.rstrip())
-    while place < end:
-        found = _TOKEN.match(text, place)
-        if found is None:
+    while position < end:
+        match = _TOKEN.match(text, position)
+        if match is None:
             raise Untranslatable(_NO_VALUE)
-        kind = str(found.lastgroup)
-        word = found[kind]
+        kind = str(match.lastgroup)
+        word = match[kind]
         after_a_dot = bool(tokens) and tokens[-1] == ("sign", ".")
         if kind == "name" and word in _WORDS and not after_a_dot:
             kind, word = "sign", _WORDS[word]
         tokens.append((kind, word))
-        place = found.end()
+        position = match.end()
     return tokens
 
 
 @dataclass(frozen=True, slots=True)
 class _Feel:
-    """A part of the translation, and how closely it holds together."""
+    """A piece of FEEL text, with the precedence of its outermost operator."""
 
     text: str
     holds: int
 
     def within(self, level: int) -> str:
-        """Return the text for a place that wants parts which hold at least so closely."""
+        """Return the text, in parentheses if its precedence is lower than `level`."""
         return self.text if self.holds >= level else f"({self.text})"
 
 
 class _Reader:
-    """Reads the tokens of one expression by descent, writing FEEL on the way."""
+    """A recursive descent parser that produces FEEL from the tokens of one expression."""
 
     def __init__(self, tokens: list[tuple[str, str]]) -> None:
         self._tokens = tokens
@@ -199,35 +212,36 @@ class _Reader:
 
     def whole(self) -> str:
         """Return the FEEL of all tokens."""
-        found = self._choice()
+        fragment = self._choice()
         if self._place < len(self._tokens):
             raise Untranslatable(_NO_VALUE)
-        return found.text
+        return fragment.text
 
-    def _take(self, *signs: str) -> str | None:
+    def _take(self, *operators: str) -> str | None:
+        """Consume and return the next token if it is one of the operators."""
         if self._place < len(self._tokens):
             kind, word = self._tokens[self._place]
-            if kind == "sign" and word in signs:
+            if kind == "sign" and word in operators:
                 self._place += 1
                 return word
         return None
 
-    def _must(self, sign: str) -> None:
-        if self._take(sign) is None:
+    def _must(self, operator: str) -> None:
+        if self._take(operator) is None:
             raise Untranslatable(_NO_VALUE)
 
     def _choice(self) -> _Feel:
         self._depth += 1
         if self._depth > _DEEPEST:
             raise Untranslatable(_NO_VALUE)
-        test = self._row(self._and, "||")
+        fragment = self._row(self._and, "||")
         if self._take("?") is not None:
-            first = self._choice()
+            if_true = self._choice()
             self._must(":")
-            second = self._choice()
-            test = _Feel(f"if {test.text} then {first.within(_OR)} else {second.within(_OR)}", _IF)
+            if_false = self._choice()
+            fragment = _Feel(f"if {fragment.text} then {if_true.within(_OR)} else {if_false.within(_OR)}", _IF)
         self._depth -= 1
-        return test
+        return fragment
 
     def _and(self) -> _Feel:
         return self._row(self._equality, "&&")
@@ -241,46 +255,46 @@ class _Reader:
     def _sum(self) -> _Feel:
         return self._row(self._product, "+", "-")
 
-    def _row(self, inner: Callable[[], _Feel], *signs: str) -> _Feel:
-        left = inner()
-        while (sign := self._take(*signs)) is not None:
-            right = inner()
-            level, written = _BINARY[sign]
-            closest_left = level + 1 if level == _COMPARISON else level  # FEEL does not compare comparisons
-            left = _Feel(f"{left.within(closest_left)} {written} {right.within(level + 1)}", level)
+    def _row(self, parse_operand: Callable[[], _Feel], *operators: str) -> _Feel:
+        left = parse_operand()
+        while (operator := self._take(*operators)) is not None:
+            right = parse_operand()
+            level, feel_operator = _BINARY[operator]
+            left_level = level + 1 if level == _COMPARISON else level  # FEEL comparisons cannot be chained
+            left = _Feel(f"{left.within(left_level)} {feel_operator} {right.within(level + 1)}", level)
         return left
 
     def _product(self) -> _Feel:
         left = self._unary()
-        while (sign := self._take("*", "/", "%")) is not None:
+        while (operator := self._take("*", "/", "%")) is not None:
             right = self._unary()
-            if sign == "%":
+            if operator == "%":
                 left = _Feel(f"modulo({left.text}, {right.text})", _WHOLE)
             else:
-                left = _Feel(f"{left.within(_PRODUCT)} {sign} {right.within(_UNARY)}", _PRODUCT)
+                left = _Feel(f"{left.within(_PRODUCT)} {operator} {right.within(_UNARY)}", _PRODUCT)
         return left
 
     def _unary(self) -> _Feel:
-        before: list[str] = []
-        while (sign := self._take("-", "!", "empty")) is not None:
-            before.append(sign)
-        found = self._value()
-        for sign in reversed(before):
-            if sign == "-":
-                found = _Feel(f"-{found.within(_WHOLE)}", _UNARY)
-            elif sign == "!":
-                found = _Feel(f"not({found.text})", _WHOLE)
+        prefixes: list[str] = []
+        while (operator := self._take("-", "!", "empty")) is not None:
+            prefixes.append(operator)
+        fragment = self._value()
+        for operator in reversed(prefixes):
+            if operator == "-":
+                fragment = _Feel(f"-{fragment.within(_WHOLE)}", _UNARY)
+            elif operator == "!":
+                fragment = _Feel(f"not({fragment.text})", _WHOLE)
             else:
-                found = _emptiness(found)
-        return found
+                fragment = _emptiness(fragment)
+        return fragment
 
     def _value(self) -> _Feel:
-        found = self._primary()
-        while (sign := self._take(".", "[", "(")) is not None:
-            if sign == "(":
+        fragment = self._primary()
+        while (operator := self._take(".", "[", "(")) is not None:
+            if operator == "(":
                 raise Untranslatable(_CALL)
-            found = self._member(found) if sign == "." else self._item(found)
-        return found
+            fragment = self._member(fragment) if operator == "." else self._item(fragment)
+        return fragment
 
     def _member(self, owner: _Feel) -> _Feel:
         kind, word = self._next()
@@ -307,7 +321,7 @@ class _Reader:
             return _Feel(f"get value({owner.text}, {inner.text})", _WHOLE)
         if kind == "number" and inner.text.isdigit():
             return _Feel(f"{owner.within(_WHOLE)}[{int(inner.text) + 1}]", _WHOLE)  # FEEL counts from one
-        raise Untranslatable(_NO_VALUE)  # whether it is a position or a key shows only when it runs
+        raise Untranslatable(_NO_VALUE)  # only the run-time value tells an index from a key
 
     def _primary(self) -> _Feel:
         if self._take("(") is not None:
@@ -326,14 +340,14 @@ class _Reader:
             raise Untranslatable(_CALL)
         if word in _OBJECTS:
             return self._variable_of_object()
-        counts = word == "loopCounter"
-        return _Feel("loopCounter - 1", _SUM) if counts else _Feel(_COUNTERS.get(word) or _name(word), _WHOLE)
+        is_loop_counter = word == "loopCounter"
+        return _Feel("loopCounter - 1", _SUM) if is_loop_counter else _Feel(_COUNTERS.get(word) or _name(word), _WHOLE)
 
     def _variable_of_object(self) -> _Feel:
-        """Read `execution.getVariable('name')`, which is the variable."""
+        """Translate `execution.getVariable('name')` to the variable's name."""
         call = self._tokens[self._place : self._place + 5]
-        signs = [word for kind, word in call if kind != "string"]
-        name = _unquoted(call[3][1]) if signs == [".", "getVariable", "(", ")"] and call[3][0] == "string" else ""
+        call_syntax = [word for kind, word in call if kind != "string"]
+        name = _unquoted(call[3][1]) if call_syntax == [".", "getVariable", "(", ")"] and call[3][0] == "string" else ""
         if not _VARIABLE.fullmatch(name):
             raise Untranslatable(_OBJECT)
         self._place += len(call)
@@ -345,7 +359,7 @@ class _Reader:
         return inner
 
     def _is_function(self) -> bool:
-        """Tell a call `f(…)` or `p:f(…)` from the colon of a choice."""
+        """Return whether a call `f(…)` or `p:f(…)` follows, rather than the colon of a ternary."""
         rest = self._tokens[self._place : self._place + 3]
         return rest[0] == ("sign", "(") or (
             len(rest) == 3 and rest[0] == ("sign", ":") and rest[1][0] == "name" and rest[2] == ("sign", "(")  # noqa: PLR2004

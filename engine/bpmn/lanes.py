@@ -1,4 +1,4 @@
-"""Lanes, nested to any depth: which one an element lies in, innermost first."""
+"""Reads lanes, which can be nested to any depth, and finds the innermost lane of each element."""
 
 from __future__ import annotations
 
@@ -20,39 +20,44 @@ def read_lanes(
     while waiting:
         lane_set = waiting.pop()
         Attributes(lane_set, context, lane_set.get("id")).close()
-        beside: set[str] = set()  # what other lanes of this set hold
+        assigned_ids: set[str] = set()  # elements that are already in a lane of this set
         for lane in lane_set.iterchildren("*"):
             if lane.tag != v.LANE:
                 _leave(lane, lane_set, context)
                 continue
-            inner = _read_lane(lane, lane_of, nodes, beside, context)
-            waiting.extend(inner)
+            child_lane_sets = _read_lane(lane, lane_of, nodes, assigned_ids, context)
+            waiting.extend(child_lane_sets)
     return lane_of
 
 
 def _read_lane(
-    lane: etree._Element, lane_of: dict[str, str], nodes: Mapping[str, object], beside: set[str], context: ParseContext
+    lane: etree._Element,
+    lane_of: dict[str, str],
+    nodes: Mapping[str, object],
+    assigned_ids: set[str],
+    context: ParseContext,
 ) -> list[etree._Element]:
+    """Record the lane of each element that it lists, and return its nested lane sets."""
     attributes = Attributes(lane, context)
     lane_id = attributes.element_id = attributes.name("id")
     name = attributes.name("name") or lane_id or ""
     attributes.close()
-    inner: list[etree._Element] = []
+    child_lane_sets: list[etree._Element] = []
     for child in lane.iterchildren("*"):
         if child.tag == v.FLOW_NODE_REF:
             reference = context.text_in(child, lane_id)
             if reference in nodes:
                 lane_of[reference] = name
-                if reference in beside:
+                if reference in assigned_ids:
                     context.report(rules.LANE_TWICE, child, lane_id, lane=name, reference=reference)
-                beside.add(reference)
+                assigned_ids.add(reference)
             else:
                 context.report(rules.LANE_REFERENCE, child, lane_id, lane=name, reference=reference)
         elif child.tag == v.CHILD_LANE_SET:
-            inner.append(child)
+            child_lane_sets.append(child)
         else:
             _leave(child, lane, context)
-    return inner
+    return child_lane_sets
 
 
 def _leave(xml: etree._Element, owner: etree._Element, context: ParseContext) -> None:

@@ -1,4 +1,4 @@
-"""How large a file may be before it is refused: settings of the host."""
+"""The size limits for files, which the host application can configure."""
 
 from __future__ import annotations
 

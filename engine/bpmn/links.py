@@ -1,6 +1,6 @@
-"""Link events: which catch event a throw event leads to. A pair stands in one scope.
+"""Resolves each link throw event to its catch event, which must be in the same scope.
 
-Its halves name each other by reference (`target`, `source`), or have one name.
+The two events either refer to each other (`target`, `source`) or share a name.
 """
 
 from __future__ import annotations
@@ -13,14 +13,14 @@ _HALVES = frozenset({ElementKind.INTERMEDIATE_CATCH_EVENT, ElementKind.INTERMEDI
 
 
 def link_of(element: Element) -> EventDefinition | None:
-    """Return the definition of a link event where links may stand; None for any other element."""
+    """Return the link definition of an intermediate event, or None for any other element."""
     if element.kind not in _HALVES:
         return None
     return next((definition for definition in element.events if definition.kind is EventKind.LINK), None)
 
 
 def link_name(element: Element) -> str:
-    """Return the name of a link, else that of its event, which modelers write beside it; empty when it has none."""
+    """Return a link's name, falling back to the label of its event and then to an empty string."""
     definition = link_of(element)
     if definition is None:
         return ""
@@ -28,38 +28,43 @@ def link_name(element: Element) -> str:
 
 
 def link_ends(process: Process) -> Mapping[str, list[Element]]:
-    """Return where each link throw event may lead: one catch event, unless the file leaves it open.
+    """Return the possible catch events of each link throw event. An unambiguous link has exactly one.
 
-    What it refers to counts, then what refers to it, then the name. A reference against the name leads nowhere.
+    The throw event's own reference has priority, then a catch event's reference to it, then the name. If a reference
+    contradicts the name, the link has no target.
     """
-    halves = [(element, link_of(element)) for element in process.elements.values() if element.kind in _HALVES]
-    links = [(element, definition) for element, definition in halves if definition is not None]
-    named: dict[tuple[str, str], list[Element]] = {}
-    known: dict[tuple[str, str], list[Element]] = {}
-    sources: dict[tuple[str, str], list[Element]] = {}
+    intermediate_events = [
+        (element, link_of(element)) for element in process.elements.values() if element.kind in _HALVES
+    ]
+    links = [(element, definition) for element, definition in intermediate_events if definition is not None]
+    catches_by_name: dict[tuple[str, str], list[Element]] = {}
+    catches_by_id: dict[tuple[str, str], list[Element]] = {}
+    catches_by_source: dict[tuple[str, str], list[Element]] = {}
     for element, definition in links:
         if element.kind is ElementKind.INTERMEDIATE_CATCH_EVENT:
-            named.setdefault((element.scope, link_name(element)), []).append(element)
+            catches_by_name.setdefault((element.scope, link_name(element)), []).append(element)
             for key in {element.id, definition.id} - {None}:
-                known.setdefault((element.scope, str(key)), []).append(element)
+                catches_by_id.setdefault((element.scope, str(key)), []).append(element)
             for source in definition.sources:
-                sources.setdefault((element.scope, source), []).append(element)
-    found: dict[str, list[Element]] = {}
+                catches_by_source.setdefault((element.scope, source), []).append(element)
+    targets: dict[str, list[Element]] = {}
     for element, definition in links:
         if element.kind is ElementKind.INTERMEDIATE_CATCH_EVENT:
             continue
         name = link_name(element)
-        by_name = named.get((element.scope, name), []) if name else []
-        meant = known.get((element.scope, definition.reference), []) if definition.reference is not None else None
-        if meant is None:
-            meant = sources.get((element.scope, definition.id or element.id)) or sources.get(
+        by_name = catches_by_name.get((element.scope, name), []) if name else []
+        by_reference = (
+            catches_by_id.get((element.scope, definition.reference), []) if definition.reference is not None else None
+        )
+        if by_reference is None:
+            by_reference = catches_by_source.get((element.scope, definition.id or element.id)) or catches_by_source.get(
                 (element.scope, element.id)
             )
-        contradicts = meant is not None and by_name and not any(one in by_name for one in meant)
-        found[element.id] = [] if contradicts else by_name if meant is None else meant
-    return found
+        contradicts = by_reference is not None and by_name and not any(one in by_name for one in by_reference)
+        targets[element.id] = [] if contradicts else by_name if by_reference is None else by_reference
+    return targets
 
 
 def link_targets(process: Process) -> Mapping[str, str]:
     """Map the ID of each link throw event to its catch event's ID, omitting links with no target or several."""
-    return {throw: found[0].id for throw, found in link_ends(process).items() if len(found) == 1}
+    return {throw: catches[0].id for throw, catches in link_ends(process).items() if len(catches) == 1}

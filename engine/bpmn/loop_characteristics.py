@@ -1,4 +1,4 @@
-"""How often an activity runs: the loop marker and multi-instance."""
+"""Reads the standard loop and multi-instance characteristics of an activity."""
 
 from __future__ import annotations
 
@@ -64,7 +64,7 @@ def read_multi_instance(xml: etree._Element, element_id: str, roots: Roots, cont
                     context.leave(setting, element_id)
         elif child.tag != v.DOCUMENTATION and not _read_items(child, element_id, roots.data):
             context.leave(child, element_id)
-    found = MultiInstance(
+    multi_instance = MultiInstance(
         sequential=sequential,
         input_collection=loop.expression("inputCollection") if loop else None,
         input_element=loop.name("inputElement") if loop else None,
@@ -79,32 +79,36 @@ def read_multi_instance(xml: etree._Element, element_id: str, roots: Roots, cont
     )
     if loop:
         loop.close()
-    return found
+    return multi_instance
 
 
 def _read_items(xml: etree._Element, element_id: str, data: Data) -> bool:
-    """Read the standard's way to say over which items it goes."""
+    """Read a standard data element of a multi-instance loop. Return False for any other element."""
     if xml.tag not in _ITEMS or next(xml.iterdescendants(*v.NODE_KINDS, v.SEQUENCE_FLOW), None) is not None:
         return False
-    said = data.loops.setdefault(element_id, LoopData())
+    loop = data.loops.setdefault(element_id, LoopData())
     data.keep(xml, element_id)
     match v.local(str(xml.tag)):
         case "loopDataInputRef":
-            said.collection = reference(text_of(xml))
+            loop.collection = reference(text_of(xml))
         case "loopDataOutputRef":
-            said.results = reference(text_of(xml))
+            loop.results = reference(text_of(xml))
         case "inputDataItem":
-            said.item = str(xml.get("id") or f"item of {element_id}")
-            data.items[said.item] = str(xml.get("name", ""))
+            loop.item = str(xml.get("id") or f"item of {element_id}")
+            data.items[loop.item] = str(xml.get("name", ""))
         case _:
-            said.result = str(xml.get("id") or f"result of {element_id}")
-            data.items[said.result] = str(xml.get("name", ""))
+            loop.result = str(xml.get("id") or f"result of {element_id}")
+            data.items[loop.result] = str(xml.get("name", ""))
     return True
 
 
 def _referred(attributes: Attributes, name: str, roots: Roots, context: ParseContext) -> EventDefinition | None:
-    named = attributes.reference(name)
-    return None if named is None else find_event((name, named), attributes.xml, roots, context, attributes.element_id)
+    event_id = attributes.reference(name)
+    return (
+        None
+        if event_id is None
+        else find_event((name, event_id), attributes.xml, roots, context, attributes.element_id)
+    )
 
 
 def _read_complex(
@@ -114,16 +118,16 @@ def _read_complex(
     attributes = Attributes(xml, context, element_id)
     attributes.text("id")
     attributes.close()
-    test = Expression("", is_feel=True)
+    condition = Expression("", is_feel=True)
     events: list[EventDefinition] = []
     for child in xml.iterchildren("*"):
         if child.tag == v.CONDITION:
-            test = read_formal_expression(child, context, element_id, is_condition=True)
+            condition = read_formal_expression(child, context, element_id, is_condition=True)
         elif child.tag == v.COMPLEX_BEHAVIOR_EVENT:
             events += _read_thrown(child, element_id, roots, context)
         elif child.tag != v.DOCUMENTATION:
             context.leave(child, element_id)
-    return ((test, event) for event in events)
+    return ((condition, event) for event in events)
 
 
 def _read_thrown(
@@ -138,9 +142,9 @@ def _read_thrown(
         if tag in v.EVENT_DEFINITIONS:
             yield read_event(child, v.EVENT_DEFINITIONS[tag], roots, context, element_id)
         elif tag == v.EVENT_DEFINITION_REF:
-            named = reference(context.text_in(child, element_id))
-            found = find_event(("eventDefinitionRef", named), child, roots, context, element_id)
-            if found is not None:
-                yield found
+            event_id = reference(context.text_in(child, element_id))
+            event = find_event(("eventDefinitionRef", event_id), child, roots, context, element_id)
+            if event is not None:
+                yield event
         elif tag != v.DOCUMENTATION:
             context.leave(child, element_id)

@@ -1,4 +1,4 @@
-"""Which message the elements of a file carry that name none, but are joined by a message flow: the flow's own."""
+"""Infers the message of elements that name none from the message flows that connect them."""
 
 from __future__ import annotations
 
@@ -17,27 +17,35 @@ _MESSAGE_EVENT: Final = v.bpmn("messageEventDefinition")
 _Group = tuple[set[str], list[etree._Element]]  # noqa: SLF001 - lxml names its type so; elements joined, and by what
 
 
-def carried_messages(root: etree._Element, known: Mapping[str, Message], *, by_name: bool) -> dict[str, Message]:
+def carried_messages(
+    root: etree._Element, declared_messages: Mapping[str, Message], *, by_name: bool
+) -> dict[str, Message]:
     """Return a message for each message event, send or receive task that names none and ends a message flow.
 
-    Elements that flows join, directly or through others, exchange one message: the one that one of them or a flow
-    names, else one that is named as the flow, by its id where another bears its name. Where they name several there is
-    no telling which is meant.
+    Elements that are connected by message flows, directly or indirectly, exchange one message. It is the message that
+    one of the elements or flows names. Otherwise a message is created with the flow's name, or with its ID if the name
+    is not unique. A group that names several messages is ambiguous and is skipped.
     """
     flows = list(root.iter(v.MESSAGE_FLOW))
     if not flows:
         return {}
-    named = _named(root, {end for flow in flows for end in ends_of(flow)})
-    names = Counter(_name_of(flow) for flow in flows) + Counter(message.name.text for message in known.values())
-    found: dict[str, Message] = {}
-    for elements, joining in _groups(flows, named):
-        said = {named[element] for element in elements} | {reference(flow.get("messageRef")) for flow in joining}
-        said.discard("")
-        if len(said) > 1 or not said <= set(known):
+    message_refs = _named(root, {end for flow in flows for end in ends_of(flow)})
+    name_counts = Counter(_name_of(flow) for flow in flows) + Counter(
+        message.name.text for message in declared_messages.values()
+    )
+    messages: dict[str, Message] = {}
+    for elements, group_flows in _groups(flows, message_refs):
+        message_ids = {message_refs[element] for element in elements} | {
+            reference(flow.get("messageRef")) for flow in group_flows
+        }
+        message_ids.discard("")
+        if len(message_ids) > 1 or not message_ids <= set(declared_messages):
             continue
-        message = known[said.pop()] if said else _own(joining[0], names, by_name=by_name)
-        found |= {element: message for element in elements if not named[element]}
-    return found
+        message = (
+            declared_messages[message_ids.pop()] if message_ids else _own(group_flows[0], name_counts, by_name=by_name)
+        )
+        messages |= {element: message for element in elements if not message_refs[element]}
+    return messages
 
 
 def without_message(root: etree._Element) -> set[str]:
@@ -47,33 +55,33 @@ def without_message(root: etree._Element) -> set[str]:
 
 
 def _named(root: etree._Element, ids: set[str]) -> dict[str, str]:
-    """Return which message each element names that sends or waits for one; empty where it names none."""
-    found: dict[str, str] = {}
+    """Return the message ID of each given element that sends or receives one, or "" if it names none."""
+    message_refs: dict[str, str] = {}
     for xml in root.iter(*v.NODE_KINDS):
         key, kind = str(xml.get("id")), v.NODE_KINDS[str(xml.tag)]
         event = xml.find(_MESSAGE_EVENT) if kind in v.EVENTS else None
         if key in ids and (kind in _TASKS or event is not None):
-            found[key] = reference((xml if event is None else event).get("messageRef"))
-    return found
+            message_refs[key] = reference((xml if event is None else event).get("messageRef"))
+    return message_refs
 
 
-def _groups(flows: Iterable[etree._Element], named: Mapping[str, str]) -> list[_Group]:
+def _groups(flows: Iterable[etree._Element], message_refs: Mapping[str, str]) -> list[_Group]:
     groups: list[_Group] = []
     for flow in flows:
-        elements, joining = {end for end in ends_of(flow) if end in named}, [flow]
-        apart = []
+        elements, group_flows = {end for end in ends_of(flow) if end in message_refs}, [flow]
+        other_groups = []
         for group in groups:
             if group[0] & elements:
-                elements, joining = elements | group[0], [*group[1], *joining]
+                elements, group_flows = elements | group[0], [*group[1], *group_flows]
             else:
-                apart.append(group)
-        groups = [*apart, (elements, joining)]
+                other_groups.append(group)
+        groups = [*other_groups, (elements, group_flows)]
     return groups
 
 
-def _own(flow: etree._Element, names: Mapping[str, int], *, by_name: bool) -> Message:
+def _own(flow: etree._Element, name_counts: Mapping[str, int], *, by_name: bool) -> Message:
     key, name = str(flow.get("id", "")), _name_of(flow)
-    return Message(key, Expression(name if name and names[name] == 1 else key, is_feel=False), None, by_name)
+    return Message(key, Expression(name if name and name_counts[name] == 1 else key, is_feel=False), None, by_name)
 
 
 def _name_of(flow: etree._Element) -> str:

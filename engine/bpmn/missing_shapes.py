@@ -1,4 +1,4 @@
-"""Files that are drawn only in part: what runs and has no shape or line is told, since nobody would see it."""
+"""Reports executable elements that are missing from a file's drawing, because users would not see them."""
 
 from __future__ import annotations
 
@@ -15,15 +15,15 @@ from engine.bpmn.vocabulary import BPMNDI
 _DRAWN: Final = etree.XPath("//di:BPMNShape/@bpmnElement | //di:BPMNEdge/@bpmnElement", namespaces={"di": BPMNDI})
 _COLLAPSED: Final = etree.XPath("//di:BPMNShape[@isExpanded = 'false']/@bpmnElement", namespaces={"di": BPMNDI})
 _PLANES: Final = etree.XPath("//di:BPMNPlane/@bpmnElement", namespaces={"di": BPMNDI})
-_MOST: Final = 5  # that are named
+_MOST: Final = 5  # element IDs in one problem
 
 
 def tell_undrawn(root: etree._Element, processes: Iterable[Process], context: ParseContext) -> None:
-    """Report elements and flows without a place in a drawing that shows others.
+    """Report the elements and flows that a partial drawing does not show.
 
-    A file without any drawing gets one. What is inside a collapsed sub-process may be left out.
+    A file with no drawing gets an automatic layout instead. The content of a collapsed sub-process need not be drawn.
     """
-    drawn = {str(found).rpartition(":")[2] for found in _DRAWN(root)}
+    drawn = {str(element_ref).rpartition(":")[2] for element_ref in _DRAWN(root)}
     if not drawn:
         return
     hidden = set(map(str, _COLLAPSED(root))) - set(map(str, _PLANES(root)))
@@ -31,12 +31,14 @@ def tell_undrawn(root: etree._Element, processes: Iterable[Process], context: Pa
         if not process.executable or process.global_task:
             continue
         missing = [element for element in process.elements.values() if element.id not in drawn]
-        unseen = [element.id for element in missing if not _is_inside(element.scope, hidden, process)]
-        lines = [flow for flow in process.flows.values() if flow.id not in drawn]
-        unseen += [flow.id for flow in lines if {flow.source, flow.target} <= drawn]
-        if unseen:
-            told = ", ".join(unseen[:_MOST]) + (" …" if len(unseen) > _MOST else "")
-            problem = rules.NOT_DRAWN.problem(element_id=unseen[0], file=context.file, elements=told, count=len(unseen))
+        undrawn_ids = [element.id for element in missing if not _is_inside(element.scope, hidden, process)]
+        undrawn_flows = [flow for flow in process.flows.values() if flow.id not in drawn]
+        undrawn_ids += [flow.id for flow in undrawn_flows if {flow.source, flow.target} <= drawn]
+        if undrawn_ids:
+            listed_ids = ", ".join(undrawn_ids[:_MOST]) + (" …" if len(undrawn_ids) > _MOST else "")
+            problem = rules.NOT_DRAWN.problem(
+                element_id=undrawn_ids[0], file=context.file, elements=listed_ids, count=len(undrawn_ids)
+            )
             context.problems.append(problem)
 
 

@@ -1,8 +1,8 @@
-"""A read BPMN file as typed, immutable values; knows the XML's meaning, not how it is executed.
+"""The typed, immutable model of a parsed BPMN file. It describes the XML's meaning, not its execution.
 
-Everything the reader met is here or in `Definitions.unread`, so that nothing is cut without a word. Texts that start
-with `=` are FEEL expressions (kept without the `=` in `Expression.text`), all others are literals, as Camunda 8 reads
-them.
+Everything in the file is either in the model or in `Definitions.unread`, so nothing is dropped silently. As in Camunda
+8, a text that starts with `=` is a FEEL expression (stored without the `=` in `Expression.text`), and any other text is
+a literal.
 """
 
 from __future__ import annotations
@@ -58,7 +58,7 @@ class EventKind(StrEnum):
 
 
 class TimerKind(StrEnum):
-    """Which of the three children a timer definition has."""
+    """Whether a timer is defined by a date, a duration or a cycle."""
 
     DATE = "timeDate"
     DURATION = "timeDuration"
@@ -89,7 +89,7 @@ class Timer:
 
     kind: TimerKind
     value: Expression
-    until: Expression | None = None  # of a cycle: when it ends, where that is said beside it
+    until: Expression | None = None  # the end of a cycle, if the file gives it separately
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,8 +99,8 @@ class Message:
     id: str
     name: Expression
     correlation_key: Expression | None = None
-    by_name: bool = False  # the file is of a dialect without such keys: its name alone finds the receiver
-    any_until: str | None = None  # while the key is null any message of the name is taken; the first sets this variable
+    by_name: bool = False  # the file's dialect has no correlation keys, so only the name is matched
+    any_until: str | None = None  # the key's variable; while it is null, any message of this name sets it
 
 
 @dataclass(frozen=True, slots=True)
@@ -124,7 +124,7 @@ class EventDefinition:
 
 @dataclass(frozen=True, slots=True)
 class MultiInstance:
-    """zeebe:loopCharacteristics: a body for each item of a collection, in parallel or one after another."""
+    """Multi-instance settings: the activity runs once per item of a collection, in parallel or in sequence."""
 
     sequential: bool
     input_collection: Expression | None = None
@@ -141,7 +141,7 @@ class MultiInstance:
 
 @dataclass(frozen=True, slots=True)
 class StandardLoop:
-    """bpmn:standardLoopCharacteristics: again while the condition holds, at most so many runs."""
+    """A standard loop: the activity repeats while the condition holds, up to `maximum` times."""
 
     test_before: bool = False
     maximum: int | None = None
@@ -150,21 +150,21 @@ class StandardLoop:
 
 @dataclass(frozen=True, slots=True)
 class AdHoc:
-    """What an ad-hoc sub-process says of what is inside it."""
+    """The settings that control the activities in an ad-hoc sub-process."""
 
-    sequential: bool = False  # ordering: one after another
+    sequential: bool = False  # whether the activities run one at a time
     completion_condition: Expression | None = None
-    cancel_remaining: bool = True  # what still runs when the condition holds is called off
-    active_elements: Expression | None = None  # zeebe:adHoc: ids of what begins at once
-    output_collection: str | None = None  # zeebe:adHoc: takes a result for each choice, when what follows from it ends
-    output_element: Expression | None = None  # the result
+    cancel_remaining: bool = True  # cancel running activities when the completion condition holds
+    active_elements: Expression | None = None  # zeebe:adHoc: the IDs of the activities that start at once
+    output_collection: str | None = None  # zeebe:adHoc: gets a result when each chosen activity's path ends
+    output_element: Expression | None = None  # the result to collect
 
 
 @dataclass(frozen=True, slots=True)
 class UserTaskSettings:
-    """Who may do a user task and until when; all texts literal or FEEL."""
+    """The assignment, dates and form of a user task. Each expression is a literal or FEEL."""
 
-    name: Expression | None = None  # where it is worked out; else the element's own
+    name: Expression | None = None  # a computed task name; if None, the element's name is used
     assignee: Expression | None = None
     candidate_groups: Expression | None = None  # literal: comma-separated; FEEL: a list or a string
     candidate_users: Expression | None = None
@@ -192,12 +192,12 @@ class ScriptSettings:
 
     expression: Expression
     result_variable: str | None = None
-    result_as: str = ""  # variables: the entries of the context that it makes; else the value
+    result_as: str = ""  # "variables" stores each entry of the resulting context; "" stores the value
 
 
 @dataclass(frozen=True, slots=True)
 class CallSettings:
-    """zeebe:calledElement: which process is called, bound how, and whether all variables are handed over."""
+    """The process that a call activity calls, its version binding, and whether all variables are passed."""
 
     process_id: Expression
     binding: str = "latest"  # latest | deployment | versionTag | version
@@ -205,18 +205,19 @@ class CallSettings:
     version: int | None = None  # with binding `version`
     propagate_all_parent_variables: bool = True
     propagate_all_child_variables: bool = False
-    is_standard: bool = False  # said by the standard's own attribute: data associations alone hand variables over
+    is_standard: bool = False  # uses the standard attribute, so variables pass through data associations
 
 
 @dataclass(frozen=True, slots=True)
 class DecisionSettings:
-    """zeebe:calledDecision: which decision is made, bound how, and the variable that takes its result."""
+    """The decision that a task evaluates, its version binding, and the variable that receives the result."""
 
     decision_id: Expression
     result_variable: str | None = None
     binding: str = "latest"  # latest | deployment | versionTag
     version_tag: str | None = None
-    result_as: str = ""  # rows: resultList | singleResult | collectEntries | singleEntry | variables; else the value
+    # resultList | singleResult | collectEntries | singleEntry | variables; "" for the value
+    result_as: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -313,16 +314,16 @@ class Process:
 
 @dataclass(frozen=True, slots=True)
 class Unread:
-    """An XML element or attribute that the reader has no place for; the gate refuses it or knows it is harmless."""
+    """An XML element or attribute that the model cannot represent. Validation rejects it unless harmless."""
 
     element_id: str | None  # nearest element with an id
     tag: str  # "{namespace}local"
     attribute: str | None = None
     line: int | None = None
-    owner: str = ""  # tag of the XML element around it
-    value: str = ""  # of an attribute, or the text inside an element
-    process: str = ""  # id of the process around it
-    inside: str = ""  # the first flow node or flow that went with it
+    owner: str = ""  # tag of the parent XML element
+    value: str = ""  # the attribute's value or the element's text
+    process: str = ""  # ID of the enclosing process
+    inside: str = ""  # tag of the first flow node or sequence flow nested in it
 
 
 @dataclass(frozen=True, slots=True)

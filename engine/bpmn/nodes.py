@@ -1,4 +1,4 @@
-"""One flow node: its attributes, event definitions, loop and settings → `Element`, still without its flows."""
+"""Reads a flow node's attributes, events, loop and settings into an `Element`. Flows are added later."""
 
 from __future__ import annotations
 
@@ -42,19 +42,19 @@ _WITH_DEFAULT = v.ACTIVITIES | v.GATEWAYS
 
 @dataclass(slots=True)
 class Node:
-    """A read flow node, what it says about its flows, and the XML of what is inside it."""
+    """A parsed flow node, with the flow IDs that it lists and the XML of its nested elements."""
 
     element: Element
     incoming: list[str]
     outgoing: list[str]
     inside: list[etree._Element]
     operation: str | None = None  # id of the operation of an interface that a task calls
-    is_foreign: bool = False  # whether another engine's own attributes say what it does
+    is_foreign: bool = False  # whether the node has untranslated attributes of another engine
 
 
 @dataclass(slots=True)
 class _Parts:
-    """The child elements of a node, sorted."""
+    """The child elements of a node, grouped by purpose."""
 
     kind: ElementKind
     incoming: list[str] = field(default_factory=list)
@@ -70,14 +70,18 @@ class _Parts:
 
 
 def _is_worked_out(name: str, context: ParseContext) -> bool:
-    """Tell whether a task's name is an expression; with only our settings in a file, one that can be translated."""
+    """Return whether a task's name is an expression.
+
+    In a file that has only Zeebe settings, the name must be a translatable `${…}` expression. In a file that declares
+    Camunda 8 as its platform, names are always literals.
+    """
     if context.of_camunda_8:
         return not context.for_camunda_8 and bool(expression(name).written)
     return is_juel(name) or is_marked(name)
 
 
 def read_node(xml: etree._Element, kind: ElementKind, scope: str, roots: Roots, context: ParseContext) -> Node:
-    """Read one flow node. The id is empty when the file gives none; that is reported."""
+    """Read one flow node. A missing ID is reported and left empty."""
     attributes = Attributes(xml, context)
     attributes.element_id = attributes.name("id") or None
     element_id = attributes.element_id or ""
@@ -93,12 +97,12 @@ def read_node(xml: etree._Element, kind: ElementKind, scope: str, roots: Roots, 
     reference = attributes.reference("messageRef") if kind in _WITH_MESSAGE else None
     has_operation = kind in _WITH_OPERATION and not context.of_camunda_8
     operation = attributes.reference("operationRef") if has_operation else None
-    interrupting = "cancelActivity" if is_boundary else "isInterrupting"
+    interrupting_attribute = "cancelActivity" if is_boundary else "isInterrupting"
     name = attributes.name("name")
     if name and _is_worked_out(name, context):
         settings.user_task["name"] = expression(name)
-    if worked_out := settings.properties.get("saanphaen:taskName"):
-        settings.user_task["name"] = expression(worked_out)
+    if name_expression := settings.properties.get("saanphaen:taskName"):
+        settings.user_task["name"] = expression(name_expression)
     element = Element(
         id=element_id,
         kind=kind,
@@ -108,7 +112,9 @@ def read_node(xml: etree._Element, kind: ElementKind, scope: str, roots: Roots, 
         default_flow=attributes.reference("default") if kind in _WITH_DEFAULT else None,
         events=tuple(_events(parts, "" if context.of_camunda_8 else element_id)),
         attached_to=attributes.reference("attachedToRef") if is_boundary else None,
-        interrupting=_interrupts(attributes, interrupting, parts, context) if is_boundary or is_start else True,
+        interrupting=_interrupts(attributes, interrupting_attribute, parts, context)
+        if is_boundary or is_start
+        else True,
         triggered_by_event=attributes.flag("triggeredByEvent", default=False) if kind in v.CONTAINERS else False,
         parallel_multiple=attributes.flag("parallelMultiple", default=False) if catches else False,
         instantiate=(
@@ -177,12 +183,12 @@ def _read_rest(xml: etree._Element, parts: _Parts, element_id: str, roots: Roots
 
 def _read_event_part(xml: etree._Element, parts: _Parts, element_id: str, roots: Roots, context: ParseContext) -> bool:
     if xml.tag == v.EVENT_DEFINITION_REF:
-        named = v.reference(context.text_in(xml, element_id))
-        if not named:
+        event_id = v.reference(context.text_in(xml, element_id))
+        if not event_id:
             context.report(rules.WITHOUT_EFFECT, xml, element_id, name=v.local(str(xml.tag)))
             return True
-        found = find_event(("eventDefinitionRef", named), xml, roots, context, element_id)
-        parts.events += [] if found is None else [found]
+        event = find_event(("eventDefinitionRef", event_id), xml, roots, context, element_id)
+        parts.events += [] if event is None else [event]
         return True
     kind = v.EVENT_DEFINITIONS.get(str(xml.tag))
     if kind is None:
@@ -206,38 +212,42 @@ def _read_repetition(xml: etree._Element, parts: _Parts, element_id: str, roots:
 def _message(
     reference: str | None, xml: etree._Element, parts: _Parts, roots: Roots, context: ParseContext
 ) -> Message | None:
-    """Return the message of a send or receive task; where work is done instead, its message flow says nothing."""
+    """Return the message of a send or receive task. A task with a worker ignores its message flow."""
     if parts.kind not in _WITH_MESSAGE or (reference is None and parts.settings.has_work):
         return None
     return find_message(reference, xml, roots, context, xml.get("id"))
 
 
-def _events(parts: _Parts, own_code: str) -> Iterator[EventDefinition]:
-    """Yield the event definitions; a message that only a message flow names gives way to work.
+def _events(parts: _Parts, fallback_code: str) -> Iterator[EventDefinition]:
+    """Yield the event definitions. A message inferred from a flow is dropped if the event has a worker.
 
-    What is thrown without naming an error or escalation has a code of its own: only who catches all hears it.
+    A throw event that names no error or escalation gets `fallback_code`, so only catch-all events catch it.
     """
     for event in parts.events:
-        is_carried = event.message is not None and event.reference is None
-        if is_carried and parts.settings.has_work:
+        from_message_flow = event.message is not None and event.reference is None
+        if from_message_flow and parts.settings.has_work:
             yield replace(event, message=None)
         elif parts.kind in _THROWING and event.kind in _CODED and event.code is None and event.reference is None:
-            yield replace(event, code=Expression(own_code, is_feel=False) if own_code else None)
+            yield replace(event, code=Expression(fallback_code, is_feel=False) if fallback_code else None)
         else:
             yield event
 
 
 def _interrupts(attributes: Attributes, name: str, parts: _Parts, context: ParseContext) -> bool:
-    """Tell whether an event interrupts; one that catches only errors or a cancellation does so however it is drawn."""
-    said = attributes.flag(name, default=True)
-    if said or not parts.events or any(event.kind not in (EventKind.ERROR, EventKind.CANCEL) for event in parts.events):
-        return said
+    """Return whether an event interrupts. Error and cancel events always do, however they are drawn."""
+    interrupts = attributes.flag(name, default=True)
+    if (
+        interrupts
+        or not parts.events
+        or any(event.kind not in (EventKind.ERROR, EventKind.CANCEL) for event in parts.events)
+    ):
+        return interrupts
     context.report(rules.ERROR_NON_INTERRUPTING, attributes.xml, attributes.element_id)
     return True
 
 
 def _undoes_by_event(parts: _Parts) -> bool:
-    """Tell whether an event sub-process begins with compensation: that it is for it says the same again."""
+    """Return whether a sub-process has a compensation start event, making `isForCompensation` redundant."""
     starts = (child for child in parts.inside if child.tag == v.START_EVENT)
     return any(start.find(v.COMPENSATION) is not None for start in starts)
 
@@ -254,7 +264,7 @@ def _ad_hoc(attributes: Attributes, parts: _Parts) -> AdHoc:
 
 
 def _call(attributes: Attributes, settings: Settings, context: ParseContext) -> CallSettings | None:
-    """Return which process is called: zeebe's word, else the standard's own attribute."""
+    """Return the called process from the Zeebe setting, or else from the standard attribute."""
     standard = attributes.text("calledElement")
     if standard is not None and standard.partition(":")[0] in attributes.xml.nsmap:  # the standard writes a QName
         standard = v.reference(standard)

@@ -1,4 +1,4 @@
-"""What is noted while a file is read: what has no place in the model or contradicts itself; typed attributes."""
+"""Collects unread XML and problems while a file is parsed, and reads typed attributes."""
 
 from __future__ import annotations
 
@@ -16,7 +16,8 @@ from engine.bpmn.model import Expression, Unread
 from engine.bpmn.vocabulary import EXTENSION_ELEMENTS, NODE_KINDS, SEQUENCE_FLOW, local, reference
 from engine.problems import Problem, Rule
 
-# Name characters of XML 1.0 without the colon; the first one is not looked at, as some modelers begin with a digit.
+# The name characters of XML 1.0, without the colon. The first character has no extra restriction, because some modelers
+# start IDs with a digit.
 _ID = re.compile(
     r"[-.0-9A-Z_a-z\u00B7\u00C0-\u00D6\u00D8-\u00F6\u00F8-\u037D\u037F-\u1FFF\u200C\u200D\u203F\u2040"
     r"\u2070-\u218F\u2C00-\u2FEF\u3001-\uD7FF\uF900-\uFDCF\uFDF0-\uFFFD\U00010000-\U000EFFFF]*"
@@ -32,42 +33,45 @@ class ParseContext:
         self.limits = limits
         self.unread: list[Unread] = []
         self.problems: list[Problem] = []
-        self.forms: dict[str, str] = {}  # that stand in the file, by the ids that their tasks name
-        self.made: set[etree._Element] = set()  # settings that are no part of the file: dialects were read into them
+        self.forms: dict[str, str] = {}  # embedded forms, by the IDs that their tasks refer to
+        self.made: set[etree._Element] = set()  # created by dialect translation
         self.process = ""  # id of the process that is being read
         self.feel_everywhere = False  # the file declares FEEL as its expression language
-        self.items_are_names = False  # in that dialect a loop names variables where the standard refers to data
-        self.of_camunda_8 = False  # the file is in that dialect alone, which asks for more than others do
-        self.for_camunda_8 = False  # it says so itself
-        self.has_own_settings = False  # it has settings of this engine (zeebe:), maybe beside those of another
+        self.items_are_names = False  # the dialect's loops name variables instead of data items
+        self.of_camunda_8 = False  # the file uses only that dialect, which is stricter
+        self.for_camunda_8 = False  # the file names Camunda 8 as its platform
+        self.has_own_settings = False  # the file has zeebe: settings, possibly beside foreign ones
         self._ids: frozenset[str | None] | None = None
 
     def ids_around(self, xml: etree._Element) -> frozenset[str | None]:
-        """Return all ids of the file that an element stands in."""
+        """Return all IDs in the file that contains an element."""
         if self._ids is None:
-            self._ids = frozenset(each.get("id") for each in xml.getroottree().iter("*"))
+            self._ids = frozenset(node.get("id") for node in xml.getroottree().iter("*"))
         return self._ids
 
     def report(self, rule: Rule, xml: etree._Element, element_id: str | None, **facts: object) -> None:
-        """Note a contradiction at an XML element."""
+        """Record a problem at an XML element."""
         problem = rule.problem(element_id=element_id, file=self.file, line=xml.sourceline, **facts)
         self.problems.append(problem)
 
     def dangling(self, xml: etree._Element, element_id: str | None, attribute: str, reference: str) -> None:
-        """Note a reference into nothing."""
+        """Record a reference that is empty or points to a missing ID."""
         rule = rules.DANGLING_REFERENCE if reference else rules.EMPTY_REFERENCE
         self.report(rule, xml, element_id, attribute=attribute, reference=reference)
 
     @contextmanager
     def describing(self, *, only: bool = True) -> Iterator[None]:
-        """Weigh what is noted meanwhile as found in something that `only` describes."""
+        """Downgrade the problems recorded in this block, because they concern a part that is not executed.
+
+        If `only` is false, the part is more than a description, and its problems stay unchanged.
+        """
         first = len(self.problems)
         yield
         if only:
             self.problems[first:] = map(rules.in_description, self.problems[first:])
 
     def leave(self, xml: etree._Element, element_id: str | None) -> None:
-        """Note an XML element, with all that is in it, for which the model has no place; extensions one by one."""
+        """Record an XML element that the model cannot represent. Extensions are recorded one by one."""
         if xml.tag == EXTENSION_ELEMENTS:
             for child in xml.iterchildren("*"):
                 self.leave(child, element_id)
@@ -75,7 +79,7 @@ class ParseContext:
         parent = xml.getparent()
         owner = "" if parent is None else str(parent.tag)
         inside = next(xml.iterdescendants(*NODE_KINDS, SEQUENCE_FLOW), None)
-        found = Unread(
+        unread = Unread(
             element_id,
             str(xml.tag),
             line=xml.sourceline,
@@ -84,24 +88,24 @@ class ParseContext:
             process=self.process,
             inside="" if inside is None else local(str(inside.tag)),
         )
-        self.unread.append(found)
+        self.unread.append(unread)
 
     def text_in(self, xml: etree._Element, element_id: str | None) -> str:
-        """Return the text of an element that holds nothing else; what it holds besides is noted."""
+        """Return the text of a text-only element, recording any child elements as unread."""
         if len(xml):
             for child in xml.iterchildren("*"):
                 self.leave(child, element_id)
         return text_of(xml)
 
     def words_in(self, xml: etree._Element, element_id: str | None) -> str:
-        """Return the text of a documentation, which may hold markup; a flow node in it is noted."""
+        """Return the text of a documentation element. Markup is allowed, but a nested flow node is recorded."""
         if len(xml) and next(xml.iterdescendants(*NODE_KINDS, SEQUENCE_FLOW), None) is not None:
             self.leave(xml, element_id)
         return text_of(xml)
 
 
 class Attributes:
-    """The attributes of one XML element: each is taken once, `close` notes those that nobody took."""
+    """Reads the attributes of one XML element. Each is taken once, and `close` records the rest as unread."""
 
     __slots__ = ("_context", "_left", "element_id", "xml")
 
@@ -130,7 +134,7 @@ class Attributes:
         return value
 
     def reference(self, name: str) -> str | None:
-        """Take a QName reference; its prefix says nothing, as everything is in one file, nor does an empty one."""
+        """Take a QName reference, or None if it is empty. The prefix is ignored, as all IDs are in one file."""
         value = self._left.pop(name, None)
         if value is None:
             return None
@@ -143,14 +147,14 @@ class Attributes:
         value = self._left.pop(name, None)
         if value is None:
             return default
-        known = _BOOLEANS.get(value.strip())
-        if known is not None:
-            return known
+        parsed = _BOOLEANS.get(value.strip())
+        if parsed is not None:
+            return parsed
         self._report(rules.BAD_ATTRIBUTE, {"attribute": name, "expected": "true or false", "value": value})
         return default
 
     def choice(self, name: str, default: str, *others: str) -> str:
-        """Take one of several words."""
+        """Take an attribute that must have one of the given values."""
         value = self._left.pop(name, None)
         if value is None or value in (default, *others):
             return value or default
@@ -166,7 +170,7 @@ class Attributes:
     def whole_number(self, name: str, *, default: None = None) -> int | None: ...
 
     def whole_number(self, name: str, *, default: int | None = None) -> int | None:
-        """Take a whole number from 1 on."""
+        """Take a positive integer."""
         value = self._left.pop(name, None)
         if value is None:
             return default
@@ -185,7 +189,7 @@ class Attributes:
         self._context.report(rule, self.xml, self.element_id or self.xml.get("id"), **facts)
 
     def close(self) -> None:
-        """Note every attribute that nobody took."""
+        """Record every attribute that was not taken as unread."""
         if not self._left:
             return
         parent = self.xml.getparent()
@@ -199,20 +203,20 @@ class Attributes:
 
 
 def expression(text: str) -> Expression:
-    """Return a text of the diagram: FEEL when it begins with `=` or can be translated from `${…}`, else a literal."""
+    """Parse a text as FEEL if it starts with `=` or is a translatable `${…}`, and otherwise as a literal."""
     stripped = text.strip()
     if stripped.startswith("="):
         return Expression(stripped[1:].strip(), is_feel=True)
     if is_juel(stripped):
         try:
             return Expression(to_feel(stripped), is_feel=True, written=stripped)
-        except Untranslatable:  # the gate asks again, to tell why
+        except Untranslatable:  # validation translates it again to report the reason
             return Expression(text, is_feel=False)
     return Expression(text, is_feel=False)
 
 
 def is_marked(text: str) -> bool:
-    """Tell whether a text of another engine is FEEL: it begins with `=`, and is no ornament such as `== a ==`."""
+    """Return whether a text is marked as FEEL: it starts with `=` and is not decoration like `== a ==`."""
     stripped = text.strip()
     return stripped.startswith("=") and stripped[1:2] not in ("", "=")
 

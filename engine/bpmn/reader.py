@@ -1,4 +1,8 @@
-"""A BPMN file → `Definitions`: a pass over the nodes, one over the flows, no recursion, nothing cut without a word."""
+"""Reads a BPMN file into `Definitions`.
+
+The reader makes one pass over the nodes and one over the flows, without recursion. It records everything that it cannot
+represent.
+"""
 
 from __future__ import annotations
 
@@ -42,7 +46,7 @@ def read(data: bytes, file: str, limits: Limits = _DEFAULT_LIMITS) -> Definition
     """Read a BPMN 2.0 file.
 
     Raises:
-        UnreadableXml: The bytes are no BPMN 2.0 XML, are hostile, or are beyond the limits.
+        UnreadableXml: The bytes are not BPMN 2.0 XML, are unsafe, or exceed the limits.
     """
     root = parse(data, file, limits)
     context = ParseContext(file, limits)
@@ -73,13 +77,13 @@ def read(data: bytes, file: str, limits: Limits = _DEFAULT_LIMITS) -> Definition
         elif child.tag != PROPERTY and not read_root(child, roots, context):
             context.leave(child, child.get("id"))
     roots.carried = carried_messages(root, roots.messages, by_name=not context.of_camunda_8)
-    joined = _read_associations(root)
+    associations = _read_associations(root)
     settle(processes_xml, context)
-    one_runs = not all(map(_is_drawing, processes_xml))
+    has_executable_process = not all(map(_is_drawing, processes_xml))
     processes = []
     for xml in processes_xml:
-        with context.describing(only=one_runs and _is_drawing(xml)):
-            processes.append(_read_process(xml, roots, joined, correlation, context))
+        with context.describing(only=has_executable_process and _is_drawing(xml)):
+            processes.append(_read_process(xml, roots, associations, correlation, context))
     processes += [read_global_task(xml, roots, context) for xml in tasks_xml]
     if has_diagram:
         tell_undrawn(root, processes, context)
@@ -99,34 +103,34 @@ def _is_drawing(process: etree._Element) -> bool:
 
 
 def _report_duplicates(root: etree._Element, context: ParseContext) -> None:
-    seen: Counter[str] = Counter()
-    second: dict[str, etree._Element] = {}
+    id_counts: Counter[str] = Counter()
+    duplicates: dict[str, etree._Element] = {}
     for xml in root.iter(f"{{{v.BPMN}}}*"):
         if xml.tag == v.DEFINITIONS:
             continue
         xml_id = xml.get("id")
         if xml_id is not None:
-            seen[xml_id] += 1
-            if seen[xml_id] == 2:  # noqa: PLR2004 - the second is the duplicate
-                second[xml_id] = xml
-    of_notes = Counter(xml.get("id") for xml in root.iter(*_NOTES)) if second else Counter()
-    for xml_id, xml in second.items():
-        with context.describing(only=of_notes[xml_id] == seen[xml_id]):
-            context.report(rules.DUPLICATE_ID, xml, xml_id, id=xml_id, count=seen[xml_id])
+            id_counts[xml_id] += 1
+            if id_counts[xml_id] == 2:  # noqa: PLR2004 - the second is the duplicate
+                duplicates[xml_id] = xml
+    note_id_counts = Counter(xml.get("id") for xml in root.iter(*_NOTES)) if duplicates else Counter()
+    for xml_id, xml in duplicates.items():
+        with context.describing(only=note_id_counts[xml_id] == id_counts[xml_id]):
+            context.report(rules.DUPLICATE_ID, xml, xml_id, id=xml_id, count=id_counts[xml_id])
 
 
 def _read_associations(root: etree._Element) -> _Associations:
-    """Return what each element is joined to by associations, whichever way they are drawn."""
-    found: dict[str, list[str]] = {}
+    """Return the IDs that each element is associated with, in either direction."""
+    associations: dict[str, list[str]] = {}
     for xml in root.iter(v.ASSOCIATION):
         ends = [reference(xml.get(name)) for name in ("sourceRef", "targetRef")]
-        for one, other in (ends, reversed(ends)):
-            found.setdefault(one, []).append(other)
-    return found
+        for element_id, associated_id in (ends, reversed(ends)):
+            associations.setdefault(element_id, []).append(associated_id)
+    return associations
 
 
 def _read_process(
-    xml: etree._Element, roots: Roots, joined: _Associations, correlation: Correlation, context: ParseContext
+    xml: etree._Element, roots: Roots, associations: _Associations, correlation: Correlation, context: ParseContext
 ) -> Process:
     attributes = Attributes(xml, context)
     attributes.element_id = attributes.name("id") or None
@@ -160,7 +164,7 @@ def _read_process(
     objects = objects_of(children, roots.data)
     elements = {
         element.id: apply_data(element, roots.data, context)
-        for element in _elements(nodes, flows, lanes, joined, context, xml=xml).values()
+        for element in _elements(nodes, flows, lanes, associations, context, xml=xml).values()
     }
     for element_id in elements.keys() & objects.keys():
         elements[element_id] = replace(elements[element_id], data_objects=objects[element_id])
@@ -184,7 +188,7 @@ def _read_process(
 def _read_inside(
     process_id: str, inside: list[etree._Element], roots: Roots, context: ParseContext
 ) -> tuple[dict[str, Node], Flows, list[etree._Element], dict[str, tuple[str, ...]]]:
-    """Visit everything in a process in document order with a stack of our own: depth costs nothing."""
+    """Read the contents of a process in document order, with an explicit stack so that any depth is safe."""
     nodes: dict[str, Node] = {}
     flows = Flows(context)
     lanes: list[etree._Element] = []
@@ -202,7 +206,7 @@ def _read_inside(
         node = read_node(xml, kind, scope, roots, context)
         element_id = node.element.id
         if not element_id or element_id in nodes or element_id == process_id:
-            continue  # reported; what is inside cannot be told apart from the first one's
+            continue  # the missing or duplicate ID is already reported, and its content has no unique scope
         nodes[element_id] = node
         children[scope].append(element_id)
         if kind in v.CONTAINERS:
@@ -215,11 +219,12 @@ def _elements(
     nodes: Mapping[str, Node],
     flows: Flows,
     lanes: list[etree._Element],
-    joined: _Associations,
+    associations: _Associations,
     context: ParseContext,
     *,
     xml: etree._Element,
 ) -> dict[str, Element]:
+    """Return the elements with their flows, boundary events, compensation handlers and lanes filled in."""
     lane_of = read_lanes(lanes, nodes, context)
     boundary: dict[str, list[str]] = {}
     for node in nodes.values():
@@ -237,25 +242,28 @@ def _elements(
             default_flow=_existing(element, "default", element.default_flow, flows.read, context),
             attached_to=_existing(element, "attachedToRef", element.attached_to, nodes, context),
             boundary=tuple(boundary.get(element_id, ())),
-            handlers=_handlers(element, joined, nodes),
-            broken_association=any(other not in context.ids_around(xml) for other in joined.get(element_id, ())),
+            handlers=_handlers(element, associations, nodes),
+            broken_association=any(other not in context.ids_around(xml) for other in associations.get(element_id, ())),
             lane=lane_of.get(element_id),
         )
     return elements
 
 
-def _handlers(element: Element, joined: _Associations, nodes: Mapping[str, Node]) -> tuple[str, ...]:
-    """Return the activities that a compensation boundary event is joined to; notes may be joined to it, too."""
+def _handlers(element: Element, associations: _Associations, nodes: Mapping[str, Node]) -> tuple[str, ...]:
+    """Return the activities associated with a compensation boundary event, ignoring associated notes."""
     if element.kind is not ElementKind.BOUNDARY_EVENT or element.event_kind is not EventKind.COMPENSATE:
         return ()
-    found = dict.fromkeys(other for other in joined.get(element.id, ()) if other in nodes)
-    return tuple(other for other in found if nodes[other].element.for_compensation) or tuple(found)[:1]
+    associated_ids = dict.fromkeys(other for other in associations.get(element.id, ()) if other in nodes)
+    return (
+        tuple(other for other in associated_ids if nodes[other].element.for_compensation) or tuple(associated_ids)[:1]
+    )
 
 
 def _existing(
-    element: Element, attribute: str, reference: str | None, known: Mapping[str, object], context: ParseContext
+    element: Element, attribute: str, reference: str | None, targets: Mapping[str, object], context: ParseContext
 ) -> str | None:
-    if reference is None or reference in known:
+    """Return the reference if its target exists. Otherwise report it and return None."""
+    if reference is None or reference in targets:
         return reference
     context.problems.append(
         rules.DANGLING_REFERENCE.problem(

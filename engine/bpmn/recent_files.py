@@ -1,4 +1,4 @@
-"""Keeps the last few parsed BPMN files. Proposing one version needs its diagram and the one in force many times."""
+"""Caches the last few parsed BPMN files. A proposal reads its diagram and the active one many times."""
 
 from __future__ import annotations
 
@@ -10,11 +10,11 @@ from engine.bpmn.reader import read
 from engine.cache import Cache
 
 _RECENT: Final[Cache[tuple[bytes, str, Limits], Definitions]] = Cache(4)  # two files each for two proposals at once
-_LARGEST_KEPT: Final = 1_000_000  # bytes
+_LARGEST_KEPT: Final = 1_000_000
 
 
 def read_recent(data: bytes, file: str, limits: Limits) -> Definitions:
-    """Return what `read` does, without parsing the same content again.
+    """Parse a file like `read`, reusing the result if the same content was parsed recently.
 
     Raises:
         UnreadableXml: The bytes are not BPMN 2.0 XML, or exceed the limits.

@@ -1,8 +1,8 @@
-"""References of what joins, shows or names other elements and moves no token itself: each leads to something.
+"""Checks the references of elements that are not executed, such as associations and participants.
 
-What the engine executes, and the ends of message flows, are looked up where they are read. Source of the attributes:
-the XML schemas of BPMN 2.0.2: they are IDREFs, which lead nowhere else, or QNames, which may lead into an imported
-file by another namespace.
+References of executed elements and the ends of message flows are checked where they are read. The attributes come from
+the XML schemas of BPMN 2.0.2. Each is either an IDREF, which always points into the same file, or a QName, which can
+point into an imported file through another namespace.
 """
 
 from __future__ import annotations
@@ -27,23 +27,30 @@ _ITEMS: Final = (bpmn("loopDataInputRef"), bpmn("loopDataOutputRef"))
 
 
 def check_references(root: etree._Element, context: ParseContext) -> None:
-    """Report references to ids that the file does not have; what lacks data or a handler thereby is refused itself."""
-    items = [] if context.items_are_names else list(root.iter(*_ITEMS))
-    found = list(root.iter(*_REFERENCES))
-    if not found and not items:
+    """Report references to IDs that the file lacks.
+
+    An element that is left without data or a handler by such a reference is rejected separately.
+    """
+    loop_refs = [] if context.items_are_names else list(root.iter(*_ITEMS))
+    referrers = list(root.iter(*_REFERENCES))
+    if not referrers and not loop_refs:
         return
     ids = context.ids_around(root)
-    target = root.get("targetNamespace")
-    silent = without_message(root)
-    for xml in found:
+    target_namespace = root.get("targetNamespace")
+    ids_without_message = without_message(root)
+    for xml in referrers:
         for attribute in _REFERENCES[str(xml.tag)]:
-            prefix, _, named = (xml.get(attribute) or "").strip().rpartition(":")
-            if not named or named in ids or (prefix and xml.nsmap.get(prefix, target) != target):
+            prefix, _, referenced_id = (xml.get(attribute) or "").strip().rpartition(":")
+            if (
+                not referenced_id
+                or referenced_id in ids
+                or (prefix and xml.nsmap.get(prefix, target_namespace) != target_namespace)
+            ):
                 continue
-            with context.describing(only=xml.tag != MESSAGE_FLOW or silent.isdisjoint(ends_of(xml))):
-                context.dangling(xml, xml.get("id"), attribute, named)
-    for xml in items:
-        named = reference(text_of(xml))
-        if named not in ids:
+            with context.describing(only=xml.tag != MESSAGE_FLOW or ids_without_message.isdisjoint(ends_of(xml))):
+                context.dangling(xml, xml.get("id"), attribute, referenced_id)
+    for xml in loop_refs:
+        referenced_id = reference(text_of(xml))
+        if referenced_id not in ids:
             activity = next(xml.iterancestors(*NODE_KINDS), root).get("id")
-            context.dangling(xml, activity, local(str(xml.tag)), named)
+            context.dangling(xml, activity, local(str(xml.tag)), referenced_id)

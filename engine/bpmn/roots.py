@@ -1,4 +1,4 @@
-"""What stands beside the processes of a file and is referred to by id: messages, signals, errors, escalations."""
+"""Reads root-level messages, signals, errors and escalations, and the events that refer to them."""
 
 from __future__ import annotations
 
@@ -16,9 +16,9 @@ from engine.bpmn.unmarked_conditions import is_comparison, is_wording, is_worked
 from engine.bpmn.vocabulary import zeebe
 from engine.bpmn.xpath import xpath_to_feel
 
-# FEEL by its names; JUEL by its own and by the one that Java's tools write for it.
+# Substrings that identify FEEL and JUEL, including the URLs that Java tools write for JUEL.
 _KNOWN_LANGUAGES = ("feel", "juel", "java.sun.com/products/jsp", "java.com/products/jsp")
-_TOLD = (v.saanphaen("codeVariable"), v.saanphaen("messageVariable"))  # they take what is caught
+_TOLD = (v.saanphaen("codeVariable"), v.saanphaen("messageVariable"))
 _TIMERS = {v.bpmn(kind.value): kind for kind in TimerKind}
 _UNTIL = v.saanphaen("until")  # when a cycle ends
 
@@ -33,11 +33,11 @@ class Roots:
     escalations: dict[str, Expression | None] = field(default_factory=dict)
     events: dict[str, etree._Element] = field(default_factory=dict)
     data: Data = field(default_factory=Data)
-    carried: dict[str, Message] = field(default_factory=dict)  # by elements that name none, but end a message flow
+    carried: dict[str, Message] = field(default_factory=dict)  # inferred from message flows, by element ID
 
 
 def read_root(xml: etree._Element, roots: Roots, context: ParseContext) -> bool:
-    """Read one child of `definitions` into the roots; False when it is none of them."""
+    """Read one child of `definitions` into `roots`. Return False if it is not a root definition."""
     tag = str(xml.tag)
     if tag in v.EVENT_DEFINITIONS:
         roots.events[str(xml.get("id", ""))] = xml
@@ -76,10 +76,10 @@ def read_event(
 
 
 def find_event(
-    named: tuple[str, str], xml: etree._Element, roots: Roots, context: ParseContext, element_id: str | None
+    attribute_and_id: tuple[str, str], xml: etree._Element, roots: Roots, context: ParseContext, element_id: str | None
 ) -> EventDefinition | None:
-    """Return the event definition at the root of the file that is referred to; notes a reference into nothing."""
-    attribute, reference = named  # what refers, and the id in it
+    """Return the referenced root-level event definition, or report a dangling reference."""
+    attribute, reference = attribute_and_id
     definition = roots.events.get(reference)
     if definition is None:
         context.dangling(xml, element_id, attribute, reference)
@@ -90,7 +90,7 @@ def find_event(
 def find_message(
     reference: str | None, xml: etree._Element, roots: Roots, context: ParseContext, element_id: str | None
 ) -> Message | None:
-    """Return the message that an event or task refers to, else its message flow's; notes a reference into nothing."""
+    """Return the referenced message, or else the message flow's message. Report a dangling reference."""
     if reference is None:
         return roots.carried.get(element_id or "")
     if reference not in roots.messages:
@@ -121,16 +121,16 @@ def _read_referring(attributes: Attributes, kind: EventKind, roots: Roots, conte
     reference = attributes.reference(attribute)
     if reference is not None and reference not in table:
         context.dangling(xml, attributes.element_id, attribute, reference)
-    found = None if reference is None else table.get(reference)
-    by_id = found is None and reference in table and not context.of_camunda_8
+    name_or_code = None if reference is None else table.get(reference)
+    by_id = name_or_code is None and reference in table and not context.of_camunda_8
     if by_id and reference is not None:
-        found = Expression(reference, is_feel=False)
+        name_or_code = Expression(reference, is_feel=False)
     if kind is EventKind.SIGNAL:
-        return EventDefinition(kind, name=found, reference=reference)
+        return EventDefinition(kind, name=name_or_code, reference=reference)
     code_variable, message_variable = (attributes.text(name) for name in _TOLD)
     return EventDefinition(
         kind,
-        code=found,
+        code=name_or_code,
         reference=reference,
         any_code=by_id,
         code_variable=code_variable,
@@ -141,7 +141,7 @@ def _read_referring(attributes: Attributes, kind: EventKind, roots: Roots, conte
 def _read_link_ends(
     xml: etree._Element, context: ParseContext, element_id: str | None
 ) -> tuple[str | None, tuple[str, ...]]:
-    """Return to which link definition a throw leads, and which lead to a catch, where the file says it."""
+    """Return the target and the sources that a link definition declares."""
     target: str | None = None
     sources: list[str] = []
     for child in xml.iterchildren("*"):
@@ -155,12 +155,12 @@ def _read_link_ends(
 
 
 def _link_end(xml: etree._Element, context: ParseContext, element_id: str | None) -> str:
-    """Return the other half of a link; an id that the file does not have says nothing, so that the name counts."""
-    named = v.reference(context.text_in(xml, element_id))
-    if not named or named in context.ids_around(xml):
-        return named
+    """Return the ID of a link's other end, or "" if it does not exist, so that the name is matched instead."""
+    end_id = v.reference(context.text_in(xml, element_id))
+    if not end_id or end_id in context.ids_around(xml):
+        return end_id
     with context.describing():
-        context.dangling(xml, element_id, v.local(str(xml.tag)), named)
+        context.dangling(xml, element_id, v.local(str(xml.tag)), end_id)
     return ""
 
 
@@ -175,8 +175,8 @@ def _read_timer(xml: etree._Element, context: ParseContext, element_id: str | No
         if timer is not None:
             context.report(rules.DOUBLED_SETTING, child, element_id, setting="timer")
         until = Attributes(child, context, element_id).expression(_UNTIL)
-        is_named = is_worked_out(text_of(child))
-        time = read_formal_expression(child, context, element_id, is_condition=is_named, known=_UNTIL)
+        is_computed = is_worked_out(text_of(child))
+        time = read_formal_expression(child, context, element_id, is_condition=is_computed, known=_UNTIL)
         timer = Timer(kind, time, until)
     return timer
 
@@ -202,8 +202,8 @@ def read_formal_expression(
 ) -> Expression:
     """Read an expression written as text; a condition may be a bare true or false, or name FEEL as its language.
 
-    In files that are not for Camunda 8, a condition without any mark is read, too, and the warnings say how; so is a
-    time that is worked out. An attribute that somebody else reads is `known`.
+    Outside Camunda 8 files, a condition or computed time without `=` or `${…}` is also translated, and a warning shows
+    the result. `known` names an attribute that the caller reads itself.
     """
     attributes = Attributes(xml, context, element_id)
     for name in ("id", known):
@@ -211,7 +211,7 @@ def read_formal_expression(
     language = attributes.text("language")
     attributes.close()
     text = context.text_in(xml, element_id)
-    found = expression(text)
+    parsed = expression(text)
     if language is None or "XPath" in language:
         translated = xpath_to_feel(text)
         if translated is None and language is not None and is_comparison(text):
@@ -220,23 +220,23 @@ def read_formal_expression(
             return Expression(translated, is_feel=True, written=text)
     if text and language is not None and _is_foreign(language) and not is_marked(text):
         return Expression(text, is_feel=False, language=language)
-    if found.is_feel or not is_condition:
-        return found
+    if parsed.is_feel or not is_condition:
+        return parsed
     declared = "feel" in language.lower() if language is not None else context.feel_everywhere
-    if found.text in ("true", "false") or (declared and found.text):
-        return Expression(found.text, is_feel=True)
+    if parsed.text in ("true", "false") or (declared and parsed.text):
+        return Expression(parsed.text, is_feel=True)
     if language is not None or context.of_camunda_8 or is_juel(text) or not text or (is_data and is_wording(text)):
-        return found
+        return parsed
     return Expression(unmarked_to_feel(text), is_feel=True, written="" if text.isdigit() else text)
 
 
 def read_data_expression(xml: etree._Element, context: ParseContext, element_id: str | None) -> Expression:
-    """Read what data are taken from: an expression, or several words, which are a text."""
+    """Read the source of a data association. Several plain words are a literal, not an expression."""
     return read_formal_expression(xml, context, element_id, is_condition=True, is_data=True)
 
 
 def _is_foreign(language: str) -> bool:
-    return bool(language.strip()) and not any(known in language.lower() for known in _KNOWN_LANGUAGES)
+    return bool(language.strip()) and not any(marker in language.lower() for marker in _KNOWN_LANGUAGES)
 
 
 def _read_message(xml: etree._Element, roots: Roots, context: ParseContext) -> None:

@@ -1,4 +1,4 @@
-"""What the reader itself finds wrong: a file that cannot be read, and a file that contradicts itself."""
+"""The rules for problems that the reader itself detects: unreadable files and inconsistent files."""
 
 from __future__ import annotations
 
@@ -14,6 +14,7 @@ class UnreadableXml(DeploymentRejected):
     code = "unreadable_xml"
 
 
+# Marks the rules that are only warnings in parts of a file that are not executed.
 _DESCRIBING = "in what only describes"
 
 TOO_LARGE = Rule(
@@ -203,7 +204,7 @@ ASSUMED_EXECUTABLE = Rule(
 
 
 def in_description(problem: Problem) -> Problem:
-    """Return a problem as it weighs in what only describes: a fault of form changes no run there, and is a warning."""
+    """Downgrade a formal error to a warning, for a part of the file that is not executed."""
     return replace(problem, severity=Severity.WARNING) if problem.rule in _OF_FORM else problem
 
 

@@ -1,4 +1,4 @@
-"""Extension elements → settings: zeebe's, and our own under `saanphaen:`."""
+"""Reads the `zeebe:` and `saanphaen:` extension elements into settings."""
 
 from __future__ import annotations
 
@@ -33,12 +33,12 @@ _WORKING = frozenset(
 _USER_TASK = frozenset({ElementKind.USER_TASK})
 
 _NO_EXPRESSION = Expression("", is_feel=False)
-_NOTHING = Expression("null", is_feel=True)  # what an input is that names no source
+_NOTHING = Expression("null", is_feel=True)  # the value of an input without a source
 
 
 @dataclass(slots=True)
 class Settings:
-    """What the extension elements of one node say."""
+    """The settings collected from the extension elements of one node."""
 
     user_task: dict[str, Expression | None] = field(default_factory=dict)
     form: dict[str, str | None] = field(default_factory=dict)
@@ -76,7 +76,7 @@ class Settings:
         )
 
     def work_settings(self) -> WorkSettings | None:
-        """Return the work of a handler or worker; None when there is none."""
+        """Return the settings for a handler or worker, or None if the node has no task definition."""
         if not self.has_work:
             return None
         return WorkSettings(self.work_type or _NO_EXPRESSION, self.retries, dict(self.headers))
@@ -85,7 +85,7 @@ class Settings:
 def read_extensions(
     xml: etree._Element, settings: Settings, kind: ElementKind | None, element_id: str | None, context: ParseContext
 ) -> None:
-    """Read a bpmn:extensionElements; what does not belong on this kind of element is left unread."""
+    """Read a bpmn:extensionElements. Settings that do not apply to this kind of element stay unread."""
     seen: set[str] = set()
     for child in xml.iterchildren("*"):
         tag = str(child.tag)
@@ -150,17 +150,17 @@ def _read_form(xml: etree._Element, settings: Settings, element_id: str | None, 
 
 
 def _read_mappings(xml: etree._Element, settings: Settings, element_id: str | None, context: ParseContext) -> None:
-    around = Attributes(xml, context, element_id)
-    settings.brings_all = around.flag(saanphaen("bringsAll"), default=False)
-    around.close()
+    container_attributes = Attributes(xml, context, element_id)
+    settings.brings_all = container_attributes.flag(saanphaen("bringsAll"), default=False)
+    container_attributes.close()
     for child in xml.iterchildren("*"):
         tag = str(child.tag)
         if tag not in (zeebe("input"), zeebe("output")):
             context.leave(child, element_id)
             continue
         attributes = Attributes(child, context, element_id)
-        unsaid = _NOTHING if tag == zeebe("input") and child.get("source") is None else _NO_EXPRESSION
-        source = attributes.expression("source") or unsaid
+        default_source = _NOTHING if tag == zeebe("input") and child.get("source") is None else _NO_EXPRESSION
+        source = attributes.expression("source") or default_source
         mapping = Mapping_(source, (attributes.text("target") or "").strip())
         (settings.inputs if tag == zeebe("input") else settings.outputs).append(mapping)
         attributes.close()
@@ -184,19 +184,21 @@ def _read_properties(xml: etree._Element, settings: Settings, element_id: str | 
     _read_pairs(Attributes(xml, context, element_id), (zeebe("property"), "name"), settings.properties, context)
 
 
-def _read_pairs(around: Attributes, kind: tuple[str, str], into: dict[str, str], context: ParseContext) -> None:
-    around.close()
-    tag, key = kind
-    element_id = around.element_id
-    for child in around.xml.iterchildren("*"):
+def _read_pairs(
+    container: Attributes, tag_and_key: tuple[str, str], pairs: dict[str, str], context: ParseContext
+) -> None:
+    container.close()
+    tag, key = tag_and_key
+    element_id = container.element_id
+    for child in container.xml.iterchildren("*"):
         if child.tag != tag:
             context.leave(child, element_id)
             continue
         attributes = Attributes(child, context, element_id)
         name = attributes.name(key) or ""
-        if name in into:
+        if name in pairs:
             context.report(rules.DOUBLED_SETTING, child, element_id, setting=name)
-        into[name] = attributes.text("value") or ""
+        pairs[name] = attributes.text("value") or ""
         attributes.close()
         _leave_children(child, element_id, context)
 
@@ -255,7 +257,7 @@ def _read_version_tag(xml: etree._Element, settings: Settings, element_id: str |
 
 _Reader = Callable[[etree._Element, Settings, str | None, ParseContext], None]  # noqa: SLF001 - lxml names its type so
 
-# Each setting with the kinds it means something on; None: on all, the process among them.
+# The reader of each setting and the element kinds that it applies to. None means all kinds and the process.
 _READERS: dict[str, tuple[_Reader, frozenset[ElementKind | None] | frozenset[ElementKind] | None]] = {
     zeebe("userTask"): (_user_task_part(), _USER_TASK),
     zeebe("assignmentDefinition"): (_user_task_part("assignee", "candidateGroups", "candidateUsers"), _USER_TASK),

@@ -1,4 +1,4 @@
-"""By which events a process begins a run of its own: start events, receive tasks, and event-based gateways."""
+"""Finds the elements that start a new instance: start events, receive tasks and event-based gateways."""
 
 from __future__ import annotations
 
@@ -9,14 +9,14 @@ from engine.bpmn.model import Element, ElementKind, EventDefinition, EventKind, 
 
 
 def entries(process: Process) -> Iterator[Element]:
-    """Yield the elements whose event begins a run, in the diagram's order; plain start events are not among them."""
+    """Yield the elements whose trigger starts an instance, in diagram order, omitting plain start events."""
     seen: set[str] = set()
     for element_id in process.children.get(process.id, ()):
         element = process.elements[element_id]
-        for found in _entries_at(element, process):
-            if found.id not in seen:
-                seen.add(found.id)
-                yield found
+        for start in _entries_at(element, process):
+            if start.id not in seen:
+                seen.add(start.id)
+                yield start
 
 
 def begins_alone(element: Element) -> bool:
@@ -32,14 +32,14 @@ def begins_alone(element: Element) -> bool:
 
 
 def awaited_by(element: Element) -> tuple[EventDefinition, ...]:
-    """Return what an event or a receive task waits for."""
+    """Return the event definitions that an event or a receive task waits for."""
     if element.kind is ElementKind.RECEIVE_TASK:
         return (EventDefinition(EventKind.MESSAGE, message=element.message),)
     return element.events
 
 
 def entry_gateway(element: Element, process: Process) -> Element | None:
-    """Return the event-based gateway in front of an element, when a run can begin there."""
+    """Return the event-based gateway that precedes an element, if that gateway can start an instance."""
     for flow_id in element.incoming:
         source = process.elements[process.flows[flow_id].source]
         if source.kind is ElementKind.EVENT_BASED_GATEWAY and source.instantiate:

@@ -1,7 +1,7 @@
-"""Conditions that no sign and no language marks: FEEL, or what other languages say by other signs.
+"""Translates conditions that have no `=` prefix, no `${…}` and no declared language to FEEL.
 
-Only Camunda 8 tells expressions from texts by `=`. The standard's own default is XPath, whose simple comparisons are
-FEEL as they stand; `a == 'b' && !c` is written by many tools and means the same in all of them.
+Only Camunda 8 uses `=` to distinguish expressions from literals. The standard's default language is XPath, whose simple
+comparisons are already valid FEEL. Many tools write `a == 'b' && !c`, which means the same in all of them.
 """
 
 from __future__ import annotations
@@ -11,7 +11,7 @@ from typing import Final
 
 from engine.bpmn.juel import Untranslatable, quoted, to_feel
 
-# What FEEL does not have, or would take for a part of a name.
+# Operators and quotes that FEEL lacks, or would read as part of a name.
 _SIGNS: Final = re.compile(r"==|&&|\|\||!(?!=)|'|\b(?:eq|ne|lt|gt|le|ge)\b|\bnot\s+(?!\()")
 _COMPARISON: Final = re.compile(r"""(?:[^\W\d][\w-]*|\d+(?:\.\d+)?|"[^"]*"|'[^']*'|!=|<=|>=|[=<>()]|\s+)+""")
 _TEXT: Final = re.compile(r"(?<!\w)'([^']*)'(?!\w)")
@@ -24,25 +24,25 @@ _WORDING: Final = re.compile(r"\w+(?:[\s,;:]+\w+)+[.!?]?")
 
 
 def unmarked_to_feel(text: str) -> str:
-    """Return the FEEL of a condition that names no language; the text itself where it is FEEL, or nothing known."""
+    """Translate an unmarked condition to FEEL. Valid FEEL and unrecognised syntax stay unchanged."""
     if _SIGNS.search(text) is None:
         return text
     try:
         return to_feel(f"${{{text}}}")
     except Untranslatable:
-        return _TEXT.sub(lambda found: quoted(found[1]), text)
+        return _TEXT.sub(lambda match: quoted(match[1]), text)
 
 
 def is_worked_out(time: str) -> bool:
-    """Tell whether a time is no date, duration or cycle as written, but a name, a call, or a text in quotes."""
+    """Return whether a timer value is a name, call or quoted text, not a literal date, duration or cycle."""
     return _WORKED_OUT.fullmatch(time) is not None
 
 
 def is_wording(text: str) -> bool:
-    """Tell whether a text is several words and nothing between them that reckons or compares."""
+    """Return whether a text consists of several words with no operator between them."""
     return _WORDING.fullmatch(text) is not None
 
 
 def is_comparison(text: str) -> bool:
-    """Tell whether an expression compares names and values and nothing else: XPath and FEEL say that alike."""
+    """Return whether an expression only compares names and values, which XPath and FEEL write alike."""
     return _COMPARISON.fullmatch(text) is not None and re.search(r"\w\s*\(", text) is None

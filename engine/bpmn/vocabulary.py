@@ -37,7 +37,7 @@ def namespace(tag: str) -> str:
 
 
 def reference(text: str | None) -> str:
-    """Return the id that a reference names, which may stand behind the prefix of a namespace."""
+    """Return the ID in a reference, without any namespace prefix."""
     return (text or "").strip().rpartition(":")[2]
 
 
@@ -101,10 +101,10 @@ MESSAGE = bpmn("message")
 SIGNAL = bpmn("signal")
 ERROR = bpmn("error")
 ESCALATION = bpmn("escalation")
-INSIDE = frozenset(NODE_KINDS) | {SEQUENCE_FLOW, LANE_SET}  # what a process or sub-process is made of
+INSIDE = frozenset(NODE_KINDS) | {SEQUENCE_FLOW, LANE_SET}  # of a process or sub-process
 
 FEEL_WORDS = frozenset(
     {"and", "between", "else", "every", "false", "for", "function", "if", "in", "not", "null", "or", "return"}
     | {"satisfies", "some", "then", "true"}
 )
-"""What no variable is called: an expression could not name it."""
+"""The keywords of FEEL. They cannot be variable names, because no expression could refer to them."""

@@ -1,4 +1,4 @@
-"""The one walk through a graph; what follows a place is said by who asks."""
+"""A generic graph traversal, in which the caller supplies the successors of each node."""
 
 from __future__ import annotations
 
@@ -10,11 +10,11 @@ Place = TypeVar("Place", bound=Hashable)
 
 def walk_from(starts: Iterable[Place], following: Callable[[Place], Iterable[Place]]) -> Iterator[Place]:
     """Traverse a graph breadth-first. Each node is yielded once, before `following` is called for its successors."""
-    places = list(dict.fromkeys(starts))
-    seen = set(places)
-    for place in places:  # it grows meanwhile
-        yield place
-        for after in following(place):
-            if after not in seen:
-                seen.add(after)
-                places.append(after)
+    queue = list(dict.fromkeys(starts))
+    seen = set(queue)
+    for node in queue:  # the queue grows during the loop
+        yield node
+        for successor in following(node):
+            if successor not in seen:
+                seen.add(successor)
+                queue.append(successor)

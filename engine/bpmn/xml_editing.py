@@ -1,4 +1,4 @@
-"""XML elements put into a file and taken out of it: each on a line of its own, as the others there."""
+"""Inserts and removes XML elements while keeping the file indented, with one element per line."""
 
 from __future__ import annotations
 
@@ -10,34 +10,34 @@ _STEP: Final = "  "
 
 
 def put(parent: etree._Element, child: etree._Element, place: int | None = None) -> etree._Element:
-    """Put an element, new or from elsewhere in the file, into another one: last, or at a place among its children."""
+    """Insert a new or existing element into a parent, at `position` or at the end, and return it."""
     take(child)
     level = sum(1 for _ in parent.iterancestors()) + 1
     etree.indent(child, space=_STEP, level=level)
-    line = f"\n{_STEP * level}"
+    line_break = f"\n{_STEP * level}"
     last = next(parent.iterchildren(reversed=True), None)
     if last is None and not (parent.text or "").strip():
-        parent.text = line
+        parent.text = line_break
     if place is None or last is None or place >= len(parent):
         child.tail = f"\n{_STEP * (level - 1)}"
         if last is not None:
-            last.tail = line
+            last.tail = line_break
         parent.append(child)
     else:
-        child.tail = line
+        child.tail = line_break
         parent.insert(place, child)
     return child
 
 
 def take(child: etree._Element) -> None:
-    """Take an element out; what follows stays on its line."""
+    """Remove an element from its parent, preserving the indentation of what follows."""
     parent = child.getparent()
     if parent is None:
         return
-    before = child.getprevious()
+    previous = child.getprevious()
     if child.getnext() is None:
-        if before is not None:
-            before.tail = child.tail
+        if previous is not None:
+            previous.tail = child.tail
         else:
             parent.text = None
     child.tail = None

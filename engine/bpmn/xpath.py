@@ -1,7 +1,7 @@
-"""Simple conditions in XPath, the standard's own language for expressions, → FEEL.
+"""Translates simple conditions in XPath, the standard's default expression language, to FEEL.
 
-Source: BPMN 2.0.2, 10.4.3 (data in XPath expressions): data objects, inputs, outputs and properties are read by
-functions. What else XPath can say has no equal here.
+According to BPMN 2.0.2, 10.4.3, XPath expressions read data objects, inputs, outputs and properties through functions.
+Other XPath features are not supported.
 """
 
 from __future__ import annotations
@@ -24,18 +24,18 @@ _DIVISION: Final = "div"
 
 
 def xpath_to_feel(text: str) -> str | None:
-    """Return the FEEL of an expression that reads data by the standard's functions; None where it says more or less."""
-    words: list[str] = []
-    reads = False
-    place, end = 0, len(text.rstrip())
-    while place < end:
-        found = _TOKEN.match(text, place)
-        if found is None:
+    """Translate an XPath expression to FEEL. Return None if it reads no data or uses unsupported syntax."""
+    tokens: list[str] = []
+    reads_data = False
+    position, end = 0, len(text.rstrip())
+    while position < end:
+        match = _TOKEN.match(text, position)
+        if match is None:
             return None
-        name = found["data"] or found["datum"]
-        reads = reads or name is not None
-        literal = found["text"]
-        word = name or found["constant"] or found["word"] or found["sign"]
-        words.append(quoted(literal[1:-1]) if literal else "/" if word == _DIVISION else str(word))
-        place = found.end()
-    return " ".join(words) if reads else None
+        name = match["data"] or match["datum"]
+        reads_data = reads_data or name is not None
+        literal = match["text"]
+        word = name or match["constant"] or match["word"] or match["sign"]
+        tokens.append(quoted(literal[1:-1]) if literal else "/" if word == _DIVISION else str(word))
+        position = match.end()
+    return " ".join(tokens) if reads_data else None

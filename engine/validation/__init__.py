@@ -1,4 +1,7 @@
-"""The deploy gate: a whitelist of what is executed exactly; all else is refused with element, rule and remedy."""
+"""Validates files before deployment against a whitelist of what the engine executes exactly.
+
+Anything else is rejected with the element, the rule and a remedy.
+"""
 
 from __future__ import annotations
 
@@ -13,7 +16,7 @@ from engine.validation.gate import GateResult, forms_inside, is_decision, is_res
 from engine.validation.unrelated_files import validate_each
 
 OPEN_WAYS = frozenset({WAY_STOPS.code, EVENT_WITHOUT_OUTGOING.code})
-"""What the standard allows and a file may hold, but nobody approves: a way that stops without an end."""
+"""The rule codes for paths that stop without an end event. The standard allows them, but they block approval."""
 
 __all__ = [
     "GATE_RULES",

@@ -1,4 +1,4 @@
-"""What tasks, calls and repetitions need before they can work."""
+"""Checks that tasks, call activities and loops have the settings that they need."""
 
 from __future__ import annotations
 

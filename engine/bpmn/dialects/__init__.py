@@ -1,7 +1,7 @@
-"""Files of other engines: what they say with an equal meaning here is written anew, before the file is read.
+"""Translates the settings of other engines into this engine's equivalents before a file is read.
 
-Only the tree in memory changes; the file is kept and handed out as it was given. What nobody translates stays in the
-tree, where the reader has no place for it and the gate refuses it by name.
+Only the tree in memory changes; the file is stored and served unchanged. A setting that no dialect translates stays in
+the tree. The reader records it as unread, and validation rejects it by name.
 """
 
 from __future__ import annotations
@@ -21,19 +21,19 @@ _DIALECTS: Final = {
     **dict.fromkeys(jbpm.SPACES, jbpm.translate),
     **dict.fromkeys(spiffworkflow.SPACES, spiffworkflow.translate),
 }
-_USES_ZEEBE: Final = "boolean(//zeebe:* | //@zeebe:*)"  # a declared prefix says nothing
+_USES_ZEEBE: Final = "boolean(//zeebe:* | //@zeebe:*)"  # declaring the prefix does not count as using it
 _WITH_NAMES: Final = frozenset({java_family.translate, spiffworkflow.translate})
 
 
 def translate(root: etree._Element, context: ParseContext) -> None:
-    """Write anew what engines whose namespaces the file declares or uses say of its elements, then what all may say."""
+    """Translate the dialects whose namespaces the file declares or uses, then the standard constructs."""
     elements = list(root.iter(f"{{{BPMN}}}*"))
-    spaces = _spaces_of(root, elements)
-    dialects = dict.fromkeys(_DIALECTS[space] for space in spaces if space in _DIALECTS)
+    namespaces = _spaces_of(root, elements)
+    dialects = dict.fromkeys(_DIALECTS[uri] for uri in namespaces if uri in _DIALECTS)
     is_foreign = bool(dialects.keys() - {camunda_8.translate})
     context.for_camunda_8 = root.get(EXECUTION_PLATFORM) == "Camunda Cloud"
     context.has_own_settings = context.for_camunda_8 or bool(root.xpath(_USES_ZEEBE, namespaces={"zeebe": ZEEBE}))
-    # A setting of ours, added to a file of another engine, changes nothing of how the rest of it is read.
+    # Adding one of this engine's settings to another engine's file does not change how the rest is read.
     context.of_camunda_8 = context.for_camunda_8 or (context.has_own_settings and not is_foreign)
     context.items_are_names = bool(dialects.keys() & _WITH_NAMES)
     for xml in elements if dialects else ():
@@ -47,16 +47,16 @@ def translate(root: etree._Element, context: ParseContext) -> None:
 
 
 def _spaces_of(root: etree._Element, elements: list[etree._Element]) -> dict[str, None]:
-    used = dict.fromkeys(str(space) for space in root.nsmap.values())
+    namespaces = dict.fromkeys(str(uri) for uri in root.nsmap.values())
     for xml in elements:
-        used.update(dict.fromkeys(namespace(str(name)) for name in xml.attrib if str(name).startswith("{")))
+        namespaces.update(dict.fromkeys(namespace(str(name)) for name in xml.attrib if str(name).startswith("{")))
         if xml.tag == f"{{{BPMN}}}extensionElements":
-            used.update(dict.fromkeys(namespace(str(child.tag)) for child in xml.iterchildren("*")))
-    return used
+            namespaces.update(dict.fromkeys(namespace(str(child.tag)) for child in xml.iterchildren("*")))
+    return namespaces
 
 
 def _assume_executable(root: etree._Element, context: ParseContext) -> None:
-    """These engines run a process that does not say whether it is executable; the standard leaves it open."""
+    """Mark processes without `isExecutable` as executable, as other engines do. The standard leaves it open."""
     for process in root.iterchildren(PROCESS):
         if process.get("isExecutable") is None and any(str(child.tag) in NODE_KINDS for child in process):
             process.set("isExecutable", "true")

@@ -1,4 +1,4 @@
-"""Camunda 8, whose settings the reader knows: what it says in places of its own, and what says nothing here."""
+"""Translates the Camunda 8 settings that the reader does not know, and drops those without effect."""
 
 from __future__ import annotations
 
@@ -23,19 +23,19 @@ _START: Final = bpmn("startEvent")
 
 
 def translate(xml: etree._Element, context: ParseContext) -> None:
-    """Write anew what Camunda 8 says of one BPMN element."""
+    """Translate the Camunda 8 settings of one BPMN element."""
     foreign = Foreign(xml, SPACES, context)
     if foreign.take("retryCounter"):
         foreign.without_effect("retryCounter")
-    holder = xml.find(EXTENSION_ELEMENTS)
-    if holder is None:
+    extensions = xml.find(EXTENSION_ELEMENTS)
+    if extensions is None:
         return
-    settings = {str(setting.tag) for setting in holder.iterchildren("*")}
+    settings = {str(setting.tag) for setting in extensions.iterchildren("*")}
     if xml.tag == _SCRIPT_TASK:
         drop_script(xml, context)
     if xml.tag == _SCRIPT_TASK and zeebe("script") not in settings and zeebe("taskDefinition") in settings:
-        xml.tag = bpmn("serviceTask")  # a script that a worker runs is its work
-    for setting in list(holder.iterchildren(*_BY_SETTING)):
+        xml.tag = bpmn("serviceTask")  # a script that a worker runs is a service task
+    for setting in list(extensions.iterchildren(*_BY_SETTING)):
         _BY_SETTING[str(setting.tag)](setting, foreign)
 
 
@@ -45,7 +45,7 @@ def _tell(setting: etree._Element, foreign: Foreign) -> None:
 
 
 def _form(setting: etree._Element, foreign: Foreign) -> None:
-    """Name a form that stands in the process by its id in the bundle; one for whoever starts is shown by the host."""
+    """Refer to an embedded form by its ID in the bundle. Drop a start form, which the host shows."""
     if foreign.xml.tag == _START:
         _tell(setting, foreign)
         return
@@ -64,7 +64,7 @@ def _filter(setting: etree._Element, foreign: Foreign) -> None:
 
 
 def _called(setting: etree._Element, foreign: Foreign) -> None:
-    """Take the older name of the called process, and the key of its run."""
+    """Translate the older attribute for the called process, and the business key of its instance."""
     if setting.get("processId") is None and setting.get("processIdExpression"):
         setting.set("processId", str(setting.attrib.pop("processIdExpression")))
     if setting.get("businessId"):

@@ -1,4 +1,7 @@
-"""Elements that tell two engines the same thing: what is said to this one counts, and a difference is told."""
+"""Handles elements that have the same setting for two engines.
+
+This engine's setting takes precedence, and any difference is reported.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +35,7 @@ _SAME: Final[Mapping[str, frozenset[str]]] = {
     "loopCharacteristics": frozenset({"collection", "elementVariable", "variableAggregation"}),
     "versionTag": frozenset({"versionTag"}),
 }
-"""What other engines call the same, by the setting of this one."""
+"""For each setting of this engine, the names of the equivalent settings of other engines."""
 
 _EQUALS: Final = {
     "topic": "type",
@@ -40,7 +43,7 @@ _EQUALS: Final = {
     "elementVariable": "inputElement",
     **{name: name for name in _SAME["assignmentDefinition"]},
 }
-"""Attributes that have one equal in the setting: the same words in another place mean something else."""
+"""Foreign attributes that match exactly one attribute of the setting, and are compared only with that one."""
 _HANDS_ALL: Final = {"in": "propagateAllParentVariables", "out": "propagateAllChildVariables"}
 
 _SAYS_NOTHING: Final = frozenset({"external", "external-worker", "dmn", "latest", "true", "false"})
@@ -49,74 +52,94 @@ _CALLED: Final = "calledElement"
 
 
 def give_way(foreign: Foreign) -> None:
-    """Take away what an element says to another engine where it says the same to this one."""
+    """Remove an element's settings for another engine if it has equivalent settings for this one."""
     if not foreign.names() and not foreign.children() and foreign.xml.get(_CALLED) is None:
         return
     for setting in _own_settings(foreign.xml, foreign.context):
         name = local(str(setting.tag))
-        others = {each: foreign.take(each) or "" for each in foreign.names() if each in _SAME.get(name, ())}
-        if others.get("collection"):
-            others["collection"] = as_variable(others["collection"])
+        attributes = {
+            foreign_name: foreign.take(foreign_name) or ""
+            for foreign_name in foreign.names()
+            if foreign_name in _SAME.get(name, ())
+        }
+        if attributes.get("collection"):
+            attributes["collection"] = as_variable(attributes["collection"])
         if name == _CALLED and foreign.xml.get(_CALLED) is not None:
-            others[_CALLED] = str(foreign.xml.attrib.pop(_CALLED))
-        said = {each: [text] for each, text in others.items()}
+            attributes[_CALLED] = str(foreign.xml.attrib.pop(_CALLED))
+        foreign_texts = {foreign_name: [text] for foreign_name, text in attributes.items()}
         for child in foreign.children():
             if local(str(child.tag)) in _SAME.get(name, ()):
-                said[local(str(child.tag))] = list(_texts(child))
+                foreign_texts[local(str(child.tag))] = list(_texts(child))
                 drop(child)
-        differing = [each for each, texts in said.items() if not _is_known(texts, _ours(setting, each))]
+        differing = [
+            foreign_name
+            for foreign_name, texts in foreign_texts.items()
+            if not _is_known(texts, _ours(setting, foreign_name))
+        ]
         if differing:
             foreign.says_otherwise(differing[0], name)
 
 
 def drop_script(xml: etree._Element, context: ParseContext) -> None:
-    """Take away the script that another engine runs where this one has its own, or gives the work to a worker."""
+    """Remove another engine's script if the task has a script or a worker task type for this engine."""
     script = xml.find(bpmn("script"))
-    own = [
+    native_settings = [
         setting for setting in _own_settings(xml, context) if local(str(setting.tag)) in ("script", "taskDefinition")
     ]
-    if not own or (script is None and xml.get("scriptFormat") is None):
+    if not native_settings or (script is None and xml.get("scriptFormat") is None):
         return
     text = "" if script is None else text_of(script)
-    if not _is_known([f"={text}" if text else ""], list(_texts(own[0]))):
-        Foreign(xml, (), context).says_otherwise("script", local(str(own[0].tag)))
+    if not _is_known([f"={text}" if text else ""], list(_texts(native_settings[0]))):
+        Foreign(xml, (), context).says_otherwise("script", local(str(native_settings[0].tag)))
     xml.attrib.pop("scriptFormat", None)
     if script is not None:
         drop(script)
 
 
-def keep_one(xml: etree._Element, doubled: list[str], context: ParseContext) -> None:
-    """Take away what an element says to a second engine of one family; the first counts."""
-    for name in doubled:
+def keep_one(xml: etree._Element, duplicate_names: list[str], context: ParseContext) -> None:
+    """Remove attributes that are repeated for a second engine of the same family. The first one applies."""
+    for name in duplicate_names:
         value = str(xml.attrib.pop(name))
-        first = next((each for each in xml.attrib if local(str(each)) == local(name) and namespace(str(each))), None)
-        if first is not None and not same_text(str(xml.get(first)), value):
-            context.report(rules.SAID_OTHERWISE, xml, xml.get("id"), name=local(name), setting=local(str(first)))
+        first_attribute = next(
+            (
+                attribute
+                for attribute in xml.attrib
+                if local(str(attribute)) == local(name) and namespace(str(attribute))
+            ),
+            None,
+        )
+        if first_attribute is not None and not same_text(str(xml.get(first_attribute)), value):
+            context.report(
+                rules.SAID_OTHERWISE, xml, xml.get("id"), name=local(name), setting=local(str(first_attribute))
+            )
 
 
 def _own_settings(xml: etree._Element, context: ParseContext) -> list[etree._Element]:
-    """Return the settings of this engine that the file itself has at an element, or at the event around it."""
-    around = xml.getparent() if xml.tag in _PART_OF else xml
-    holder = None if around is None else around.find(EXTENSION_ELEMENTS)
-    found = () if holder is None else holder.iterchildren("*")
-    return [each for each in found if namespace(str(each.tag)) == ZEEBE and each not in context.made]
+    """Return this engine's settings that the original file has on an element or its enclosing event."""
+    owner = xml.getparent() if xml.tag in _PART_OF else xml
+    extensions = None if owner is None else owner.find(EXTENSION_ELEMENTS)
+    settings = () if extensions is None else extensions.iterchildren("*")
+    return [setting for setting in settings if namespace(str(setting.tag)) == ZEEBE and setting not in context.made]
 
 
-def _ours(setting: etree._Element, theirs: str) -> list[str]:
-    """Return what a setting of this engine says in the place of another engine's attribute or element."""
-    if theirs in _EQUALS:
-        return [str(setting.get(_EQUALS[theirs], ""))]
-    hands_all = theirs in _HANDS_ALL and setting.get(_HANDS_ALL[theirs]) != "false"
-    return [*filter(None, _texts(setting)), *(["all"] if hands_all else [])]
+def _ours(setting: etree._Element, foreign_name: str) -> list[str]:
+    """Return the values of this engine's setting that correspond to a foreign attribute or element."""
+    if foreign_name in _EQUALS:
+        return [str(setting.get(_EQUALS[foreign_name], ""))]
+    propagates_all = foreign_name in _HANDS_ALL and setting.get(_HANDS_ALL[foreign_name]) != "false"
+    return [*filter(None, _texts(setting)), *(["all"] if propagates_all else [])]
 
 
 def _texts(xml: etree._Element) -> Iterator[str]:
-    """Yield what an element and all in it says, each value by itself."""
-    for each in xml.iter("*"):
-        yield from (str(value) for value in each.attrib.values())
-        yield (each.text or "").strip()
+    """Yield every attribute value and text of an element and its descendants."""
+    for node in xml.iter("*"):
+        yield from (str(value) for value in node.attrib.values())
+        yield (node.text or "").strip()
 
 
-def _is_known(texts: list[str], known: list[str]) -> bool:
-    """Tell whether all that is said is said by ourselves, too."""
-    return all(not text or text in _SAYS_NOTHING or any(same_text(text, one) for one in known) for text in texts)
+def _is_known(texts: list[str], native_texts: list[str]) -> bool:
+    """Return whether every meaningful foreign value also occurs in this engine's setting."""
+    return all(
+        not text or text in _SAYS_NOTHING or any(same_text(text, native_text) for native_text in native_texts)
+        for text in texts
+    )

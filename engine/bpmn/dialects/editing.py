@@ -1,4 +1,4 @@
-"""Writing settings anew: what another tool says of an element, in the extension elements that the reader knows."""
+"""Helpers that rewrite another tool's settings as the extension elements that the reader knows."""
 
 from __future__ import annotations
 
@@ -18,40 +18,43 @@ _ONE_OF: Final[Mapping[str, tuple[str, ...]]] = {
     "script": ("taskDefinition", "calledDecision"),
     "formDefinition": ("formDefinition",),
 }
-"""What an element does is said in one of these; a form is named once."""
+"""The settings that each setting conflicts with. An element has only one implementation and one form."""
 _XSI_TYPE: Final = "{http://www.w3.org/2001/XMLSchema-instance}type"
 _SAY_NOTHING: Final = frozenset({"id", "name", "type", "evaluatesToTypeRef"})  # attributes of a role's expression
 
 
 class Foreign:
-    """One BPMN element with what the given namespaces say of it; what nobody takes stays, and is told by the gate."""
+    """The settings that one BPMN element has in the namespaces of another engine.
+
+    A translator "takes" a setting by removing it from the tree. Validation reports the settings that remain.
+    """
 
     def __init__(self, xml: etree._Element, spaces: Container[str], context: ParseContext) -> None:
         self.xml = xml
         self.context = context
         self._spaces = spaces
         self._names: dict[str, str] = {}
-        self.doubled: list[str] = []  # attributes of one name for several engines of the family
+        self.doubled: list[str] = []  # attributes repeated for several engines of the family
         for name in map(str, xml.attrib):
             if name.startswith("{") and namespace(name) in spaces and self._names.setdefault(local(name), name) != name:
                 self.doubled.append(name)
 
     @property
     def element_id(self) -> str | None:
-        """The id of the element, else of the nearest one around it."""
-        around = (xml.get("id") for xml in (self.xml, *self.xml.iterancestors()))
-        return next((found for found in around if found), None)
+        """The ID of the element, or else of its nearest ancestor that has one."""
+        candidate_ids = (xml.get("id") for xml in (self.xml, *self.xml.iterancestors()))
+        return next((candidate_id for candidate_id in candidate_ids if candidate_id), None)
 
     def says(self, name: str) -> bool:
-        """Tell whether an attribute is left to be taken."""
+        """Return whether an attribute is present and has not been taken yet."""
         return name in self._names
 
     def names(self) -> tuple[str, ...]:
-        """Return the local names of attributes that are left."""
+        """Return the local names of the attributes that have not been taken yet."""
         return tuple(self._names)
 
     def peek(self, name: str) -> str | None:
-        """Return an attribute and leave it."""
+        """Return an attribute without removing it."""
         return self.xml.get(self._names[name]) if name in self._names else None
 
     def take(self, name: str) -> str | None:
@@ -60,45 +63,45 @@ class Foreign:
         return None if key is None else str(self.xml.attrib.pop(key))
 
     def is_set(self, name: str) -> bool:
-        """Take an attribute that is true; any other value is left for the gate."""
+        """Take an attribute if it is true, and return whether it was. Other values remain for validation."""
         return self.peek(name) == "true" and self.take(name) is not None
 
     def children(self, name: str | None = None) -> list[etree._Element]:
-        """Return the extension elements of these namespaces, or those of one name."""
-        found = list(self.xml.iterfind(f"{EXTENSION_ELEMENTS}/*"))  # jBPM writes several holders
+        """Return the extension elements in the foreign namespaces, optionally filtered by local name."""
+        extensions = list(self.xml.iterfind(f"{EXTENSION_ELEMENTS}/*"))  # jBPM writes several containers
         return [
             child
-            for child in found
+            for child in extensions
             if namespace(str(child.tag)) in self._spaces and name in (None, local(str(child.tag)))
         ]
 
     def put(self, setting: str, **attributes: str | None) -> etree._Element:
-        """Write attributes of a zeebe setting; what the file itself says there counts, and a difference is told.
+        """Write attributes of a Zeebe setting. The file's own values win, and differences are reported.
 
-        Of two other ways to say it, one that is there with another value is a contradiction.
+        If an earlier translation wrote a different value to the same attribute, that is reported as a contradiction.
         """
-        own = self._own_instead_of(setting) if self.context.has_own_settings else None
-        if own is not None and any(attributes.values()):
-            self.says_otherwise(next(name for name, value in attributes.items() if value), own)
-            return etree.Element(zeebe(setting))  # which nobody reads
-        found = settle(self.xml, setting, self.context)
+        conflicting_setting = self._own_instead_of(setting) if self.context.has_own_settings else None
+        if conflicting_setting is not None and any(attributes.values()):
+            self.says_otherwise(next(name for name, value in attributes.items() if value), conflicting_setting)
+            return etree.Element(zeebe(setting))  # detached from the tree, so changes to it are discarded
+        setting_xml = settle(self.xml, setting, self.context)
         for name, value in attributes.items():
-            written = found.get(name)
-            if value is None or (written is not None and same_text(written, value)):
+            existing_value = setting_xml.get(name)
+            if value is None or (existing_value is not None and same_text(existing_value, value)):
                 continue
-            if written is not None and found not in self.context.made:
+            if existing_value is not None and setting_xml not in self.context.made:
                 self.says_otherwise(name, setting)
                 continue
-            if written is not None:
+            if existing_value is not None:
                 self.context.report(rules.DOUBLED_SETTING, self.xml, self.element_id, setting=name)
-            found.set(name, value)
-        return found
+            setting_xml.set(name, value)
+        return setting_xml
 
     def _own_instead_of(self, setting: str) -> str | None:
-        """Return the setting in which the file itself already says what would be said here in another way."""
+        """Return the name of a setting in the original file that excludes the given setting."""
         for name in _ONE_OF.get(setting, ()):
-            found = self.xml.find(f"{EXTENSION_ELEMENTS}/{zeebe(name)}")
-            if found is not None and found not in self.context.made:
+            setting_xml = self.xml.find(f"{EXTENSION_ELEMENTS}/{zeebe(name)}")
+            if setting_xml is not None and setting_xml not in self.context.made:
                 return name
         return None
 
@@ -111,120 +114,120 @@ class Foreign:
         _add(self.put("ioMapping"), "output", {"source": source, "target": target})
 
     def note(self, name: str, value: str) -> None:
-        """Keep a property that nothing is done with; one that the file itself has stays."""
-        holder = self.put("properties")
-        known = [each.get("value") for each in holder.iterchildren("*") if each.get("name") == name]
-        if holder in self.context.made or not known:
-            _add(holder, "property", {"name": name, "value": value})
-        elif value not in known:
+        """Add a property that the engine only stores. A property in the original file takes precedence."""
+        properties = self.put("properties")
+        existing_values = [child.get("value") for child in properties.iterchildren("*") if child.get("name") == name]
+        if properties in self.context.made or not existing_values:
+            _add(properties, "property", {"name": name, "value": value})
+        elif value not in existing_values:
             self.says_otherwise(name, "properties")
 
     def says_otherwise(self, name: str, setting: str) -> None:
-        """Tell that the element says something else to another engine."""
+        """Report that the element's setting for another engine differs from its setting for this one."""
         self.context.report(rules.SAID_OTHERWISE, self.xml, self.element_id, name=name, setting=setting)
 
     def without_effect(self, name: str) -> None:
-        """Tell that something of the file changes nothing here."""
+        """Report that a setting has no effect in this engine."""
         self.context.report(rules.WITHOUT_EFFECT, self.xml, self.element_id, name=name)
 
 
-def same_text(one: str, other: str) -> bool:
-    """Tell whether two texts mean the same, each in the signs of its engine."""
-    if one == other:
+def same_text(text: str, other_text: str) -> bool:
+    """Return whether two texts mean the same, even if they use different expression syntax."""
+    if text == other_text:
         return True
-    left, right = expression(one), expression(other)
+    left, right = expression(text), expression(other_text)
     return (left.is_feel, left.text.strip()) == (right.is_feel, right.text.strip())
 
 
 def settle(xml: etree._Element, setting: str, context: ParseContext) -> etree._Element:
-    """Return the zeebe setting of an element, made where it is missing."""
-    holder = xml.find(EXTENSION_ELEMENTS)
-    if holder is None:
-        holder = etree.Element(EXTENSION_ELEMENTS)
-        holder.sourceline = xml.sourceline  # type: ignore[misc]  # its types do not know the setter
-        xml.insert(0, holder)
-    found = holder.find(zeebe(setting))
-    if found is None:
-        found = _add(holder, setting, {})
-        context.made.add(found)
-    return found
+    """Return a Zeebe setting of an element, creating it if it is missing."""
+    extensions = xml.find(EXTENSION_ELEMENTS)
+    if extensions is None:
+        extensions = etree.Element(EXTENSION_ELEMENTS)
+        extensions.sourceline = xml.sourceline  # type: ignore[misc]  # its types do not know the setter
+        xml.insert(0, extensions)
+    setting_xml = extensions.find(zeebe(setting))
+    if setting_xml is None:
+        setting_xml = _add(extensions, setting, {})
+        context.made.add(setting_xml)
+    return setting_xml
 
 
-def declare(foreign: Foreign, kind: str, key: str, **said: str) -> etree._Element:
-    """Name something beside the processes, where the reader looks for it."""
+def declare(foreign: Foreign, kind: str, key: str, **attributes: str) -> etree._Element:
+    """Add a root-level declaration, such as a message or an error, where the reader looks for it."""
     root = foreign.xml.getroottree().getroot()
-    made = etree.SubElement(root, bpmn(kind), id=key)
-    for name, value in said.items():
-        made.set(name, value)
-    made.sourceline = foreign.xml.sourceline  # type: ignore[misc]  # its types do not know the setter
-    return made
+    declaration = etree.SubElement(root, bpmn(kind), id=key)
+    for name, value in attributes.items():
+        declaration.set(name, value)
+    declaration.sourceline = foreign.xml.sourceline  # type: ignore[misc]  # its types do not know the setter
+    return declaration
 
 
 def as_source(text: str) -> str:
-    """Return a text as the reader takes it: FEEL after `=`, or `${…}`, or meant as it stands."""
+    """Return a text in a form that the reader accepts: FEEL after `=`, `${…}`, or a literal."""
     return f"={quoted(text)}" if text.strip().startswith("=") and not is_marked(text) else text
 
 
 def is_worked_out(text: str) -> bool:
-    """Tell whether a text is an expression, in FEEL or in `${…}`."""
+    """Return whether a text is an expression, in FEEL or in `${…}`."""
     return is_marked(text) or is_juel(text)
 
 
 def as_feel(text: str) -> str:
-    """Return the FEEL of a text that is worked out.
+    """Return an expression as FEEL source text.
 
     Raises:
-        Untranslatable: It is `${…}` that has no equal.
+        Untranslatable: The text is a `${…}` expression with no FEEL equivalent.
     """
     return text.strip()[1:].strip() if is_marked(text) else to_feel(text)
 
 
 def as_variable(name: str) -> str:
-    """Return the name of a variable as FEEL; what is an expression stays one."""
+    """Return a variable name as a FEEL expression. An expression is returned unchanged."""
     return name if is_juel(name) or name.strip().startswith("=") else f"={name.strip()}"
 
 
 def holds_only(xml: etree._Element, *names: str) -> bool:
-    """Tell whether nothing but elements of these names is in an element, so that nothing is lost when it is taken."""
-    return all(local(str(each.tag)) in names for each in xml.iterdescendants("*"))
+    """Return whether all descendants have one of these names, so that translation loses nothing."""
+    return all(local(str(descendant.tag)) in names for descendant in xml.iterdescendants("*"))
 
 
 def is_text(xml: etree._Element, *attributes: str) -> bool:
-    """Tell whether an element is a text, or empty, and says nothing beside it but these attributes."""
+    """Return whether an element has no children, and no attributes except these, `id` and `type`."""
     return len(xml) == 0 and {local(str(name)) for name in xml.attrib} <= {"id", "type", *attributes}
 
 
 def parts_of_role(role: etree._Element) -> list[etree._Element]:
-    """Return all that is in a resource role, but notes for people and holders of extensions."""
-    return [each for each in role.iterdescendants("*") if each.tag not in (bpmn("documentation"), EXTENSION_ELEMENTS)]
+    """Return the descendants of a resource role, except documentation and extension containers."""
+    return [part for part in role.iterdescendants("*") if part.tag not in (bpmn("documentation"), EXTENSION_ELEMENTS)]
 
 
 def only_expression(role: etree._Element) -> str:
-    """Return the text of the one expression by which a resource role names people; empty where there is more in it."""
-    inner = parts_of_role(role)
-    if [local(str(each.tag)) for each in inner[:1]] != ["resourceAssignmentExpression"] or len(inner) != 2:  # noqa: PLR2004
+    """Return the text of a resource role's assignment expression, or "" if the role contains anything else."""
+    parts = parts_of_role(role)
+    if [local(str(part.tag)) for part in parts[:1]] != ["resourceAssignmentExpression"] or len(parts) != 2:  # noqa: PLR2004
         return ""
-    if not is_formal(inner[1]):
+    if not is_formal(parts[1]):
         return ""
-    if any(local(str(name)) not in _SAY_NOTHING for each in (role, *inner) for name in each.attrib):
+    if any(local(str(name)) not in _SAY_NOTHING for part in (role, *parts) for name in part.attrib):
         return ""
-    return text_of(inner[1])
+    return text_of(parts[1])
 
 
 def is_formal(xml: etree._Element) -> bool:
-    """Tell whether an element is an expression to be worked out, in either spelling; others are words for people."""
+    """Return whether an element is a formal expression, in either notation. Other expressions are prose."""
     kind = reference(xml.get(_XSI_TYPE)) if xml.tag == bpmn("expression") else ""
     return xml.tag == bpmn("formalExpression") or kind == "tFormalExpression"
 
 
 def drop(xml: etree._Element) -> None:
-    """Remove an element that has been taken; an empty holder of extensions goes with it."""
+    """Remove a translated element from its parent."""
     parent = xml.getparent()
     if parent is not None:
         parent.remove(xml)
 
 
 def _add(parent: etree._Element, name: str, attributes: dict[str, str]) -> etree._Element:
-    made = etree.SubElement(parent, zeebe(name), attributes)
-    made.sourceline = parent.sourceline  # type: ignore[misc]  # as above
-    return made
+    child = etree.SubElement(parent, zeebe(name), attributes)
+    child.sourceline = parent.sourceline  # type: ignore[misc]  # as above
+    return child

@@ -1,4 +1,7 @@
-"""Filters of conditional events: engines that are told which variables to look at, where ours finds them itself."""
+"""Checks the variable filters of conditional events.
+
+Other engines use a filter to list the variables to watch. This engine derives them from the condition.
+"""
 
 from __future__ import annotations
 
@@ -14,15 +17,15 @@ _CHANGES: Final = frozenset({"create", "update"})
 
 
 def says_nothing_new(condition: str, names: str | None, events: str | None) -> bool:
-    """Tell whether a filter leaves out no change that the condition could hear.
+    """Return whether a filter lets through every change that could affect the condition.
 
     Args:
         condition: The condition as it is written.
-        names: The variables whose changes count, with commas; None: all.
-        events: The kinds of change that count, with commas; None: all.
+        names: The comma-separated variables to watch, or None for all.
+        events: The comma-separated kinds of change to watch, or None for all.
     """
-    read = set(_WORD.findall(_TEXT.sub("", condition))) - _NO_VARIABLES
-    return (not names or read <= _split(names)) and (not events or _split(events) >= _CHANGES)
+    used_variables = set(_WORD.findall(_TEXT.sub("", condition))) - _NO_VARIABLES
+    return (not names or used_variables <= _split(names)) and (not events or _split(events) >= _CHANGES)
 
 
 def _split(text: str) -> set[str]:

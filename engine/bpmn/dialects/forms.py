@@ -1,7 +1,7 @@
-"""Forms inside a diagram → forms of the bundle, in the JSON schema of form-js.
+"""Converts forms embedded in a diagram to forms of the bundle, in the JSON schema of form-js.
 
-Sources: the generated task forms in the reference of Camunda 7, the form properties in the user guides of Activiti and
-Flowable; Camunda 8 keeps forms in this very schema.
+The conversion follows the generated task forms in the Camunda 7 reference and the form properties in the Activiti and
+Flowable user guides. Camunda 8 already uses the form-js schema.
 """
 
 from __future__ import annotations
@@ -38,15 +38,20 @@ class NotAForm(ValueError):
 
 
 def form_name(xml: etree._Element, name: str) -> str:
-    """Return the id of a form in the bundle, where every process may have one of this name."""
-    process = next((each for each in (xml, *xml.iterancestors()) if each.tag == PROCESS), None)
+    """Return a form's ID in the bundle, prefixed with the process ID because processes may share a name."""
+    process = next((ancestor for ancestor in (xml, *xml.iterancestors()) if ancestor.tag == PROCESS), None)
     return name if process is None else f"{process.get('id')}-{name}"
 
 
 def take_form(foreign: Foreign) -> None:
-    """Take the fields of a user task as a form; where one has no equal they all stay, and the gate tells of them."""
-    holders = foreign.children("formData")
-    fields = [field for holder in holders for field in holder.iterchildren("*")] or foreign.children("formProperty")
+    """Convert the fields of a user task to a form.
+
+    If any field has no equivalent, all fields stay in the tree and validation reports them.
+    """
+    containers = foreign.children("formData")
+    fields = [field for container in containers for field in container.iterchildren("*")] or foreign.children(
+        "formProperty"
+    )
     if not fields:
         return
     name = form_name(foreign.xml, str(foreign.xml.get("id")))
@@ -54,30 +59,30 @@ def take_form(foreign: Foreign) -> None:
         components = [_component(field) for field in fields]
     except NotAForm:
         return
-    if any(holder.attrib for holder in holders):
+    if any(container.attrib for container in containers):
         return
     foreign.context.forms[name] = json.dumps({"id": name, "type": "default", "components": components})
     foreign.put("formDefinition", formId=name)
-    for each in holders or fields:
-        drop(each)
+    for converted in containers or fields:
+        drop(converted)
 
 
 def _component(field: etree._Element) -> dict[str, Any]:
-    """Return a field of a form.
+    """Convert a field to a form-js component.
 
     Raises:
-        NotAForm: It has a type, a check or a source of its own.
+        NotAForm: The field has an unsupported type, constraint or source.
     """
     kind = _TYPES.get(field.get("type") or "string")
-    said = {local(str(name)) for name in field.attrib}
-    parts = {local(str(part.tag)) for part in field.iterdescendants("*")}
-    inner = {local(str(name)) for part in field.iterdescendants("*") for name in part.attrib}
+    attribute_names = {local(str(name)) for name in field.attrib}
+    child_tags = {local(str(part.tag)) for part in field.iterdescendants("*")}
+    child_attribute_names = {local(str(name)) for part in field.iterdescendants("*") for name in part.attrib}
     if (
         kind is None
         or not field.get("id")
-        or said - _SAID
-        or parts - _PARTS
-        or inner - {"id", "name", "config", "value"}
+        or attribute_names - _SAID
+        or child_tags - _PARTS
+        or child_attribute_names - {"id", "name", "config", "value"}
     ):
         raise NotAForm
     if field.get("readable") == "false":
@@ -93,7 +98,7 @@ def _component(field: etree._Element) -> dict[str, Any]:
             if local(str(value.tag)) == "value"
         ]
     hints = {
-        str(each.get("id") or each.get("name")): str(each.get("value")) for each in field.iterfind("{*}properties/*")
+        str(hint.get("id") or hint.get("name")): str(hint.get("value")) for hint in field.iterfind("{*}properties/*")
     }
     if hints:
         component["properties"] = hints
@@ -106,7 +111,9 @@ def _add_checks(component: dict[str, Any], field: etree._Element) -> None:
     checks: dict[str, Any] = {"required": True} if field.get("required") == "true" else {}
     if field.get("writable") == "false":
         component["disabled"] = True
-    for constraint in (each for each in field.iterdescendants("*") if local(str(each.tag)) == "constraint"):
+    for constraint in (
+        descendant for descendant in field.iterdescendants("*") if local(str(descendant.tag)) == "constraint"
+    ):
         name, config = str(constraint.get("name")), str(constraint.get("config") or "")
         if name == "required" and config in ("", "true"):
             checks["required"] = True
@@ -121,7 +128,7 @@ def _add_checks(component: dict[str, Any], field: etree._Element) -> None:
 
 
 def _add_value(component: dict[str, Any], field: etree._Element) -> None:
-    """Fill in what the field holds at first: a plain value, or one that is worked out."""
+    """Set the component's initial value, which is a literal or an expression."""
     value = next(
         (field.get(name) for name in ("defaultValue", "default", "value", "expression") if field.get(name)), ""
     )
@@ -137,7 +144,7 @@ def _add_value(component: dict[str, Any], field: etree._Element) -> None:
     elif component["type"] == "checkbox":
         component["defaultValue"] = value == "true"
     elif component["type"] == "datetime":
-        raise NotAForm  # in a pattern of its own
+        raise NotAForm  # the date is written in a custom pattern
     else:
         component["defaultValue"] = value
 
@@ -150,7 +157,7 @@ def _number(text: str) -> int | float:
 
 
 def take_written_form(xml: etree._Element, foreign: Foreign) -> None:
-    """Take a form that stands in the process as JSON; what is none stays."""
+    """Move an embedded JSON form into the bundle. Content that is not a form stays in the tree."""
     try:
         form = json.loads(xml.text or "")
     except (ValueError, RecursionError):

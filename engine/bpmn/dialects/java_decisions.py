@@ -1,4 +1,4 @@
-"""Decisions that the Java engines call."""
+"""Translates the decision calls of the Java engines."""
 
 from __future__ import annotations
 
@@ -14,13 +14,13 @@ _KEYS: Final = ("decisionTableReferenceKey", "decisionServiceReferenceKey")
 
 
 def take_decision(foreign: Foreign) -> None:
-    """Take the decision of a business rule task, with its binding and the shape of its result."""
+    """Translate the decision of a business rule task, with its binding and the shape of its result."""
     binding = foreign.peek("decisionRefBinding")
     tag = None
     if binding is None or binding in BINDINGS:
         foreign.take("decisionRefBinding")
         tag = foreign.take("decisionRefVersionTag")
-    elif binding == "version":  # the gate knows no such binding of decisions
+    elif binding == "version":  # validation does not accept this binding for decisions
         foreign.take("decisionRefBinding")
         foreign.take("decisionRefVersion")
     shape = foreign.peek("mapDecisionResult") or _SHAPES[0]
@@ -37,11 +37,15 @@ def take_decision(foreign: Foreign) -> None:
 
 
 def take_decision_task(foreign: Foreign) -> None:
-    """Take a task to which Flowable gives a decision; what comes out of that becomes variables."""
+    """Translate a Flowable decision task. The outputs of the decision become variables."""
     fields = {str(field.get("name")): field for field in foreign.children("field") if holds_only(field, "string")}
-    said = {name: field.get("stringValue") or text_of(field) for name, field in fields.items()}
-    keys = [said.pop(name) for name in _KEYS if said.get(name)]
-    if len(keys) != 1 or len(fields) < len(foreign.children("field")) or any(text != "false" for text in said.values()):
+    field_values = {name: field.get("stringValue") or text_of(field) for name, field in fields.items()}
+    keys = [field_values.pop(name) for name in _KEYS if field_values.get(name)]
+    if (
+        len(keys) != 1
+        or len(fields) < len(foreign.children("field"))
+        or any(text != "false" for text in field_values.values())
+    ):
         return
     foreign.take("type")
     for field in fields.values():

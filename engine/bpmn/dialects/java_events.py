@@ -1,4 +1,4 @@
-"""Events of the Java engines: names that are worked out, codes without a declaration, variables that go along."""
+"""Translates the events of the Java engines: computed names, undeclared codes and result variables."""
 
 from __future__ import annotations
 
@@ -13,11 +13,12 @@ _CAUGHT: Final = {
     "codeVariable": ("errorCodeVariable", "escalationCodeVariable", "errorVariableName"),
     "messageVariable": ("errorMessageVariable",),
 }
-_OF_ERROR: Final = {"errorCode": "codeVariable", "errorMessage": "messageVariable"}  # what Flowable lets an event read
+# readable by a Flowable event
+_OF_ERROR: Final = {"errorCode": "codeVariable", "errorMessage": "messageVariable"}
 
 
 def take_message(foreign: Foreign) -> None:
-    """Take a message whose name is an expression, or that one event gives a key of its own."""
+    """Translate a message whose name is an expression, or whose correlation key is set on the event."""
     if foreign.xml.get("messageRef") is None:
         name = as_source(foreign.take("messageExpression") or "")
     else:
@@ -32,13 +33,13 @@ def take_message(foreign: Foreign) -> None:
 
 
 def _declared_name(foreign: Foreign) -> str:
-    named = reference(foreign.xml.get("messageRef"))
+    message_id = reference(foreign.xml.get("messageRef"))
     messages = foreign.xml.getroottree().getroot().iterchildren(MESSAGE)
-    return next((str(each.get("name") or named) for each in messages if each.get("id") == named), "")
+    return next((str(message.get("name") or message_id) for message in messages if message.get("id") == message_id), "")
 
 
 def take_signal(foreign: Foreign) -> None:
-    """Take a signal whose name is an expression."""
+    """Translate a signal whose name is an expression."""
     name = foreign.peek("signalExpression")
     if name and foreign.xml.get("signalRef") is None:
         foreign.take("signalExpression")
@@ -47,7 +48,7 @@ def take_signal(foreign: Foreign) -> None:
 
 
 def take_error(foreign: Foreign) -> None:
-    """Take a code that stands where an error is referred to, and which variables take what is caught."""
+    """Translate an error code that is used as an error reference, and the variables for the caught error."""
     code = foreign.xml.get("errorRef")
     root = foreign.xml.getroottree().getroot()
     if code and all(error.get("id") != code for error in root.iterchildren(ERROR)):
@@ -56,27 +57,27 @@ def take_error(foreign: Foreign) -> None:
 
 
 def take_caught(foreign: Foreign) -> None:
-    """Keep which variables take the code and the message of what is caught."""
-    for name, theirs in _CAUGHT.items():
-        for each in theirs:
-            if foreign.xml.get(saanphaen(name)) not in (None, foreign.peek(each)):
-                continue  # another variable takes it already
-            variable = foreign.take(each)
+    """Record which variables receive the code and the message of a caught error or escalation."""
+    for name, foreign_names in _CAUGHT.items():
+        for foreign_name in foreign_names:
+            if foreign.xml.get(saanphaen(name)) not in (None, foreign.peek(foreign_name)):
+                continue  # another variable already receives this value
+            variable = foreign.take(foreign_name)
             if variable:
                 foreign.xml.set(saanphaen(name), variable)
     if foreign.take("errorVariableTransient") == "true":
-        foreign.without_effect("errorVariableTransient")  # it is kept longer than they keep it
+        foreign.without_effect("errorVariableTransient")  # this engine keeps the variable longer
 
 
 def take_parts_of_error(foreign: Foreign) -> None:
-    """Keep which variables take parts of the error that an event of Flowable catches."""
+    """Record which variables receive the fields of an error that a Flowable event catches."""
     definition = foreign.xml.find(bpmn("errorEventDefinition"))
     if definition is None:
         return
     for child in foreign.children("in"):
-        said = dict(child.attrib.items())
-        part, variable = _OF_ERROR.get(str(said.get("source"))), str(said.get("target") or "")
-        if part is None or not variable or set(said) != {"source", "target"} or not holds_only(child):
+        attributes = dict(child.attrib.items())
+        part, variable = _OF_ERROR.get(str(attributes.get("source"))), str(attributes.get("target") or "")
+        if part is None or not variable or set(attributes) != {"source", "target"} or not holds_only(child):
             continue
         if definition.get(saanphaen(part)) in (None, variable):
             definition.set(saanphaen(part), variable)
@@ -84,7 +85,7 @@ def take_parts_of_error(foreign: Foreign) -> None:
 
 
 def take_condition(foreign: Foreign) -> None:
-    """Take which variables a condition looks at, where they are those that it reads."""
+    """Remove a conditional event's variable filter if it covers every variable that the condition reads."""
     condition = foreign.xml.find(CONDITION)
     names, events = foreign.peek("variableName"), foreign.peek("variableEvents")
     if condition is not None and says_nothing_new(text_of(condition), names, events):

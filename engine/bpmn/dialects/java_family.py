@@ -1,8 +1,8 @@
-"""Camunda 7, Activiti, Flowable and Operaton: one family with the same attributes under different namespaces.
+"""Translates Camunda 7, Activiti, Flowable and Operaton, which share attributes but not namespaces.
 
-What has an equal meaning becomes the setting that the reader knows; what changes nothing in an engine whose steps are
-transactions is taken away; what is left is refused by the gate. Sources: the extension attributes and elements in the
-reference of Camunda 7 and in the user guides of Flowable and Activiti.
+A setting with an equivalent is rewritten for the reader. A setting that has no effect in this engine, where every step
+is a transaction, is removed. Validation rejects whatever remains. The translation follows the extension attributes and
+elements in the Camunda 7 reference and in the Flowable and Activiti user guides.
 """
 
 from __future__ import annotations
@@ -43,7 +43,8 @@ SPACES: Final = frozenset(
     }
 )
 
-# Each step is a transaction that ends at the next wait state, history is kept, and a failed job is tried again anyway.
+# These attributes are removed silently. In this engine each step is a transaction that ends at the next wait state,
+# history is always kept, and a failed job is always retried.
 WITHOUT_EFFECT: Final = frozenset(
     {"async", "asyncBefore", "asyncAfter", "asyncLeave", "asyncLeaveExclusive", "asynchronous", "exclusive"}
     | {"historyTimeToLive", "isStartableInTasklist", "diagramRelationId", "errorMessage", "formFieldValidation"}
@@ -54,7 +55,8 @@ _TOLD: Final = frozenset(
     {"jobPriority", "taskPriority", "candidateStarterUsers", "candidateStarterGroups", "category", "owner"}
     | {"processInstanceName"}
 )
-_ROLES: Final = ("potentialStarter", "customResource")  # whom the engine knows nothing to do for
+_ROLES: Final = ("potentialStarter", "customResource")  # the engine does nothing with these roles
+# These attributes have no effect when they have the listed value.
 NOTHING_WHEN: Final = {
     **dict.fromkeys(
         ("terminateAll", "terminateMultiInstance", "triggerable", "useLocalScopeForResultVariable"), "false"
@@ -83,7 +85,7 @@ _WORKERS: Final = frozenset({"external", "external-worker"})
 
 
 def translate(xml: etree._Element, context: ParseContext) -> None:
-    """Write anew what this family says of one BPMN element."""
+    """Translate the Java engines' settings of one BPMN element."""
     foreign = Foreign(xml, SPACES, context)
     if foreign.doubled:
         keep_one(xml, foreign.doubled, context)
@@ -103,7 +105,7 @@ def translate(xml: etree._Element, context: ParseContext) -> None:
 
 def _user_task(foreign: Foreign) -> None:
     if foreign.is_set("sameDeployment"):
-        foreign.without_effect("sameDeployment")  # a form always comes from the bundle of the run's version
+        foreign.without_effect("sameDeployment")  # a form always comes from the instance's own bundle
     for name, (setting, attribute) in _USER_TASK.items():
         value = foreign.take(name)
         if value is not None and value.strip():
@@ -127,7 +129,10 @@ def _user_task(foreign: Foreign) -> None:
 
 
 def _work(foreign: Foreign) -> None:
-    """Take work of an external worker; on the definition of a thrown message it belongs to the event."""
+    """Translate a task's implementation: an external worker, a decision or an expression.
+
+    A worker that is named on a message event definition is set on the enclosing event.
+    """
     event = foreign.xml.getparent() if local(str(foreign.xml.tag)) == "messageEventDefinition" else None
     if foreign.peek("type") in _WORKERS and foreign.says("topic"):
         foreign.take("type")
@@ -147,7 +152,7 @@ def _message_event(foreign: Foreign) -> None:
 
 
 def _signal_event(foreign: Foreign) -> None:
-    """Take a signal; variables that go along with it are input mappings of the event."""
+    """Translate a signal. The variables that it carries become input mappings of the event."""
     take_signal(foreign)
     event = _around(foreign)
     for child in foreign.children("in"):
@@ -160,13 +165,16 @@ def _repeat(foreign: Foreign) -> None:
 
 
 def _around(foreign: Foreign) -> Foreign:
-    """Return the event or activity that something is said of."""
-    around = foreign.xml.getparent()
-    return foreign if around is None else Foreign(around, SPACES, foreign.context)
+    """Return the foreign settings of the enclosing event or activity."""
+    parent = foreign.xml.getparent()
+    return foreign if parent is None else Foreign(parent, SPACES, foreign.context)
 
 
 def _value(foreign: Foreign) -> None:
-    """A service task that only works out a value is a script task, without a variable for it one that does nothing."""
+    """Convert a service task that only evaluates an expression to a script task.
+
+    Without a result variable, it becomes a plain task that does nothing.
+    """
     expression = foreign.peek("expression") or ""
     if not is_worked_out(expression):
         return
@@ -174,28 +182,28 @@ def _value(foreign: Foreign) -> None:
         as_feel(expression)
     except Untranslatable:
         for name in ("resultVariable", "resultVariableName"):
-            foreign.take(name)  # the expression is refused
+            foreign.take(name)  # validation rejects the expression itself
         return
     foreign.take("expression")
-    result = [foreign.take("resultVariable"), foreign.take("resultVariableName")]
-    if not any(result):
+    result_variables = [foreign.take("resultVariable"), foreign.take("resultVariableName")]
+    if not any(result_variables):
         foreign.without_effect("expression")
         foreign.xml.tag = bpmn("task")
         return
     foreign.xml.tag = bpmn("scriptTask")
-    foreign.put("script", expression=expression, resultVariable=result[0] or result[1])
+    foreign.put("script", expression=expression, resultVariable=result_variables[0] or result_variables[1])
 
 
 def _script(foreign: Foreign) -> None:
-    """A script in FEEL or `${…}` is taken with the variable of its result; other languages are left to be told."""
+    """Translate a FEEL or `${…}` script and its result variable. Other languages remain for validation."""
     xml = foreign.xml
     script = xml.find(bpmn("script"))
     language = (xml.get("scriptFormat") or "").lower()
     text = "" if script is None else text_of(script)
-    known = any(name in language for name in ("feel", "juel")) or is_marked(text)
-    if language and not known:
-        foreign.take("resultVariable")  # the script is refused by its language
-    if script is None or not known or not is_text(script):
+    is_supported = any(name in language for name in ("feel", "juel")) or is_marked(text)
+    if language and not is_supported:
+        foreign.take("resultVariable")  # validation rejects the script for its language
+    if script is None or not is_supported or not is_text(script):
         return
     expression = text if is_worked_out(text) else f"={text.removeprefix('=')}"
     if "feel" not in language and not is_worked_out(text):
@@ -237,7 +245,7 @@ def _call(foreign: Foreign) -> None:
 
 
 def _called_version(foreign: Foreign) -> dict[str, str | None]:
-    """Take which version is called."""
+    """Take the attributes that select the called version, and return their Zeebe equivalents."""
     binding = foreign.peek("calledElementBinding")
     tag = version = None
     if binding == "version":
@@ -254,15 +262,16 @@ def _called_version(foreign: Foreign) -> dict[str, str | None]:
 
 
 def _hand_over(child: etree._Element, direction: str, foreign: Foreign) -> bool:
-    """Take one variable that is handed over; False for what has no equal (local variables, other keys)."""
-    said = dict(child.attrib.items())
-    if direction == "in" and set(said) == {"businessKey"}:
-        if "processBusinessKey" not in str(said["businessKey"]):  # else: the called process bears the key anyway
-            foreign.map_input(as_source(str(said["businessKey"])), "business_key")
+    """Translate one `in` or `out` mapping. Return False if it has no equivalent, as for local variables."""
+    attributes = dict(child.attrib.items())
+    if direction == "in" and set(attributes) == {"businessKey"}:
+        # the caller's own key is inherited anyway
+        if "processBusinessKey" not in str(attributes["businessKey"]):
+            foreign.map_input(as_source(str(attributes["businessKey"])), "business_key")
         return True
-    target = str(said.pop("target", ""))
-    expression, name = said.pop("sourceExpression", None), said.pop("source", None)
-    if said or not target or (expression is None) == (name is None):
+    target = str(attributes.pop("target", ""))
+    expression, name = attributes.pop("sourceExpression", None), attributes.pop("source", None)
+    if attributes or not target or (expression is None) == (name is None):
         return False
     if name is not None and not NAME.fullmatch(str(name)):
         return False
@@ -272,7 +281,7 @@ def _hand_over(child: etree._Element, direction: str, foreign: Foreign) -> bool:
 
 
 def _cycle(foreign: Foreign) -> None:
-    """Take when a repetition ends, which these engines say beside it."""
+    """Translate a timer cycle and its end date, which these engines store in a separate attribute."""
     take_cron(foreign.xml)
     end = foreign.take("endDate")
     if end:
@@ -280,19 +289,19 @@ def _cycle(foreign: Foreign) -> None:
 
 
 def _data_object(foreign: Foreign) -> None:
-    """Take what a data object holds from the beginning, by its type."""
+    """Translate the initial value of a data object according to its type."""
     (value, *others) = foreign.children("value") or (None,)
     if value is None or others or not is_text(value):
         return
     text = text_of(value)
     kind = reference(foreign.xml.get("itemSubjectRef"))
-    plain = (kind in _NUMBERS and _NUMBER.fullmatch(text)) or (kind == "boolean" and text in ("true", "false"))
-    foreign.xml.set(saanphaen("firstValue"), text if is_marked(text) else f"={text if plain else quoted(text)}")
+    is_literal = (kind in _NUMBERS and _NUMBER.fullmatch(text)) or (kind == "boolean" and text in ("true", "false"))
+    foreign.xml.set(saanphaen("firstValue"), text if is_marked(text) else f"={text if is_literal else quoted(text)}")
     drop(value)
 
 
 def _condition(foreign: Foreign) -> None:
-    """An empty condition is none to these engines."""
+    """Remove an empty condition, which these engines treat as no condition."""
     if not text_of(foreign.xml) and is_text(foreign.xml):
         foreign.without_effect("conditionExpression")
         drop(foreign.xml)
@@ -305,9 +314,9 @@ def _process(foreign: Foreign) -> None:
 
 
 def _start(foreign: Foreign) -> None:
-    """The variable that takes who starts a run is kept at the process; in an event sub-process nobody does.
+    """Move a start event's initiator variable to the process. An event sub-process has no initiator.
 
-    A form for whoever starts says nothing to the engine, which is given the variables.
+    A start form has no effect, because the caller passes the variables to the engine.
     """
     if foreign.take("formKey") or foreign.take("formRef"):
         foreign.take("formRefBinding")
@@ -319,16 +328,16 @@ def _start(foreign: Foreign) -> None:
     process = foreign.xml.getparent()
     name = foreign.peek("initiator")
     if process is not None and process.tag != PROCESS and process.get("triggeredByEvent") != "true":
-        foreign.take("initiator")  # modelers write it everywhere, and nobody starts a part of a run
+        foreign.take("initiator")  # modelers write it everywhere, but no user starts a sub-process
     elif name and process is not None and process.tag == PROCESS and process.get(_INITIATOR) in (None, name):
         process.set(_INITIATOR, str(foreign.take("initiator")))
 
 
 def _take_told(foreign: Foreign) -> None:
-    """Take what changes nothing, and what goes with something that is refused by its name."""
+    """Remove extensions that have no effect, and the parameters of connectors, which are rejected anyway."""
     for connector in foreign.children("connector"):
-        for each in connector.findall("{*}inputOutput"):
-            drop(each)
+        for parameters in connector.findall("{*}inputOutput"):
+            drop(parameters)
     for child in foreign.children():
         if local(str(child.tag)) in WITHOUT_EFFECT and is_text(child):
             drop(child)
@@ -342,17 +351,19 @@ def _take_extensions(foreign: Foreign) -> None:
     take_parameters(foreign)
     _take_told(foreign)
     for child in foreign.children("properties"):
-        if child.attrib or not all(is_text(each, "name", "value") for each in child.iterchildren("*")):
+        if child.attrib or not all(is_text(property_xml, "name", "value") for property_xml in child.iterchildren("*")):
             continue
-        for each in list(child.iterchildren("*")):
-            foreign.note(str(each.get("name") or each.get("id") or ""), str(each.get("value") or ""))
+        for property_xml in list(child.iterchildren("*")):
+            foreign.note(
+                str(property_xml.get("name") or property_xml.get("id") or ""), str(property_xml.get("value") or "")
+            )
         drop(child)
     for child in foreign.children("failedJobRetryTimeCycle"):
         if not is_text(child):
             continue
         cycle = _RETRIES.fullmatch(text_of(child))
-        work = foreign.xml.find(f"{EXTENSION_ELEMENTS}/{zeebe('taskDefinition')}")
-        if cycle is not None and work is not None:
+        task_definition = foreign.xml.find(f"{EXTENSION_ELEMENTS}/{zeebe('taskDefinition')}")
+        if cycle is not None and task_definition is not None:
             foreign.put("taskDefinition", retries=cycle[1])
         else:
             foreign.without_effect("failedJobRetryTimeCycle")

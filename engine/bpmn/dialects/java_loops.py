@@ -1,4 +1,4 @@
-"""Multi-instance of the Java engines: collections by the names of their variables."""
+"""Translates the multi-instance settings of the Java engines, which name collections by variable."""
 
 from __future__ import annotations
 
@@ -12,11 +12,11 @@ from engine.bpmn.juel import quoted
 from engine.bpmn.vocabulary import local
 
 NAME: Final = re.compile(r"[^\W\d]\w*(\.[^\W\d]\w*)*")
-"""A variable, or a part of one."""
+"""Matches a variable name or a dotted path into a variable."""
 
 
 def take_loop(foreign: Foreign, activity: Foreign) -> None:
-    """Take over what a multi-instance goes, and the names that each run of its activity sees."""
+    """Translate the collection of a multi-instance activity and the variables that each iteration sees."""
     collection = foreign.peek("collection")
     if collection is not None and not (is_worked_out(collection) or NAME.fullmatch(collection.strip())):
         return
@@ -27,12 +27,12 @@ def take_loop(foreign: Foreign, activity: Foreign) -> None:
     index = foreign.take("elementIndexVariable")
     if index:
         activity.map_input("=loopCounter - 1", index)
-    for each in foreign.children("variableAggregation"):
-        _take_results(each, foreign)
+    for aggregation in foreign.children("variableAggregation"):
+        _take_results(aggregation, foreign)
 
 
 def _take_results(xml: etree._Element, foreign: Foreign) -> None:
-    """Collect what each run leaves in some variables into a list of them."""
+    """Translate a variable aggregation, which collects variables from every iteration into a list."""
     target, parts = xml.get("target"), list(xml.iterchildren("*"))
     if not target or set(map(str, xml.attrib)) != {"target"} or not holds_only(xml, "variable"):
         return

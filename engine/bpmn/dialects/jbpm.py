@@ -1,7 +1,7 @@
-"""jBPM and its relatives: who may do a user task stands among its data inputs, and work items on plain tasks.
+"""Translates jBPM and related tools, which put assignees in data inputs and work items on plain tasks.
 
-Source: the BPMN 2.0 chapter of the jBPM documentation. Scripts, rule flow groups and conditions in Java, MVEL or
-DRL have no equal here and are left for the gate.
+The translation follows the BPMN 2.0 chapter of the jBPM documentation. Scripts, rule flow groups and conditions in
+Java, MVEL or DRL have no equivalent and remain for validation to report.
 """
 
 from __future__ import annotations
@@ -21,9 +21,9 @@ SPACES: Final = frozenset({"http://www.jboss.org/drools", "http://www.jboss.org/
 
 WITHOUT_EFFECT: Final = frozenset(
     {"packageName", "version", "dtype", "elementname", "selectable", "bgcolor", "bordercolor", "fontcolor", "fontsize"}
-    | {"dg", "boundaryca", "erefname", "esccode", "msgref", "actrefname"}  # what standard attributes say, too
+    | {"dg", "boundaryca", "erefname", "esccode", "msgref", "actrefname"}  # duplicates of standard attributes
     | {"dockerinfo", "bendpoints", "width", "height"}
-    | {"scriptFormat"}  # of scripts on entry and exit, which name theirs themselves
+    | {"scriptFormat"}  # for entry and exit scripts, which name their own format
 )
 _NOTHING_WHEN: Final = {"adHoc": "false", "waitForCompletion": "true", "independent": "false", "priority": "1"}
 _NOTES: Final = frozenset({"TaskName", "NodeName", "Comment", "Description", "Skippable", "Locale", "Content"})
@@ -39,7 +39,7 @@ _SCRIPTS: Final = frozenset({"onEntry-script", "onExit-script"})
 
 
 def translate(xml: etree._Element, context: ParseContext) -> None:
-    """Write anew what jBPM says of one BPMN element."""
+    """Translate the jBPM settings of one BPMN element."""
     foreign = Foreign(xml, SPACES, context)
     for name in foreign.names():
         if name in WITHOUT_EFFECT or foreign.peek(name) == _NOTHING_WHEN.get(name):
@@ -71,24 +71,31 @@ def _take_extensions(foreign: Foreign) -> None:
 
 def _duration(foreign: Foreign) -> None:
     """Write `2d3h10s`, or milliseconds, as an ISO 8601 duration."""
-    found = _time(text_of(foreign.xml)) if holds_only(foreign.xml) else None
-    if found is not None:
-        foreign.xml.text = found
+    duration = _time(text_of(foreign.xml)) if holds_only(foreign.xml) else None
+    if duration is not None:
+        foreign.xml.text = duration
 
 
 def _time(text: str) -> str | None:
-    found = _TIME.fullmatch(text)
-    if found is None:
+    match = _TIME.fullmatch(text)
+    if match is None:
         return None
-    days, hours, minutes, seconds, rest = (part and part.rstrip("dhms") for part in found.groups())
-    whole, thousandths = divmod(int(rest or 0), 1000)
-    exact = f"{int(seconds or 0) + whole}{f'.{thousandths:03}' if thousandths else ''}S" if seconds or rest else ""
+    days, hours, minutes, seconds, milliseconds = (part and part.rstrip("dhms") for part in match.groups())
+    whole_seconds, thousandths = divmod(int(milliseconds or 0), 1000)
+    exact = (
+        f"{int(seconds or 0) + whole_seconds}{f'.{thousandths:03}' if thousandths else ''}S"
+        if seconds or milliseconds
+        else ""
+    )
     time = f"{f'{hours}H' if hours else ''}{f'{minutes}M' if minutes else ''}{exact}"
     return f"P{f'{days}D' if days else ''}{f'T{time}' if time else ''}"
 
 
 def _cycle(foreign: Foreign) -> None:
-    """Write a period, alone or after a delay of the same length, as an interval, and cron as the reader knows it."""
+    """Translate a timer cycle to an ISO 8601 repeating interval or to the reader's cron syntax.
+
+    The form `delay###period` is translated only if the delay and the period are equal.
+    """
     xml = foreign.xml
     delay, _, period = text_of(xml).partition("###")
     time = _time(delay) if holds_only(xml) else None
@@ -110,28 +117,28 @@ def _signal(foreign: Foreign) -> None:
 
 
 def _user_task(foreign: Foreign) -> None:
-    form = foreign.take("taskName")  # by which its form is found
+    form = foreign.take("taskName")  # jBPM finds the task's form by this name
     if form:
         foreign.note("taskName", form)
     inputs = {
-        str(each.get("id")): str(each.get("name"))
-        for each in foreign.xml.iterfind(f"{bpmn('ioSpecification')}/{bpmn('dataInput')}")
+        str(data_input.get("id")): str(data_input.get("name"))
+        for data_input in foreign.xml.iterfind(f"{bpmn('ioSpecification')}/{bpmn('dataInput')}")
     }
-    said = dict(_constants(foreign.xml, inputs))
-    actors = [text for text, _ in [said.pop("ActorId", ("", []))] if text]
+    constant_inputs = dict(_constants(foreign.xml, inputs))
+    actors = [text for text, _ in [constant_inputs.pop("ActorId", ("", []))] if text]
     for owner in list(foreign.xml.iterchildren(bpmn("potentialOwner"))):
         actor = only_expression(owner)
         if actor:
             actors.append(actor)
             drop(owner)
     if len(actors) == 1 and "," not in actors[0]:
-        foreign.put("assignmentDefinition", assignee=as_source(actors[0]))  # one owner has the task at once
+        foreign.put("assignmentDefinition", assignee=as_source(actors[0]))  # a sole owner is assigned directly
     elif actors:
         foreign.put("assignmentDefinition", candidateUsers=",".join(actors))
-    groups, _ = said.pop("GroupId", ("", []))
+    groups, _ = constant_inputs.pop("GroupId", ("", []))
     if groups:
         foreign.put("assignmentDefinition", candidateGroups=as_source(groups))
-    for name, (text, _) in said.items():
+    for name, (text, _) in constant_inputs.items():
         if name in _NOTES and text:
             foreign.note(name, text)
     _remove(foreign.xml, inputs, frozenset({"ActorId", "GroupId"} | _NOTES))
@@ -147,24 +154,28 @@ def _constants(xml: etree._Element, inputs: dict[str, str]) -> Iterator[tuple[st
 
 
 def _is_plain(association: etree._Element) -> bool:
-    said = {local(str(name)) for each in association.iterdescendants("*") for name in each.attrib}
-    return said <= {"id", "type"} and holds_only(association, "sourceRef", "targetRef", "assignment", "from", "to")
+    attribute_names = {
+        local(str(name)) for descendant in association.iterdescendants("*") for name in descendant.attrib
+    }
+    return attribute_names <= {"id", "type"} and holds_only(
+        association, "sourceRef", "targetRef", "assignment", "from", "to"
+    )
 
 
 def _remove(xml: etree._Element, inputs: dict[str, str], names: frozenset[str]) -> None:
-    """Take these inputs out of the data of the task: declaration, set and association; empty holders go with them."""
-    gone = {input_id for input_id, name in inputs.items() if name in names}
+    """Remove the named inputs' declarations, set entries and associations, and any emptied specification."""
+    removed_ids = {input_id for input_id, name in inputs.items() if name in names}
     for association in list(xml.iterchildren(bpmn("dataInputAssociation"))):
         target = association.find(bpmn("targetRef"))
-        if target is not None and text_of(target) in gone and _is_plain(association):
+        if target is not None and text_of(target) in removed_ids and _is_plain(association):
             drop(association)
     for specification in list(xml.iterchildren(bpmn("ioSpecification"))):
-        for each in list(specification.iterchildren(bpmn("dataInput"))):
-            if each.get("id") in gone and holds_only(each):
-                drop(each)
-        for each in list(specification.iterfind(f"{bpmn('inputSet')}/{bpmn('dataInputRefs')}")):
-            if text_of(each) in gone:
-                drop(each)
+        for input_xml in list(specification.iterchildren(bpmn("dataInput"))):
+            if input_xml.get("id") in removed_ids and holds_only(input_xml):
+                drop(input_xml)
+        for input_xml in list(specification.iterfind(f"{bpmn('inputSet')}/{bpmn('dataInputRefs')}")):
+            if text_of(input_xml) in removed_ids:
+                drop(input_xml)
         if holds_only(specification, "inputSet", "outputSet"):
             drop(specification)
 

@@ -1,4 +1,4 @@
-"""Input and output parameters of the Java engines → input and output mappings."""
+"""Translates the input and output parameters of the Java engines to input and output mappings."""
 
 from __future__ import annotations
 
@@ -15,28 +15,29 @@ _DIRECTIONS: Final = frozenset({"inputParameter", "outputParameter"})
 
 
 def take_parameters(foreign: Foreign) -> None:
-    """Take every parameter that has an equal; those with scripts stay, and the gate tells of them."""
-    for holder in foreign.children("inputOutput"):
-        for parameter in list(holder.iterchildren("*")):
+    """Translate every parameter that has an equivalent. Scripts remain for validation to report."""
+    for container in foreign.children("inputOutput"):
+        for parameter in list(container.iterchildren("*")):
             direction, name = local(str(parameter.tag)), parameter.get("name")
             source = _source(parameter) if direction in _DIRECTIONS and name else None
             if source is None or name is None:
                 for script in parameter.findall("{*}script"):
-                    holder.addprevious(script)  # refused as such
+                    container.addprevious(script)  # so that validation rejects it as a script
                     drop(parameter)
                 continue
             if direction == "inputParameter":
                 foreign.map_input(source, name)
             else:
                 foreign.map_output(source, name)
-                if foreign.xml.tag != bpmn("callActivity"):  # which hands back what it is asked for
+                if foreign.xml.tag != bpmn("callActivity"):  # a call returns only the requested variables
                     foreign.put("ioMapping").set(saanphaen("bringsAll"), "true")
             drop(parameter)
-        if len(holder) == 0:
-            drop(holder)
+        if len(container) == 0:
+            drop(container)
 
 
 def _source(parameter: etree._Element) -> str | None:
+    """Return a parameter's value as the source of a mapping, or None if it cannot be translated."""
     parts = list(parameter.iterchildren("*"))
     if set(parameter.attrib) != {"name"}:
         return None
@@ -52,14 +53,14 @@ def _structure(xml: etree._Element) -> str:
     """Return a list or map as FEEL.
 
     Raises:
-        Untranslatable: There is a script in it, or an expression that calls something.
+        Untranslatable: The structure contains a script or an expression with a call.
     """
     parts = list(xml.iterchildren("*"))
     match local(str(xml.tag)):
         case "list":
             return f"[{', '.join(map(_structure, parts))}]"
         case "map":
-            entries = (f"{quoted(str(each.get('key')))}: {_entry(each)}" for each in parts)
+            entries = (f"{quoted(str(entry.get('key')))}: {_entry(entry)}" for entry in parts)
             return f"{{{', '.join(entries)}}}"
         case "value":
             return _text(xml)

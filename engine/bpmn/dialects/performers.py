@@ -1,4 +1,4 @@
-"""The standard's human performers and potential owners as the Java engines read them: `user(a), group(b)`."""
+"""Translates standard performers and potential owners in the Java engines' `user(a), group(b)` syntax."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _DESCRIBING: Final = (bpmn("performer"), bpmn("resourceRole"))
 
 
 def take_people(foreign: Foreign, resources: Mapping[str, str]) -> None:
-    """Take who may do a user task; what cannot be read so stays, and the gate tells of it.
+    """Translate the roles that assign a user task. Unsupported roles remain for validation to report.
 
     Args:
         foreign: The user task.
@@ -34,15 +34,15 @@ def take_people(foreign: Foreign, resources: Mapping[str, str]) -> None:
     groups: list[str] = []
     for xml in list(foreign.xml.iterchildren(bpmn("potentialOwner"))):
         text, resource = only_expression(xml), _resource(xml, resources)
-        if text.startswith("="):  # FEEL tells a list of groups
+        if text.startswith("="):  # a FEEL expression yields a list of groups
             foreign.put("assignmentDefinition", candidateGroups=text)
             drop(xml)
             continue
-        found = ([], [resource]) if resource and "," not in resource else _people(text)
-        if found is None:
+        candidates = ([], [resource]) if resource and "," not in resource else _people(text)
+        if candidates is None:
             continue
-        users += found[0]
-        groups += found[1]
+        users += candidates[0]
+        groups += candidates[1]
         drop(xml)
     for xml in list(foreign.xml.iterchildren(*_PERFORMERS, bpmn("potentialOwner"), bpmn("resourceRole"))):
         if _only_describes(xml, foreign):
@@ -53,61 +53,62 @@ def take_people(foreign: Foreign, resources: Mapping[str, str]) -> None:
 
 
 def _only_describes(role: etree._Element, foreign: Foreign) -> bool:
-    """Tell whether a role says nothing that could be worked out, and leaves nothing open of who may do the task.
+    """Return whether a role is only descriptive: it has no formal expression and restricts nobody.
 
-    The resource of a human performer or potential owner is meant to keep others out, unless our own setting does that.
+    The resource of a human performer or potential owner is meant to exclude other users. Such a role is descriptive
+    only if the task also has this engine's assignment setting.
     """
     expressions = [xml for xml in role.iterdescendants(bpmn("expression"), bpmn("formalExpression")) if text_of(xml)]
     if any(map(is_formal, expressions)):
         return False
     if role.find(bpmn("resourceRef")) is None or role.tag in _DESCRIBING:
         return True
-    own = foreign.xml.find(f"{EXTENSION_ELEMENTS}/{zeebe('assignmentDefinition')}")
-    return own is not None and own not in foreign.context.made and any(own.attrib.values())
+    assignment = foreign.xml.find(f"{EXTENSION_ELEMENTS}/{zeebe('assignmentDefinition')}")
+    return assignment is not None and assignment not in foreign.context.made and any(assignment.attrib.values())
 
 
 def _pass_over(role: etree._Element, foreign: Foreign, resources: Mapping[str, str]) -> None:
-    """Take out a role that only describes; tell of its broken id, else that it changes nothing."""
-    named = role.find(bpmn("resourceRef"))
-    if named is None or reference(text_of(named)) in resources:
+    """Remove a descriptive role, and report either its dangling reference or that it has no effect."""
+    resource_ref = role.find(bpmn("resourceRef"))
+    if resource_ref is None or reference(text_of(resource_ref)) in resources:
         foreign.without_effect(local(str(role.tag)))
     else:
         with foreign.context.describing():
-            foreign.context.dangling(named, foreign.element_id, "resourceRef", reference(text_of(named)))
+            foreign.context.dangling(resource_ref, foreign.element_id, "resourceRef", reference(text_of(resource_ref)))
     drop(role)
 
 
 def _add(foreign: Foreign, setting: str, names: list[str]) -> None:
-    """Put names beside those that the task names already."""
-    found = foreign.put("assignmentDefinition")
-    written = found.attrib.pop(setting, None)
-    if written is not None and not str(written).startswith("="):
-        names = list(dict.fromkeys([*str(written).split(","), *names]))
-    elif written is not None:
-        found.set(setting, str(written))  # a list that is worked out: `put` tells of the contradiction
+    """Add names to the candidate users or groups that the task already has."""
+    assignment = foreign.put("assignmentDefinition")
+    existing_value = assignment.attrib.pop(setting, None)
+    if existing_value is not None and not str(existing_value).startswith("="):
+        names = list(dict.fromkeys([*str(existing_value).split(","), *names]))
+    elif existing_value is not None:
+        assignment.set(setting, str(existing_value))  # an expression cannot be extended; `put` reports that
     foreign.put("assignmentDefinition", **{setting: ",".join(names)})
 
 
 def _resource(role: etree._Element, resources: Mapping[str, str]) -> str:
-    """Return the name of the resource that a role refers to; empty where there is more in it."""
-    named = role.find(bpmn("resourceRef"))
-    if named is None or any(part.tag != named.tag for part in parts_of_role(role)):
+    """Return the name of the resource that a role refers to, or "" if the role contains anything else."""
+    resource_ref = role.find(bpmn("resourceRef"))
+    if resource_ref is None or any(part.tag != resource_ref.tag for part in parts_of_role(role)):
         return ""
-    if named.attrib or set(role.attrib) - {"id", "name"}:
+    if resource_ref.attrib or set(role.attrib) - {"id", "name"}:
         return ""
-    return resources.get(reference(text_of(named)), "")
+    return resources.get(reference(text_of(resource_ref)), "")
 
 
 def _people(text: str) -> tuple[list[str], list[str]] | None:
     """Return users and groups of a list such as `user(a), group(b), c`; a plain name is a group."""
     users: list[str] = []
     groups: list[str] = []
-    place = 0
-    while place < len(text):
-        found = _PART.match(text, place)
-        if found is None:
+    position = 0
+    while position < len(text):
+        match = _PART.match(text, position)
+        if match is None:
             return None
-        kind, named, plain = found.groups()
-        (users if kind == "user" else groups).append(named if kind else plain)
-        place = found.end()
+        kind, wrapped_name, plain_name = match.groups()
+        (users if kind == "user" else groups).append(wrapped_name if kind else plain_name)
+        position = match.end()
     return (users, groups) if users or groups else None

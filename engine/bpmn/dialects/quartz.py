@@ -1,4 +1,4 @@
-"""Cron of the Java engines, which count the days of the week from 1, Sunday, where the reader counts from 0."""
+"""Translates the Quartz cron syntax of the Java engines, where Sunday is day 1. For the reader it is 0."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _SPAN: Final = re.compile(r"([1-7])(?:-([1-7]))?(?:/([1-7]))?", re.ASCII)
 
 
 def take_cron(xml: etree._Element) -> None:
-    """Write the days of a timer's cron by their names, and leave out a year that says nothing."""
+    """Replace the weekday numbers of a cron expression with names, and remove a wildcard year."""
     fields = text_of(xml).split()
     if len(fields) == _FIELDS + 1 and fields[-1] == "*":
         fields.pop()
@@ -28,8 +28,8 @@ def take_cron(xml: etree._Element) -> None:
 def _named(part: str) -> str:
     if part == "L":
         return _DAYS[-1]
-    if (found := _LAST_OR_NTH.fullmatch(part)) is not None:
-        return _DAYS[int(found[1]) - 1] + found[2]
+    if (match := _LAST_OR_NTH.fullmatch(part)) is not None:
+        return _DAYS[int(match[1]) - 1] + match[2]
     if (span := _SPAN.fullmatch(part)) is None:
         return part
     first, last, step = int(span[1]), span[2], span[3]

@@ -1,4 +1,6 @@
-"""SpiffWorkflow: its conditions and scripts are Python, which is refused; operators are work, texts are kept.
+"""Translates SpiffWorkflow diagrams.
+
+Conditions and scripts are Python and are rejected. Operators become task types, and texts are kept as properties.
 
 Source: the page on SpiffWorkflow's own BPMN extensions in its documentation.
 """
@@ -28,17 +30,19 @@ _QUOTED: Final = re.compile(r"\"([^\"'\\]*)\"|'([^\"'\\]*)'")
 _NUMBER: Final = re.compile(r"-?\d+(\.\d+)?")
 _FORMS: Final = frozenset({"formJsonSchemaFilename", "formUiSchemaFilename"})
 _TEXTS: Final = frozenset({"instructionsForEndUser", "signalButtonLabel"})
-_UNIT_TESTS: Final = "unitTests"  # of scripts, for their author
+_UNIT_TESTS: Final = "unitTests"  # script tests, which only the author needs
 
 
 def translate(xml: etree._Element, context: ParseContext) -> None:
-    """Write anew what SpiffWorkflow says of one BPMN element."""
+    """Translate the SpiffWorkflow settings of one BPMN element."""
     _take_language(xml)
     foreign = Foreign(xml, SPACES, context)
     foreign.take("scriptsOnInstances")  # scripts are refused, wherever they run
     for child in foreign.children():
         match local(str(child.tag)):
-            case "properties" if all(is_text(each, "name", "value") for each in child.iterchildren("*")):
+            case "properties" if all(
+                is_text(property_xml, "name", "value") for property_xml in child.iterchildren("*")
+            ):
                 _properties(child, foreign)
             case "serviceTaskOperator" if holds_only(child, "parameters", "parameter"):
                 _operator(child, foreign)
@@ -54,38 +58,38 @@ def translate(xml: etree._Element, context: ParseContext) -> None:
 
 
 def _take_language(xml: etree._Element) -> None:
-    """Name the language of expressions, which is Python unless they are plain values; times stand in quotes."""
+    """Mark an expression as Python unless it is a literal, and remove the quotes around a timer value."""
     tag, text = local(str(xml.tag)), text_of(xml)
     if tag in _EXPRESSIONS and xml.get("language") is None and not text.startswith("="):
         if text not in ("True", "False", "true", "false") and not text.isdigit():
             xml.set("language", _PYTHON)
         elif holds_only(xml):
             xml.text = text.lower()
-    elif tag in _TIMES and holds_only(xml) and (found := _QUOTED.fullmatch(text)):
-        xml.text = found[1] or found[2]
+    elif tag in _TIMES and holds_only(xml) and (match := _QUOTED.fullmatch(text)):
+        xml.text = match[1] or match[2]
 
 
-def _properties(holder: etree._Element, foreign: Foreign) -> None:
-    for each in list(holder.iterchildren("*")):
-        name, value = str(each.get("name") or ""), str(each.get("value") or "")
-        if name in _FORMS:  # a form outside the bundle, as the gate says
+def _properties(properties: etree._Element, foreign: Foreign) -> None:
+    for property_xml in list(properties.iterchildren("*")):
+        name, value = str(property_xml.get("name") or ""), str(property_xml.get("value") or "")
+        if name in _FORMS:  # a form outside the bundle, which validation reports
             if name == "formJsonSchemaFilename":
                 foreign.put("formDefinition", formKey=value)
         else:
             foreign.note(name, value)
-        drop(each)
-    drop(holder)
+        drop(property_xml)
+    drop(properties)
 
 
 def _operator(xml: etree._Element, foreign: Foreign) -> None:
-    """An operator is work of a type; its parameters are inputs where they are plain values."""
-    parameters = [each for each in xml.iter("*") if local(str(each.tag)) == "parameter"]
-    sources = [_value(str(each.get("value") or "")) for each in parameters]
+    """Translate an operator to a task type with input mappings, if all its parameters are simple values."""
+    parameters = [node for node in xml.iter("*") if local(str(node.tag)) == "parameter"]
+    sources = [_value(str(parameter.get("value") or "")) for parameter in parameters]
     if None in sources or not xml.get("id"):
         return
     foreign.put("taskDefinition", type=str(xml.get("id")))
-    for each, source in zip(parameters, sources, strict=True):
-        foreign.map_input(f"={source}", str(each.get("id") or ""))
+    for parameter, source in zip(parameters, sources, strict=True):
+        foreign.map_input(f"={source}", str(parameter.get("id") or ""))
     result = xml.get("resultVariable")
     if result:
         foreign.map_output(f"={result}", result)
@@ -93,13 +97,13 @@ def _operator(xml: etree._Element, foreign: Foreign) -> None:
 
 
 def _value(text: str) -> str | None:
-    """Return a plain value of Python, the name of a variable, or FEEL, as FEEL; None for anything else."""
+    """Convert a Python literal, a variable name or a FEEL expression to FEEL. Return None for anything else."""
     stripped = text.strip()
     if is_marked(stripped):
         return as_feel(stripped)
-    found = _QUOTED.fullmatch(stripped)
-    if found is not None:
-        return quoted(found[1] or found[2] or "")
+    match = _QUOTED.fullmatch(stripped)
+    if match is not None:
+        return quoted(match[1] or match[2] or "")
     if _NUMBER.fullmatch(stripped):
         return stripped
     if stripped in ("True", "False"):

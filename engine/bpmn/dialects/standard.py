@@ -1,4 +1,4 @@
-"""The standard's own words for people and work: resource roles, the implementation of a task, and scripts in FEEL.
+"""Translates standard BPMN resource roles, task implementations and FEEL scripts to engine settings.
 
 Source: BPMN 2.0.2, 10.3.1 (resource assignment), 10.3.3 (implementation of service and send tasks; script tasks),
 10.3.4 (human performers and potential owners). The standard leaves the language of an assignment open; as the Java
@@ -25,12 +25,12 @@ _FEEL: Final = re.compile(
     r"feel|(text|application)/(x-)?feel|https?://www\.omg\.org/spec/(DMN|FEEL)/\S*", re.IGNORECASE
 )
 _TYPE: Final = re.compile(r"[^\W\d][\w. -]*")
-_TECHNOLOGIES: Final = frozenset({"webService", "unspecified", "other"})  # what the drafts of BPMN 2.0 had
+_TECHNOLOGIES: Final = frozenset({"webService", "unspecified", "other"})  # values from the drafts of BPMN 2.0
 _SETTINGS: Final = tuple(zeebe(name) for name in ("taskDefinition", "calledDecision", "script"))
 
 
 def translate(xml: etree._Element, context: ParseContext, resources: Mapping[str, str]) -> None:
-    """Write anew who does a user task, and which work an implementation names; `resources` are names by id."""
+    """Translate a task's roles, implementation or script. `resources` maps resource IDs to names."""
     if xml.tag == USER_TASK:
         take_people(Foreign(xml, (), context), resources)
     elif xml.tag in WORKING:
@@ -40,22 +40,25 @@ def translate(xml: etree._Element, context: ParseContext, resources: Mapping[str
 
 
 def _work(xml: etree._Element, context: ParseContext) -> None:
-    """Take the name of an implementation as the type of work, unless the task says otherwise what it does."""
+    """Use the implementation's name as the task type, unless a setting already defines what the task does."""
     name = (xml.get("implementation") or "").strip()
     if not name or name in _TECHNOLOGIES or name.startswith("##") or xml.get("messageRef"):
         return
-    said = next(xml.iterdescendants(*_SETTINGS), None)
-    if said is not None:  # that is what is done
+    setting = next(xml.iterdescendants(*_SETTINGS), None)
+    if setting is not None:  # the setting takes precedence
         del xml.attrib["implementation"]
-        if name not in said.attrib.values():
-            Foreign(xml, (), context).says_otherwise("implementation", local(str(said.tag)))
+        if name not in setting.attrib.values():
+            Foreign(xml, (), context).says_otherwise("implementation", local(str(setting.tag)))
     elif _TYPE.fullmatch(name):
         del xml.attrib["implementation"]
         Foreign(xml, (), context).put("taskDefinition", type=name)
 
 
 def _script(xml: etree._Element, context: ParseContext) -> None:
-    """Let a script in FEEL make a context, whose entries are variables: the standard names none for its result."""
+    """Translate a FEEL script so that the entries of the context it returns become variables.
+
+    The standard has no attribute that names a result variable.
+    """
     script = xml.find(bpmn("script"))
     language = _LANGUAGES[str(xml.tag)]
     if script is None or not is_text(script):
@@ -63,7 +66,7 @@ def _script(xml: etree._Element, context: ParseContext) -> None:
     if not _FEEL.fullmatch((xml.get(language) or "").strip()) and not is_marked(text_of(script)):
         return
     if next(xml.iterdescendants(*_SETTINGS), None) is None:
-        made = Foreign(xml, (), context).put("script", expression=f"={text_of(script).removeprefix('=')}")
-        made.set(saanphaen("resultAs"), "variables")
+        setting = Foreign(xml, (), context).put("script", expression=f"={text_of(script).removeprefix('=')}")
+        setting.set(saanphaen("resultAs"), "variables")
         drop(script)
         xml.attrib.pop(language, None)

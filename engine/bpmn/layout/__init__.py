@@ -1,4 +1,4 @@
-"""Files without diagram interchange get a layout, so that people see them: added at the end, nothing else changes."""
+"""Appends an automatic layout to BPMN files that have none, so that they can be displayed."""
 
 from __future__ import annotations
 
@@ -32,18 +32,18 @@ def with_layout(data: bytes, file: str = "", limits: Limits = _DEFAULT_LIMITS) -
         return data
     definitions = read(data, file, limits)
     root = parse(data, file, limits)
-    if root.find(f".//{{{BPMNDI}}}BPMNShape") is not None:  # in UTF-16
+    if root.find(f".//{{{BPMNDI}}}BPMNShape") is not None:  # the byte search above misses UTF-16 files
         return data
     drawing = draw(definitions, read_scene(root, definitions))
     if not drawing.plane or (not drawing.shapes and root.find(DIAGRAM) is not None):
         return data
     text = _text(data, file, root, definitions)
-    place = _CLOSING.search(text)
-    if place is None:
+    closing_tag = _CLOSING.search(text)
+    if closing_tag is None:
         return data
     diagram = new_diagram(drawing)
     etree.indent(diagram, space="  ", level=1)
-    return f"{text[: place.start()]}  {etree.tostring(diagram, encoding='unicode')}\n{text[place.start() :]}".encode()
+    return f"{text[: closing_tag.start()]}  {etree.tostring(diagram, encoding='unicode')}\n{text[closing_tag.start() :]}".encode()
 
 
 def in_utf_8(data: bytes, file: str = "") -> bytes:
@@ -56,11 +56,11 @@ def in_utf_8(data: bytes, file: str = "") -> bytes:
 
 
 def _text(data: bytes, file: str, root: etree._Element, definitions: Definitions) -> str:
-    """Return the file as text; written anew where flows have no id yet, or an empty diagram stands in the way."""
-    empty = list(root.iterchildren(DIAGRAM))
-    if not empty and all(xml.get("id") for xml in root.iter(SEQUENCE_FLOW)):
+    """Return the file as text. It is rewritten only to add missing flow IDs or remove empty diagrams."""
+    empty_diagrams = list(root.iterchildren(DIAGRAM))
+    if not empty_diagrams and all(xml.get("id") for xml in root.iter(SEQUENCE_FLOW)):
         return in_utf_8(data, file).decode()
-    for xml in empty:
+    for xml in empty_diagrams:
         root.remove(xml)
     name_flows(root, definitions)
     return etree.tostring(root, encoding="utf-8", xml_declaration=True).decode()

@@ -1,4 +1,4 @@
-"""What is put somewhere in a drawing as one: a step with all that belongs to it, or a whole piece of a process."""
+"""A group of shapes that is placed as a unit: a step with its attachments, or a process fragment."""
 
 from __future__ import annotations
 
@@ -10,16 +10,16 @@ from engine.bpmn.layout.grid import Point
 
 @dataclass(frozen=True, slots=True)
 class Block:
-    """Shapes and the lines between them, with the step that comes first in it and the one that leads on."""
+    """Shapes and the edges between them, with the steps at which the flow enters and exits."""
 
     drawing: Drawing
     entry: str
     exit: str
-    out: tuple[Point, ...] = ()  # the line from the last step to where it leaves the block, where it has to turn
+    out: tuple[Point, ...] = ()  # waypoints from the exit step to the block's border, if that edge bends
 
     @property
     def frame(self) -> Shape:
-        """The rectangle around it."""
+        """The bounding rectangle of the block."""
         shapes = self.drawing.shapes.values()
         points = [*self.out, *(point for line in self.drawing.edges.values() for point in line)]
         left = min(*(shape.x for shape in shapes), *(x for x, _ in points), float("inf"))
@@ -30,17 +30,17 @@ class Block:
 
     @property
     def first(self) -> Shape:
-        """The shape to which a line leads."""
+        """The shape of the entry step."""
         return self.drawing.shapes[self.entry]
 
     @property
     def way_out(self) -> tuple[Point, ...]:
-        """The line that leads on, up to where it leaves the block to the right."""
+        """The waypoints of the outgoing edge, up to where it leaves the block on the right."""
         last = self.drawing.shapes[self.exit]
         return self.out or ((last.right, last.middle[1]),)
 
     def moved(self, right: float, down: float) -> Block:
-        """Return it in another place."""
+        """Return a copy of the block that is shifted right and down."""
         shapes = {
             name: replace(shape, x=shape.x + right, y=shape.y + down) for name, shape in self.drawing.shapes.items()
         }
@@ -49,12 +49,12 @@ class Block:
         return replace(self, drawing=Drawing(self.drawing.plane, shapes, edges), out=out)
 
     def mirrored(self) -> Block:
-        """Return it for a row that runs from right to left."""
+        """Return a mirrored copy of the block, for a row that runs from right to left."""
         shapes = {name: replace(shape, x=-shape.right) for name, shape in self.drawing.shapes.items()}
         edges = {name: [(-x, y) for x, y in points] for name, points in self.drawing.edges.items()}
         out = tuple((-x, y) for x, y in self.way_out)
         return replace(self, drawing=Drawing(self.drawing.plane, shapes, edges), out=out)
 
     def at(self, left: float, height: float) -> Block:
-        """Return it with its left side there, and with the middle of what comes first in it at this height."""
+        """Return a copy with its left side at `left` and the centre of its entry shape at `entry_y`."""
         return self.moved(left - self.frame.x, height - self.first.middle[1])

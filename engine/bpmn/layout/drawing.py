@@ -1,4 +1,4 @@
-"""The whole picture: scopes from the innermost outwards, then pools and lanes around them, then what lies between."""
+"""Lays out a whole file: scopes from the innermost outwards, then pools and lanes, then their edges."""
 
 from __future__ import annotations
 
@@ -12,11 +12,11 @@ from engine.bpmn.model import Definitions, Element, ElementKind, Process
 from engine.bpmn.vocabulary import CONTAINERS, EVENTS, GATEWAYS
 
 _ORIGIN: Final[Point] = (160.0, 80.0)
-_HEAD: Final = 30.0  # of a pool or lane, where its name stands
+_HEAD: Final = 30.0  # the strip that shows the name of a pool or lane
 _POOL_GAP: Final = 60.0
 _BLACK_BOX: Final = 60.0
-_INSIDE: Final[Point] = (10.0, 30.0)  # from the corner of a sub-process to what is in it
-_LEAST: Final = (140.0, 100.0)  # of an expanded sub-process
+_INSIDE: Final[Point] = (10.0, 30.0)  # from the corner of a sub-process to its content
+_LEAST: Final = (140.0, 100.0)  # width and height when expanded
 _NOTES: Final = 80.0  # height of the row of notes and data
 
 
@@ -32,31 +32,31 @@ class Shape:
 
     @property
     def right(self) -> float:
-        """The x of its right side."""
+        """The x coordinate of the right side."""
         return self.x + self.width
 
     @property
     def bottom(self) -> float:
-        """The y of its lower side."""
+        """The y coordinate of the bottom side."""
         return self.y + self.height
 
     @property
     def middle(self) -> Point:
-        """The point in its middle."""
+        """The centre point."""
         return (self.x + self.width / 2, self.y + self.height / 2)
 
     def holds(self, other: Shape) -> bool:
-        """Tell whether another one lies wholly in it."""
+        """Return whether another shape lies entirely inside this one."""
         return self.x <= other.x and self.y <= other.y and other.right <= self.right and other.bottom <= self.bottom
 
     def meets(self, other: Shape) -> bool:
-        """Tell whether another one lies on it, wholly or in part."""
+        """Return whether another shape overlaps this one."""
         return self.x < other.right and other.x < self.right and self.y < other.bottom and other.y < self.bottom
 
 
 @dataclass(slots=True)
 class Drawing:
-    """Shapes and edges by the id of what they show."""
+    """Shapes and edges, keyed by the ID of the element that they show."""
 
     plane: str
     shapes: dict[str, Shape] = field(default_factory=dict)
@@ -65,7 +65,7 @@ class Drawing:
 
 @dataclass(slots=True)
 class _Laid:
-    """A scope that has been arranged: without its place in the picture yet."""
+    """The layout of one scope, in coordinates relative to the scope."""
 
     arrangement: Arrangement
     boxes: dict[str, Box]
@@ -77,29 +77,38 @@ class _Laid:
 def draw(definitions: Definitions, scene: Scene) -> Drawing:
     """Lay out everything in a file."""
     drawing = Drawing(scene.plane)
-    laid = {process.id: _lay_out(process, scene) for process in definitions.processes}
+    layouts = {process.id: _lay_out(process, scene) for process in definitions.processes}
     processes = {process.id: process for process in definitions.processes}
-    shown = [(pool.id, pool.process) for pool in scene.pools]
-    shown += [("", process_id) for process_id in processes if process_id not in {name for _, name in shown}]
+    pool_rows = [(pool.id, pool.process) for pool in scene.pools]
+    pool_rows += [("", process_id) for process_id in processes if process_id not in {name for _, name in pool_rows}]
     depths = {process_id: _depth(scene.lanes.get(process_id, ())) for process_id in processes}
     width = max(
-        (laid[name][name].width + _HEAD * (depths[name] + bool(pool)) for pool, name in shown if name in laid),
+        (
+            layouts[name][name].width + _HEAD * (depths[name] + bool(pool))
+            for pool, name in pool_rows
+            if name in layouts
+        ),
         default=600.0,
     )
     top = _ORIGIN[1]
-    for pool, name in shown:
-        if name is None or name not in laid:
+    for pool, name in pool_rows:
+        if name is None or name not in layouts:
             drawing.shapes[pool] = Shape(_ORIGIN[0], top, width, _BLACK_BOX, "pool")
             top += _BLACK_BOX + _POOL_GAP
             continue
-        head = _HEAD if pool else 0.0
-        whole = laid[name][name]
+        header_width = _HEAD if pool else 0.0
+        process_layout = layouts[name][name]
         if pool:
-            drawing.shapes[pool] = Shape(_ORIGIN[0], top, width, whole.height, "pool")
+            drawing.shapes[pool] = Shape(_ORIGIN[0], top, width, process_layout.height, "pool")
         lanes = scene.lanes.get(name, ())
-        _draw_lanes(lanes, whole, Shape(_ORIGIN[0] + head, top, width - head, whole.height), drawing)
-        _draw_scopes(processes[name], laid[name], (_ORIGIN[0] + head + _HEAD * depths[name], top), drawing)
-        top += whole.height + _POOL_GAP
+        _draw_lanes(
+            lanes,
+            process_layout,
+            Shape(_ORIGIN[0] + header_width, top, width - header_width, process_layout.height),
+            drawing,
+        )
+        _draw_scopes(processes[name], layouts[name], (_ORIGIN[0] + header_width + _HEAD * depths[name], top), drawing)
+        top += process_layout.height + _POOL_GAP
     _draw_lines(scene, drawing)
     return drawing
 
@@ -111,28 +120,28 @@ def _lay_out(process: Process, scene: Scene) -> dict[str, _Laid]:
     flows: dict[str, list[Line]] = {}
     for flow in process.flows.values():
         flows.setdefault(process.elements[flow.source].scope, []).append(Line(flow.id, flow.source, flow.target))
-    for line in scene.associations:  # such as from a boundary event to its compensation
-        source = process.elements.get(line.source)
-        if source is not None and line.target in process.elements:
-            flows.setdefault(source.scope, []).append(line)
+    for association in scene.associations:  # such as from a boundary event to its compensation
+        source = process.elements.get(association.source)
+        if source is not None and association.target in process.elements:
+            flows.setdefault(source.scope, []).append(association)
     lane_of, lanes = _numbered(scene.lanes.get(process.id, ()))
-    laid: dict[str, _Laid] = {}
+    layouts: dict[str, _Laid] = {}
     for scope in reversed(tuple(process.children)):  # an inner scope is read after the one around it
         elements = [process.elements[element_id] for element_id in process.children[scope]]
         boxes = {
-            element.id: Box(*_size(element, laid), lane_of.get(element.id, 0), len(element.boundary))
+            element.id: Box(*_size(element, layouts), lane_of.get(element.id, 0), len(element.boundary))
             for element in elements
             if element.attached_to is None
         }
         links = _links(flows.get(scope, ()), process, boxes)
         arrangement = arrange(boxes, links, lanes if scope == process.id else 1)
-        laid[scope] = _with_notes(arrangement, boxes, notes.get(scope, ()), scene.associations)
-    return laid
+        layouts[scope] = _with_notes(arrangement, boxes, notes.get(scope, ()), scene.associations)
+    return layouts
 
 
-def _size(element: Element, laid: Mapping[str, _Laid]) -> tuple[float, float]:
+def _size(element: Element, layouts: Mapping[str, _Laid]) -> tuple[float, float]:
     if element.kind in CONTAINERS:
-        inner = laid[element.id]
+        inner = layouts[element.id]
         return max(_LEAST[0], inner.width + 2 * _INSIDE[0]), max(_LEAST[1], inner.height + _INSIDE[0] + _INSIDE[1])
     if element.kind in EVENTS:
         return EVENT, EVENT
@@ -143,28 +152,28 @@ def _links(flows: Sequence[Line], process: Process, boxes: Mapping[str, Box]) ->
     links: list[Link] = []
     for flow in flows:
         source = process.elements[flow.source]
-        hangs_at: int | None = None
+        boundary_index: int | None = None
         name = flow.source
         if source.attached_to is not None:
             name = source.attached_to
-            hangs_at = process.elements[name].boundary.index(source.id)
+            boundary_index = process.elements[name].boundary.index(source.id)
         if name in boxes and flow.target in boxes:
-            links.append(Link(flow.id, name, flow.target, hangs_at))
+            links.append(Link(flow.id, name, flow.target, boundary_index))
     return links
 
 
 def _with_notes(
     arrangement: Arrangement, boxes: dict[str, Box], artifacts: Sequence[Artifact], associations: Sequence[Line]
 ) -> _Laid:
-    """Put notes and data into a row below, each as near under what it belongs to as there is room."""
+    """Add notes and data in a row at the bottom, each as close to its associated element as space allows."""
     partner = {line.source: line.target for line in associations} | {line.target: line.source for line in associations}
-    wanted = {
+    preferred_x = {
         artifact: arrangement.corners.get(partner.get(artifact.id, ""), (0.0, 0.0))[0] + 20.0 for artifact in artifacts
     }
     notes: dict[str, Shape] = {}
     left = 0.0
-    for artifact in sorted(wanted, key=wanted.__getitem__):
-        left = max(left, wanted[artifact])
+    for artifact in sorted(preferred_x, key=preferred_x.__getitem__):
+        left = max(left, preferred_x[artifact])
         notes[artifact.id] = Shape(left, arrangement.height, artifact.width, artifact.height)
         left += artifact.width + 40.0
     height = arrangement.height + (_NOTES if notes else 0.0)
@@ -172,13 +181,16 @@ def _with_notes(
 
 
 def _numbered(lanes: Sequence[Lane]) -> tuple[dict[str, int], int]:
-    """Number the innermost lanes from the top; an element lies in the last that names it."""
-    found: dict[str, int] = {}
+    """Number the innermost lanes from the top. Return each element's lane number and the lane count.
+
+    An element that several lanes list belongs to the last of them.
+    """
+    lane_numbers: dict[str, int] = {}
     count = 0
     for lane in _innermost(lanes):
-        found.update(dict.fromkeys(lane.elements, count))
+        lane_numbers.update(dict.fromkeys(lane.elements, count))
         count += 1
-    return found, max(1, count)
+    return lane_numbers, max(1, count)
 
 
 def _innermost(lanes: Sequence[Lane]) -> Iterator[Lane]:
@@ -193,48 +205,48 @@ def _depth(lanes: Sequence[Lane]) -> int:
     return 1 + max(_depth(lane.inner) for lane in lanes) if lanes else 0
 
 
-def _draw_lanes(lanes: Sequence[Lane], whole: _Laid, around: Shape, drawing: Drawing) -> None:
-    bands = iter(whole.arrangement.lanes)
+def _draw_lanes(lanes: Sequence[Lane], layout: _Laid, frame: Shape, drawing: Drawing) -> None:
+    bands = iter(layout.arrangement.lanes)
     last = sum(1 for _ in _innermost(lanes)) - 1
 
-    def put(lane: Lane, indent: float, number: int) -> tuple[float, float, int]:
+    def draw_lane(lane: Lane, indent: float, number: int) -> tuple[float, float, int]:
         top = bottom = 0.0
         if lane.inner:
-            for place, inner in enumerate(lane.inner):
-                first, low, number = put(inner, indent + _HEAD, number)
-                top = first if place == 0 else top
-                bottom = low
+            for index, inner in enumerate(lane.inner):
+                inner_top, inner_bottom, number = draw_lane(inner, indent + _HEAD, number)
+                top = inner_top if index == 0 else top
+                bottom = inner_bottom
         else:
             band_top, height = next(bands)
             top, bottom = band_top, band_top + height
             if number == last:
-                bottom = around.height
+                bottom = frame.height
             number += 1
-        drawing.shapes[lane.id] = Shape(around.x + indent, around.y + top, around.width - indent, bottom - top, "lane")
+        drawing.shapes[lane.id] = Shape(frame.x + indent, frame.y + top, frame.width - indent, bottom - top, "lane")
         return top, bottom, number
 
     number = 0
     for lane in lanes:
-        _, _, number = put(lane, 0.0, number)
+        _, _, number = draw_lane(lane, 0.0, number)
 
 
-def _draw_scopes(process: Process, laid: Mapping[str, _Laid], origin: Point, drawing: Drawing) -> None:
+def _draw_scopes(process: Process, layouts: Mapping[str, _Laid], origin: Point, drawing: Drawing) -> None:
     corners = {process.id: origin}
     for scope, ids in process.children.items():  # an outer scope comes before those in it
         left, top = corners[scope]
-        found = laid[scope]
-        for name, (x, y) in found.arrangement.corners.items():
-            box, element = found.boxes[name], process.elements[name]
+        layout = layouts[scope]
+        for name, (x, y) in layout.arrangement.corners.items():
+            box, element = layout.boxes[name], process.elements[name]
             kind = "expanded" if element.kind in CONTAINERS else ""
             kind = "decision" if element.kind is ElementKind.EXCLUSIVE_GATEWAY else kind
             drawing.shapes[name] = Shape(left + x, top + y, box.width, box.height, kind)
             corners[name] = (left + x + _INSIDE[0], top + y + _INSIDE[1])
-            for place, boundary in enumerate(element.boundary):
-                x_hanging, y_hanging = hanging_corner(box, (left + x, top + y), place)
-                drawing.shapes[boundary] = Shape(x_hanging, y_hanging, EVENT, EVENT)
-        for name, note in found.notes.items():
+            for index, boundary in enumerate(element.boundary):
+                event_x, event_y = hanging_corner(box, (left + x, top + y), index)
+                drawing.shapes[boundary] = Shape(event_x, event_y, EVENT, EVENT)
+        for name, note in layout.notes.items():
             drawing.shapes[name] = Shape(left + note.x, top + note.y, note.width, note.height)
-        for name, points in found.arrangement.routes.items():
+        for name, points in layout.arrangement.routes.items():
             drawing.edges[name] = [(left + x, top + y) for x, y in points]
         del ids
 
@@ -250,18 +262,18 @@ def _draw_lines(scene: Scene, drawing: Drawing) -> None:
             drawing.edges[line.id] = _between_pools(ends[0], ends[1], drawing)
 
 
-def _straight(one: Shape, other: Shape) -> list[Point]:
-    down = one.y < other.y
-    start = (one.x + one.width / 2, one.y + one.height if down else one.y)
-    return [start, (other.x + other.width / 2, other.y if down else other.y + other.height)]
+def _straight(source: Shape, target: Shape) -> list[Point]:
+    down = source.y < target.y
+    start = (source.x + source.width / 2, source.y + source.height if down else source.y)
+    return [start, (target.x + target.width / 2, target.y if down else target.y + target.height)]
 
 
-def _between_pools(one: Shape, other: Shape, drawing: Drawing) -> list[Point]:
-    """Leave a shape up or down, cross over beside the pool that is reached, and go on straight."""
-    start, end = _straight(one, other)
-    if one.kind == "pool" and other.kind != "pool":
+def _between_pools(source: Shape, target: Shape, drawing: Drawing) -> list[Point]:
+    """Route a message flow vertically, with a horizontal segment just outside the target pool."""
+    start, end = _straight(source, target)
+    if source.kind == "pool" and target.kind != "pool":
         return [(end[0], start[1]), end]
-    if other.kind == "pool" or start[0] == end[0]:
+    if target.kind == "pool" or start[0] == end[0]:
         return [start, (start[0], end[1])]
     down = start[1] < end[1]
     borders = [shape.y if down else shape.y + shape.height for shape in drawing.shapes.values() if shape.kind == "pool"]

@@ -1,4 +1,4 @@
-"""The drawing that a file has: read as plain values, and written back where they changed."""
+"""Reads a file's diagram interchange (its drawing) as plain values and writes changes back."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ _AROUND_GROUP: Final = 15.0
 
 
 def new_diagram(drawing: Drawing) -> etree._Element:
-    """Return a whole diagram of what was laid out."""
+    """Build a BPMNDiagram element from a drawing."""
     diagram = etree.Element(DIAGRAM, {"id": "BPMNDiagram_1"}, nsmap={"bpmndi": BPMNDI, "dc": _DC, "di": _DI})
     plane = etree.SubElement(diagram, PLANE, {"id": "BPMNPlane_1", "bpmnElement": drawing.plane})
     for name, shape in drawing.shapes.items():
@@ -47,7 +47,7 @@ def new_diagram(drawing: Drawing) -> etree._Element:
 
 @dataclass(slots=True)
 class Drawn:
-    """One plane of a file, and what stands on it as values that can be changed."""
+    """One plane of a file, with its original drawing and an editable copy."""
 
     plane: etree._Element
     before: Drawing
@@ -55,39 +55,41 @@ class Drawn:
 
     @classmethod
     def around(cls, root: etree._Element, element_id: str) -> Drawn | None:
-        """Read the plane on which an element is drawn; None where it is on none."""
+        """Read the plane on which an element is drawn, or return None if it is not drawn."""
         shapes = (xml for xml in root.iter(SHAPE) if shown_by(xml) == element_id)
         plane = next((xml.getparent() for xml in shapes), None)
         return None if plane is None else cls.of(plane, root)
 
     @classmethod
     def of(cls, plane: etree._Element, root: etree._Element) -> Drawn:
-        """Read a plane; what has no usable place on it is left out, and stays as it is."""
-        known = {str(xml.get("id")): xml for xml in root.iter(f"{{{BPMN}}}*") if xml.get("id")}
+        """Read a plane. Shapes and edges without usable coordinates are skipped and stay unchanged."""
+        elements_by_id = {str(xml.get("id")): xml for xml in root.iter(f"{{{BPMN}}}*") if xml.get("id")}
         before = Drawing(shown_by(plane))
         labels: dict[str, Shape] = {}
         for xml in plane.iterchildren(SHAPE):
-            shape = _shape_of(xml, known)
+            shape = _shape_of(xml, elements_by_id)
             if shape is not None:
                 before.shapes.setdefault(shown_by(xml), shape)
                 label = xml.find(_LABEL)
                 if label is not None and (box := _shape_of(label, {})):
                     labels[shown_by(xml)] = Shape(box.x - shape.x, box.y - shape.y, box.width, box.height)
         for xml in plane.iterchildren(EDGE):
-            points = [point for each in xml.iterchildren(_WAYPOINT) if (point := _numbers(each, "x", "y")) is not None]
+            points = [
+                point for waypoint in xml.iterchildren(_WAYPOINT) if (point := _numbers(waypoint, "x", "y")) is not None
+            ]
             if len(points) > 1:
                 before.edges.setdefault(shown_by(xml), [(x, y) for x, y in points])
         ends = {
-            name: (reference(known[name].get("sourceRef")), reference(known[name].get("targetRef")))
+            name: (reference(elements_by_id[name].get("sourceRef")), reference(elements_by_id[name].get("targetRef")))
             for name in before.edges
-            if name in known
+            if name in elements_by_id
         }
-        hosts = {name: host for name, xml in known.items() if (host := reference(xml.get("attachedToRef")))}
+        hosts = {name: host for name, xml in elements_by_id.items() if (host := reference(xml.get("attachedToRef")))}
         drawing = Drawing(before.plane, dict(before.shapes), dict(before.edges))
         return cls(plane, before, Board(drawing, ends, hosts, labels))
 
     def write(self) -> None:
-        """Write what changed into the file; colours, ids and all that stayed in place remain as they are."""
+        """Write the changes to the XML. Colours, IDs and unmoved shapes stay as they are."""
         after = self.board.drawing
         drawn: dict[tuple[str, str], etree._Element] = {}
         for xml in self.plane.iterchildren(SHAPE, EDGE):
@@ -107,19 +109,19 @@ class Drawn:
                 _set_edge(xml, points)
 
     def _drawn_as(self, tag: str, name: str, drawn: Mapping[tuple[str, str], etree._Element]) -> etree._Element:
-        """Return the shape or edge of an element, a new one where it has none."""
+        """Return the shape or edge of an element, creating it if it is missing."""
         xml = drawn.get((tag, name))
         return put(self.plane, etree.Element(tag, _names(name))) if xml is None else xml
 
 
 def draw_anew(root: etree._Element, drawing: Drawing) -> None:
-    """Put a new layout in the place of the drawing that a file has; colours and ids stay with their shapes."""
+    """Replace a file's drawing with a new layout. Shapes keep their colours and IDs."""
     planes = list(root.iter(PLANE))
     if not planes:
         put(root, new_diagram(drawing))
         return
     first, *others = planes
-    for plane in others:  # what a folded sub-process holds is shown in its place now
+    for plane in others:  # collapsed sub-processes are expanded, so their content moves to the first plane
         for xml in list(plane.iterchildren(SHAPE, EDGE)):
             put(first, xml)
         diagram = plane.getparent()
@@ -129,13 +131,13 @@ def draw_anew(root: etree._Element, drawing: Drawing) -> None:
     drawn = Drawn.of(first, root)
     old = drawn.before
     groups = {name: shape for name, shape in old.shapes.items() if shape.kind == "group"}
-    around = {name: _around(_inside(group, old), drawing.shapes) or group for name, group in groups.items()}
-    drawn.board.drawing = Drawing(drawing.plane, {**drawing.shapes, **around}, drawing.edges)
+    group_frames = {name: _around(_inside(group, old), drawing.shapes) or group for name, group in groups.items()}
+    drawn.board.drawing = Drawing(drawing.plane, {**drawing.shapes, **group_frames}, drawing.edges)
     drawn.write()
 
 
 def shown_by(xml: etree._Element) -> str:
-    """Return the id of what a shape, edge or plane shows."""
+    """Return the ID of the element that a shape, edge or plane shows."""
     return reference(xml.get("bpmnElement"))
 
 
@@ -143,24 +145,24 @@ def _names(name: str) -> dict[str, str]:
     return {"id": f"{name}_di", "bpmnElement": name}
 
 
-def _shape_of(xml: etree._Element, known: Mapping[str, etree._Element]) -> Shape | None:
+def _shape_of(xml: etree._Element, elements_by_id: Mapping[str, etree._Element]) -> Shape | None:
     bounds = xml.find(_BOUNDS)
     numbers = None if bounds is None else _numbers(bounds, "x", "y", "width", "height")
     if numbers is None:
         return None
-    element = known.get(shown_by(xml))
+    element = elements_by_id.get(shown_by(xml))
     kind = "" if element is None else _KINDS.get(str(element.tag), "")
     x, y, width, height = numbers
     return Shape(x, y, width, height, kind or ("expanded" if xml.get("isExpanded") == "true" else ""))
 
 
 def _numbers(xml: etree._Element, *names: str) -> tuple[float, ...] | None:
-    """Return attributes as numbers; None where one is none that can be reckoned with."""
+    """Return the attributes as numbers, or None if any of them is not a finite number."""
     try:
-        found = tuple(float(xml.get(name) or "") for name in names)
+        numbers = tuple(float(xml.get(name) or "") for name in names)
     except ValueError:
         return None
-    return found if all(math.isfinite(number) for number in found) else None
+    return numbers if all(math.isfinite(number) for number in numbers) else None
 
 
 def _set_shape(xml: etree._Element, shape: Shape) -> None:
@@ -177,8 +179,8 @@ def _set_shape(xml: etree._Element, shape: Shape) -> None:
 def _set_edge(xml: etree._Element, points: Iterable[Point]) -> None:
     for old in list(xml.iterchildren(_WAYPOINT)):
         take(old)
-    for place, (x, y) in enumerate(points):
-        put(xml, etree.Element(_WAYPOINT, {"x": _written(x), "y": _written(y)}), place)
+    for index, (x, y) in enumerate(points):
+        put(xml, etree.Element(_WAYPOINT, {"x": _written(x), "y": _written(y)}), index)
 
 
 def _written(number: float) -> str:
@@ -186,16 +188,16 @@ def _written(number: float) -> str:
 
 
 def _follow(xml: etree._Element, before: list[Point], after: list[Point]) -> None:
-    """Let the words at a line go with its nearest bend; where the line is another one, they find a new place."""
+    """Move an edge's label with the nearest waypoint, or reset its position if the route changed shape."""
     label = xml.find(_LABEL)
     bounds = None if label is None else label.find(_BOUNDS)
-    place = None if bounds is None else _numbers(bounds, "x", "y")
-    if label is None or place is None:
+    position = None if bounds is None else _numbers(bounds, "x", "y")
+    if label is None or position is None:
         return
     if _directions(before) != _directions(after):
         take(label)
         return
-    nearest = min(range(len(before)), key=lambda n: math.dist(before[n], place))
+    nearest = min(range(len(before)), key=lambda n: math.dist(before[n], position))
     _move_label(xml, after[nearest][0] - before[nearest][0], after[nearest][1] - before[nearest][1])
 
 
@@ -205,10 +207,10 @@ def _directions(line: list[Point]) -> list[tuple[bool, ...]]:
 
 def _move_label(xml: etree._Element, right: float, down: float) -> None:
     bounds = xml.find(f"{_LABEL}/{_BOUNDS}")
-    place = None if bounds is None else _numbers(bounds, "x", "y")
-    if bounds is not None and place is not None:
-        bounds.set("x", _written(place[0] + right))
-        bounds.set("y", _written(place[1] + down))
+    position = None if bounds is None else _numbers(bounds, "x", "y")
+    if bounds is not None and position is not None:
+        bounds.set("x", _written(position[0] + right))
+        bounds.set("y", _written(position[1] + down))
 
 
 def _inside(group: Shape, drawing: Drawing) -> list[str]:
@@ -216,10 +218,10 @@ def _inside(group: Shape, drawing: Drawing) -> list[str]:
 
 
 def _around(names: Iterable[str], shapes: Mapping[str, Shape]) -> Shape | None:
-    """Return a frame around what a group was around."""
-    found = [shapes[name] for name in names if name in shapes]
-    if not found:
+    """Return a frame around the members of a group, or None if none of them is drawn."""
+    members = [shapes[name] for name in names if name in shapes]
+    if not members:
         return None
-    left, top = min(shape.x for shape in found) - _AROUND_GROUP, min(shape.y for shape in found) - _AROUND_GROUP
-    right, bottom = max(shape.right for shape in found), max(shape.bottom for shape in found)
+    left, top = min(shape.x for shape in members) - _AROUND_GROUP, min(shape.y for shape in members) - _AROUND_GROUP
+    right, bottom = max(shape.right for shape in members), max(shape.bottom for shape in members)
     return Shape(left, top, right - left + _AROUND_GROUP, bottom - top + _AROUND_GROUP, "group")

@@ -1,4 +1,4 @@
-"""Room in a drawing: what lies beyond a line moves on, what lies around the line grows, and all stays connected."""
+"""Opens a gap in a drawing: shapes beyond it move, containers across it grow, and edges stay connected."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from engine.bpmn.layout.grid import Point, straightened
 RIGHT: Final = 0
 DOWN: Final = 1
 AROUND: Final = frozenset({"pool", "lane", "expanded", "group"})
-"""Kinds of shapes that hold others."""
+"""The kinds of shape that contain other shapes."""
 
 
 def open_gap(
@@ -24,7 +24,7 @@ def open_gap(
     at: float,
     size: float,
 ) -> None:
-    """Open a gap in a drawing at an x (`RIGHT`) or a y (`DOWN`); `hosts` are those of boundary events."""
+    """Open a gap at an x (`RIGHT`) or y (`DOWN`) coordinate. `hosts` maps boundary events to their hosts."""
     if size <= 0:
         return
     shapes = drawing.shapes
@@ -36,54 +36,58 @@ def open_gap(
         elif shape.kind in AROUND and (shape.right, shape.bottom)[axis] > at:
             shapes[name] = replace(shape, width=shape.width + right, height=shape.height + down)
     for name, points in drawing.edges.items():
-        fixed = [_own(end, shapes, moved, size) for end in ends.get(name, ("", ""))]
-        drawing.edges[name] = _stretched(points, axis, [size if point[axis] > at else 0.0 for point in points], fixed)
+        end_offsets = [_own(end, shapes, moved, size) for end in ends.get(name, ("", ""))]
+        drawing.edges[name] = _stretched(
+            points, axis, [size if point[axis] > at else 0.0 for point in points], end_offsets
+        )
 
 
 def _moves(name: str, shapes: Mapping[str, Shape], hosts: Mapping[str, str], axis: int, at: float) -> bool:
-    """Tell whether a shape lies beyond the line; what hangs at another one goes with it."""
+    """Return whether a shape lies beyond the gap and must move. A boundary event moves with its host."""
     shape, host = shapes[name], shapes.get(hosts.get(name, ""))
     if host is None:
-        # Steps go by their middles, so that steps of different sizes stay aligned.
+        # Steps are compared by their centres, so that steps of different sizes stay aligned.
         return (shape.x, shape.y)[axis] >= at if shape.kind in AROUND else shape.middle[axis] > at
     return shape.middle[axis] >= at if host.kind in AROUND else host.middle[axis] > at
 
 
 def _own(end: str, shapes: Mapping[str, Shape], moved: Collection[str], size: float) -> float | None:
-    """Return how far the end of a line goes with its shape; None where the shape grows, or there is none."""
+    """Return how far an edge's end moves with its shape, or None for a container or a missing shape."""
     shape = shapes.get(end)
     if shape is None or shape.kind in AROUND:
         return None
     return size if end in moved else 0.0
 
 
-def _stretched(points: Sequence[Point], axis: int, by: list[float], fixed: Sequence[float | None]) -> list[Point]:
-    """Move the points of a line; its ends stay at their shapes, and what ran straight goes on doing so."""
+def _stretched(
+    points: Sequence[Point], axis: int, offsets: list[float], end_offsets: Sequence[float | None]
+) -> list[Point]:
+    """Move an edge's waypoints, keeping its ends on their shapes and its segments horizontal or vertical."""
     last = len(points) - 1
-    for own, places in ((fixed[0], range(last)), (fixed[1], range(last, 0, -1))):
-        if own is None:
+    for end_offset, indexes in ((end_offsets[0], range(last)), (end_offsets[1], range(last, 0, -1))):
+        if end_offset is None:
             continue
-        for place in places:
-            if points[place][axis] != points[places[0]][axis]:
+        for index in indexes:
+            if points[index][axis] != points[indexes[0]][axis]:
                 break
-            by[place] = own
-    found: list[Point] = []
-    for place, (x, y) in enumerate(points):
-        right, down = _along(axis, by[place])
+            offsets[index] = end_offset
+    moved_points: list[Point] = []
+    for index, (x, y) in enumerate(points):
+        right, down = _along(axis, offsets[index])
         point = (x + right, y + down)
-        if place and points[place - 1][axis] == points[place][axis] and by[place - 1] != by[place]:
-            found += _bend(found[-1], point, axis)
-        found.append(point)
-    return straightened(found)
+        if index and points[index - 1][axis] == points[index][axis] and offsets[index - 1] != offsets[index]:
+            moved_points += _bend(moved_points[-1], point, axis)
+        moved_points.append(point)
+    return straightened(moved_points)
 
 
-def _bend(one: Point, other: Point, axis: int) -> list[Point]:
-    """Return the corners between two points that lay on one line across the gap, and do not any more."""
+def _bend(start: Point, end: Point, axis: int) -> list[Point]:
+    """Return the two corners that connect points which were aligned before the gap was opened."""
     if axis == RIGHT:
-        middle = (one[1] + other[1]) / 2
-        return [(one[0], middle), (other[0], middle)]
-    middle = (one[0] + other[0]) / 2
-    return [(middle, one[1]), (middle, other[1])]
+        middle = (start[1] + end[1]) / 2
+        return [(start[0], middle), (end[0], middle)]
+    middle = (start[0] + end[0]) / 2
+    return [(middle, start[1]), (middle, end[1])]
 
 
 def _along(axis: int, size: float) -> Point:

@@ -1,9 +1,11 @@
-"""One scope laid out: layers from left to right, a row for each branch, bands for lanes, one thing in each cell.
+"""Lays out one scope on a grid: layers from left to right, a row per branch and a band per lane.
 
-Horizontal parts of a flow run along the middle of rows in which it has cells of its own, vertical parts in the gutters
-between the layers, and flows that lead back in channels above the rows: so a flow never crosses a shape. The layers
-are those of longest paths after Sugiyama, Tagawa and Toda (1981), without their exchange of neighbours: branches keep
-the order of the file, so that a diagram changes little when its file does. All work is linear.
+Each cell holds one shape or one flow, so a flow never crosses a shape. Horizontal segments run through the flow's own
+cells, vertical segments run in the gutters between layers, and backward flows run in channels above the rows.
+
+Layers are assigned by longest path, following Sugiyama, Tagawa and Toda (1981), but without their reordering of
+neighbours. Branches keep the order of the file, so a small change to the file changes the diagram little. The running
+time is linear.
 """
 
 from __future__ import annotations
@@ -19,14 +21,14 @@ EVENT: Final = 36.0  # width and height
 _MARGIN: Final = 30.0
 _GUTTER: Final = 50.0
 _ROW_GAP: Final = 40.0
-_TRACK: Final = 12.0  # between flows side by side
+_TRACK: Final = 12.0  # distance between parallel flows
 _MOST_TRACKS: Final = 12
-_DUMMIES_PER_EDGE: Final = 4  # more cells for long flows than that on average, and long ones take a channel
+_DUMMIES_PER_EDGE: Final = 4  # if flows need more cells than this on average, long flows use a channel
 
 
 @dataclass(frozen=True, slots=True)
 class Box:
-    """What takes a place: its size, its lane's number, and how many boundary events hang at its lower edge."""
+    """A shape to lay out, with its size, its lane number and the number of its boundary events."""
 
     width: float
     height: float
@@ -36,7 +38,7 @@ class Box:
 
 @dataclass(frozen=True, slots=True)
 class Link:
-    """A flow between two boxes; `hangs_at` is the place of the boundary event that it leaves from."""
+    """A flow between two boxes. `hangs_at` is the index of the boundary event that it starts from."""
 
     id: str
     source: str
@@ -46,7 +48,7 @@ class Link:
 
 @dataclass(slots=True)
 class Arrangement:
-    """Where everything is, from the upper left corner of the scope."""
+    """The positions of boxes, flows and lanes, relative to the top left corner of the scope."""
 
     corners: dict[str, Point] = field(default_factory=dict)
     routes: dict[str, list[Point]] = field(default_factory=dict)
@@ -55,10 +57,10 @@ class Arrangement:
     height: float = 0.0
 
 
-def hanging_corner(box: Box, corner: Point, place: int) -> Point:
-    """Return the upper left corner of a boundary event, by its place among those of its host."""
+def hanging_corner(box: Box, corner: Point, index: int) -> Point:
+    """Return the top left corner of a boundary event, given its index among its host's boundary events."""
     step = box.width / (box.hanging + 1)
-    return (corner[0] + step * (place + 1) - EVENT / 2, corner[1] + box.height - EVENT / 2)
+    return (corner[0] + step * (index + 1) - EVENT / 2, corner[1] + box.height - EVENT / 2)
 
 
 def arrange(boxes: Mapping[str, Box], links: Sequence[Link], lanes: int = 1) -> Arrangement:
@@ -74,6 +76,8 @@ class _Cell:
 
 
 class _Grid:
+    """Assigns boxes and flows to cells, and converts the cells to coordinates."""
+
     def __init__(self, boxes: Mapping[str, Box], links: Sequence[Link], lanes: int) -> None:
         self._boxes = boxes
         self._links = links
@@ -85,20 +89,20 @@ class _Grid:
         self._place_rows()
 
     def arranged(self) -> Arrangement:
-        found = Arrangement()
+        arrangement = Arrangement()
         columns = self._columns()
-        rows, found.lanes = self._row_tops()
+        rows, arrangement.lanes = self._row_tops()
         for name, box in self._boxes.items():
             cell = self._cells[name]
             left, width = columns.spans[cell.layer]
             top, height = rows[cell.lane][cell.row]
-            found.corners[name] = (left + (width - box.width) / 2, top + (height - box.height) / 2)
+            arrangement.corners[name] = (left + (width - box.width) / 2, top + (height - box.height) / 2)
         for link in self._links:
-            found.routes[link.id] = self._route(link, found, columns, rows)
-        found.width = columns.width
-        last_top, last_height = found.lanes[-1]
-        found.height = last_top + last_height
-        return found
+            arrangement.routes[link.id] = self._route(link, arrangement, columns, rows)
+        arrangement.width = columns.width
+        last_top, last_height = arrangement.lanes[-1]
+        arrangement.height = last_top + last_height
+        return arrangement
 
     def _make_paths(self) -> dict[str, list[_Cell]]:
         """Give long flows a cell in every layer that they pass, unless that would be far too many."""
@@ -118,26 +122,28 @@ class _Grid:
         return paths
 
     def _place_rows(self) -> None:
-        """Keep the first branch in the row that it comes from, the others below it, in the order of the file."""
-        before: dict[int, list[_Cell]] = {}
+        """Keep the first branch in its predecessor's row, and put the others below it in file order."""
+        predecessors: dict[int, list[_Cell]] = {}
         below: set[int] = set()  # cells that a boundary event leads to
         layers: list[dict[int, _Cell]] = [{} for _ in range(max(self._layer.values(), default=0) + 1)]
         for cell in self._cells.values():
             layers[cell.layer][id(cell)] = cell
         for link in self._links:
             path = self._paths.get(link.id, [])
-            for one, other in pairwise(path):
-                before.setdefault(id(other), []).append(one)
-                layers[other.layer][id(other)] = other
+            for previous_cell, next_cell in pairwise(path):
+                predecessors.setdefault(id(next_cell), []).append(previous_cell)
+                layers[next_cell.layer][id(next_cell)] = next_cell
             if link.hangs_at is not None and path:
                 below.add(id(path[1]))
         for layer in layers:
-            wanted = {key: _wanted_row(cell, before.get(key, ()), key in below) for key, cell in layer.items()}
-            free: dict[int, int] = {}
-            for key in sorted(layer, key=wanted.__getitem__):
+            preferred_rows = {
+                key: _wanted_row(cell, predecessors.get(key, ()), key in below) for key, cell in layer.items()
+            }
+            next_free_row: dict[int, int] = {}
+            for key in sorted(layer, key=preferred_rows.__getitem__):
                 cell = layer[key]
-                cell.row = max(free.get(cell.lane, 0), int(wanted[key]))
-                free[cell.lane] = cell.row + 1
+                cell.row = max(next_free_row.get(cell.lane, 0), int(preferred_rows[key]))
+                next_free_row[cell.lane] = cell.row + 1
 
     def _columns(self) -> _Columns:
         widths = [0.0] * (max(self._layer.values(), default=0) + 1)
@@ -158,14 +164,14 @@ class _Grid:
     def _row_tops(self) -> tuple[list[dict[int, tuple[float, float]]], list[tuple[float, float]]]:
         """Return top and height of each row of each lane, and top and height of the lanes."""
         heights: list[dict[int, float]] = [{} for _ in range(self._lanes)]
-        hanging: list[dict[int, int]] = [{} for _ in range(self._lanes)]
+        boundary_counts: list[dict[int, int]] = [{} for _ in range(self._lanes)]
         for path in self._paths.values():
             for cell in path:
                 heights[cell.lane].setdefault(cell.row, _TRACK)
         for name, box in self._boxes.items():
             cell = self._cells[name]
             heights[cell.lane][cell.row] = max(heights[cell.lane].get(cell.row, 0.0), box.height)
-            hanging[cell.lane][cell.row] = max(hanging[cell.lane].get(cell.row, 0), box.hanging)
+            boundary_counts[cell.lane][cell.row] = max(boundary_counts[cell.lane].get(cell.row, 0), box.hanging)
         channels = min(_MOST_TRACKS, len(self._links) - len(self._paths))
         top = _TRACK * channels
         rows: list[dict[int, tuple[float, float]]] = []
@@ -177,27 +183,27 @@ class _Grid:
             for row in range(max(heights[lane], default=-1) + 1):
                 height = heights[lane].get(row, _TRACK)
                 tops[row] = (top, height)
-                hangs = hanging[lane].get(row, 0)
-                top += height + _ROW_GAP + (EVENT / 2 + _TRACK * hangs if hangs else 0.0)
+                boundary_count = boundary_counts[lane].get(row, 0)
+                top += height + _ROW_GAP + (EVENT / 2 + _TRACK * boundary_count if boundary_count else 0.0)
             top += _MARGIN - (_ROW_GAP if tops else -60.0)
             rows.append(tops)
             lanes.append((start, top - start))
         return rows, lanes
 
     def _route(
-        self, link: Link, found: Arrangement, columns: _Columns, rows: Sequence[Mapping[int, tuple[float, float]]]
+        self, link: Link, arrangement: Arrangement, columns: _Columns, rows: Sequence[Mapping[int, tuple[float, float]]]
     ) -> list[Point]:
         source, target = self._boxes[link.source], self._boxes[link.target]
-        corner, goal = found.corners[link.source], found.corners[link.target]
+        corner, target_corner = arrangement.corners[link.source], arrangement.corners[link.target]
         points: list[Point]
         if link.hangs_at is None:
             height = corner[1] + source.height / 2
             points = [(corner[0] + source.width, height)]
         else:
-            hanging = hanging_corner(source, corner, link.hangs_at)
-            height = hanging[1] + EVENT + _TRACK * (link.hangs_at % _MOST_TRACKS + 1) / 2
-            points = [(hanging[0] + EVENT / 2, hanging[1] + EVENT), (hanging[0] + EVENT / 2, height)]
-        end = (goal[0], goal[1] + target.height / 2)
+            event_corner = hanging_corner(source, corner, link.hangs_at)
+            height = event_corner[1] + EVENT + _TRACK * (link.hangs_at % _MOST_TRACKS + 1) / 2
+            points = [(event_corner[0] + EVENT / 2, event_corner[1] + EVENT), (event_corner[0] + EVENT / 2, height)]
+        end = (target_corner[0], target_corner[1] + target.height / 2)
         path = self._paths.get(link.id)
         if path is None:
             channel = _TRACK * (columns.channel() % _MOST_TRACKS + 1)
@@ -240,37 +246,39 @@ class _Columns:
         return left + width * (place + 1) / (count + 1)
 
     def channel(self) -> int:
-        """Return the number of the next flow that leads back."""
+        """Return the channel number for the next flow that runs above the rows."""
         self._channels += 1
         return self._channels - 1
 
 
-def _wanted_row(cell: _Cell, before: Iterable[_Cell], is_below: bool) -> float:  # noqa: FBT001 - of this file only
-    rows = [one.row for one in before if one.lane == cell.lane]
+def _wanted_row(cell: _Cell, predecessors: Iterable[_Cell], is_below: bool) -> float:  # noqa: FBT001 - of this file only
+    rows = [predecessor.row for predecessor in predecessors if predecessor.lane == cell.lane]
     return float(min(rows, default=0) + is_below)
 
 
 def straightened(points: Sequence[Point]) -> list[Point]:
     """Return a line without the points at which it does not turn."""
-    kept: list[Point] = []
+    corners: list[Point] = []
     for point in points:
-        if kept and point == kept[-1]:
+        if corners and point == corners[-1]:
             continue
-        while len(kept) > 1 and (kept[-2][0] == kept[-1][0] == point[0] or kept[-2][1] == kept[-1][1] == point[1]):
-            kept.pop()
-        kept.append(point)
-    return kept if len(kept) > 1 else [*kept, *kept]
+        while len(corners) > 1 and (
+            corners[-2][0] == corners[-1][0] == point[0] or corners[-2][1] == corners[-1][1] == point[1]
+        ):
+            corners.pop()
+        corners.append(point)
+    return corners if len(corners) > 1 else [*corners, *corners]
 
 
 def _leading_back(boxes: Mapping[str, Box], links: Sequence[Link]) -> set[str]:
-    """Return the links that close a ring, found from where tokens come in; without recursion."""
+    """Return the links that close a cycle, using an iterative depth-first search from the start boxes."""
     outgoing: dict[str, list[Link]] = {}
     with_incoming: set[str] = set()
     for link in links:
         outgoing.setdefault(link.source, []).append(link)
         with_incoming.add(link.target)
     back: set[str] = set()
-    state: dict[str, int] = {}  # 1: on the way, 2: left
+    state: dict[str, int] = {}  # 1: on the current path, 2: finished
     for root in (*(name for name in boxes if name not in with_incoming), *boxes):
         if root in state:
             continue

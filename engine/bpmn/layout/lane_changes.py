@@ -30,18 +30,18 @@ def move_into_lane(board: Board, steps: Sequence[str], lane: str) -> bool:
     flows = {flow: ends for flow, ends in board.ends.items() if moving.keys() & ends and edges.get(flow)}
     for flow in flows:
         del edges[flow]
-    left, right = min(one.x for one in moving.values()), max(one.right for one in moving.values())
-    height, area = max(one.height for one in moving.values()) + 2 * _MARGIN, shapes[lane]
+    left, right = min(shape.x for shape in moving.values()), max(shape.right for shape in moving.values())
+    height, area = max(shape.height for shape in moving.values()) + 2 * _MARGIN, shapes[lane]
 
     def is_free(middle: float) -> bool:
         frame = Shape(left - _MARGIN, middle - height / 2, right - left + 2 * _MARGIN, height)
         return (
             area.holds(frame)
-            and not any(one.meets(frame) for one in shapes.values() if one.kind not in AROUND - {"expanded"})
-            and not any(crosses(*line, frame) for points in edges.values() for line in pairwise(points))
+            and not any(shape.meets(frame) for shape in shapes.values() if shape.kind not in AROUND - {"expanded"})
+            and not any(crosses(*segment, frame) for points in edges.values() for segment in pairwise(points))
         )
 
-    rows = sorted({one.middle[1] for one in shapes.values() if one.kind not in AROUND and area.holds(one)})
+    rows = sorted({shape.middle[1] for shape in shapes.values() if shape.kind not in AROUND and area.holds(shape)})
     rows.sort(key=lambda middle: abs(middle - moving[steps[0]].middle[1]))
     row = next(filter(is_free, (*rows, area.middle[1])), None)
     first = moving[steps[0]]
@@ -53,11 +53,11 @@ def move_into_lane(board: Board, steps: Sequence[str], lane: str) -> bool:
     if row is None:
         open_gap(board.drawing, board.hosts, board.ends, axis=DOWN, at=area.y + 1, size=_ROW)
         row = area.y + _ROW / 2
-    shapes |= {step: replace(one, y=row - one.height / 2) for step, one in moving.items()}
+    shapes |= {step: replace(shape, y=row - shape.height / 2) for step, shape in moving.items()}
     crossing = {
         flow: board.ends[flow]
         for flow, points in edges.items()
-        if flow in board.ends and any(crosses(*line, shapes[step]) for step in steps for line in pairwise(points))
+        if flow in board.ends and any(crosses(*segment, shapes[step]) for step in steps for segment in pairwise(points))
     }
     return all(board.connect(flow, *ends) for flow, ends in (flows | crossing).items())
 
@@ -66,11 +66,11 @@ def close_lane(board: Board, lane: str) -> bool:
     """Remove an empty lane and move up what lies below it. Return whether the flows that ran in it found routes."""
     shapes, edges = board.drawing.shapes, board.drawing.edges
     gap = shapes.pop(lane)
-    for name, one in shapes.items():
-        if one.y >= gap.bottom:
-            shapes[name] = replace(one, y=one.y - gap.height)
-        elif one.kind in AROUND and one.holds(gap):
-            shapes[name] = replace(one, height=one.height - gap.height)
+    for name, shape in shapes.items():
+        if shape.y >= gap.bottom:
+            shapes[name] = replace(shape, y=shape.y - gap.height)
+        elif shape.kind in AROUND and shape.holds(gap):
+            shapes[name] = replace(shape, height=shape.height - gap.height)
     inside = [flow for flow, points in edges.items() if any(gap.y < y < gap.bottom for _, y in points)]
     for flow, points in edges.items():
         edges[flow] = [(x, y - gap.height if y >= gap.bottom else y) for x, y in points]

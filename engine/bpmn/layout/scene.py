@@ -1,4 +1,4 @@
-"""What a file would have drawn: flow nodes, lanes, pools, notes and data, with what connects them."""
+"""Collects what a layout must draw besides the flow nodes: lanes, pools, notes, data and their edges."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ class Artifact:
 
 @dataclass(frozen=True, slots=True)
 class Line:
-    """Something drawn between two shapes that is no sequence flow."""
+    """A connection between two shapes, such as an association or a message flow."""
 
     id: str
     source: str
@@ -59,9 +59,9 @@ class Pool:
 
 @dataclass(slots=True)
 class Scene:
-    """Everything beside the flow nodes and flows of the model."""
+    """Everything to draw in addition to the flow nodes and sequence flows of the model."""
 
-    plane: str  # what the diagram shows: a collaboration, else the first process in which there is something
+    plane: str  # the ID of the collaboration, or else of the first non-empty process
     pools: list[Pool] = field(default_factory=list)
     lanes: dict[str, list[Lane]] = field(default_factory=dict)  # by process
     artifacts: list[Artifact] = field(default_factory=list)
@@ -70,11 +70,11 @@ class Scene:
 
 
 def read_scene(root: etree._Element, definitions: Definitions) -> Scene:
-    """Collect what is to be drawn of a file that has been read."""
+    """Collect the pools, lanes, artifacts and connections of a parsed file."""
     collaboration = root.find(v.COLLABORATION)
-    shown = [process for process in definitions.processes if process.elements] or definitions.processes
-    first = shown[0].id if shown else ""
-    scene = Scene(str(collaboration.get("id") or first) if collaboration is not None else first)
+    processes = [process for process in definitions.processes if process.elements] or definitions.processes
+    first_process_id = processes[0].id if processes else ""
+    scene = Scene(str(collaboration.get("id") or first_process_id) if collaboration is not None else first_process_id)
     if collaboration is not None:
         for xml in collaboration.iterchildren("*"):
             xml_id = xml.get("id")
@@ -96,7 +96,7 @@ def _lanes(lane_set: etree._Element) -> Iterator[Lane]:
         if not xml.get("id"):
             continue
         inner = tuple(lane for child in xml.iterchildren(v.CHILD_LANE_SET) for lane in _lanes(child))
-        elements = tuple(text_of(each) for each in xml.iterchildren(v.FLOW_NODE_REF))
+        elements = tuple(text_of(node_ref) for node_ref in xml.iterchildren(v.FLOW_NODE_REF))
         yield Lane(str(xml.get("id")), inner, elements)
 
 

@@ -1,4 +1,4 @@
-"""Two changes of one diagram made into one, and what a change has touched."""
+"""Merges two edited copies of a diagram, and lists the parts that an edit affected."""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""The drawing of two changes put together: room that each has made stays, and lines follow their ends."""
+"""Merges the drawings of two edited copies.
+
+The space that each copy opened for new shapes is kept, and edges follow their shapes.
+"""
 
 from __future__ import annotations
 
@@ -19,41 +22,57 @@ _BOUNDS: Final = "{*}Bounds"
 
 
 def fit_drawing(
-    made: Mapping[str, etree._Element], kept: Mapping[str, Parts], base: Parts, mine: Parts, other: Parts
+    merged_parts: Mapping[str, etree._Element],
+    origins: Mapping[str, Parts],
+    base: Parts,
+    our_side: Parts,
+    their_side: Parts,
 ) -> None:
-    """Move the shapes and lines of a merged file, each of which is as one of the two drew it, so that they agree."""
-    was, own, theirs = (_boxes(side) for side in (base, mine, other))
-    drawn = {key: own if side is mine else theirs for key, side in kept.items() if key in made}
-    now = {key: boxes[key] for key, boxes in drawn.items() if key in boxes}
-    if own.keys() - theirs.keys() - was.keys() and theirs.keys() - own.keys() - was.keys():  # both have made room
-        old = [key for key in now if key in was and key in own and key in theirs]
-        for key in old:
-            now[key] = tuple(one + two - first for one, two, first in zip(own[key], theirs[key], was[key], strict=True))
-        steps = [key for key in old if _is_step(key, made)]
-        for key in now.keys() - was.keys():
-            now[key] = _beside(drawn[key][key], {step: drawn[key][step] for step in steps}, now)
-    for key, boxes in drawn.items():
-        if key in now:
-            _place(made[key], boxes[key], now[key])
-        elif key.startswith(DRAWN) and (line := made.get(key.removeprefix(DRAWN))) is not None:
-            ends = (DRAWN + v.reference(line.get(end)) for end in ("sourceRef", "targetRef"))
-            _follow(made[key], *(_shift(boxes.get(end), now.get(end)) for end in ends))
+    """Align the shapes and edges of a merged file, each of which was copied from one of the two sides."""
+    base_boxes, my_boxes, their_boxes = (_boxes(side) for side in (base, our_side, their_side))
+    origin_boxes = {
+        key: my_boxes if side is our_side else their_boxes for key, side in origins.items() if key in merged_parts
+    }
+    merged_boxes = {key: boxes[key] for key, boxes in origin_boxes.items() if key in boxes}
+    if (
+        my_boxes.keys() - their_boxes.keys() - base_boxes.keys()
+        and their_boxes.keys() - my_boxes.keys() - base_boxes.keys()
+    ):  # both have made room
+        common_keys = [key for key in merged_boxes if key in base_boxes and key in my_boxes and key in their_boxes]
+        for key in common_keys:
+            merged_boxes[key] = tuple(
+                my_value + their_value - base_value
+                for my_value, their_value, base_value in zip(
+                    my_boxes[key], their_boxes[key], base_boxes[key], strict=True
+                )
+            )
+        steps = [key for key in common_keys if _is_step(key, merged_parts)]
+        for key in merged_boxes.keys() - base_boxes.keys():
+            merged_boxes[key] = _beside(
+                origin_boxes[key][key], {step: origin_boxes[key][step] for step in steps}, merged_boxes
+            )
+    for key, boxes in origin_boxes.items():
+        if key in merged_boxes:
+            _place(merged_parts[key], boxes[key], merged_boxes[key])
+        elif key.startswith(DRAWN) and (flow := merged_parts.get(key.removeprefix(DRAWN))) is not None:
+            ends = (DRAWN + v.reference(flow.get(end)) for end in ("sourceRef", "targetRef"))
+            _follow(merged_parts[key], *(_shift(boxes.get(end), merged_boxes.get(end)) for end in ends))
 
 
 def _boxes(side: Parts) -> dict[str, Box]:
-    found = {key: part.xml.find(_BOUNDS) for key, part in side.items() if key.startswith(DRAWN)}
-    return {key: tuple(_read(xml, name) for name in _MEASURES) for key, xml in found.items() if xml is not None}
+    bounds = {key: part.xml.find(_BOUNDS) for key, part in side.items() if key.startswith(DRAWN)}
+    return {key: tuple(_read(xml, name) for name in _MEASURES) for key, xml in bounds.items() if xml is not None}
 
 
-def _is_step(key: str, made: Mapping[str, etree._Element]) -> bool:
-    shown = made.get(key.removeprefix(DRAWN))
-    return shown is not None and shown.tag in v.NODE_KINDS
+def _is_step(key: str, merged_parts: Mapping[str, etree._Element]) -> bool:
+    element = merged_parts.get(key.removeprefix(DRAWN))
+    return element is not None and element.tag in v.NODE_KINDS
 
 
-def _beside(box: Box, steps: Mapping[str, Box], now: Mapping[str, Box]) -> Box:
-    """Return where a new shape comes: it goes along with the nearest step before it."""
+def _beside(box: Box, steps: Mapping[str, Box], merged_boxes: Mapping[str, Box]) -> Box:
+    """Return the position of a new shape, which moves with the nearest step to its left."""
     nearest = min(steps, key=lambda key: (steps[key][0] > box[0], math.dist(steps[key][:2], box[:2])), default="")
-    across, down = _shift(steps.get(nearest), now.get(nearest))
+    across, down = _shift(steps.get(nearest), merged_boxes.get(nearest))
     return (box[0] + across, box[1] + down, *box[2:])
 
 
@@ -64,31 +83,33 @@ def _shift(before: Box | None, after: Box | None) -> Shift:
 def _place(shape: etree._Element, before: Box, after: Box) -> None:
     if before == after:
         return
-    own, *labels = shape.iter(_BOUNDS)
+    bounds, *labels = shape.iter(_BOUNDS)
     for name, value in zip(_MEASURES, after, strict=True):
-        _write(own, name, value)
+        _write(bounds, name, value)
     for label in labels:
         _move(label, _shift(before, after))
 
 
-def _follow(line: etree._Element, source: Shift, target: Shift) -> None:
-    """Move each half of a line with the step at its end; what was level or upright stays so where it can."""
-    points = list(line.iterchildren("{*}waypoint"))
+def _follow(edge: etree._Element, source: Shift, target: Shift) -> None:
+    """Move each half of an edge with its step, keeping segments horizontal or vertical where possible."""
+    points = list(edge.iterchildren("{*}waypoint"))
     if not any((*source, *target)):
         return
-    straight = [[name for name in "xy" if _read(one, name) == _read(two, name)] for one, two in pairwise(points)]
+    aligned_axes = [
+        [name for name in "xy" if _read(start, name) == _read(end, name)] for start, end in pairwise(points)
+    ]
     for number, point in enumerate(points):
         _move(point, source if 2 * number < len(points) else target)
-    for (one, two), names in zip(pairwise(points), straight, strict=True):
-        led, leading = (one, two) if two is points[-1] else (two, one)
-        for name in names if led is not points[0] else ():
-            _write(led, name, _read(leading, name))
-    for label in line.iter(_BOUNDS):
+    for (start, end), names in zip(pairwise(points), aligned_axes, strict=True):
+        follower, leader = (start, end) if end is points[-1] else (end, start)
+        for name in names if follower is not points[0] else ():
+            _write(follower, name, _read(leader, name))
+    for label in edge.iter(_BOUNDS):
         _move(label, source)
 
 
-def _move(xml: etree._Element, by: Shift) -> None:
-    for name, distance in zip("xy", by, strict=True):
+def _move(xml: etree._Element, shift: Shift) -> None:
+    for name, distance in zip("xy", shift, strict=True):
         _write(xml, name, _read(xml, name) + distance)
 
 

@@ -1,4 +1,4 @@
-"""What two people made of one diagram, put together part by part."""
+"""Performs a three-way merge of a BPMN file, part by part."""
 
 from __future__ import annotations
 
@@ -20,13 +20,22 @@ from engine.bpmn.merging.rearranged import adopt_layout, is_rearranged
 from engine.bpmn.reader import read
 
 _REFERENCES: Final = (
-    "sourceRef", "targetRef", "attachedToRef", "default", "processRef", "dataObjectRef", "messageRef", "signalRef",
-    "errorRef", "escalationRef", "activityRef",
-)  # fmt: skip
+    "sourceRef",
+    "targetRef",
+    "attachedToRef",
+    "default",
+    "processRef",
+    "dataObjectRef",
+    "messageRef",
+    "signalRef",
+    "errorRef",
+    "escalationRef",
+    "activityRef",
+)
 _FIRST: Final = frozenset({v.DOCUMENTATION, v.EXTENSION_ELEMENTS, v.bpmn("auditing"), v.bpmn("monitoring")})
 
 Sides = dict[str, Parts]
-"""For each part that stays, whose it is."""
+"""Maps the key of each part to the side from which the merge takes it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,96 +65,108 @@ def merge_diagrams(
     Raises:
         DeploymentRejected: One of the three files is not a BPMN file.
     """
-    base, mine, other = (Parts(data, file, limits) for data in (before, own, theirs))
-    winner = mine if own_wins else other
-    keys = list(dict.fromkeys((*other, *mine)))
-    sides = {key: mine if mine.said(key) != base.said(key) else other for key in keys}
+    base, our_side, their_side = (Parts(data, file, limits) for data in (before, own, theirs))
+    winner = our_side if own_wins else their_side
+    keys = list(dict.fromkeys((*their_side, *our_side)))
+    sides = {key: our_side if our_side.said(key) != base.said(key) else their_side for key in keys}
     clashes = [
         key
         for key in keys
-        if not key.startswith(DRAWN) and len({one.said(key) for one in (base, mine, other)}) == 3  # noqa: PLR2004
+        if not key.startswith(DRAWN) and len({version.said(key) for version in (base, our_side, their_side)}) == 3  # noqa: PLR2004
     ]
     sides |= dict.fromkeys(clashes, winner)
-    while loose := [key for key in dict.fromkeys(_loose(sides)) if sides[key] is not winner]:
-        clashes += loose
-        sides |= dict.fromkeys(loose, winner)
-    kept = _with_drawing(sides, mine, other)
-    root = _drawn(kept, base, mine, other, limits)
+    while broken_keys := [key for key in dict.fromkeys(_loose(sides)) if sides[key] is not winner]:
+        clashes += broken_keys
+        sides |= dict.fromkeys(broken_keys, winner)
+    origins = _with_drawing(sides, our_side, their_side)
+    root = _drawn(origins, base, our_side, their_side, limits)
     etree.indent(root)
     text = etree.tostring(root, encoding="unicode")
     return Merged(f'<?xml version="1.0" encoding="UTF-8"?>\n{text}\n'.encode(), tuple(dict.fromkeys(clashes)))
 
 
-def _drawn(kept: Sides, base: Parts, mine: Parts, other: Parts, limits: Limits) -> etree._Element:
+def _drawn(origins: Sides, base: Parts, our_side: Parts, their_side: Parts, limits: Limits) -> etree._Element:
     """Return the merged file. A rearranged layout is kept if the other side's additions fit into it."""
 
     def assemble() -> tuple[etree._Element, dict[str, etree._Element]]:
-        root, made = _written(kept, mine, other)
-        _list_ways(made)
-        _list_lanes(made, base, mine, other)
-        return root, made
+        root, merged_parts = _written(origins, our_side, their_side)
+        _list_ways(merged_parts)
+        _list_lanes(merged_parts, base, our_side, their_side)
+        return root, merged_parts
 
-    preferred = next((pair for pair in ((other, mine), (mine, other)) if is_rearranged(base, pair[0])), None)
+    preferred = next(
+        (pair for pair in ((their_side, our_side), (our_side, their_side)) if is_rearranged(base, pair[0])), None
+    )
     for layout, edited in (preferred, preferred[::-1]) if preferred else ():
-        root, made = assemble()
-        if adopt_layout(root, made, layout, edited):
+        root, merged_parts = assemble()
+        if adopt_layout(root, merged_parts, layout, edited):
             return root
-    root, made = assemble()
+    root, merged_parts = assemble()
     if preferred:
         definitions = read(etree.tostring(root), "", limits)
         draw_anew(root, draw(definitions, read_scene(root, definitions)))
     else:
-        fit_drawing(made, kept, base, mine, other)
+        fit_drawing(merged_parts, origins, base, our_side, their_side)
     return root
 
 
 def _loose(sides: Sides) -> Iterator[str]:
-    """Yield the parts that need one which would be gone, each with that one."""
+    """Yield the key of each part that needs a part which the merge would remove, and that part's key."""
     for key, side in sides.items():
         if key.startswith(DRAWN) or key not in side:
             continue
         xml = side[key].xml
-        inner = (one for one in xml.iterchildren("*") if one.tag in v.EVENT_DEFINITIONS)
-        needed = [side[key].parent, *(v.reference(one.get(name)) for one in (xml, *inner) for name in _REFERENCES)]
-        for other in needed:
-            if other in side and other not in sides[other]:
-                yield from (key, other)
+        event_definitions = (child for child in xml.iterchildren("*") if child.tag in v.EVENT_DEFINITIONS)
+        needed = [
+            side[key].parent,
+            *(v.reference(node.get(name)) for node in (xml, *event_definitions) for name in _REFERENCES),
+        ]
+        for needed_key in needed:
+            if needed_key in side and needed_key not in sides[needed_key]:
+                yield from (key, needed_key)
 
 
-def _with_drawing(sides: Sides, mine: Parts, other: Parts) -> Sides:
-    """Return the parts that stay; a shape stays as long as what it shows does."""
-    kept = {key: side for key, side in sides.items() if not key.startswith(DRAWN) and key in side}
+def _with_drawing(sides: Sides, our_side: Parts, their_side: Parts) -> Sides:
+    """Return the parts that the merge keeps. A shape is kept if its element is kept."""
+    origins = {key: side for key, side in sides.items() if not key.startswith(DRAWN) and key in side}
     for key, side in sides.items():
         if not key.startswith(DRAWN):
             continue
-        shown = key.removeprefix(DRAWN).strip("/")
-        if key in side and shown not in sides:  # of something inside a step
-            kept[key] = side
-        elif shown in kept:
-            kept[key] = next(one for one in (side, mine, other) if key in one)
-    return kept
+        element_key = key.removeprefix(DRAWN).strip("/")
+        if key in side and element_key not in sides:  # the shape of something nested in a step
+            origins[key] = side
+        elif element_key in origins:
+            origins[key] = next(version for version in (side, our_side, their_side) if key in version)
+    return origins
 
 
-def _written(kept: Sides, mine: Parts, other: Parts) -> tuple[etree._Element, dict[str, etree._Element]]:
-    """Return the new file, and its parts by key; what is new stands behind what it followed."""
-    made = {key: _alone(side[key].xml) for key, side in kept.items()}
-    root = _alone(other.root)
-    holders, placed = {**made, "": root}, set[str]()
-    for side in (other, mine):
+def _written(origins: Sides, our_side: Parts, their_side: Parts) -> tuple[etree._Element, dict[str, etree._Element]]:
+    """Return the merged tree and its parts by key. A new part is placed after its previous sibling."""
+    merged_parts = {key: _alone(side[key].xml) for key, side in origins.items()}
+    root = _alone(their_side.root)
+    containers, placed = {**merged_parts, "": root}, set[str]()
+    for side in (their_side, our_side):
         for key, part in side.items():
-            if key in placed or key not in kept or kept[key][key].parent != part.parent or part.parent not in holders:
+            if (
+                key in placed
+                or key not in origins
+                or origins[key][key].parent != part.parent
+                or part.parent not in containers
+            ):
                 continue
-            holder, after = holders[part.parent], part.after
-            while after and (after not in placed or made[after].getparent() is not holder):
-                after = side[after].after
-            if after:
-                made[after].addnext(made[key])
-            elif there := held_by(holder):
-                there[0].addprevious(made[key])
+            container, previous_key = containers[part.parent], part.after
+            while previous_key and (
+                previous_key not in placed or merged_parts[previous_key].getparent() is not container
+            ):
+                previous_key = side[previous_key].after
+            if previous_key:
+                merged_parts[previous_key].addnext(merged_parts[key])
+            elif siblings := held_by(container):
+                siblings[0].addprevious(merged_parts[key])
             else:
-                holder.append(made[key])
+                container.append(merged_parts[key])
             placed.add(key)
-    return root, {key: xml for key, xml in made.items() if key in placed}
+    return root, {key: xml for key, xml in merged_parts.items() if key in placed}
 
 
 def _alone(xml: etree._Element) -> etree._Element:
@@ -155,37 +176,38 @@ def _alone(xml: etree._Element) -> etree._Element:
     return copy
 
 
-def _list_ways(made: Mapping[str, etree._Element]) -> None:
-    """Let steps list the ways that come and go now, in the order that they had: ways are tried in it."""
-    flows = {key: xml for key, xml in made.items() if xml.tag == v.SEQUENCE_FLOW}
+def _list_ways(merged_parts: Mapping[str, etree._Element]) -> None:
+    """Update each step's incoming and outgoing lists, keeping their order because flows are tried in it."""
+    flows = {key: xml for key, xml in merged_parts.items() if xml.tag == v.SEQUENCE_FLOW}
     for tag, end in ((v.OUTGOING, "sourceRef"), (v.INCOMING, "targetRef")):
-        ways: dict[str, list[str]] = {}
+        flows_by_step: dict[str, list[str]] = {}
         for key, flow in flows.items():
-            ways.setdefault(v.reference(flow.get(end)), []).append(key)
-        for key, xml in made.items():
+            flows_by_step.setdefault(v.reference(flow.get(end)), []).append(key)
+        for key, xml in merged_parts.items():
             if xml.tag in v.NODE_KINDS:
-                _list(xml, tag, ways.get(key, []))
+                _list(xml, tag, flows_by_step.get(key, []))
 
 
-def _list_lanes(made: Mapping[str, etree._Element], base: Parts, mine: Parts, other: Parts) -> None:
-    was, own, theirs = base.lanes(), mine.lanes(), other.lanes()
+def _list_lanes(merged_parts: Mapping[str, etree._Element], base: Parts, our_side: Parts, their_side: Parts) -> None:
+    base_lanes, my_lanes, their_lanes = base.lanes(), our_side.lanes(), their_side.lanes()
     steps: dict[str, list[str]] = {}
-    for key in made:
-        moved = key in mine and (own.get(key) != was.get(key) or key not in other)
-        for lane in (own if moved else theirs).get(key, ()):
+    for key in merged_parts:
+        moved = key in our_side and (my_lanes.get(key) != base_lanes.get(key) or key not in their_side)
+        for lane in (my_lanes if moved else their_lanes).get(key, ()):
             steps.setdefault(lane, []).append(key)
-    for key, xml in made.items():
+    for key, xml in merged_parts.items():
         if xml.tag == v.LANE:
             _list(xml, v.FLOW_NODE_REF, steps.get(key, []))
 
 
 def _list(xml: etree._Element, tag: str, names: list[str]) -> None:
+    """Replace the reference children with this tag. References that remain keep their order."""
     listed = list(xml.iterchildren(tag))
-    order = [(one.text or "").strip() for one in listed]
-    for one in listed:
-        xml.remove(one)
-    place = max((xml.index(one) + 1 for one in xml.iterchildren(*_FIRST)), default=0)
+    order = [(child.text or "").strip() for child in listed]
+    for child in listed:
+        xml.remove(child)
+    position = max((xml.index(child) + 1 for child in xml.iterchildren(*_FIRST)), default=0)
     for name in reversed(dict.fromkeys([*(name for name in order if name in names), *names])):
         entry = etree.Element(tag)
         entry.text = name
-        xml.insert(place, entry)
+        xml.insert(position, entry)

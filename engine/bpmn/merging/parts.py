@@ -1,4 +1,4 @@
-"""A diagram as the parts that people change one by one, each with what it says, however an editor has spelt it."""
+"""Splits a diagram into parts that can be compared and merged, regardless of an editor's formatting."""
 
 from __future__ import annotations
 
@@ -13,15 +13,15 @@ from engine.bpmn.hardened_xml import parse
 from engine.bpmn.limits import Limits
 
 DRAWN: Final = "drawn:"
-"""Before the id of a part: the key of its shape or line."""
+"""The prefix that turns the ID of a part into the key of its shape or edge."""
 LISTINGS: Final = frozenset({v.INCOMING, v.OUTGOING, v.FLOW_NODE_REF})
-"""What only repeats where ways lead and where steps stand."""
+"""The reference lists of steps and lanes. The merge rebuilds them instead of comparing them."""
 DEFAULT_LIMITS: Final = Limits()
 _PLANE: Final = f"{{{v.BPMNDI}}}BPMNPlane"
 _BESIDE: Final = "participant messageFlow textAnnotation association group dataObject dataObjectReference"
 _PARTS: Final = frozenset({*v.NODE_KINDS, v.SEQUENCE_FLOW, v.LANE, *map(v.bpmn, _BESIDE.split())})
 _TYPE: Final = "{http://www.w3.org/2001/XMLSchema-instance}type"
-# What holds where nothing is said: one editor writes it down, the next one leaves it out.
+# Default attribute values, which some editors write and others omit.
 _USUAL: Final = {
     **dict.fromkeys(("cancelActivity", "isInterrupting", "cancelRemainingInstances", "waitForCompletion"), "true"),
     **dict.fromkeys(("isForCompensation", "triggeredByEvent", "isSequential", "instantiate", "isClosed"), "false"),
@@ -36,11 +36,11 @@ _USUAL: Final = {
 
 @dataclass(frozen=True, slots=True)
 class Part:
-    """A step, way, lane, pool, note, message or shape; `said` is all of it but the parts that it holds."""
+    """A step, flow, lane, pool, note, message or shape. `said` is its normalised XML without child parts."""
 
     xml: etree._Element
     parent: str
-    after: str  # the part before it there
+    after: str  # the key of the previous sibling part
     said: str
 
 
@@ -59,47 +59,49 @@ class Touch:
 
 
 class Parts(dict[str, Part]):
-    """The parts of a file by key, each behind the one that holds it."""
+    """The parts of a file by key. Each part comes after its parent."""
 
     def __init__(self, data: bytes, file: str, limits: Limits) -> None:
-        """Raises: UnreadableXml where the bytes are no diagram."""
+        """Parse a file into its parts. Raise `UnreadableXml` if it is not a diagram."""
         super().__init__()
         self.root = parse(data, file, limits, whole=True)
         self._read(self.root, "")
 
     def said(self, key: str) -> str | None:
-        """Return what a part says; None where there is none."""
+        """Return the normalised content of a part, or None if the part does not exist."""
         return self[key].said if key in self else None
 
     def name(self, key: str) -> str | None:
-        """Return what is written at a part; None where there is none."""
+        """Return the label of a part, or None if the part does not exist."""
         if key not in self:
             return None
         xml = self[key].xml
         return " ".join((xml.get("name") or xml.findtext(v.bpmn("text")) or "").split())
 
     def lanes(self) -> dict[str, list[str]]:
-        """Return by step the lanes in which it stands."""
-        found: dict[str, list[str]] = {}
-        for listed in self.root.iter(v.FLOW_NODE_REF):
-            lane = listed.getparent()
-            found.setdefault((listed.text or "").strip(), []).append("" if lane is None else lane.get("id", ""))
-        return found
+        """Return the IDs of the lanes that contain each step."""
+        lanes_by_step: dict[str, list[str]] = {}
+        for node_ref in self.root.iter(v.FLOW_NODE_REF):
+            lane = node_ref.getparent()
+            lanes_by_step.setdefault((node_ref.text or "").strip(), []).append(
+                "" if lane is None else lane.get("id", "")
+            )
+        return lanes_by_step
 
-    def _read(self, holder: etree._Element, parent: str) -> None:
+    def _read(self, container: etree._Element, parent: str) -> None:
         after = ""
-        for xml in held_by(holder):
+        for xml in held_by(container):
             key = _key(xml, parent)
-            while key in self:  # the gate tells of it; here both stay
+            while key in self:  # validation reports the duplicate ID; both parts are kept here
                 key += "+"
             self[key] = Part(xml, parent, after, repr((parent, _said(xml))))
             self._read(xml, key)
             after = key
 
 
-def held_by(holder: etree._Element) -> list[etree._Element]:
-    """Return the parts that stand right in an element."""
-    return [xml for xml in holder.iterchildren("*") if _is_part(xml, holder)]
+def held_by(container: etree._Element) -> list[etree._Element]:
+    """Return the parts that are direct children of an element."""
+    return [xml for xml in container.iterchildren("*") if _is_part(xml, container)]
 
 
 def touched_parts(before: bytes, after: bytes, file: str = "", limits: Limits = DEFAULT_LIMITS) -> list[Touch]:
@@ -118,14 +120,14 @@ def _touches(old: Parts, new: Parts) -> Iterator[Touch]:
             yield Touch(key, v.local(str(part.xml.tag)), old.name(key), new.name(key), same)
 
 
-def _is_part(xml: etree._Element, holder: etree._Element) -> bool:
-    if xml.tag in (v.LANE_SET, v.CHILD_LANE_SET, v.DIAGRAM, _PLANE) or holder.tag == _PLANE:
+def _is_part(xml: etree._Element, container: etree._Element) -> bool:
+    if xml.tag in (v.LANE_SET, v.CHILD_LANE_SET, v.DIAGRAM, _PLANE) or container.tag == _PLANE:
         return True
-    return bool(xml.get("id")) and (xml.tag in _PARTS or holder.tag == v.DEFINITIONS)
+    return bool(xml.get("id")) and (xml.tag in _PARTS or container.tag == v.DEFINITIONS)
 
 
 def _key(xml: etree._Element, parent: str) -> str:
-    """Return by what a part is known: editors give the drawing and sets of lanes ids of their own."""
+    """Return a stable key for a part. Editors generate their own IDs for drawings and lane sets."""
     if xml.tag in (v.LANE_SET, v.CHILD_LANE_SET, _PLANE):
         return f"{parent}/"
     if xml.tag == v.DIAGRAM:
@@ -134,12 +136,13 @@ def _key(xml: etree._Element, parent: str) -> str:
 
 
 def _said(xml: etree._Element) -> tuple[object, ...]:
-    told = {str(name): _number(str(value)) for name, value in xml.items() if name not in ("id", _TYPE)}
-    attributes = sorted((name, value) for name, value in told.items() if value not in ("", _USUAL.get(name)))
-    own = [one for one in xml.iterchildren("*") if one.tag not in LISTINGS and not _is_part(one, xml)]
-    inner = (_said(one) for one in sorted(own, key=lambda one: str(one.tag)))
-    filled = [one for one in inner if one[0] != v.EXTENSION_ELEMENTS or one[-1]]
-    return xml.tag, attributes, (xml.text or "").strip(), filled
+    """Return an element's content in a comparable form, without its ID, default values and child parts."""
+    all_attributes = {str(name): _number(str(value)) for name, value in xml.items() if name not in ("id", _TYPE)}
+    attributes = sorted((name, value) for name, value in all_attributes.items() if value not in ("", _USUAL.get(name)))
+    children = [child for child in xml.iterchildren("*") if child.tag not in LISTINGS and not _is_part(child, xml)]
+    child_contents = (_said(child) for child in sorted(children, key=lambda child: str(child.tag)))
+    non_empty = [content for content in child_contents if content[0] != v.EXTENSION_ELEMENTS or content[-1]]
+    return xml.tag, attributes, (xml.text or "").strip(), non_empty
 
 
 def _number(value: str) -> str:

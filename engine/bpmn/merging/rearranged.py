@@ -19,25 +19,27 @@ _FEWEST_SHIFTS: Final = 4
 
 
 def is_rearranged(base: Parts, side: Parts) -> bool:
-    """Tell whether most steps have moved independently. Making room moves many steps by the same distance."""
+    """Return whether most steps moved independently. Opening a gap moves many steps by the same distance."""
     before, after = _step_shapes(base), _step_shapes(side)
     shifts = [(after[key].x - shape.x, after[key].y - shape.y) for key, shape in before.items() if key in after]
     return len(set(shifts)) > max(_FEWEST_SHIFTS, len(shifts) / 2)
 
 
-def adopt_layout(root: etree._Element, made: Mapping[str, etree._Element], layout: Parts, edited: Parts) -> bool:
+def adopt_layout(
+    root: etree._Element, merged_parts: Mapping[str, etree._Element], layout: Parts, edited: Parts
+) -> bool:
     """Give the merged file one side's layout, and place the other side's additions in it. Return whether they fit."""
-    planes, own_planes = list(root.iter(PLANE)), list(layout.root.iter(PLANE))
-    if len(planes) != 1 or len(own_planes) != 1:
+    planes, layout_planes = list(root.iter(PLANE)), list(layout.root.iter(PLANE))
+    if len(planes) != 1 or len(layout_planes) != 1:
         return False
-    for key, xml in made.items():
+    for key, xml in merged_parts.items():
         if xml.tag in (SHAPE, EDGE) and key in layout:
             xml[:] = [deepcopy(child) for child in layout[key].xml]
             for side in (edited, layout):  # colours are attributes
                 for name, value in side[key].xml.items() if key in side else ():
                     xml.set(name, value)
     drawn = Drawn.of(planes[0], root)
-    original = Drawn.of(own_planes[0], layout.root).board
+    original = Drawn.of(layout_planes[0], layout.root).board
     board = drawn.board
     shapes, flows = board.drawing.shapes, board.ends
     if any(shape.kind == "lane" and key not in shapes for key, shape in original.drawing.shapes.items()):

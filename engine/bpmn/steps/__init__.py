@@ -1,4 +1,4 @@
-"""A diagram as a list of steps, for whoever cannot draw: read, and changed one thing at a time."""
+"""Presents a diagram as a list of steps, so that users can read and edit it without drawing."""
 
 from __future__ import annotations
 

@@ -23,6 +23,6 @@ def close_gaps(document: Document) -> None:
         if removed:
             close_column(board, min(old.drawing.shapes[name].middle[0] for name in removed))
         drawn.write()
-    for lane in sorted({one.lane for one in steps_in(original)} - {one.lane for one in steps_in(document.root)}):
+    for lane in sorted({step.lane for step in steps_in(original)} - {step.lane for step in steps_in(document.root)}):
         if not remove_empty_lane(document, lane):
             document.lay_out()

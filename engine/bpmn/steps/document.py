@@ -1,4 +1,4 @@
-"""A BPMN file that is changed in place: what is not touched stays, comments and extensions of others among it."""
+"""Edits a BPMN file in place, preserving everything else, including comments and foreign extensions."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ _HEAD: Final = (DOCUMENTATION, EXTENSION_ELEMENTS, bpmn("auditing"), bpmn("monit
 
 
 class Document:
-    """The XML of a file, with what keeps its references whole."""
+    """The XML tree of a file, with editing operations that keep its references consistent."""
 
     def __init__(self, data: bytes, file: str, limits: Limits) -> None:
         self.root = parse(data, file, limits, whole=True)
@@ -48,11 +48,11 @@ class Document:
         self._seed = hashlib.sha256(data).hexdigest()[:8]
         if any(not flow.get("id") for flow in self.root.iter(SEQUENCE_FLOW)):
             name_flows(self.root, read(data, file, limits))
-        noted = next(self.root.iter(INCOMING, OUTGOING), None) is not None
-        self._notes_flows = noted or next(self.root.iter(SEQUENCE_FLOW), None) is None
+        has_flow_refs = next(self.root.iter(INCOMING, OUTGOING), None) is not None
+        self._notes_flows = has_flow_refs or next(self.root.iter(SEQUENCE_FLOW), None) is None
 
     def written(self) -> bytes:
-        """Return the file."""
+        """Serialise the edited file."""
         text = etree.tostring(self.root.getroottree(), encoding="unicode")
         return f'<?xml version="1.0" encoding="UTF-8"?>\n{text}\n'.encode()
 
@@ -68,9 +68,9 @@ class Document:
         """Return a flow node by its id."""
         return next((xml for xml in self.root.iter(*NODE_KINDS) if xml.get("id") == step), None)
 
-    def flow(self, way: str) -> etree._Element | None:
+    def flow(self, flow_id: str) -> etree._Element | None:
         """Return a sequence flow by its id."""
-        return next((xml for xml in self.root.iter(SEQUENCE_FLOW) if xml.get("id") == way), None)
+        return next((xml for xml in self.root.iter(SEQUENCE_FLOW) if xml.get("id") == flow_id), None)
 
     def flows(self, end: str, step: str) -> list[etree._Element]:
         """Return the flows that leave a step (`sourceRef`) or lead to it (`targetRef`)."""
@@ -78,13 +78,13 @@ class Document:
 
     def fresh(self, stem: str) -> str:
         """Return an id that the file does not have, and that no earlier state of it is likely to have had."""
-        taken = {xml.get("id") for xml in self.root.iter("*")}
-        made = f"{stem}_{self._seed}"
+        used_ids = {xml.get("id") for xml in self.root.iter("*")}
+        new_id = f"{stem}_{self._seed}"
         number = 1
-        while made in taken:
+        while new_id in used_ids:
             number += 1
-            made = f"{stem}_{self._seed}_{number}"
-        return made
+            new_id = f"{stem}_{self._seed}_{number}"
+        return new_id
 
     def join(self, source: etree._Element, target: str) -> str:
         """Write a new flow between two steps, and return its id."""
@@ -98,67 +98,67 @@ class Document:
         return name
 
     def list_flow(self, flow: etree._Element) -> None:
-        """List a flow in the steps at its ends, where the file does so."""
+        """Add a flow to its steps' outgoing and incoming lists, if the file uses such lists."""
         self._note(reference(flow.get("sourceRef")), OUTGOING, str(flow.get("id")))
         self._note(reference(flow.get("targetRef")), INCOMING, str(flow.get("id")))
 
     def lead(self, flow: etree._Element, target: str) -> None:
-        """Let a flow lead to another step."""
-        name, before = str(flow.get("id")), self.node(reference(flow.get("targetRef")))
-        for xml in list(before.iterchildren(INCOMING)) if before is not None else ():
-            if text_of(xml) == name:
+        """Change the target of a flow."""
+        flow_id, old_target = str(flow.get("id")), self.node(reference(flow.get("targetRef")))
+        for xml in list(old_target.iterchildren(INCOMING)) if old_target is not None else ():
+            if text_of(xml) == flow_id:
                 take(xml)
         flow.set("targetRef", target)
-        self._note(target, INCOMING, name)
+        self._note(target, INCOMING, flow_id)
 
     def purge(self, names: Iterable[str]) -> set[str]:
-        """Take elements out, and all that stood for them or hung at them; return the ids of what is gone."""
-        gone, new = set(names), True
-        while new:
-            found = [xml for xml in self.root.iterdescendants("*") if _goes_with(xml, gone)]
-            for xml in found:
-                gone |= ids_in(xml)
+        """Remove elements with their flows, shapes, references and boundary events. Return the removed IDs."""
+        removed_ids, removed_any = set(names), True
+        while removed_any:
+            dependents = [xml for xml in self.root.iterdescendants("*") if _goes_with(xml, removed_ids)]
+            for xml in dependents:
+                removed_ids |= ids_in(xml)
                 take(xml)
-            new = bool(found)
+            removed_any = bool(dependents)
         for xml in self.root.iter(*NODE_KINDS):
-            if xml.get("default") in gone:
+            if xml.get("default") in removed_ids:
                 del xml.attrib["default"]
-        return gone
+        return removed_ids
 
     def lay_out(self) -> None:
-        """Draw everything anew."""
+        """Recompute the layout of the whole diagram."""
         definitions = self.parsed()
         drawing = draw(definitions, read_scene(self.root, definitions))
         if drawing.plane and drawing.shapes:
             draw_anew(self.root, drawing)
 
     def _note(self, step: str, tag: str, flow: str) -> None:
-        """List a flow in its step, where the file does so."""
+        """Add an incoming or outgoing reference to a step, if the file uses such references."""
         xml = self.node(step)
         if xml is None or not self._notes_flows:
             return
-        before = (*_HEAD, INCOMING) if tag == INCOMING else (*_HEAD, INCOMING, OUTGOING)
-        last = next(xml.iterchildren(*before, reversed=True), None)
-        noted = etree.Element(tag)
-        noted.text = flow
-        put(xml, noted, 0 if last is None else xml.index(last) + 1)
+        preceding_tags = (*_HEAD, INCOMING) if tag == INCOMING else (*_HEAD, INCOMING, OUTGOING)
+        last = next(xml.iterchildren(*preceding_tags, reversed=True), None)
+        flow_ref = etree.Element(tag)
+        flow_ref.text = flow
+        put(xml, flow_ref, 0 if last is None else xml.index(last) + 1)
 
 
 def ids_in(*elements: etree._Element) -> set[str]:
-    """Return the ids of elements and of all that is in them."""
-    return {str(each.get("id")) for xml in elements for each in xml.iter(f"{{{BPMN}}}*") if each.get("id")}
+    """Return the IDs of the elements and all their descendants."""
+    return {str(node.get("id")) for xml in elements for node in xml.iter(f"{{{BPMN}}}*") if node.get("id")}
 
 
-def _goes_with(xml: etree._Element, gone: set[str]) -> bool:
-    """Tell whether an element is one of those, or means nothing without them."""
+def _goes_with(xml: etree._Element, removed_ids: set[str]) -> bool:
+    """Return whether an element is one of the removed elements or depends on one."""
     tag = str(xml.tag)
     if tag in _LINES:
         ends = {reference(xml.get("sourceRef")), reference(xml.get("targetRef"))}
-        return xml.get("id") in gone or not ends.isdisjoint(gone)
+        return xml.get("id") in removed_ids or not ends.isdisjoint(removed_ids)
     if tag in _NAMES_IN_TEXT:
-        return text_of(xml) in gone
+        return text_of(xml) in removed_ids
     if tag in (SHAPE, EDGE):
-        return shown_by(xml) in gone
+        return shown_by(xml) in removed_ids
     if tag == DIAGRAM:
-        return any(shown_by(plane) in gone for plane in xml.iterchildren(PLANE))
-    return tag in NODE_KINDS and (xml.get("id") in gone or reference(xml.get("attachedToRef")) in gone)
+        return any(shown_by(plane) in removed_ids for plane in xml.iterchildren(PLANE))
+    return tag in NODE_KINDS and (xml.get("id") in removed_ids or reference(xml.get("attachedToRef")) in removed_ids)

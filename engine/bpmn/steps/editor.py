@@ -1,4 +1,4 @@
-"""Changes of a diagram one step at a time: what they connect stays connected, and the drawing stays legible."""
+"""Edits a diagram one step at a time, keeping the flow connected and the drawing legible."""
 
 from __future__ import annotations
 
@@ -79,13 +79,13 @@ class DiagramSteps:
 
     def processes(self) -> dict[str, str]:
         """Return the process names by ID, omitting unnamed processes."""
-        found = self._document.root.iterchildren(PROCESS)
-        return {str(xml.get("id")): str(xml.get("name")) for xml in found if xml.get("name")}
+        processes = self._document.root.iterchildren(PROCESS)
+        return {str(xml.get("id")): str(xml.get("name")) for xml in processes if xml.get("name")}
 
     def lanes(self) -> dict[str, str]:
         """Return the lane names by ID, omitting unnamed lanes."""
-        found = self._document.root.iter(LANE)
-        return {str(xml.get("id")): str(xml.get("name")) for xml in found if xml.get("id") and xml.get("name")}
+        lanes = self._document.root.iter(LANE)
+        return {str(xml.get("id")): str(xml.get("name")) for xml in lanes if xml.get("id") and xml.get("name")}
 
     def inner_lanes(self) -> list[str]:
         """Return the lanes that can contain steps directly, named as in `Step.lane`."""
@@ -103,7 +103,9 @@ class DiagramSteps:
         changed = {step.scope for step in steps if lanes.get(step.id, step.lane) != step.lane}
         for process in list(self._document.root.iterchildren(PROCESS)):
             if process.get("id") in changed:
-                put_into_lanes(self._document, process, [one for one in steps if one.scope == process.get("id")], lanes)
+                put_into_lanes(
+                    self._document, process, [step for step in steps if step.scope == process.get("id")], lanes
+                )
         if changed:
             self.lay_out()
 
@@ -123,71 +125,77 @@ class DiagramSteps:
             joining: The IDs of further sequence flows that will lead to the fragment.
         """
         source, flow = self._place(place)
-        new = read_piece(piece, self._document)
+        fragment = read_piece(piece, self._document)
         if flow is not None:
-            if new.onward is None:
+            if fragment.onward is None:
                 _refuse("end")
-            new = new.without_end()
-        after, parent = str(source.get("id")), source.getparent()
+            fragment = fragment.without_end()
+        source_id, parent = str(source.get("id")), source.getparent()
         assert parent is not None  # a flow node is in a process
-        drawn = Drawn.around(self._document.root, after)
+        drawn = Drawn.around(self._document.root, source_id)
         position = parent.index(source) + 1
-        for part in reversed((*new.steps, *new.flows)):
+        for part in reversed((*fragment.steps, *fragment.flows)):
             put(parent, part, position)
-        for made in new.flows:
-            self._document.list_flow(made)
-        self._into_lanes(after, [str(xml.get("id")) for xml in new.steps])
+        for new_flow in fragment.flows:
+            self._document.list_flow(new_flow)
+        self._into_lanes(source_id, [str(xml.get("id")) for xml in fragment.steps])
         if name:
-            self.rename(new.block.entry, name)
-        fits = self._tie(drawn, new.block, new.block.entry, behind=source, on=flow, onward=new.onward, lane=lane)
+            self.rename(fragment.block.entry, name)
+        fits = self._tie(
+            drawn, fragment.block, fragment.block.entry, behind=source, on=flow, onward=fragment.onward, lane=lane
+        )
         self._draw(drawn, fits=fits)
-        if lane and not shift_to_lane(self._document, [str(xml.get("id")) for xml in new.steps], lane, joining):
+        if lane and not shift_to_lane(self._document, [str(xml.get("id")) for xml in fragment.steps], lane, joining):
             self.lay_out()
-        self._lead(joining, new.block.entry)
-        return new.block.entry
+        self._lead(joining, fragment.block.entry)
+        return fragment.block.entry
 
     def insert_before(self, piece: bytes, step: str, *, name: str = "") -> str:
         """Insert a fragment before a step, like `insert`. All incoming flows except loops back pass through it."""
-        joins, ways = self._step(step).tag in _JOINS, forward_ways_to(step, self.steps())
-        if not ways or (joins and len(ways) > 1):
-            _refuse("join" if ways else "start")
-        return self.insert(piece, ways[-1], name=name, joining=ways[:-1])
+        is_join, flow_ids = self._step(step).tag in _JOINS, forward_ways_to(step, self.steps())
+        if not flow_ids or (is_join and len(flow_ids) > 1):
+            _refuse("join" if flow_ids else "start")
+        return self.insert(piece, flow_ids[-1], name=name, joining=flow_ids[:-1])
 
     def redirect(self, ways: Collection[str], target: str) -> None:
         """Point the sequence flows `ways` at another step, keeping their names and conditions."""
-        for way in ways:
-            self._check_new_way(reference(self._way(way).get("sourceRef")), target)
+        for flow_id in ways:
+            self._check_new_way(reference(self._way(flow_id).get("sourceRef")), target)
         self._lead(ways, target)
 
     def move(self, step: str, place: str) -> None:
         """Move a step and its boundary events into another flow or after another step, and close the gap."""
         xml = self._step(step)
         source, flow = self._place(place)
-        coming, going = self._ways(step)
-        names = self._with_all_in(xml)
+        incoming, outgoing = self._ways(step)
+        moved_ids = self._with_all_in(xml)
         if xml.tag in (_START, _BOUNDARY):
             _refuse("start")
         if flow is not None and xml.tag == _END:
             _refuse("end")
-        if flow is not None and flow in (*coming, *going):
-            return  # it stands there already
-        if source.get("id") in names:
+        if flow is not None and flow in (*incoming, *outgoing):
+            return  # the step is already there
+        if source.get("id") in moved_ids:
             _refuse("itself")
         if xml.getparent() is not source.getparent():
             _refuse("apart")
-        if len(going) > 1:
+        if len(outgoing) > 1:
             _refuse("several")
         drawn = Drawn.around(self._document.root, step)
-        block = drawn.board.block_of(step, names) if drawn is not None else None
-        own = {str(each.get("id")) for each in (*coming, *going)}
-        loose = {} if drawn is None else drawn.board.leaving(names, own)
-        fits = self._bridge(step, drawn, names)
+        block = drawn.board.block_of(step, moved_ids) if drawn is not None else None
+        attached_flow_ids = {str(step_flow.get("id")) for step_flow in (*incoming, *outgoing)}
+        external_edges = {} if drawn is None else drawn.board.leaving(moved_ids, attached_flow_ids)
+        fits = self._bridge(step, drawn, moved_ids)
         self._into_lanes(str(source.get("id")), [step])
         if flow is None:
-            self._document.purge(str(each.get("id")) for each in going)
-        onward = next((each for each in going if each.getparent() is not None), None)
+            self._document.purge(str(step_flow.get("id")) for step_flow in outgoing)
+        onward = next((step_flow for step_flow in outgoing if step_flow.getparent() is not None), None)
         fits = self._tie(drawn, block, step, behind=source, on=flow, onward=onward) and fits
-        fits = fits and drawn is not None and all(drawn.board.connect(way, *ends) for way, ends in loose.items())
+        fits = (
+            fits
+            and drawn is not None
+            and all(drawn.board.connect(flow_id, *ends) for flow_id, ends in external_edges.items())
+        )
         self._draw(drawn, fits=fits)
 
     def remove(self, step: str) -> None:
@@ -207,9 +215,9 @@ class DiagramSteps:
         """Add a sequence flow between two steps and return its ID."""
         self._check_new_way(source, target)
         drawn = Drawn.around(self._document.root, source)
-        way = self._document.join(self._step(source), target)
-        self._draw(drawn, fits=drawn is not None and drawn.board.connect(way, source, target))
-        return way
+        flow_id = self._document.join(self._step(source), target)
+        self._draw(drawn, fits=drawn is not None and drawn.board.connect(flow_id, source, target))
+        return flow_id
 
     def attach(self, step: str, event: EventKind, *, interrupts: bool, target: str = "") -> str:
         """Attach a boundary event to an activity and return the event's ID.
@@ -225,23 +233,23 @@ class DiagramSteps:
             _refuse("event")
         if target and (self._step(target).getparent() is not parent or self._step(target).tag in (_START, _BOUNDARY)):
             _refuse("apart")
-        name = self._document.fresh("event")
-        xml = put(parent, etree.Element(_BOUNDARY, {"id": name, "attachedToRef": step}), parent.index(host) + 1)
+        event_id = self._document.fresh("event")
+        xml = put(parent, etree.Element(_BOUNDARY, {"id": event_id, "attachedToRef": step}), parent.index(host) + 1)
         if not interrupts:
             xml.set("cancelActivity", "false")
         definition = put(xml, etree.Element(bpmn(f"{event.value}EventDefinition")))
         if event is EventKind.TIMER:
             put(definition, etree.Element(bpmn("timeDuration"))).text = "P7D"
-        self._into_lanes(step, [name])
+        self._into_lanes(step, [event_id])
         drawn = Drawn.around(self._document.root, step)
         if drawn is not None:
-            drawn.board.hang(name, step)
+            drawn.board.hang(event_id, step)
             drawn.write()
         if target:
-            self.connect(name, target)
+            self.connect(event_id, target)
         else:
-            self.insert(_ENDING, name)
-        return name
+            self.insert(_ENDING, event_id)
+        return event_id
 
     def disconnect(self, way: str) -> None:
         """Remove the sequence flow with the ID `way`."""
@@ -262,8 +270,8 @@ class DiagramSteps:
         """Set one of a step's `Step.settings`, such as `role`, `form` or `due`. An empty value removes it."""
         xml = self._step(step)
         if setting in _OF_MESSAGE:
-            said = {**dict.fromkeys(_OF_MESSAGE, ""), **message_settings(xml), setting: value}
-            write_message(self._document, xml, name=said["message"], key=said["key"])
+            settings = {**dict.fromkeys(_OF_MESSAGE, ""), **message_settings(xml), setting: value}
+            write_message(self._document, xml, name=settings["message"], key=settings["key"])
         else:
             write_setting(xml, setting, value)
 
@@ -292,32 +300,32 @@ class DiagramSteps:
         xml = self._document.node(step)
         return _refuse("unknown") if xml is None else xml
 
-    def _way(self, way: str) -> etree._Element:
-        xml = self._document.flow(way)
+    def _way(self, flow_id: str) -> etree._Element:
+        xml = self._document.flow(flow_id)
         return _refuse("unknown") if xml is None else xml
 
     def _check_new_way(self, source: str, target: str) -> None:
-        one, other = self._step(source), self._step(target)
-        if one is other:
+        source_xml, target_xml = self._step(source), self._step(target)
+        if source_xml is target_xml:
             _refuse("itself")
-        if one.tag == _END:
+        if source_xml.tag == _END:
             _refuse("end")
-        if other.tag in (_START, _BOUNDARY):
+        if target_xml.tag in (_START, _BOUNDARY):
             _refuse("start")
-        if one.getparent() is not other.getparent():
+        if source_xml.getparent() is not target_xml.getparent():
             _refuse("apart")
         if any(reference(flow.get("targetRef")) == target for flow in self._ways(source)[1]):
             _refuse("twice")
 
-    def _lead(self, ways: Iterable[str], target: str) -> None:
-        for way in ways:
-            flow, drawn = self._way(way), Drawn.around(self._document.root, target)
+    def _lead(self, flow_ids: Iterable[str], target: str) -> None:
+        for flow_id in flow_ids:
+            flow, drawn = self._way(flow_id), Drawn.around(self._document.root, target)
             self._document.lead(flow, target)
             source = reference(flow.get("sourceRef"))
-            self._draw(drawn, fits=drawn is not None and drawn.board.connect(way, source, target))
+            self._draw(drawn, fits=drawn is not None and drawn.board.connect(flow_id, source, target))
 
     def _place(self, place: str) -> tuple[etree._Element, etree._Element | None]:
-        """Return the step behind which something is put, and the way on which, where there is one already."""
+        """Return the step to insert after, and the flow to insert into if `place` is a flow."""
         flow = self._document.flow(place)
         source = self._step(place if flow is None else reference(flow.get("sourceRef")))
         if source.tag == _END:
@@ -325,41 +333,41 @@ class DiagramSteps:
         return source, flow
 
     def _ways(self, step: str) -> tuple[list[etree._Element], list[etree._Element]]:
-        """Return the flows that lead to a step, and those that lead on."""
+        """Return the incoming and the outgoing flows of a step."""
         return self._document.flows("targetRef", step), self._document.flows("sourceRef", step)
 
     def _with_all_in(self, step: etree._Element) -> set[str]:
-        """Return the ids of a step, of all that is in it, and of what hangs at it."""
-        around = step.getparent()
-        hanging = [] if around is None else list(around.iterchildren(_BOUNDARY))
-        whole = [step, *(xml for xml in hanging if reference(xml.get("attachedToRef")) == step.get("id"))]
-        return ids_in(*whole)
+        """Return the IDs of a step, its content and its boundary events."""
+        parent = step.getparent()
+        boundary_events = [] if parent is None else list(parent.iterchildren(_BOUNDARY))
+        elements = [step, *(xml for xml in boundary_events if reference(xml.get("attachedToRef")) == step.get("id"))]
+        return ids_in(*elements)
 
-    def _into_lanes(self, like: str, steps: Iterable[str]) -> None:
-        """Put steps into the lanes in which another one lies."""
-        noted = [(text_of(xml), xml) for xml in self._document.root.iter(FLOW_NODE_REF)]
-        there = [xml for name, xml in noted if name == like]
+    def _into_lanes(self, model_step: str, steps: Iterable[str]) -> None:
+        """Put steps into the same lanes as `model_step`."""
+        node_refs = [(text_of(xml), xml) for xml in self._document.root.iter(FLOW_NODE_REF)]
+        model_refs = [xml for name, xml in node_refs if name == model_step]
         for step in steps:
-            here = [xml for name, xml in noted if name == step]
-            if [xml.getparent() for xml in here] == [xml.getparent() for xml in there]:
+            step_refs = [xml for name, xml in node_refs if name == step]
+            if [xml.getparent() for xml in step_refs] == [xml.getparent() for xml in model_refs]:
                 continue
-            for xml in here:
+            for xml in step_refs:
                 take(xml)
-            for xml in there:
+            for xml in model_refs:
                 lane = xml.getparent()
                 assert lane is not None
                 put(lane, etree.Element(FLOW_NODE_REF), lane.index(xml) + 1).text = step
 
     def _bridge(self, step: str, drawn: Drawn | None, names: set[str]) -> bool:
-        """Lead the ways that come to a step past it; tell whether the drawing follows."""
-        coming, going = self._ways(step)
-        target = reference(going[0].get("targetRef")) if going else ""
-        kept = [flow for flow in coming if target not in ("", step, reference(flow.get("sourceRef")))]
-        for flow in kept:
+        """Redirect a step's incoming flows to its successor. Return whether the drawing could be updated."""
+        incoming, outgoing = self._ways(step)
+        target = reference(outgoing[0].get("targetRef")) if outgoing else ""
+        redirected = [flow for flow in incoming if target not in ("", step, reference(flow.get("sourceRef")))]
+        for flow in redirected:
             self._document.lead(flow, target)
-        self._document.purge({str(flow.get("id")) for flow in coming if flow not in kept})
-        onward = str(going[0].get("id")) if going else ""
-        return drawn is not None and drawn.board.take_out(names, [str(flow.get("id")) for flow in kept], onward)
+        self._document.purge({str(flow.get("id")) for flow in incoming if flow not in redirected})
+        onward = str(outgoing[0].get("id")) if outgoing else ""
+        return drawn is not None and drawn.board.take_out(names, [str(flow.get("id")) for flow in redirected], onward)
 
     def _tie(
         self,
@@ -372,23 +380,23 @@ class DiagramSteps:
         onward: etree._Element | None,
         lane: str = "",
     ) -> bool:
-        """Connect what is new behind a step, or on a way from it; tell whether it found its place in the drawing."""
+        """Connect a block after the step `behind`, or into the flow `on`. Return whether it fits the drawing."""
         board = drawn.board if drawn is not None else None
         if on is None:
-            way = self._document.join(behind, entry)
-            return board is not None and block is not None and board.put_after(str(behind.get("id")), block, way)
+            flow_id = self._document.join(behind, entry)
+            return board is not None and block is not None and board.put_after(str(behind.get("id")), block, flow_id)
         target = reference(on.get("targetRef"))
         self._document.lead(on, entry)
         if onward is None:
-            led = self._document.join(self._step(entry), target)
+            onward_id = self._document.join(self._step(entry), target)
         else:
-            led = str(onward.get("id"))
+            onward_id = str(onward.get("id"))
             self._document.lead(onward, target)
-        place = put_in_column if lane else Board.put_on
-        return board is not None and block is not None and place(board, str(on.get("id")), block, led)
+        place_block = put_in_column if lane else Board.put_on
+        return board is not None and block is not None and place_block(board, str(on.get("id")), block, onward_id)
 
     def _draw(self, drawn: Drawn | None, *, fits: bool) -> None:
-        """Write the changed drawing; where it has no room, or there was none, all is laid out anew."""
+        """Write the edited drawing, or recompute the layout if there is no drawing or the edit does not fit."""
         if drawn is not None and fits:
             drawn.write()
         else:

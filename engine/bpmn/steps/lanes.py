@@ -1,4 +1,4 @@
-"""Steps put into lanes by their names; a lane that is not there is made, with the pool around it."""
+"""Moves steps into lanes by name, creating missing lanes and the pool around them."""
 
 from __future__ import annotations
 
@@ -28,52 +28,59 @@ from engine.bpmn.vocabulary import (
 from engine.bpmn.xml_editing import put, take
 
 
-def put_into_lanes(document: Document, process: etree._Element, steps: Sequence[Step], to: Mapping[str, str]) -> None:
-    """Put steps of a process into the lanes of these names; one in no lane goes with the one before it.
+def put_into_lanes(
+    document: Document, process: etree._Element, steps: Sequence[Step], target_lanes: Mapping[str, str]
+) -> None:
+    """Move steps into the named lanes. A step without a lane joins the lane of its predecessor.
 
-    A lane that this leaves empty is taken out.
+    Lanes that become empty are removed.
     """
     lanes = {lane.get("name") or str(lane.get("id")): lane for lane in inner_lanes(process)}
-    placed: dict[str, str] = {}
-    came_from = {way.target: step.id for step in reversed(steps) for way in step.ways}
-    first = next(name for step in steps if (name := to.get(step.id) or step.lane))
+    lane_by_step: dict[str, str] = {}
+    predecessors = {flow.target: step.id for step in reversed(steps) for flow in step.ways}
+    first_lane = next(name for step in steps if (name := target_lanes.get(step.id) or step.lane))
     for step in steps:
-        before = placed.get(step.attached_to or came_from.get(step.id, ""), first)
-        placed[step.id] = before if step.attached_to else to.get(step.id) or step.lane or before
-    moved = {step.id for step in steps if placed[step.id] != step.lane}
-    for noted in [xml for xml in process.iter(FLOW_NODE_REF) if text_of(xml) in moved]:
-        take(noted)
-    for step_id, name in placed.items():
+        inherited_lane = lane_by_step.get(step.attached_to or predecessors.get(step.id, ""), first_lane)
+        lane_by_step[step.id] = (
+            inherited_lane if step.attached_to else target_lanes.get(step.id) or step.lane or inherited_lane
+        )
+    moved = {step.id for step in steps if lane_by_step[step.id] != step.lane}
+    for node_ref in [xml for xml in process.iter(FLOW_NODE_REF) if text_of(xml) in moved]:
+        take(node_ref)
+    for step_id, name in lane_by_step.items():
         if step_id in moved:
             if name not in lanes:
                 lanes[name] = _new_lane(document, process, name)
             _list_in(lanes[name], step_id)
-    left = {step.lane for step in steps} - {*placed.values(), ""}
-    for lane in (lanes[name] for name in left if lanes[name].find(FLOW_NODE_REF) is None):
+    vacated = {step.lane for step in steps} - {*lane_by_step.values(), ""}
+    for lane in (lanes[name] for name in vacated if lanes[name].find(FLOW_NODE_REF) is None):
         take(lane)
         document.purge({str(lane.get("id"))})
 
 
 def shift_to_lane(document: Document, steps: Sequence[str], name: str, redrawn: Iterable[str]) -> bool:
-    """Move a row of steps into the lane of this name, which may be new. Return whether the drawing could follow."""
-    noted = [xml for xml in document.root.iter(FLOW_NODE_REF) if text_of(xml) in steps]
-    own = noted[-1].getparent() if noted else None
-    if own is None:
+    """Move a row of steps into a new or existing lane. Return whether the drawing could be updated."""
+    node_refs = [xml for xml in document.root.iter(FLOW_NODE_REF) if text_of(xml) in steps]
+    current_lane = node_refs[-1].getparent() if node_refs else None
+    if current_lane is None:
         return False
-    lanes = inner_lanes(next(own.iterancestors(PROCESS)))
-    lane = next((one for one in lanes if name == (one.get("name") or one.get("id"))), None)
+    lanes = inner_lanes(next(current_lane.iterancestors(PROCESS)))
+    lane = next((other_lane for other_lane in lanes if name == (other_lane.get("name") or other_lane.get("id"))), None)
     if lane is None:
-        siblings = next(own.iterancestors())
-        lane = put(siblings, etree.Element(LANE, id=document.fresh("lane"), name=name), siblings.index(own))
-    for xml in noted:
+        lane_set = next(current_lane.iterancestors())
+        lane = put(lane_set, etree.Element(LANE, id=document.fresh("lane"), name=name), lane_set.index(current_lane))
+    for xml in node_refs:
         take(xml)
     for step in steps:
         _list_in(lane, step)
     drawn = Drawn.around(document.root, steps[0])
-    if drawn is None or not {*steps, *(str(one.get("id")) for one in lanes)} <= drawn.before.shapes.keys():
+    if (
+        drawn is None
+        or not {*steps, *(str(other_lane.get("id")) for other_lane in lanes)} <= drawn.before.shapes.keys()
+    ):
         return False
     if lane not in lanes:
-        add_lane(drawn.board, str(lane.get("id")), above=str(own.get("id")))
+        add_lane(drawn.board, str(lane.get("id")), above=str(current_lane.get("id")))
     for flow in redrawn:  # the caller routes these afterwards, so they are no obstacles
         drawn.board.drawing.edges.pop(flow, None)
     fits = move_into_lane(drawn.board, steps, str(lane.get("id")))
@@ -82,9 +89,9 @@ def shift_to_lane(document: Document, steps: Sequence[str], name: str, redrawn: 
 
 
 def remove_empty_lane(document: Document, name: str) -> bool:
-    """Remove the lane of this name if it is empty and not the only one. Return whether the drawing could follow."""
+    """Remove the named lane if it is empty and has siblings. Return whether the drawing could be updated."""
     fits = True
-    for lane in [one for process in document.root.iterchildren(PROCESS) for one in inner_lanes(process)]:
+    for lane in [inner_lane for process in document.root.iterchildren(PROCESS) for inner_lane in inner_lanes(process)]:
         key, siblings = str(lane.get("id")), next(lane.iterancestors()).findall(LANE)
         if name == (lane.get("name") or key) and lane.find(FLOW_NODE_REF) is None and len(siblings) > 1:
             drawn = Drawn.around(document.root, key)
@@ -115,8 +122,8 @@ def _pool_around(document: Document, process: etree._Element) -> None:
     root, tag, key = document.root, bpmn("participant"), str(process.get("id"))
     if any(reference(pool.get("processRef")) == key for pool in root.iter(tag)):
         return
-    around = root.find(COLLABORATION)
-    if around is None:
-        around = put(root, etree.Element(COLLABORATION, id=document.fresh("pools")), root.index(process))
+    collaboration = root.find(COLLABORATION)
+    if collaboration is None:
+        collaboration = put(root, etree.Element(COLLABORATION, id=document.fresh("pools")), root.index(process))
     pool = etree.Element(tag, id=document.fresh("pool"), name=process.get("name") or key, processRef=key)
-    put(around, pool, len(list(around.iterchildren(DOCUMENTATION, EXTENSION_ELEMENTS, tag))))
+    put(collaboration, pool, len(list(collaboration.iterchildren(DOCUMENTATION, EXTENSION_ELEMENTS, tag))))

@@ -1,4 +1,4 @@
-"""Messages of steps by name: in a file each stands once beside the processes, and steps refer to it."""
+"""Reads and writes the message of a step. A message is declared once per file, and steps refer to it."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ _KEY: Final = "correlationKey"
 
 
 def message_settings(step: etree._Element) -> dict[str, str]:
-    """Return name and key of the message that a step sends or waits for, as far as they are said."""
+    """Return the name and the correlation key of a step's message, omitting those that are not set."""
     message = _message_of(step)
     if message is None:
         return {}
@@ -26,30 +26,34 @@ def message_settings(step: etree._Element) -> dict[str, str]:
 
 
 def write_message(document: Document, step: etree._Element, *, name: str, key: str) -> None:
-    """Let a step send or wait for a message of this name and key; other steps keep the message that they have."""
-    holder = step.find(_EVENT)
-    holder = step if holder is None else holder
-    before = _message_of(step)
+    """Set the name and key of a step's message, without affecting other steps that share the old one."""
+    referrer = step.find(_EVENT)
+    referrer = step if referrer is None else referrer
+    old_message = _message_of(step)
     if not name:
-        holder.attrib.pop(_REFERENCE, None)
+        referrer.attrib.pop(_REFERENCE, None)
     else:
         messages = document.root.iterchildren(MESSAGE)
-        message = next((each for each in messages if (each.get("name"), _key_of(each)) == (name, key)), None)
-        if message is None and before is not None and not _used_elsewhere(document, before, holder):
-            message = before
+        message = next(
+            (candidate for candidate in messages if (candidate.get("name"), _key_of(candidate)) == (name, key)), None
+        )
+        if message is None and old_message is not None and not _used_elsewhere(document, old_message, referrer):
+            message = old_message
         if message is None:
             message = _new(document)
         _write(message, name, key)
-        holder.set(_REFERENCE, str(message.get("id")))
-    if before is not None and not any(True for _user in _users(document, before)):
-        take(before)
+        referrer.set(_REFERENCE, str(message.get("id")))
+    if old_message is not None and not any(True for _user in _users(document, old_message)):
+        take(old_message)
 
 
 def _message_of(step: etree._Element) -> etree._Element | None:
     event = step.find(_EVENT)
-    wanted = reference((step if event is None else event).get(_REFERENCE))
+    message_id = reference((step if event is None else event).get(_REFERENCE))
     root = step.getroottree().getroot()
-    return next((each for each in root.iterchildren(MESSAGE) if wanted and each.get("id") == wanted), None)
+    return next(
+        (message for message in root.iterchildren(MESSAGE) if message_id and message.get("id") == message_id), None
+    )
 
 
 def _key_of(message: etree._Element) -> str:
@@ -58,30 +62,30 @@ def _key_of(message: etree._Element) -> str:
 
 
 def _users(document: Document, message: etree._Element) -> Iterator[etree._Element]:
-    """Yield what refers to a message."""
-    return (each for each in document.root.iter("*") if reference(each.get(_REFERENCE)) == message.get("id"))
+    """Yield the elements that refer to a message."""
+    return (xml for xml in document.root.iter("*") if reference(xml.get(_REFERENCE)) == message.get("id"))
 
 
-def _used_elsewhere(document: Document, message: etree._Element, holder: etree._Element) -> bool:
-    return any(user is not holder for user in _users(document, message))
+def _used_elsewhere(document: Document, message: etree._Element, referrer: etree._Element) -> bool:
+    return any(other is not referrer for other in _users(document, message))
 
 
 def _new(document: Document) -> etree._Element:
     process = next(document.root.iterchildren(PROCESS))
-    place = document.root.index(process)
-    return put(document.root, etree.Element(MESSAGE, {"id": document.fresh("message")}), place)
+    position = document.root.index(process)
+    return put(document.root, etree.Element(MESSAGE, {"id": document.fresh("message")}), position)
 
 
 def _write(message: etree._Element, name: str, key: str) -> None:
     message.set("name", name)
-    holder = message.find(EXTENSION_ELEMENTS)
-    subscription = None if holder is None else holder.find(_SUBSCRIPTION)
+    extensions = message.find(EXTENSION_ELEMENTS)
+    subscription = None if extensions is None else extensions.find(_SUBSCRIPTION)
     if not key:
         if subscription is not None:
             take(subscription)
         return
-    if holder is None:
-        holder = put(message, etree.Element(EXTENSION_ELEMENTS), 0)
+    if extensions is None:
+        extensions = put(message, etree.Element(EXTENSION_ELEMENTS), 0)
     if subscription is None:
-        subscription = put(holder, etree.Element(_SUBSCRIPTION))
+        subscription = put(extensions, etree.Element(_SUBSCRIPTION))
     subscription.set(_KEY, key)

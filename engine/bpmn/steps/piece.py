@@ -1,7 +1,8 @@
-"""A piece of a process that is put into another one: its steps with ids of their own there, and how they are drawn.
+"""Prepares a process fragment for insertion into another process, with new IDs and a layout.
 
-A piece is a BPMN file of one process that could run alone. What its only start event leads to comes first in the other
-one; its end event `next` stands for what follows there: where something does, the way to it leads there instead.
+A fragment (also called a piece) is a BPMN file with one process that could run alone. The step after its only start
+event becomes the first inserted step. Its end event with the ID `next` is a placeholder: if a step follows the
+insertion point, the flow to `next` leads to that step instead.
 """
 
 from __future__ import annotations
@@ -28,7 +29,7 @@ _REFERENCES: Final = ("id", "sourceRef", "targetRef", "default", "attachedToRef"
 
 @dataclass(frozen=True, slots=True)
 class Piece:
-    """Steps and flows of a piece; `onward` is the flow to what follows, None where nothing can."""
+    """The steps and flows of a fragment. `onward` is the flow to `next`, or None if nothing can follow."""
 
     steps: tuple[etree._Element, ...]
     flows: tuple[etree._Element, ...]
@@ -36,27 +37,30 @@ class Piece:
     onward: etree._Element | None
 
     def without_end(self) -> Piece:
-        """Return it as it leads on: without the end that stands for what follows."""
+        """Return the fragment without its placeholder end event."""
         if self.onward is None:
             return self
-        end, way = str(self.onward.get("targetRef")), str(self.onward.get("id"))
+        end, flow_id = str(self.onward.get("targetRef")), str(self.onward.get("id"))
         drawing = self.block.drawing
         shapes = {name: shape for name, shape in drawing.shapes.items() if name != end}
-        edges = {name: points for name, points in drawing.edges.items() if name != way}
-        leaving = str(self.onward.get("sourceRef"))
-        out = drawing.edges[way]  # and on past what stands beside the end
-        right = max(out[-1][0], *(shape.right for shape in shapes.values()))
+        edges = {name: points for name, points in drawing.edges.items() if name != flow_id}
+        exit_id = str(self.onward.get("sourceRef"))
+        exit_points = drawing.edges[flow_id]  # extended below, past any shapes beside the end event
+        right = max(exit_points[-1][0], *(shape.right for shape in shapes.values()))
         block = Block(
-            Drawing(drawing.plane, shapes, edges), self.block.entry, leaving, (*out[:-1], (right, out[-1][1]))
+            Drawing(drawing.plane, shapes, edges),
+            self.block.entry,
+            exit_id,
+            (*exit_points[:-1], (right, exit_points[-1][1])),
         )
         return Piece(tuple(xml for xml in self.steps if xml.get("id") != end), self.flows, block, self.onward)
 
 
 def read_piece(data: bytes, document: Document) -> Piece:
-    """Read a piece and make it ready for a document.
+    """Read a fragment and give its elements IDs that are unique in the document.
 
     Raises:
-        ValueError: It does not begin by one way from one start, or more than one way leads to its end `next`.
+        ValueError: The fragment does not have exactly one start event with one flow, or several flows lead to `next`.
     """
     root = parse(data, "", Limits())
     definitions = read(data, "")
@@ -65,20 +69,20 @@ def read_piece(data: bytes, document: Document) -> Piece:
     steps = [] if process is None else list(process.iterchildren(*NODE_KINDS))
     flows = [] if process is None else list(process.iterchildren(SEQUENCE_FLOW))
     starts = [xml.get("id") for xml in steps if xml.tag == _START]
-    first = [flow for flow in flows if flow.get("sourceRef") in starts]
+    start_flows = [flow for flow in flows if flow.get("sourceRef") in starts]
     onward = [flow for flow in flows if flow.get("targetRef") == _NEXT]
-    if process is None or len(starts) != 1 or len(first) != 1 or len(onward) > 1:
+    if process is None or len(starts) != 1 or len(start_flows) != 1 or len(onward) > 1:
         raise ValueError("Expected a piece that begins by one way and leads on by one, but it differs.")
-    steps, flows = [xml for xml in steps if xml.tag != _START], [flow for flow in flows if flow is not first[0]]
-    for xml in list(process.iterdescendants(INCOMING, OUTGOING)):  # written anew, where the document has them
+    steps, flows = [xml for xml in steps if xml.tag != _START], [flow for flow in flows if flow is not start_flows[0]]
+    for xml in list(process.iterdescendants(INCOMING, OUTGOING)):  # recreated if the document uses them
         take(xml)
-    names = {name: document.fresh(name) for name in sorted(ids_in(*process))}
+    new_ids = {name: document.fresh(name) for name in sorted(ids_in(*process))}
     for xml in process.iterdescendants(f"{{{BPMN}}}*"):
         for attribute in _REFERENCES:
-            if xml.get(attribute) in names:
-                xml.set(attribute, names[str(xml.get(attribute))])
-    kept = ids_in(*steps, *flows)
-    shapes = {names[name]: shape for name, shape in drawing.shapes.items() if names.get(name) in kept}
-    edges = {names[name]: points for name, points in drawing.edges.items() if names.get(name) in kept}
-    entry = str(first[0].get("targetRef"))
+            if xml.get(attribute) in new_ids:
+                xml.set(attribute, new_ids[str(xml.get(attribute))])
+    inserted_ids = ids_in(*steps, *flows)
+    shapes = {new_ids[name]: shape for name, shape in drawing.shapes.items() if new_ids.get(name) in inserted_ids}
+    edges = {new_ids[name]: points for name, points in drawing.edges.items() if new_ids.get(name) in inserted_ids}
+    entry = str(start_flows[0].get("targetRef"))
     return Piece(tuple(steps), tuple(flows), Block(Drawing("", shapes, edges), entry, entry), next(iter(onward), None))

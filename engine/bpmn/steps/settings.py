@@ -1,4 +1,4 @@
-"""What a step is told in its diagram: who does it, with which form, until when; each read and written as it stands."""
+"""Reads and writes the editable settings of a step, such as its role, form and due date, as raw text."""
 
 from __future__ import annotations
 
@@ -43,35 +43,35 @@ _CONDITIONS: Final[Mapping[str, Mapping[str, str]]] = {
     "until": {MULTI_INSTANCE: COMPLETION_CONDITION, _AD_HOC: COMPLETION_CONDITION},
     "again": {STANDARD_LOOP: LOOP_CONDITION},
 }
-"""Where conditions stand by the name of a setting: in which element of a step, or in the step itself."""
+"""For each condition setting, the tag of the condition by the tag of its parent (the step or a child)."""
 _TIMER: Final = next(tag for tag, kind in EVENT_DEFINITIONS.items() if kind.value == "timer")
 _DURATION: Final = bpmn("timeDuration")
 _DATE: Final = bpmn("timeDate")
 
 
 def settings_of(step: etree._Element) -> dict[str, str]:
-    """Return what a step says, by setting; what is not said is left out."""
-    holder = step.find(EXTENSION_ELEMENTS)
-    found: dict[str, str] = {}
+    """Return a step's settings by name, omitting those that are not set."""
+    extensions = step.find(EXTENSION_ELEMENTS)
+    settings: dict[str, str] = {}
     for name, (tag, attribute) in _SETTINGS.items():
-        xml = None if holder is None else holder.find(zeebe(tag))
+        xml = None if extensions is None else extensions.find(zeebe(tag))
         value = None if xml is None else xml.get(attribute)
         if value:
-            found[name] = value
+            settings[name] = value
     timer = step.find(_TIMER)
     time = None if timer is None else next(timer.iterchildren(_DURATION, _DATE), None)
     if time is not None and text_of(time):
-        found["time"] = text_of(time)
-    found |= {name: step.get(attribute, "") for name, attribute in _ATTRIBUTES.items() if step.get(attribute)}
+        settings["time"] = text_of(time)
+    settings |= {name: step.get(attribute, "") for name, attribute in _ATTRIBUTES.items() if step.get(attribute)}
     documentation = step.find(DOCUMENTATION)
     if documentation is not None and text_of(documentation):
-        found["documentation"] = text_of(documentation)
+        settings["documentation"] = text_of(documentation)
     for name in _CONDITIONS:
-        place = _holder(step, name)
-        condition = None if place is None else place[0].find(place[1])
+        location = _holder(step, name)
+        condition = None if location is None else location[0].find(location[1])
         if condition is not None and text_of(condition):
-            found[name] = text_of(condition)
-    return found
+            settings[name] = text_of(condition)
+    return settings
 
 
 def conditions_of(step: etree._Element) -> tuple[str, ...]:
@@ -80,7 +80,7 @@ def conditions_of(step: etree._Element) -> tuple[str, ...]:
 
 
 def write_setting(step: etree._Element, name: str, value: str) -> None:
-    """Write a setting of a step; an empty one is taken out."""
+    """Write a setting of a step. An empty value removes the setting."""
     if name == "time":
         _write_time(step, value)
     elif name == "documentation":
@@ -90,35 +90,40 @@ def write_setting(step: etree._Element, name: str, value: str) -> None:
         if value:
             step.set(_ATTRIBUTES[name], value)
     elif name in _CONDITIONS:
-        found = _holder(step, name)
-        if found is not None:
-            _write_text(*found, value)
+        location = _holder(step, name)
+        if location is not None:
+            _write_text(*location, value)
     else:
         _write_extension(step, *_SETTINGS[name], value)
 
 
 def list_result(step: etree._Element, name: str, before: str = "") -> None:
-    """Let later steps know a result, which had another name `before`; where a step lists none, they know all anyhow."""
+    """Add an output mapping for a result variable, or rename the mapping of its old name `before`.
+
+    A step without output mappings needs none, because all its results are visible to later steps.
+    """
     mappings = step.find(f"{EXTENSION_ELEMENTS}/{zeebe('ioMapping')}")
-    listed = [] if mappings is None else list(mappings.iterchildren(zeebe("output")))
-    if mappings is None or not listed or any(each.get("target") == name for each in listed):
+    outputs = [] if mappings is None else list(mappings.iterchildren(zeebe("output")))
+    if mappings is None or not outputs or any(output.get("target") == name for output in outputs):
         return
-    same = (each for each in listed if (each.get("source"), each.get("target")) == (f"={before}", before))
-    said = next(same, None)
-    said = put(mappings, etree.Element(zeebe("output"))) if said is None else said
-    said.set("source", f"={name}")
-    said.set("target", name)
+    old_outputs = (
+        output for output in outputs if (output.get("source"), output.get("target")) == (f"={before}", before)
+    )
+    result_output = next(old_outputs, None)
+    result_output = put(mappings, etree.Element(zeebe("output"))) if result_output is None else result_output
+    result_output.set("source", f"={name}")
+    result_output.set("target", name)
 
 
 def _write_extension(step: etree._Element, tag: str, attribute: str, value: str) -> None:
-    holder = step.find(EXTENSION_ELEMENTS)
-    xml = None if holder is None else holder.find(zeebe(tag))
+    extensions = step.find(EXTENSION_ELEMENTS)
+    xml = None if extensions is None else extensions.find(zeebe(tag))
     if value:
-        if holder is None:
-            texts = len(list(step.iterchildren(DOCUMENTATION)))
-            holder = put(step, etree.Element(EXTENSION_ELEMENTS), texts)
+        if extensions is None:
+            documentation_count = len(list(step.iterchildren(DOCUMENTATION)))
+            extensions = put(step, etree.Element(EXTENSION_ELEMENTS), documentation_count)
         if xml is None:
-            xml = put(holder, etree.Element(zeebe(tag)))
+            xml = put(extensions, etree.Element(zeebe(tag)))
         xml.set(attribute, value)
     elif xml is not None and attribute in xml.attrib:
         del xml.attrib[attribute]
@@ -127,27 +132,27 @@ def _write_extension(step: etree._Element, tag: str, attribute: str, value: str)
 
 
 def _holder(step: etree._Element, name: str) -> tuple[etree._Element, str] | None:
-    """Return the element that holds a condition, and the tag of that; None where the step has no such condition."""
+    """Return the parent element and the tag of a condition, or None if the step cannot have it."""
     for tag, condition in _CONDITIONS[name].items():
-        holder = step if step.tag == tag else step.find(tag)
-        if holder is not None:
-            return holder, condition
+        parent = step if step.tag == tag else step.find(tag)
+        if parent is not None:
+            return parent, condition
     return None
 
 
-def _write_text(parent: etree._Element, tag: str, value: str, place: int | None = None) -> None:
-    """Write the text of a child; an empty one is taken out."""
+def _write_text(parent: etree._Element, tag: str, value: str, position: int | None = None) -> None:
+    """Set the text of a child element. An empty value removes the child."""
     old = parent.find(tag)
     if value and old is not None:
         old.text = value
     elif value:
-        put(parent, etree.Element(tag), place).text = value
+        put(parent, etree.Element(tag), position).text = value
     elif old is not None:
         take(old)
 
 
 def _write_time(step: etree._Element, value: str) -> None:
-    """Write a duration, or an expression that says until when."""
+    """Set a timer to a duration, or to a date if the value is an expression."""
     timer = step.find(_TIMER)
     if timer is None:
         return

@@ -1,4 +1,4 @@
-"""The steps of a diagram as a list, in the order in which they come, with the ways between them."""
+"""Lists the steps of a diagram in flow order, each with its outgoing sequence flows."""
 
 from __future__ import annotations
 
@@ -58,42 +58,50 @@ class Step:
 
 
 def steps_in(root: etree._Element) -> tuple[Step, ...]:
-    """Return all steps of a file; what a sub-process holds stands behind it."""
-    ways: dict[str, list[etree._Element]] = {}
+    """Return all steps of a file. The content of a sub-process directly follows the sub-process."""
+    flows_by_source: dict[str, list[etree._Element]] = {}
     for flow in root.iter(SEQUENCE_FLOW):
-        ways.setdefault(reference(flow.get("sourceRef")), []).append(flow)
+        flows_by_source.setdefault(reference(flow.get("sourceRef")), []).append(flow)
     lanes = (lane for process in root.iterchildren(PROCESS) for lane in inner_lanes(process))
     lane_of = {
         text_of(xml): lane.get("name") or str(lane.get("id")) for lane in lanes for xml in lane.iter(FLOW_NODE_REF)
     }
-    found: list[Step] = []
+    steps: list[Step] = []
     waiting = [(xml, 0) for xml in reversed(list(root.iterchildren(PROCESS)))]
     while waiting:
         xml, depth = waiting.pop()
         if xml.tag != PROCESS:
-            found.append(_step(xml, depth - 1, ways.get(str(xml.get("id")), ()), lane_of))
-        inside = [child for child in xml.iterchildren(*NODE_KINDS) if child.get("id")]
-        waiting += [(child, depth + 1) for child in reversed(_ordered(inside, ways))]
-    return tuple(found)
+            steps.append(_step(xml, depth - 1, flows_by_source.get(str(xml.get("id")), ()), lane_of))
+        children = [child for child in xml.iterchildren(*NODE_KINDS) if child.get("id")]
+        waiting += [(child, depth + 1) for child in reversed(_ordered(children, flows_by_source))]
+    return tuple(steps)
 
 
 def forward_ways_to(step: str, steps: Sequence[Step]) -> list[str]:
-    """Return the ways by which a run can come to a step for the first time, in the order of the steps."""
-    after = {one.id: [way.target for way in one.ways] for one in steps}
-    for one in steps:
-        after.get(one.attached_to, []).append(one.id)
-    first = after.keys() - {target for targets in after.values() for target in targets}
-    before = set(walk_from(first, lambda one: () if one == step else after.get(one, ()))) - {step}
-    return [way.id for one in steps if one.id in before for way in one.ways if way.target == step]
+    """Return the flows by which an instance can first reach a step (no loops back), in step order."""
+    successors = {other_step.id: [flow.target for flow in other_step.ways] for other_step in steps}
+    for other_step in steps:
+        successors.get(other_step.attached_to, []).append(other_step.id)
+    start_ids = successors.keys() - {target for targets in successors.values() for target in targets}
+    earlier_ids = set(walk_from(start_ids, lambda step_id: () if step_id == step else successors.get(step_id, ()))) - {
+        step
+    }
+    return [
+        flow.id
+        for other_step in steps
+        if other_step.id in earlier_ids
+        for flow in other_step.ways
+        if flow.target == step
+    ]
 
 
 def inner_lanes(process: etree._Element) -> list[etree._Element]:
-    """Return the lanes of a process that hold no others."""
+    """Return the lanes of a process that contain no other lanes."""
     lanes = (lane for lane_set in process.iterchildren(LANE_SET) for lane in lane_set.iter(LANE))
     return [lane for lane in lanes if next(lane.iterdescendants(LANE), None) is None]
 
 
-def _step(xml: etree._Element, depth: int, ways: Iterable[etree._Element], lane_of: Mapping[str, str]) -> Step:
+def _step(xml: etree._Element, depth: int, flows: Iterable[etree._Element], lane_of: Mapping[str, str]) -> Step:
     parent = xml.getparent()
     event = next((kind for tag, kind in EVENT_DEFINITIONS.items() if xml.find(tag) is not None), EventKind.NONE)
     default = xml.get("default")
@@ -106,7 +114,7 @@ def _step(xml: etree._Element, depth: int, ways: Iterable[etree._Element], lane_
         depth=depth,
         attached_to=reference(xml.get("attachedToRef")),
         settings=settings_of(xml) | message_settings(xml),
-        ways=tuple(_way(flow, default) for flow in ways),
+        ways=tuple(_way(flow, default) for flow in flows),
         asks=conditions_of(xml),
         lane=lane_of.get(str(xml.get("id")), ""),
     )
@@ -123,33 +131,35 @@ def _way(flow: etree._Element, default: str | None) -> Way:
     )
 
 
-def _ordered(nodes: Sequence[etree._Element], ways: Mapping[str, Sequence[etree._Element]]) -> list[etree._Element]:
-    """Return the nodes of one scope so that each comes after what leads to it, a branch as a whole before the next."""
-    known = {str(xml.get("id")): xml for xml in nodes}
-    after: dict[str, list[str]] = {name: [] for name in known}
-    led_to: set[str] = set()
-    for name, xml in known.items():
+def _ordered(
+    nodes: Sequence[etree._Element], flows_by_source: Mapping[str, Sequence[etree._Element]]
+) -> list[etree._Element]:
+    """Sort the nodes of one scope so that each follows its predecessors and branches stay together."""
+    nodes_by_id = {str(xml.get("id")): xml for xml in nodes}
+    successors: dict[str, list[str]] = {name: [] for name in nodes_by_id}
+    with_predecessor: set[str] = set()
+    for name, xml in nodes_by_id.items():
         host = reference(xml.get("attachedToRef"))
-        if host in known:
-            after[host].append(name)
-            led_to.add(name)
-        targets = [reference(flow.get("targetRef")) for flow in ways.get(name, ())]
-        after[name] = [target for target in targets if target in known] + after[name]
-        led_to |= {target for target in after[name] if target != name}
-    done: list[str] = []
+        if host in nodes_by_id:
+            successors[host].append(name)
+            with_predecessor.add(name)
+        targets = [reference(flow.get("targetRef")) for flow in flows_by_source.get(name, ())]
+        successors[name] = [target for target in targets if target in nodes_by_id] + successors[name]
+        with_predecessor |= {target for target in successors[name] if target != name}
+    post_order: list[str] = []
     seen: set[str] = set()
-    for root in (*reversed([name for name in known if name not in led_to]), *known):
+    for root in (*reversed([name for name in nodes_by_id if name not in with_predecessor]), *nodes_by_id):
         if root in seen:
             continue
         seen.add(root)
-        stack: list[tuple[str, Iterator[str]]] = [(root, reversed(after[root]))]
+        stack: list[tuple[str, Iterator[str]]] = [(root, reversed(successors[root]))]
         while stack:
             name, rest = stack[-1]
             following = next(rest, None)
             if following is None:
-                done.append(name)
+                post_order.append(name)
                 stack.pop()
             elif following not in seen:
                 seen.add(following)
-                stack.append((following, reversed(after[following])))
-    return [known[name] for name in reversed(done)]
+                stack.append((following, reversed(successors[following])))
+    return [nodes_by_id[name] for name in reversed(post_order)]
