@@ -183,7 +183,8 @@ def _joined(paths: Iterable[Expression]) -> Expression:
 
 def _path(xml: etree._Element) -> Expression | None:
     """Return a path into the data of a message or process: a variable, a part of one, or FEEL."""
-    text, language = text_of(xml), str(xml.get("language") or "")
+    text = text_of(xml)
+    language = str(xml.get("language") or "")
     if _VARIABLE.fullmatch(text):
         return Expression(text, is_feel=True)
     path = expression(text)

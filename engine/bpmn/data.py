@@ -18,9 +18,13 @@ from engine.bpmn.parse_context import ParseContext, expression, text_of
 from engine.bpmn.roots import read_data_expression
 from engine.bpmn.vocabulary import bpmn, reference
 
-_INPUT, _OUTPUT = bpmn("dataInputAssociation"), bpmn("dataOutputAssociation")
-_SPECIFICATION, _PROPERTY, _OBJECT = bpmn("ioSpecification"), bpmn("property"), bpmn("dataObject")
-_REFERENCE, _STORE = bpmn("dataObjectReference"), bpmn("dataStoreReference")
+_INPUT = bpmn("dataInputAssociation")
+_OUTPUT = bpmn("dataOutputAssociation")
+_SPECIFICATION = bpmn("ioSpecification")
+_PROPERTY = bpmn("property")
+_OBJECT = bpmn("dataObject")
+_REFERENCE = bpmn("dataObjectReference")
+_STORE = bpmn("dataStoreReference")
 _ITEMS = frozenset({_PROPERTY, _OBJECT, bpmn("dataInput"), bpmn("dataOutput")})
 _SETS = frozenset({bpmn("inputSet"), bpmn("outputSet")})
 _ALL = _ITEMS | _SETS | {_INPUT, _OUTPUT, _SPECIFICATION, _REFERENCE, _STORE}
@@ -68,7 +72,8 @@ def _read_item(xml: etree._Element, owner: str, data: Data, context: ParseContex
 
 def _read_object(xml: etree._Element, owner: str, data: Data) -> None:
     """Read the scope and the initial value of a data object."""
-    object_id, initial_value = str(xml.get("id", "")), xml.get(v.saanphaen("firstValue"))
+    object_id = str(xml.get("id", ""))
+    initial_value = xml.get(v.saanphaen("firstValue"))
     data.object_scopes[object_id] = owner
     if initial_value is not None:
         data.first_values[object_id] = expression(initial_value)
@@ -95,8 +100,10 @@ def apply_data(element: Element, data: Data, context: ParseContext) -> Element:
         mappings = _moves(association, data)
         if mappings is None:
             context.leave(association.xml, element.id)
+        elif association.is_input:
+            inputs.extend(mappings)
         else:
-            (inputs if association.is_input else outputs).extend(mappings)
+            outputs.extend(mappings)
     call = element.call
     if call is not None and inputs and call.is_standard:
         call = replace(call, propagate_all_parent_variables=False)

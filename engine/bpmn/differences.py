@@ -65,7 +65,8 @@ def _flows(old: Process, new: Process) -> Iterator[Change]:
 
     The flows of an added or removed step are covered by the change to that step.
     """
-    before, after = _by_ends(old), _by_ends(new)
+    before = _by_ends(old)
+    after = _by_ends(new)
     common_ids = old.elements.keys() & new.elements.keys()
     for ends, flow in after.items():
         if not common_ids.issuperset(ends[:2]):

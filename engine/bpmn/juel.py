@@ -184,7 +184,8 @@ def _tokens(text: str) -> list[tuple[str, str]]:
         word = match[kind]
         after_a_dot = bool(tokens) and tokens[-1] == ("sign", ".")
         if kind == "name" and word in _WORDS and not after_a_dot:
-            kind, word = "sign", _WORDS[word]
+            kind = "sign"
+            word = _WORDS[word]
         tokens.append((kind, word))
         position = match.end()
     return tokens

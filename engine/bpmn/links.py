@@ -60,8 +60,12 @@ def link_ends(process: Process) -> Mapping[str, list[Element]]:
             by_reference = catches_by_source.get((element.scope, definition.id or element.id)) or catches_by_source.get(
                 (element.scope, element.id)
             )
-        contradicts = by_reference is not None and by_name and not any(one in by_name for one in by_reference)
-        targets[element.id] = [] if contradicts else by_name if by_reference is None else by_reference
+        if by_reference is None:
+            targets[element.id] = by_name
+        elif by_name and not any(catch in by_name for catch in by_reference):
+            targets[element.id] = []
+        else:
+            targets[element.id] = by_reference
     return targets
 
 

@@ -14,7 +14,8 @@ from engine.bpmn.vocabulary import reference
 
 _TASKS: Final = frozenset({ElementKind.SEND_TASK, ElementKind.RECEIVE_TASK})
 _MESSAGE_EVENT: Final = v.bpmn("messageEventDefinition")
-_Group = tuple[set[str], list[etree._Element]]  # noqa: SLF001 - lxml names its type so; elements joined, and by what
+# The IDs of connected elements, and the message flows that connect them.
+_Group = tuple[set[str], list[etree._Element]]  # noqa: SLF001 - lxml's own name for the type
 
 
 def carried_messages(
@@ -58,7 +59,8 @@ def _named(root: etree._Element, ids: set[str]) -> dict[str, str]:
     """Return the message ID of each given element that sends or receives one, or "" if it names none."""
     message_refs: dict[str, str] = {}
     for xml in root.iter(*v.NODE_KINDS):
-        key, kind = str(xml.get("id")), v.NODE_KINDS[str(xml.tag)]
+        key = str(xml.get("id"))
+        kind = v.NODE_KINDS[str(xml.tag)]
         event = xml.find(_MESSAGE_EVENT) if kind in v.EVENTS else None
         if key in ids and (kind in _TASKS or event is not None):
             message_refs[key] = reference((xml if event is None else event).get("messageRef"))
@@ -68,11 +70,13 @@ def _named(root: etree._Element, ids: set[str]) -> dict[str, str]:
 def _groups(flows: Iterable[etree._Element], message_refs: Mapping[str, str]) -> list[_Group]:
     groups: list[_Group] = []
     for flow in flows:
-        elements, group_flows = {end for end in ends_of(flow) if end in message_refs}, [flow]
+        elements = {end for end in ends_of(flow) if end in message_refs}
+        group_flows = [flow]
         other_groups = []
         for group in groups:
             if group[0] & elements:
-                elements, group_flows = elements | group[0], [*group[1], *group_flows]
+                elements = elements | group[0]
+                group_flows = [*group[1], *group_flows]
             else:
                 other_groups.append(group)
         groups = [*other_groups, (elements, group_flows)]
@@ -80,7 +84,8 @@ def _groups(flows: Iterable[etree._Element], message_refs: Mapping[str, str]) ->
 
 
 def _own(flow: etree._Element, name_counts: Mapping[str, int], *, by_name: bool) -> Message:
-    key, name = str(flow.get("id", "")), _name_of(flow)
+    key = str(flow.get("id", ""))
+    name = _name_of(flow)
     return Message(key, Expression(name if name and name_counts[name] == 1 else key, is_feel=False), None, by_name)
 
 

@@ -188,7 +188,8 @@ def _read_event_part(xml: etree._Element, parts: _Parts, element_id: str, roots:
             context.report(rules.WITHOUT_EFFECT, xml, element_id, name=v.local(str(xml.tag)))
             return True
         event = find_event(("eventDefinitionRef", event_id), xml, roots, context, element_id)
-        parts.events += [] if event is None else [event]
+        if event is not None:
+            parts.events.append(event)
         return True
     kind = v.EVENT_DEFINITIONS.get(str(xml.tag))
     if kind is None:

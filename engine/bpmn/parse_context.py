@@ -197,7 +197,13 @@ class Attributes:
         for name, value in self._left.items():
             self._context.unread.append(
                 Unread(
-                    self.element_id, str(self.xml.tag), name, self.xml.sourceline, owner, value, self._context.process
+                    element_id=self.element_id,
+                    tag=str(self.xml.tag),
+                    attribute=name,
+                    line=self.xml.sourceline,
+                    owner=owner,
+                    value=value,
+                    process=self._context.process,
                 )
             )
 

@@ -162,7 +162,10 @@ def _read_mappings(xml: etree._Element, settings: Settings, element_id: str | No
         default_source = _NOTHING if tag == zeebe("input") and child.get("source") is None else _NO_EXPRESSION
         source = attributes.expression("source") or default_source
         mapping = Mapping_(source, (attributes.text("target") or "").strip())
-        (settings.inputs if tag == zeebe("input") else settings.outputs).append(mapping)
+        if tag == zeebe("input"):
+            settings.inputs.append(mapping)
+        else:
+            settings.outputs.append(mapping)
         attributes.close()
         _leave_children(child, element_id, context)
 
@@ -255,7 +258,7 @@ def _read_version_tag(xml: etree._Element, settings: Settings, element_id: str |
     _leave_children(xml, element_id, context)
 
 
-_Reader = Callable[[etree._Element, Settings, str | None, ParseContext], None]  # noqa: SLF001 - lxml names its type so
+_Reader = Callable[[etree._Element, Settings, str | None, ParseContext], None]  # noqa: SLF001 - lxml's type name
 
 # The reader of each setting and the element kinds that it applies to. None means all kinds and the process.
 _READERS: dict[str, tuple[_Reader, frozenset[ElementKind | None] | frozenset[ElementKind] | None]] = {

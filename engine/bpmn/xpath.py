@@ -27,7 +27,8 @@ def xpath_to_feel(text: str) -> str | None:
     """Translate an XPath expression to FEEL. Return None if it reads no data or uses unsupported syntax."""
     tokens: list[str] = []
     reads_data = False
-    position, end = 0, len(text.rstrip())
+    position = 0
+    end = len(text.rstrip())
     while position < end:
         match = _TOKEN.match(text, position)
         if match is None:
@@ -36,6 +37,11 @@ def xpath_to_feel(text: str) -> str | None:
         reads_data = reads_data or name is not None
         literal = match["text"]
         word = name or match["constant"] or match["word"] or match["sign"]
-        tokens.append(quoted(literal[1:-1]) if literal else "/" if word == _DIVISION else str(word))
+        if literal:
+            tokens.append(quoted(literal[1:-1]))
+        elif word == _DIVISION:
+            tokens.append("/")
+        else:
+            tokens.append(str(word))
         position = match.end()
     return " ".join(tokens) if reads_data else None

@@ -58,7 +58,8 @@ def _form(setting: etree._Element, foreign: Foreign) -> None:
 
 def _filter(setting: etree._Element, foreign: Foreign) -> None:
     condition = foreign.xml.find(CONDITION)
-    names, events = setting.get("variableNames"), setting.get("variableEvents")
+    names = setting.get("variableNames")
+    events = setting.get("variableEvents")
     if condition is not None and says_nothing_new(text_of(condition), names, events):
         drop(setting)
 

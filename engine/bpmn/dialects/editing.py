@@ -135,7 +135,8 @@ def same_text(text: str, other_text: str) -> bool:
     """Return whether two texts mean the same, even if they use different expression syntax."""
     if text == other_text:
         return True
-    left, right = expression(text), expression(other_text)
+    left = expression(text)
+    right = expression(other_text)
     return (left.is_feel, left.text.strip()) == (right.is_feel, right.text.strip())
 
 
@@ -144,7 +145,7 @@ def settle(xml: etree._Element, setting: str, context: ParseContext) -> etree._E
     extensions = xml.find(EXTENSION_ELEMENTS)
     if extensions is None:
         extensions = etree.Element(EXTENSION_ELEMENTS)
-        extensions.sourceline = xml.sourceline  # type: ignore[misc]  # its types do not know the setter
+        extensions.sourceline = xml.sourceline  # type: ignore[misc]  # the lxml stubs lack the setter
         xml.insert(0, extensions)
     setting_xml = extensions.find(zeebe(setting))
     if setting_xml is None:
@@ -159,7 +160,7 @@ def declare(foreign: Foreign, kind: str, key: str, **attributes: str) -> etree._
     declaration = etree.SubElement(root, bpmn(kind), id=key)
     for name, value in attributes.items():
         declaration.set(name, value)
-    declaration.sourceline = foreign.xml.sourceline  # type: ignore[misc]  # its types do not know the setter
+    declaration.sourceline = foreign.xml.sourceline  # type: ignore[misc]  # the lxml stubs lack the setter
     return declaration
 
 
@@ -229,5 +230,5 @@ def drop(xml: etree._Element) -> None:
 
 def _add(parent: etree._Element, name: str, attributes: dict[str, str]) -> etree._Element:
     child = etree.SubElement(parent, zeebe(name), attributes)
-    child.sourceline = parent.sourceline  # type: ignore[misc]  # as above
+    child.sourceline = parent.sourceline  # type: ignore[misc]  # the lxml stubs lack the setter
     return child

@@ -114,7 +114,8 @@ def _add_checks(component: dict[str, Any], field: etree._Element) -> None:
     for constraint in (
         descendant for descendant in field.iterdescendants("*") if local(str(descendant.tag)) == "constraint"
     ):
-        name, config = str(constraint.get("name")), str(constraint.get("config") or "")
+        name = str(constraint.get("name"))
+        config = str(constraint.get("config") or "")
         if name == "required" and config in ("", "true"):
             checks["required"] = True
         elif name == "readonly" and config in ("", "true"):

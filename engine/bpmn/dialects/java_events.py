@@ -76,7 +76,8 @@ def take_parts_of_error(foreign: Foreign) -> None:
         return
     for child in foreign.children("in"):
         attributes = dict(child.attrib.items())
-        part, variable = _OF_ERROR.get(str(attributes.get("source"))), str(attributes.get("target") or "")
+        part = _OF_ERROR.get(str(attributes.get("source")))
+        variable = str(attributes.get("target") or "")
         if part is None or not variable or set(attributes) != {"source", "target"} or not holds_only(child):
             continue
         if definition.get(saanphaen(part)) in (None, variable):
@@ -87,7 +88,8 @@ def take_parts_of_error(foreign: Foreign) -> None:
 def take_condition(foreign: Foreign) -> None:
     """Remove a conditional event's variable filter if it covers every variable that the condition reads."""
     condition = foreign.xml.find(CONDITION)
-    names, events = foreign.peek("variableName"), foreign.peek("variableEvents")
+    names = foreign.peek("variableName")
+    events = foreign.peek("variableEvents")
     if condition is not None and says_nothing_new(text_of(condition), names, events):
         foreign.take("variableName")
         foreign.take("variableEvents")

@@ -270,13 +270,17 @@ def _hand_over(child: etree._Element, direction: str, foreign: Foreign) -> bool:
             foreign.map_input(as_source(str(attributes["businessKey"])), "business_key")
         return True
     target = str(attributes.pop("target", ""))
-    expression, name = attributes.pop("sourceExpression", None), attributes.pop("source", None)
+    expression = attributes.pop("sourceExpression", None)
+    name = attributes.pop("source", None)
     if attributes or not target or (expression is None) == (name is None):
         return False
     if name is not None and not NAME.fullmatch(str(name)):
         return False
     source = f"={name}" if name is not None else as_source(str(expression))
-    (foreign.map_input if direction == "in" else foreign.map_output)(source, target)
+    if direction == "in":
+        foreign.map_input(source, target)
+    else:
+        foreign.map_output(source, target)
     return True
 
 
@@ -296,7 +300,13 @@ def _data_object(foreign: Foreign) -> None:
     text = text_of(value)
     kind = reference(foreign.xml.get("itemSubjectRef"))
     is_literal = (kind in _NUMBERS and _NUMBER.fullmatch(text)) or (kind == "boolean" and text in ("true", "false"))
-    foreign.xml.set(saanphaen("firstValue"), text if is_marked(text) else f"={text if is_literal else quoted(text)}")
+    if is_marked(text):
+        initial_value = text
+    elif is_literal:
+        initial_value = f"={text}"
+    else:
+        initial_value = f"={quoted(text)}"
+    foreign.xml.set(saanphaen("firstValue"), initial_value)
     drop(value)
 
 

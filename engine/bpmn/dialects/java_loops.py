@@ -33,7 +33,8 @@ def take_loop(foreign: Foreign, activity: Foreign) -> None:
 
 def _take_results(xml: etree._Element, foreign: Foreign) -> None:
     """Translate a variable aggregation, which collects variables from every iteration into a list."""
-    target, parts = xml.get("target"), list(xml.iterchildren("*"))
+    target = xml.get("target")
+    parts = list(xml.iterchildren("*"))
     if not target or set(map(str, xml.attrib)) != {"target"} or not holds_only(xml, "variable"):
         return
     entries: list[str] = []

@@ -82,13 +82,16 @@ def _time(text: str) -> str | None:
         return None
     days, hours, minutes, seconds, milliseconds = (part and part.rstrip("dhms") for part in match.groups())
     whole_seconds, thousandths = divmod(int(milliseconds or 0), 1000)
-    exact = (
-        f"{int(seconds or 0) + whole_seconds}{f'.{thousandths:03}' if thousandths else ''}S"
-        if seconds or milliseconds
-        else ""
-    )
-    time = f"{f'{hours}H' if hours else ''}{f'{minutes}M' if minutes else ''}{exact}"
-    return f"P{f'{days}D' if days else ''}{f'T{time}' if time else ''}"
+    time_part = ""
+    if hours:
+        time_part += f"{hours}H"
+    if minutes:
+        time_part += f"{minutes}M"
+    if seconds or milliseconds:
+        fraction = f".{thousandths:03}" if thousandths else ""
+        time_part += f"{int(seconds or 0) + whole_seconds}{fraction}S"
+    date_part = f"{days}D" if days else ""
+    return f"P{date_part}T{time_part}" if time_part else f"P{date_part}"
 
 
 def _cycle(foreign: Foreign) -> None:
@@ -125,7 +128,8 @@ def _user_task(foreign: Foreign) -> None:
         for data_input in foreign.xml.iterfind(f"{bpmn('ioSpecification')}/{bpmn('dataInput')}")
     }
     constant_inputs = dict(_constants(foreign.xml, inputs))
-    actors = [text for text, _ in [constant_inputs.pop("ActorId", ("", []))] if text]
+    actor_id, _ = constant_inputs.pop("ActorId", ("", []))
+    actors = [actor_id] if actor_id else []
     for owner in list(foreign.xml.iterchildren(bpmn("potentialOwner"))):
         actor = only_expression(owner)
         if actor:

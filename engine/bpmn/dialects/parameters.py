@@ -18,7 +18,8 @@ def take_parameters(foreign: Foreign) -> None:
     """Translate every parameter that has an equivalent. Scripts remain for validation to report."""
     for container in foreign.children("inputOutput"):
         for parameter in list(container.iterchildren("*")):
-            direction, name = local(str(parameter.tag)), parameter.get("name")
+            direction = local(str(parameter.tag))
+            name = parameter.get("name")
             source = _source(parameter) if direction in _DIRECTIONS and name else None
             if source is None or name is None:
                 for script in parameter.findall("{*}script"):

@@ -33,7 +33,8 @@ def take_people(foreign: Foreign, resources: Mapping[str, str]) -> None:
     users: list[str] = []
     groups: list[str] = []
     for xml in list(foreign.xml.iterchildren(bpmn("potentialOwner"))):
-        text, resource = only_expression(xml), _resource(xml, resources)
+        text = only_expression(xml)
+        resource = _resource(xml, resources)
         if text.startswith("="):  # a FEEL expression yields a list of groups
             foreign.put("assignmentDefinition", candidateGroups=text)
             drop(xml)
@@ -109,6 +110,10 @@ def _people(text: str) -> tuple[list[str], list[str]] | None:
         if match is None:
             return None
         kind, wrapped_name, plain_name = match.groups()
-        (users if kind == "user" else groups).append(wrapped_name if kind else plain_name)
+        name = wrapped_name if kind else plain_name
+        if kind == "user":
+            users.append(name)
+        else:
+            groups.append(name)
         position = match.end()
     return (users, groups) if users or groups else None

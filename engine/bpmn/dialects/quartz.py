@@ -32,6 +32,13 @@ def _named(part: str) -> str:
         return _DAYS[int(match[1]) - 1] + match[2]
     if (span := _SPAN.fullmatch(part)) is None:
         return part
-    first, last, step = int(span[1]), span[2], span[3]
-    end = int(last) if last else (len(_DAYS) if step else first)
+    first = int(span[1])
+    last = span[2]
+    step = span[3]
+    if last:
+        end = int(last)
+    elif step:
+        end = len(_DAYS)
+    else:
+        end = first
     return ",".join(_DAYS[day - 1] for day in range(first, end + 1, int(step or 1))) or part

@@ -59,7 +59,8 @@ def translate(xml: etree._Element, context: ParseContext) -> None:
 
 def _take_language(xml: etree._Element) -> None:
     """Mark an expression as Python unless it is a literal, and remove the quotes around a timer value."""
-    tag, text = local(str(xml.tag)), text_of(xml)
+    tag = local(str(xml.tag))
+    text = text_of(xml)
     if tag in _EXPRESSIONS and xml.get("language") is None and not text.startswith("="):
         if text not in ("True", "False", "true", "false") and not text.isdigit():
             xml.set("language", _PYTHON)
@@ -71,7 +72,8 @@ def _take_language(xml: etree._Element) -> None:
 
 def _properties(properties: etree._Element, foreign: Foreign) -> None:
     for property_xml in list(properties.iterchildren("*")):
-        name, value = str(property_xml.get("name") or ""), str(property_xml.get("value") or "")
+        name = str(property_xml.get("name") or "")
+        value = str(property_xml.get("value") or "")
         if name in _FORMS:  # a form outside the bundle, which validation reports
             if name == "formJsonSchemaFilename":
                 foreign.put("formDefinition", formKey=value)

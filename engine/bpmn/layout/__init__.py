@@ -43,7 +43,8 @@ def with_layout(data: bytes, file: str = "", limits: Limits = _DEFAULT_LIMITS) -
         return data
     diagram = new_diagram(drawing)
     etree.indent(diagram, space="  ", level=1)
-    return f"{text[: closing_tag.start()]}  {etree.tostring(diagram, encoding='unicode')}\n{text[closing_tag.start() :]}".encode()
+    position = closing_tag.start()
+    return f"{text[:position]}  {etree.tostring(diagram, encoding='unicode')}\n{text[position:]}".encode()
 
 
 def in_utf_8(data: bytes, file: str = "") -> bytes:

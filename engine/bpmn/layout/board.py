@@ -145,9 +145,8 @@ class Board:
         if start[1] != end[1] or high - low < width + 2 * _LEAST:
             return False
         source, target = self.ends[flow_id]
-        placed = (block if leads_right or block.entry == block.exit else block.mirrored()).at(
-            (low + high - width) / 2, start[1]
-        )
+        oriented = block if leads_right or block.entry == block.exit else block.mirrored()
+        placed = oriented.at((low + high - width) / 2, start[1])
         frame = placed.frame
         if not all(self.drawing.shapes[name].holds(frame) for name in self._around(source)):
             return False
@@ -160,7 +159,8 @@ class Board:
         turn = () if exit_points[-1][1] == start[1] else ((corner, exit_points[-1][1]), (corner, start[1]))
         self.drawing.edges[flow_id] = straightened([*points[: segment + 1], (entry_x, start[1])])
         self.drawing.edges[onward_id] = straightened([*exit_points, *turn, *points[segment + 1 :]])
-        self.ends[flow_id], self.ends[onward_id] = (source, block.entry), (block.exit, target)
+        self.ends[flow_id] = (source, block.entry)
+        self.ends[onward_id] = (block.exit, target)
         return True
 
     def _in_taller_row(self, flow_id: str, segment: int, block: Block, onward_id: str, above: float) -> bool:
@@ -189,7 +189,8 @@ class Board:
         return self.attempt([partial(self._in_row, source, block, row, make_space) for row, make_space in places])
 
     def _in_row(self, source: str, block: Block, row: int, make_space: bool) -> bool:  # noqa: FBT001 - of this file only
-        predecessor, frame = self.drawing.shapes[source], block.frame
+        predecessor = self.drawing.shapes[source]
+        frame = block.frame
         if make_space:
             self._open(RIGHT, predecessor.right, frame.width + _GAP)
         entry_y = predecessor.middle[1] + row * (frame.height + _GAP)
@@ -218,7 +219,8 @@ class Board:
             if above > 0:
                 self._open(DOWN, self.drawing.shapes[name].y + 1, above)
                 block = block.moved(0, above)
-            container, frame = self.drawing.shapes[name], block.frame
+            container = self.drawing.shapes[name]
+            frame = block.frame
             self._open(RIGHT, container.right - 1, frame.right + _LEAST - container.right)
             self._open(DOWN, container.bottom - 1, frame.bottom + _LEAST - container.bottom)
         return block

@@ -15,7 +15,8 @@ _GAP: Final = 40.0
 
 def put_in_column(board: Board, flow: str, block: Block, onward: str) -> bool:
     """Put a block on a flow, in a new column. Its lines are provisional until `move_into_lane` chooses its row."""
-    shapes, (source, target) = board.drawing.shapes, board.ends.get(flow, ("", ""))
+    shapes = board.drawing.shapes
+    source, target = board.ends.get(flow, ("", ""))
     if source not in shapes or target not in shapes:
         return False
     gap_x = shapes[target].x - 1 if shapes[target].x > shapes[source].right else shapes[source].right + 1
@@ -31,7 +32,8 @@ def put_in_column(board: Board, flow: str, block: Block, onward: str) -> bool:
 
 def close_column(board: Board, x: float) -> None:
     """Narrow the column around `x` to a normal gap, if it contains no shape and no bend of a line."""
-    shapes, edges = board.drawing.shapes, board.drawing.edges
+    shapes = board.drawing.shapes
+    edges = board.drawing.edges
     if any(shape.kind not in AROUND and shape.x <= x <= shape.right for shape in shapes.values()):
         return
     occupied_xs = {side for shape in shapes.values() for side in (shape.x, shape.right)}

@@ -218,7 +218,8 @@ def _draw_lanes(lanes: Sequence[Lane], layout: _Laid, frame: Shape, drawing: Dra
                 bottom = inner_bottom
         else:
             band_top, height = next(bands)
-            top, bottom = band_top, band_top + height
+            top = band_top
+            bottom = band_top + height
             if number == last:
                 bottom = frame.height
             number += 1
@@ -232,11 +233,12 @@ def _draw_lanes(lanes: Sequence[Lane], layout: _Laid, frame: Shape, drawing: Dra
 
 def _draw_scopes(process: Process, layouts: Mapping[str, _Laid], origin: Point, drawing: Drawing) -> None:
     corners = {process.id: origin}
-    for scope, ids in process.children.items():  # an outer scope comes before those in it
+    for scope in process.children:  # an outer scope comes before its inner scopes
         left, top = corners[scope]
         layout = layouts[scope]
         for name, (x, y) in layout.arrangement.corners.items():
-            box, element = layout.boxes[name], process.elements[name]
+            box = layout.boxes[name]
+            element = process.elements[name]
             kind = "expanded" if element.kind in CONTAINERS else ""
             kind = "decision" if element.kind is ElementKind.EXCLUSIVE_GATEWAY else kind
             drawing.shapes[name] = Shape(left + x, top + y, box.width, box.height, kind)
@@ -248,7 +250,6 @@ def _draw_scopes(process: Process, layouts: Mapping[str, _Laid], origin: Point, 
             drawing.shapes[name] = Shape(left + note.x, top + note.y, note.width, note.height)
         for name, points in layout.arrangement.routes.items():
             drawing.edges[name] = [(left + x, top + y) for x, y in points]
-        del ids
 
 
 def _draw_lines(scene: Scene, drawing: Drawing) -> None:
@@ -278,7 +279,10 @@ def _between_pools(source: Shape, target: Shape, drawing: Drawing) -> list[Point
     down = start[1] < end[1]
     borders = [shape.y if down else shape.y + shape.height for shape in drawing.shapes.values() if shape.kind == "pool"]
     between = [border for border in borders if min(start[1], end[1]) < border < max(start[1], end[1])]
-    turn = (
-        (max(between) - _POOL_GAP / 2 if down else min(between) + _POOL_GAP / 2) if between else (start[1] + end[1]) / 2
-    )
+    if not between:
+        turn = (start[1] + end[1]) / 2
+    elif down:
+        turn = max(between) - _POOL_GAP / 2
+    else:
+        turn = min(between) + _POOL_GAP / 2
     return [start, (start[0], turn), (end[0], turn), end]

@@ -222,6 +222,8 @@ def _around(names: Iterable[str], shapes: Mapping[str, Shape]) -> Shape | None:
     members = [shapes[name] for name in names if name in shapes]
     if not members:
         return None
-    left, top = min(shape.x for shape in members) - _AROUND_GROUP, min(shape.y for shape in members) - _AROUND_GROUP
-    right, bottom = max(shape.right for shape in members), max(shape.bottom for shape in members)
+    left = min(shape.x for shape in members) - _AROUND_GROUP
+    top = min(shape.y for shape in members) - _AROUND_GROUP
+    right = max(shape.right for shape in members)
+    bottom = max(shape.bottom for shape in members)
     return Shape(left, top, right - left + _AROUND_GROUP, bottom - top + _AROUND_GROUP, "group")

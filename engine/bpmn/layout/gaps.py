@@ -44,7 +44,8 @@ def open_gap(
 
 def _moves(name: str, shapes: Mapping[str, Shape], hosts: Mapping[str, str], axis: int, at: float) -> bool:
     """Return whether a shape lies beyond the gap and must move. A boundary event moves with its host."""
-    shape, host = shapes[name], shapes.get(hosts.get(name, ""))
+    shape = shapes[name]
+    host = shapes.get(hosts.get(name, ""))
     if host is None:
         # Steps are compared by their centres, so that steps of different sizes stay aligned.
         return (shape.x, shape.y)[axis] >= at if shape.kind in AROUND else shape.middle[axis] > at

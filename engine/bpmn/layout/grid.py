@@ -193,8 +193,10 @@ class _Grid:
     def _route(
         self, link: Link, arrangement: Arrangement, columns: _Columns, rows: Sequence[Mapping[int, tuple[float, float]]]
     ) -> list[Point]:
-        source, target = self._boxes[link.source], self._boxes[link.target]
-        corner, target_corner = arrangement.corners[link.source], arrangement.corners[link.target]
+        source = self._boxes[link.source]
+        target = self._boxes[link.target]
+        corner = arrangement.corners[link.source]
+        target_corner = arrangement.corners[link.target]
         points: list[Point]
         if link.hangs_at is None:
             height = corner[1] + source.height / 2
@@ -207,7 +209,8 @@ class _Grid:
         path = self._paths.get(link.id)
         if path is None:
             channel = _TRACK * (columns.channel() % _MOST_TRACKS + 1)
-            first, last = columns.turn(self._layer[link.source] + 1), columns.turn(self._layer[link.target])
+            first = columns.turn(self._layer[link.source] + 1)
+            last = columns.turn(self._layer[link.target])
             points += [(first, height), (first, channel), (last, channel), (last, end[1]), end]
             return straightened(points)
         for cell in path[1:]:

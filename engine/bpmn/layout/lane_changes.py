@@ -25,13 +25,16 @@ def add_lane(board: Board, lane: str, *, above: str) -> None:
 
 def move_into_lane(board: Board, steps: Sequence[str], lane: str) -> bool:
     """Move a row of steps up or down into a lane, which grows if needed. Return whether their flows found routes."""
-    shapes, edges = board.drawing.shapes, board.drawing.edges
+    shapes = board.drawing.shapes
+    edges = board.drawing.edges
     moving = {step: shapes.pop(step) for step in steps}
     flows = {flow: ends for flow, ends in board.ends.items() if moving.keys() & ends and edges.get(flow)}
     for flow in flows:
         del edges[flow]
-    left, right = min(shape.x for shape in moving.values()), max(shape.right for shape in moving.values())
-    height, area = max(shape.height for shape in moving.values()) + 2 * _MARGIN, shapes[lane]
+    left = min(shape.x for shape in moving.values())
+    right = max(shape.right for shape in moving.values())
+    height = max(shape.height for shape in moving.values()) + 2 * _MARGIN
+    area = shapes[lane]
 
     def is_free(middle: float) -> bool:
         frame = Shape(left - _MARGIN, middle - height / 2, right - left + 2 * _MARGIN, height)
@@ -64,7 +67,8 @@ def move_into_lane(board: Board, steps: Sequence[str], lane: str) -> bool:
 
 def close_lane(board: Board, lane: str) -> bool:
     """Remove an empty lane and move up what lies below it. Return whether the flows that ran in it found routes."""
-    shapes, edges = board.drawing.shapes, board.drawing.edges
+    shapes = board.drawing.shapes
+    edges = board.drawing.edges
     gap = shapes.pop(lane)
     for name, shape in shapes.items():
         if shape.y >= gap.bottom:

@@ -68,7 +68,8 @@ def route(
             if cost < best_cost:
                 cost += penalty(start, stop, line[-1])
         if cost < best_cost:
-            best, best_cost = line, cost
+            best = line
+            best_cost = cost
     return best
 
 
@@ -81,7 +82,12 @@ def _candidates(
     rows = {y for box in boxes for y in (box.y - _AIR, box.bottom + _AIR)}
     columns = {x for box in boxes for x in (box.x - _AIR, box.right + _AIR)}
     for (leaving, start, first_turn), (entering, end, last_turn) in product(_ports(source, turn), _ports(target, turn)):
-        side_cost = _OTHER_SIDE * ((leaving != ("bottom" if hangs else "right")) + (entering != "left"))
+        preferred_exit = "bottom" if hangs else "right"
+        side_cost = 0.0
+        if leaving != preferred_exit:
+            side_cost += _OTHER_SIDE
+        if entering != "left":
+            side_cost += _OTHER_SIDE
         middles = [((first_turn[0], y), (last_turn[0], y)) for y in _nearest(rows, first_turn[1], last_turn[1])]
         middles += [((x, first_turn[1]), (x, last_turn[1])) for x in _nearest(columns, first_turn[0], last_turn[0])]
         for middle in middles if start != end else ():
@@ -110,7 +116,8 @@ def _nearest(channels: Iterable[float], start: float, end: float) -> set[float]:
 
 def crosses(from_point: Point, to_point: Point, box: Shape) -> bool:
     """Return whether a straight line runs through the inside of a shape."""
-    first, last = 0.0, 1.0
+    first = 0.0
+    last = 1.0
     for start, stop, low, high in (
         (from_point[0], to_point[0], box.x, box.right),
         (from_point[1], to_point[1], box.y, box.bottom),
@@ -120,13 +127,15 @@ def crosses(from_point: Point, to_point: Point, box: Shape) -> bool:
                 return False
             continue
         near, far = sorted(((low - start) / (stop - start), (high - start) / (stop - start)))
-        first, last = max(first, near), min(last, far)
+        first = max(first, near)
+        last = min(last, far)
     return first < last
 
 
 def joined(first: Sequence[Point], second: Sequence[Point]) -> list[Point]:
     """Join two edges into one that runs through the place of the shape that was between them."""
-    end, start = first[-1], second[0]
+    end = first[-1]
+    start = second[0]
     corner = [] if end[0] == start[0] or end[1] == start[1] else [(start[0], end[1])]
     return straightened([*first, *corner, *second])
 
@@ -153,7 +162,8 @@ def _conflict(segment: tuple[Point, Point], other: tuple[Point, Point]) -> float
     """Return the cost of running along another segment, or of crossing it."""
     overlaps = []
     for axis in (0, 1):
-        span, other_span = (segment[0][axis], segment[1][axis]), (other[0][axis], other[1][axis])
+        span = (segment[0][axis], segment[1][axis])
+        other_span = (other[0][axis], other[1][axis])
         overlaps.append(min(max(span), max(other_span)) - max(min(span), min(other_span)))
         if overlaps[-1] < -_CLEAR:
             return 0

@@ -101,14 +101,16 @@ def _lanes(lane_set: etree._Element) -> Iterator[Lane]:
 
 
 def _note(xml: etree._Element, scene: Scene) -> None:
-    xml_id, parent = xml.get("id"), xml.getparent()
+    xml_id = xml.get("id")
+    parent = xml.getparent()
     if not xml_id or parent is None:
         return
     if xml.tag in _ARTIFACTS:
         scene.artifacts.append(Artifact(xml_id, str(parent.get("id") or ""), *_ARTIFACTS[str(xml.tag)]))
     elif xml.tag in _DATA_ASSOCIATIONS:
         end = xml.find(bpmn("sourceRef" if local(str(xml.tag)) == "dataInputAssociation" else "targetRef"))
-        data, activity = (text_of(end) if end is not None else ""), str(parent.get("id") or "")
+        data = text_of(end) if end is not None else ""
+        activity = str(parent.get("id") or "")
         ends = (data, activity) if local(str(xml.tag)) == "dataInputAssociation" else (activity, data)
         scene.associations.append(Line(xml_id, *ends))
     else:

@@ -34,10 +34,9 @@ def fit_drawing(
         key: my_boxes if side is our_side else their_boxes for key, side in origins.items() if key in merged_parts
     }
     merged_boxes = {key: boxes[key] for key, boxes in origin_boxes.items() if key in boxes}
-    if (
-        my_boxes.keys() - their_boxes.keys() - base_boxes.keys()
-        and their_boxes.keys() - my_boxes.keys() - base_boxes.keys()
-    ):  # both have made room
+    added_by_me = my_boxes.keys() - their_boxes.keys() - base_boxes.keys()
+    added_by_them = their_boxes.keys() - my_boxes.keys() - base_boxes.keys()
+    if added_by_me and added_by_them:  # both sides opened space, so their moves add up
         common_keys = [key for key in merged_boxes if key in base_boxes and key in my_boxes and key in their_boxes]
         for key in common_keys:
             merged_boxes[key] = tuple(

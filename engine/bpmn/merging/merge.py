@@ -144,7 +144,8 @@ def _written(origins: Sides, our_side: Parts, their_side: Parts) -> tuple[etree.
     """Return the merged tree and its parts by key. A new part is placed after its previous sibling."""
     merged_parts = {key: _alone(side[key].xml) for key, side in origins.items()}
     root = _alone(their_side.root)
-    containers, placed = {**merged_parts, "": root}, set[str]()
+    containers = {**merged_parts, "": root}
+    placed = set[str]()
     for side in (their_side, our_side):
         for key, part in side.items():
             if (
@@ -154,7 +155,8 @@ def _written(origins: Sides, our_side: Parts, their_side: Parts) -> tuple[etree.
                 or part.parent not in containers
             ):
                 continue
-            container, previous_key = containers[part.parent], part.after
+            container = containers[part.parent]
+            previous_key = part.after
             while previous_key and (
                 previous_key not in placed or merged_parts[previous_key].getparent() is not container
             ):
@@ -189,7 +191,9 @@ def _list_ways(merged_parts: Mapping[str, etree._Element]) -> None:
 
 
 def _list_lanes(merged_parts: Mapping[str, etree._Element], base: Parts, our_side: Parts, their_side: Parts) -> None:
-    base_lanes, my_lanes, their_lanes = base.lanes(), our_side.lanes(), their_side.lanes()
+    base_lanes = base.lanes()
+    my_lanes = our_side.lanes()
+    their_lanes = their_side.lanes()
     steps: dict[str, list[str]] = {}
     for key in merged_parts:
         moved = key in our_side and (my_lanes.get(key) != base_lanes.get(key) or key not in their_side)

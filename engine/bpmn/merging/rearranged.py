@@ -20,7 +20,8 @@ _FEWEST_SHIFTS: Final = 4
 
 def is_rearranged(base: Parts, side: Parts) -> bool:
     """Return whether most steps moved independently. Opening a gap moves many steps by the same distance."""
-    before, after = _step_shapes(base), _step_shapes(side)
+    before = _step_shapes(base)
+    after = _step_shapes(side)
     shifts = [(after[key].x - shape.x, after[key].y - shape.y) for key, shape in before.items() if key in after]
     return len(set(shifts)) > max(_FEWEST_SHIFTS, len(shifts) / 2)
 
@@ -29,7 +30,8 @@ def adopt_layout(
     root: etree._Element, merged_parts: Mapping[str, etree._Element], layout: Parts, edited: Parts
 ) -> bool:
     """Give the merged file one side's layout, and place the other side's additions in it. Return whether they fit."""
-    planes, layout_planes = list(root.iter(PLANE)), list(layout.root.iter(PLANE))
+    planes = list(root.iter(PLANE))
+    layout_planes = list(layout.root.iter(PLANE))
     if len(planes) != 1 or len(layout_planes) != 1:
         return False
     for key, xml in merged_parts.items():
@@ -41,7 +43,8 @@ def adopt_layout(
     drawn = Drawn.of(planes[0], root)
     original = Drawn.of(layout_planes[0], layout.root).board
     board = drawn.board
-    shapes, flows = board.drawing.shapes, board.ends
+    shapes = board.drawing.shapes
+    flows = board.ends
     if any(shape.kind == "lane" and key not in shapes for key, shape in original.drawing.shapes.items()):
         return False
     board.drawing.edges = {key: line for key, line in original.drawing.edges.items() if key in flows}

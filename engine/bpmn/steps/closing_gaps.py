@@ -15,7 +15,8 @@ def close_gaps(document: Document) -> None:
     planes = {plane.get("id"): Drawn.of(plane, original).board for plane in original.iter(PLANE)}
     for plane in document.root.iter(PLANE):
         drawn = Drawn.of(plane, document.root)
-        old, board = planes.get(plane.get("id"), drawn.board), drawn.board
+        old = planes.get(plane.get("id"), drawn.board)
+        board = drawn.board
         for flow, ends in list(board.ends.items()):
             if ends != old.ends.get(flow):
                 board.connect(flow, *ends)

@@ -44,7 +44,9 @@ class Document:
 
     def __init__(self, data: bytes, file: str, limits: Limits) -> None:
         self.root = parse(data, file, limits, whole=True)
-        self._data, self._file, self._limits = data, file, limits
+        self._data = data
+        self._file = file
+        self._limits = limits
         self._seed = hashlib.sha256(data).hexdigest()[:8]
         if any(not flow.get("id") for flow in self.root.iter(SEQUENCE_FLOW)):
             name_flows(self.root, read(data, file, limits))
@@ -90,7 +92,8 @@ class Document:
         """Write a new flow between two steps, and return its id."""
         parent = source.getparent()
         assert parent is not None
-        name, start = self.fresh("way"), str(source.get("id"))
+        name = self.fresh("way")
+        start = str(source.get("id"))
         flow = etree.Element(SEQUENCE_FLOW, {"id": name, "sourceRef": start, "targetRef": target})
         after = next(parent.iterchildren(SEQUENCE_FLOW, reversed=True), source)
         put(parent, flow, parent.index(after) + 1)
@@ -104,7 +107,8 @@ class Document:
 
     def lead(self, flow: etree._Element, target: str) -> None:
         """Change the target of a flow."""
-        flow_id, old_target = str(flow.get("id")), self.node(reference(flow.get("targetRef")))
+        flow_id = str(flow.get("id"))
+        old_target = self.node(reference(flow.get("targetRef")))
         for xml in list(old_target.iterchildren(INCOMING)) if old_target is not None else ():
             if text_of(xml) == flow_id:
                 take(xml)
@@ -113,7 +117,8 @@ class Document:
 
     def purge(self, names: Iterable[str]) -> set[str]:
         """Remove elements with their flows, shapes, references and boundary events. Return the removed IDs."""
-        removed_ids, removed_any = set(names), True
+        removed_ids = set(names)
+        removed_any = True
         while removed_any:
             dependents = [xml for xml in self.root.iterdescendants("*") if _goes_with(xml, removed_ids)]
             for xml in dependents:

@@ -43,7 +43,9 @@ _ENDING: Final = (
     "</bpmn:process></bpmn:definitions>"
 ).encode()
 _JOINS: Final = (bpmn("parallelGateway"), bpmn("inclusiveGateway"), bpmn("complexGateway"))
-_START, _END, _BOUNDARY = bpmn("startEvent"), bpmn("endEvent"), bpmn("boundaryEvent")
+_START = bpmn("startEvent")
+_END = bpmn("endEvent")
+_BOUNDARY = bpmn("boundaryEvent")
 
 
 class DiagramSteps:
@@ -130,7 +132,8 @@ class DiagramSteps:
             if fragment.onward is None:
                 _refuse("end")
             fragment = fragment.without_end()
-        source_id, parent = str(source.get("id")), source.getparent()
+        source_id = str(source.get("id"))
+        parent = source.getparent()
         assert parent is not None  # a flow node is in a process
         drawn = Drawn.around(self._document.root, source_id)
         position = parent.index(source) + 1
@@ -152,7 +155,8 @@ class DiagramSteps:
 
     def insert_before(self, piece: bytes, step: str, *, name: str = "") -> str:
         """Insert a fragment before a step, like `insert`. All incoming flows except loops back pass through it."""
-        is_join, flow_ids = self._step(step).tag in _JOINS, forward_ways_to(step, self.steps())
+        is_join = self._step(step).tag in _JOINS
+        flow_ids = forward_ways_to(step, self.steps())
         if not flow_ids or (is_join and len(flow_ids) > 1):
             _refuse("join" if flow_ids else "start")
         return self.insert(piece, flow_ids[-1], name=name, joining=flow_ids[:-1])
@@ -228,7 +232,8 @@ class DiagramSteps:
             interrupts: Whether the event cancels the activity.
             target: The step in the same sub-process that follows the event. The default is an end event.
         """
-        host, parent = self._step(step), self._step(step).getparent()
+        host = self._step(step)
+        parent = self._step(step).getparent()
         if NODE_KINDS[str(host.tag)] not in ACTIVITIES or parent is None:
             _refuse("event")
         if target and (self._step(target).getparent() is not parent or self._step(target).tag in (_START, _BOUNDARY)):
@@ -305,7 +310,8 @@ class DiagramSteps:
         return _refuse("unknown") if xml is None else xml
 
     def _check_new_way(self, source: str, target: str) -> None:
-        source_xml, target_xml = self._step(source), self._step(target)
+        source_xml = self._step(source)
+        target_xml = self._step(target)
         if source_xml is target_xml:
             _refuse("itself")
         if source_xml.tag == _END:
@@ -319,7 +325,8 @@ class DiagramSteps:
 
     def _lead(self, flow_ids: Iterable[str], target: str) -> None:
         for flow_id in flow_ids:
-            flow, drawn = self._way(flow_id), Drawn.around(self._document.root, target)
+            flow = self._way(flow_id)
+            drawn = Drawn.around(self._document.root, target)
             self._document.lead(flow, target)
             source = reference(flow.get("sourceRef"))
             self._draw(drawn, fits=drawn is not None and drawn.board.connect(flow_id, source, target))

@@ -92,7 +92,8 @@ def remove_empty_lane(document: Document, name: str) -> bool:
     """Remove the named lane if it is empty and has siblings. Return whether the drawing could be updated."""
     fits = True
     for lane in [inner_lane for process in document.root.iterchildren(PROCESS) for inner_lane in inner_lanes(process)]:
-        key, siblings = str(lane.get("id")), next(lane.iterancestors()).findall(LANE)
+        key = str(lane.get("id"))
+        siblings = next(lane.iterancestors()).findall(LANE)
         if name == (lane.get("name") or key) and lane.find(FLOW_NODE_REF) is None and len(siblings) > 1:
             drawn = Drawn.around(document.root, key)
             if drawn is not None and key in drawn.before.shapes:
@@ -119,7 +120,9 @@ def _new_lane(document: Document, process: etree._Element, name: str) -> etree._
 
 
 def _pool_around(document: Document, process: etree._Element) -> None:
-    root, tag, key = document.root, bpmn("participant"), str(process.get("id"))
+    root = document.root
+    tag = bpmn("participant")
+    key = str(process.get("id"))
     if any(reference(pool.get("processRef")) == key for pool in root.iter(tag)):
         return
     collaboration = root.find(COLLABORATION)

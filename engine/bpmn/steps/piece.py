@@ -40,7 +40,8 @@ class Piece:
         """Return the fragment without its placeholder end event."""
         if self.onward is None:
             return self
-        end, flow_id = str(self.onward.get("targetRef")), str(self.onward.get("id"))
+        end = str(self.onward.get("targetRef"))
+        flow_id = str(self.onward.get("id"))
         drawing = self.block.drawing
         shapes = {name: shape for name, shape in drawing.shapes.items() if name != end}
         edges = {name: points for name, points in drawing.edges.items() if name != flow_id}
@@ -73,7 +74,8 @@ def read_piece(data: bytes, document: Document) -> Piece:
     onward = [flow for flow in flows if flow.get("targetRef") == _NEXT]
     if process is None or len(starts) != 1 or len(start_flows) != 1 or len(onward) > 1:
         raise ValueError("Expected a piece that begins by one way and leads on by one, but it differs.")
-    steps, flows = [xml for xml in steps if xml.tag != _START], [flow for flow in flows if flow is not start_flows[0]]
+    steps = [xml for xml in steps if xml.tag != _START]
+    flows = [flow for flow in flows if flow is not start_flows[0]]
     for xml in list(process.iterdescendants(INCOMING, OUTGOING)):  # recreated if the document uses them
         take(xml)
     new_ids = {name: document.fresh(name) for name in sorted(ids_in(*process))}
