@@ -1,4 +1,4 @@
-"""Who gets which answer at the addresses of this room: its lines of the access table."""
+"""Declares who may use the routes of this package, as entries of the access table."""
 
 from __future__ import annotations
 
@@ -20,20 +20,28 @@ from web.core.permissions.access_terms import (
 ROUTES: Final = (
     *under(
         "everybody",
-        Route("GET", "static", _l("Scripts, styles and fonts"), (
-            line(Thing.KNOWN, EVERYBODY, Answer.UNKNOWN),
-            line(Thing.UNKNOWN, EVERYBODY, Answer.UNKNOWN, answer=Answer.UNKNOWN),
-        )),
+        Route(
+            "GET",
+            "static",
+            _l("Scripts, styles and fonts"),
+            (
+                line(Thing.KNOWN, EVERYBODY, Answer.UNKNOWN),
+                line(Thing.UNKNOWN, EVERYBODY, Answer.UNKNOWN, answer=Answer.UNKNOWN),
+            ),
+        ),
         Route("POST", "preferences.language", _l("Choose the language"), page_lines(EVERYBODY)),
     ),
     *under(
         "account",
         Route("GET", "navigation.index", _l("Redirect to the home page"), page_lines(SIGNED_IN)),
         Route("GET", "search.index", _l("Search everything"), page_lines(SIGNED_IN)),
-        Route("POST", "picking.search", _l("Search people for a field; the page says who can be chosen"), page_lines(
-            SIGNED_IN, answer=Answer.CHECKED
-        )),
+        Route(
+            "POST",
+            "picking.search",
+            _l("Search people for a field; the page says who can be chosen"),
+            page_lines(SIGNED_IN, answer=Answer.CHECKED),
+        ),
         Route("GET", "preferences.token", _l("A fresh form token for a page that stayed open"), page_lines(SIGNED_IN)),
         Route("POST", "preferences.shortcuts", _l("Switch keyboard shortcuts on or off"), page_lines(SIGNED_IN)),
     ),
-)  # fmt: skip
+)

@@ -1,4 +1,4 @@
-"""Where the parts meet: the engine with what the domain plugs into it, and the units of work that views open."""
+"""Holds the application's engine, user directory and file store, and opens transactions for views."""
 
 from __future__ import annotations
 
@@ -36,12 +36,12 @@ _AT_HAND = "saanphaen_readings_open"
 _SAVED = "saanphaen_saved"
 Result = TypeVar("Result")
 
-Reading: TypeAlias = UnitOfWork  # the same services; a reading can change nothing
+Reading: TypeAlias = UnitOfWork  # a read-only transaction, with the same services
 
 
 @dataclass(frozen=True, slots=True)
 class Composition:
-    """The parts of one application."""
+    """The components of one application."""
 
     settings: Settings
     engine: ProcessEngine
@@ -51,7 +51,7 @@ class Composition:
 
 
 def compose(app: Flask, settings: Settings, engine: ProcessEngine, people: Directory) -> Composition:
-    """Give an application its parts."""
+    """Create the components and attach them to a Flask application."""
     parts = Composition(settings, engine, people, file_store(settings))
     app.extensions[EXTENSION] = parts
     app.teardown_request(_close_handed_on)
@@ -59,7 +59,7 @@ def compose(app: Flask, settings: Settings, engine: ProcessEngine, people: Direc
 
 
 def file_store(settings: Settings) -> DirectoryStore:
-    """Return where uploaded files are kept: outside of everything that is served."""
+    """Return the store for uploaded files, which is outside all served directories."""
     return DirectoryStore(
         settings.data_dir / "files",
         limits=Limits(file_bytes=settings.largest_file),
@@ -69,13 +69,13 @@ def file_store(settings: Settings) -> DirectoryStore:
 
 
 def composition() -> Composition:
-    """Return the parts of the present application."""
+    """Return the components of the current application."""
     parts: Composition = present_app().extensions[EXTENSION]
     return parts
 
 
 def present_user() -> SignedIn:
-    """Return who `current_user` stands for: through that, each attribute costs as much as finding them."""
+    """Return the user behind the `current_user` proxy, which repeats the lookup for every attribute."""
     user: SignedIn = present_globals().get("_login_user") or current_user._get_current_object()  # noqa: SLF001
     return user
 
@@ -86,20 +86,20 @@ def current_access(policy: type[_Policy]) -> _Policy:
 
 
 def directory() -> Directory:
-    """Return who knows the people."""
+    """Return the user directory."""
     return composition().directory
 
 
 def is_prefetch() -> bool:
-    """Tell whether this request asks for a page that nobody has opened yet."""
+    """Return whether this request prefetches a page that the user has not opened yet."""
     return has_request_context() and PREFETCH_HEADER in request.headers
 
 
 @contextmanager
 def unit_of_work(actor: Actor | None = None, *, idempotency_key: str | None = None) -> Iterator[UnitOfWork]:
-    """Open a transaction in the name of the signed-in person (or of `actor`); it is committed on leaving.
+    """Open a transaction as the signed-in user, or as `actor`. It is committed when the block ends.
 
-    A prefetch ends here with an empty answer, because nobody has opened the page and no read may be recorded.
+    A prefetch ends here with an empty response, because nobody has opened the page and no read may be recorded.
     """
     actor = actor or present_user().actor
     if actor != SYSTEM and is_prefetch():
@@ -115,19 +115,19 @@ def unit_of_work(actor: Actor | None = None, *, idempotency_key: str | None = No
 
 
 def update_analytics(*, batches: int | None = PAGE_BATCHES) -> bool:
-    """Add recent history to the analytics, and tell whether they are complete. Call it before `reading()`."""
+    """Add recent history to the analytics, and return whether they are complete. Call it before `reading()`."""
     _close_handed_on()  # An open reading would not see the new rows.
     return refresh(composition().engine, batches=batches)
 
 
 def has_saved() -> bool:
-    """Tell whether this request has committed something in a person's name: what fails afterwards undoes nothing."""
+    """Return whether this request has committed a user's change, which a later failure does not undo."""
     return bool(g.get(_SAVED))
 
 
 @contextmanager
 def trying() -> Iterator[UnitOfWork]:
-    """Open a transaction of the signed-in person in which all can be done, and nothing of it stays."""
+    """Open a transaction as the signed-in user that allows changes but is always rolled back."""
     _close_handed_on()
     with composition().engine.trying(current_user.actor) as uow:
         yield uow
@@ -135,57 +135,57 @@ def trying() -> Iterator[UnitOfWork]:
 
 @contextmanager
 def reading(*, hand_on: bool = False) -> Iterator[Reading]:
-    """Open a reading: the same services, nothing can be changed.
+    """Open a read-only transaction, which has the same services as a unit of work.
 
     Args:
-        hand_on: Leave it open for the next reading of this request, which saves the database a transaction; whatever
-            writes closes it first, and so does the end of the request.
+        hand_on: Keep the transaction open for the next `reading` of this request, which saves starting another. It is
+            closed before any write and at the end of the request.
     """
-    opened: AbstractContextManager[Reading]
+    manager: AbstractContextManager[Reading]
     read: Reading
-    kept = present_globals()
-    opened, read = kept.pop(_HANDED_ON, None) or _opened()
-    at_hand: list[Reading] = kept.setdefault(_AT_HAND, [])
-    at_hand.append(read)
+    request_globals = present_globals()
+    manager, read = request_globals.pop(_HANDED_ON, None) or _opened()
+    open_readings: list[Reading] = request_globals.setdefault(_AT_HAND, [])
+    open_readings.append(read)
     try:
         yield read
     except BaseException:
-        if not opened.__exit__(*sys.exc_info()):
+        if not manager.__exit__(*sys.exc_info()):
             raise
     else:
         if hand_on:
-            setattr(kept, _HANDED_ON, (opened, read))
+            setattr(request_globals, _HANDED_ON, (manager, read))
         else:
-            opened.__exit__(None, None, None)
+            manager.__exit__(None, None, None)
     finally:
-        at_hand.remove(read)
+        open_readings.remove(read)
 
 
 def reading_at_hand() -> AbstractContextManager[Reading]:
-    """Return the reading within which a template is rendered, else a new one: a request holds one connection."""
-    at_hand: list[Reading] = g.get(_AT_HAND, [])
-    return nullcontext(at_hand[-1]) if at_hand else reading()
+    """Reuse the open read-only transaction, or open one, so that a request holds only one connection."""
+    open_readings: list[Reading] = g.get(_AT_HAND, [])
+    return nullcontext(open_readings[-1]) if open_readings else reading()
 
 
 def _opened() -> tuple[AbstractContextManager[Reading], Reading]:
-    opened = composition().engine.reading()
-    return opened, opened.__enter__()
+    manager = composition().engine.reading()
+    return manager, manager.__enter__()
 
 
 def _close_handed_on(_error: BaseException | None = None) -> None:
-    opened, _read = present_globals().pop(_HANDED_ON, None) or (None, None)
-    if opened is not None:
-        with suppress(EngineError):  # it has answered; that the database went away is found by whoever asks next
-            opened.__exit__(None, None, None)
+    manager, _read = present_globals().pop(_HANDED_ON, None) or (None, None)
+    if manager is not None:
+        with suppress(EngineError):  # its reads are done, and the next query will detect a lost connection
+            manager.__exit__(None, None, None)
 
 
 def transact(
     act: Callable[[UnitOfWork], Result], *, actor: Actor | None = None, idempotency_key: str | None = None
 ) -> Result:
-    """Do an act in one transaction of the signed-in person (or of `actor`); a race lost in the database is run again.
+    """Run an action in one transaction as the signed-in user or `actor`, and retry after a write conflict.
 
     Raises:
-        ConcurrentUpdate: It was lost several times.
+        ConcurrentUpdate: Every attempt conflicted with another transaction.
     """
     attempts = composition().engine.config.attempts
     while True:
@@ -199,10 +199,10 @@ def transact(
 
 
 def typed_feel(text: str) -> object:
-    """Return the value that somebody has written in FEEL.
+    """Evaluate a value that a user typed in FEEL.
 
     Raises:
-        UnreadableValue: It is none; the message says so to the person.
+        UnreadableValue: The text is not valid FEEL. The message is meant for the user.
     """
     try:
         return composition().engine.evaluate(text, {})
@@ -211,7 +211,7 @@ def typed_feel(text: str) -> object:
 
 
 def evaluate(text: str, scope: Mapping[str, object]) -> object:
-    """Evaluate a FEEL expression of a form; one that fails answers None, as the language's null."""
+    """Evaluate a form's FEEL expression. A failure returns None, which is FEEL's null."""
     try:
         return composition().engine.evaluate(text, scope)
     except EngineError:

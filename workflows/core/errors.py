@@ -1,4 +1,4 @@
-"""The one tree of errors of the domain: an act that may not happen, told so that a person can mend it."""
+"""Defines the base class of domain errors, which explain why an action was rejected."""
 
 from __future__ import annotations
 

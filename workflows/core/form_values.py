@@ -1,4 +1,4 @@
-"""From what a form or a process variable holds to typed values of the domain, or a refusal in words."""
+"""Converts form values and process variables to typed values, or raises an error that explains why not."""
 
 from __future__ import annotations
 
@@ -16,19 +16,20 @@ from workflows.core.thai import trimmed
 E = TypeVar("E", bound=StrEnum)
 _AROUND = " •-\t"
 _DASHES = " -\N{EN DASH}\N{EM DASH}\N{MINUS SIGN}"
-_NUMBER = re.compile(r"\(?\d{1,2}[.)](?!\d)|ข้อ(?:ที่)? ?\d{1,2}(?![\d]|\.\d)")  # of Thai digits too; 1.5 is none
+# matches Thai digits, but not 1.5
+_NUMBER = re.compile(r"\(?\d{1,2}[.)](?!\d)|ข้อ(?:ที่)? ?\d{1,2}(?![\d]|\.\d)")
 _BULLET = re.compile(r"•|-\s")
 _SUB_POINT = re.compile(rf"\(?(?:ข้อ ?)?(\d{{1,2}})\.\d|\(?[ก-ฮa-z][.)]\s|{_BULLET.pattern}")
 
 
 def text(values: Mapping[str, object], name: str) -> str:
-    """Return a text, empty where there is none."""
+    """Return a value as trimmed text, or an empty string if it is missing."""
     value = values.get(name)
     return "" if value is None else trimmed(str(value))
 
 
 def day(values: Mapping[str, object], name: str) -> dt.date | None:
-    """Return a date, None where there is none."""
+    """Return a value as a date, or None if it is missing."""
     value = values.get(name)
     if value is None or value == "":
         return None
@@ -36,16 +37,16 @@ def day(values: Mapping[str, object], name: str) -> dt.date | None:
 
 
 def time_of_day(values: Mapping[str, object], name: str) -> dt.time | None:
-    """Return a time of day; None where there is none, or a changed form has asked for something else by this name."""
+    """Return a time of day, or None if it is missing or an edited form uses the name for something else."""
     try:
         return dt.time.fromisoformat(text(values, name))
     except ValueError:
         return None
 
 
-def unless_dash(said: str) -> str:
-    """Return a text, but nothing for the dash that people write where they have nothing to say."""
-    return said if said.strip(_DASHES) else ""
+def unless_dash(answer: str) -> str:
+    """Return an answer, or an empty string if it is only a dash, which people type to mean "none"."""
+    return answer if answer.strip(_DASHES) else ""
 
 
 def as_day(value: object) -> dt.date:
@@ -61,7 +62,7 @@ def as_day(value: object) -> dt.date:
 
 
 def number(values: Mapping[str, object], name: str) -> int | None:
-    """Return a whole number, None where there is none."""
+    """Return a value as a whole number, or None if it is missing."""
     value = values.get(name)
     if value is None or value == "":
         return None
@@ -74,64 +75,64 @@ def number(values: Mapping[str, object], name: str) -> int | None:
 
 
 def code(kind: type[E], value: object) -> E:
-    """Return one of a set of codes."""
+    """Convert a value to a member of an enum, or raise `ValueRefused`."""
     try:
         return kind(str(value))
     except ValueError as error:
-        known = ", ".join(kind)
-        raise ValueRefused(f"Expected one of {known}, but got {value!r}.", value=str(value)) from error
+        allowed = ", ".join(kind)
+        raise ValueRefused(f"Expected one of {allowed}, but got {value!r}.", value=str(value)) from error
 
 
 def mapping(value: object) -> Mapping[str, object]:
-    """Return a context, empty where there is none."""
+    """Return the value if it is a mapping (a FEEL context), and otherwise an empty one."""
     return value if isinstance(value, Mapping) else {}
 
 
 def rows(value: object) -> list[Mapping[str, object]]:
-    """Return a list of contexts, empty where there is none."""
+    """Return the mappings in a list, or an empty list if the value is not a list."""
     if value is None or isinstance(value, str) or not isinstance(value, Sequence):
         return []
     return [row for row in value if isinstance(row, Mapping)]
 
 
 def lines(value: object) -> list[str]:
-    """Return the points of a text: one a line, but where they have numbers or bullets, each up to the next of these."""
-    said = [line.strip() for line in str(value or "").splitlines() if line.strip(_AROUND)]
-    mark = next((one for line in said for one in (_NUMBER, _BULLET) if one.match(line)), None)
+    """Split a text into points, one for each line. A numbered or bulleted point runs up to the next one."""
+    text_lines = [line.strip() for line in str(value or "").splitlines() if line.strip(_AROUND)]
+    marker = next((pattern for line in text_lines for pattern in (_NUMBER, _BULLET) if pattern.match(line)), None)
     points: list[str] = []
-    is_open = False
-    for line in said:
-        begins = mark is not None and mark.match(line) is not None
-        if is_open and not begins:
-            points[-1] += f"\n{line}" if mark is _NUMBER and _is_below(line, points[-1]) else f" {line}"
+    in_marked_point = False
+    for line in text_lines:
+        starts_point = marker is not None and marker.match(line) is not None
+        if in_marked_point and not starts_point:
+            points[-1] += f"\n{line}" if marker is _NUMBER and _is_below(line, points[-1]) else f" {line}"
         else:
             points.append(line)
-        is_open |= begins
+        in_marked_point |= starts_point
     return [point.strip(_AROUND) for point in points]
 
 
 def has_marker(point: str) -> bool:
-    """Tell whether a point begins with a number or bullet of its own, so that a list needs to give it none."""
+    """Return whether a point begins with its own number or bullet, so that a list need not add one."""
     return any(mark.match(point.lstrip()) for mark in (_NUMBER, _BULLET))
 
 
 def without_marker(point: str) -> str:
     """Return a point without its own number or bullet, for a table that counts its rows."""
-    found = _NUMBER.match(point) or _BULLET.match(point)
-    return point[found.end() :].lstrip(".) ") if found else point
+    match = _NUMBER.match(point) or _BULLET.match(point)
+    return point[match.end() :].lstrip(".) ") if match else point
 
 
 def _is_below(line: str, point: str) -> bool:
-    """Tell whether a line begins a sub-point of a numbered point: 2.5 below 1 is an amount."""
-    found = _SUB_POINT.match(line)
-    return found is not None and (found[1] is None or int(found[1]) == int(re.findall(r"\d{1,2}", point)[0]))
+    """Return whether a line begins a sub-point. Under point 1, "1.5" does, but "2.5" is just an amount."""
+    match = _SUB_POINT.match(line)
+    return match is not None and (match[1] is None or int(match[1]) == int(re.findall(r"\d{1,2}", point)[0]))
 
 
 def as_one_text(points: Sequence[str]) -> str:
-    """Return points as a decision keeps them: one a line, their sub-points indented below them."""
+    """Join points in the form that decisions store, with one on each line and sub-points indented."""
     return "\n".join(point.replace("\n", "\n ") for point in points)
 
 
-def points_of(kept: str) -> list[str]:
-    """Return the points of `as_one_text`."""
-    return [point.replace("\n ", "\n") for point in re.split(r"\n(?! )", kept) if point]
+def points_of(stored_text: str) -> list[str]:
+    """Split the result of `as_one_text` back into points."""
+    return [point.replace("\n ", "\n") for point in re.split(r"\n(?! )", stored_text) if point]

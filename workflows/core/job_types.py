@@ -58,10 +58,10 @@ _WITHOUT_PREFIX: Final = frozenset(
 
 
 def is_built_in(job_type: str) -> bool:
-    """Tell whether a job type belongs to a handler of this release, or is reserved for a later one."""
+    """Return whether a job type belongs to a handler of this release, or is reserved for a later one."""
     return job_type in _WITHOUT_PREFIX or job_type.startswith(RESERVED_PREFIX)
 
 
 def may_become_built_in(start: str) -> bool:
-    """Tell whether a computed job type that begins with this text can be a built-in one."""
+    """Return whether a computed job type that begins with this text can be a built-in one."""
     return is_built_in(start) or any(name.startswith(start) for name in (*_WITHOUT_PREFIX, RESERVED_PREFIX))

@@ -90,7 +90,7 @@ def _comparable_character(character: str) -> str:
 
 
 def _separator(punctuation: re.Match[str]) -> str:
-    """Return what the key keeps of punctuation after the first digit: an inner slash, or the marks between digits."""
+    """Reduce punctuation after the first digit to an inner slash, the marks between digits, or nothing."""
     before = punctuation.string[punctuation.start() - 1]
     after = punctuation.string[punctuation.end() : punctuation.end() + 1]
     if after and "/" in punctuation[0]:

@@ -15,7 +15,7 @@ _UNUSUAL_FACTOR: Final = 10  # one zero too many
 
 
 def is_implausible(satang: int, reference: int | None = None) -> bool:
-    """Tell whether an amount is at least ten times its reference, or a billion baht if it has no reference."""
+    """Return whether an amount is at least ten times its reference, or a billion baht if it has none."""
     return abs(satang) >= (_UNUSUAL_FACTOR * abs(reference) if reference else _UNUSUAL_SATANG)
 
 

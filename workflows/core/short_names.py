@@ -39,12 +39,12 @@ def short_names(names: Iterable[str], limit: int = 90) -> dict[str, str]:
 
 def _first_differences(lines: list[str]) -> dict[str, int]:
     """Return the index at which each line first differs from the line that begins most like it."""
-    found = dict.fromkeys(lines, 0)
+    indexes = dict.fromkeys(lines, 0)
     for pair in pairwise(sorted(lines)):
         shared = len(commonprefix(pair))  # noqa: RUF071 - These are names, not paths.
         for line in pair:
-            found[line] = max(found[line], shared)
-    return found
+            indexes[line] = max(indexes[line], shared)
+    return indexes
 
 
 def _shorten(line: str, differences: set[int], limit: int) -> str:

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 Value: TypeAlias = str | int | Decimal | dt.date | None
 THAI_DATE: Final = "[$-107041E]d mmm yyyy"
-"""Days as spreadsheets show them with the Thai solar calendar; the value stays a date that can be reckoned with."""
+"""Displays a date in the Thai solar calendar. The cell's value remains a date that formulas can use."""
 _FORMULA_PREFIXES: Final = ("=", "+", "-", "@", "\t", "\r", "\uff1d", "\uff0b", "\uff0d", "\uff20")
 _INVALID_IN_XML: Final = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\ud800-\udfff\ufffe\uffff]")
 _NARROWEST: Final = 12
@@ -32,13 +32,14 @@ _LAST_ROW: Final = 1_048_576
 
 @dataclass(frozen=True, slots=True)
 class Sheet:
-    """A table: its name, which names the file too, the headings, and rows of texts, numbers and days."""
+    """A table with headings and rows of texts, numbers and dates. Its name is also used for the file."""
 
     name: str
     headings: Sequence[str]
     rows: Iterable[Sequence[Value]]
-    locked: Collection[int] = ()  # columns, from 0, that a slip of the hand cannot change; there is no password
-    offered: Mapping[int, str] = field(default_factory=dict)  # by column, a list's formula; other texts are taken too
+    locked: Collection[int] = ()  # zero-based columns protected from accidental edits, without a password
+    # drop-down formulas by column; other text is allowed
+    offered: Mapping[int, str] = field(default_factory=dict)
     wide: Collection[int] = ()  # locked columns that stay as wide as their texts
 
 
@@ -96,56 +97,61 @@ def workbook_bytes(book: Workbook) -> bytes:
     return file.getvalue()
 
 
-def _fill(page: WriteOnlyWorksheet, sheet: Sheet) -> None:
+def _fill(worksheet: WriteOnlyWorksheet, sheet: Sheet) -> None:
     from openpyxl.utils import get_column_letter
     from openpyxl.worksheet.datavalidation import DataValidation
 
-    page.freeze_panes = "A2"
+    worksheet.freeze_panes = "A2"
     rows = list(sheet.rows)
     for number, heading in enumerate(sheet.headings, 1):
         widest = max([len(heading), *(len(str(row[number - 1] or "")) for row in rows[:200])])
-        page.column_dimensions[get_column_letter(number)].width = min(max(widest + 2, _NARROWEST), _WIDEST)
-    for at, formula in sheet.offered.items():
-        cells = f"{get_column_letter(at + 1)}2:{get_column_letter(at + 1)}{_LAST_ROW}"
-        page.data_validations.append(DataValidation(type="list", formula1=formula, allow_blank=True, sqref=cells))
-    lock = _protect(page, sheet) if sheet.locked else lambda cells: cells
-    page.append([_cell(page, heading, bold=True) for heading in sheet.headings])
+        worksheet.column_dimensions[get_column_letter(number)].width = min(max(widest + 2, _NARROWEST), _WIDEST)
+    for column_index, formula in sheet.offered.items():
+        cells = f"{get_column_letter(column_index + 1)}2:{get_column_letter(column_index + 1)}{_LAST_ROW}"
+        worksheet.data_validations.append(DataValidation(type="list", formula1=formula, allow_blank=True, sqref=cells))
+    lock = _protect(worksheet, sheet) if sheet.locked else lambda cells: cells
+    worksheet.append([_cell(worksheet, heading, bold=True) for heading in sheet.headings])
     for row in rows:
-        page.append(lock([_cell(page, value) for value in row]))
+        worksheet.append(lock([_cell(worksheet, value) for value in row]))
 
 
-def _protect(page: WriteOnlyWorksheet, sheet: Sheet) -> Callable[[list[WriteOnlyCell]], list[WriteOnlyCell]]:
-    """Lock the headings and some columns, and leave the others open, for new rows too; returns what marks a row."""
+def _protect(worksheet: WriteOnlyWorksheet, sheet: Sheet) -> Callable[[list[WriteOnlyCell]], list[WriteOnlyCell]]:
+    """Lock the headings and the sheet's locked columns. Other columns stay editable, also in new rows.
+
+    Return a function that applies this protection to the cells of a row.
+    """
     from openpyxl.styles import PatternFill, Protection
     from openpyxl.utils import get_column_letter
     from openpyxl.worksheet.protection import SheetProtection
 
-    free = dict.fromkeys(("formatCells", "formatColumns", "formatRows", "insertRows", "sort", "autoFilter"), False)
-    page.protection = SheetProtection(sheet=True, **free)
-    is_open, grey = Protection(locked=False), PatternFill("solid", fgColor="E7E6E6")
-    for at in range(len(sheet.headings)):
-        column = page.column_dimensions[get_column_letter(at + 1)]
-        if at not in sheet.locked:
-            column.protection = is_open
-        elif len(sheet.locked) < len(sheet.headings) and at not in sheet.wide:
+    allowed_operations = dict.fromkeys(
+        ("formatCells", "formatColumns", "formatRows", "insertRows", "sort", "autoFilter"), False
+    )
+    worksheet.protection = SheetProtection(sheet=True, **allowed_operations)
+    unlocked, grey = Protection(locked=False), PatternFill("solid", fgColor="E7E6E6")
+    for column_index in range(len(sheet.headings)):
+        column = worksheet.column_dimensions[get_column_letter(column_index + 1)]
+        if column_index not in sheet.locked:
+            column.protection = unlocked
+        elif len(sheet.locked) < len(sheet.headings) and column_index not in sheet.wide:
             column.width = _LOCKED_WIDTH
 
     def lock(cells: list[WriteOnlyCell]) -> list[WriteOnlyCell]:
-        for at, cell in enumerate(cells):
-            if at in sheet.locked:
+        for column_index, cell in enumerate(cells):
+            if column_index in sheet.locked:
                 cell.fill = grey
             else:
-                cell.protection = is_open
+                cell.protection = unlocked
         return cells
 
     return lock
 
 
-def _cell(page: WriteOnlyWorksheet, value: Value, *, bold: bool = False) -> WriteOnlyCell:
+def _cell(worksheet: WriteOnlyWorksheet, value: Value, *, bold: bool = False) -> WriteOnlyCell:
     from openpyxl.cell import WriteOnlyCell
     from openpyxl.styles import Alignment, Font
 
-    cell = WriteOnlyCell(page)
+    cell = WriteOnlyCell(worksheet)
     set_value(cell, value)
     if isinstance(value, dt.date):
         cell.number_format = THAI_DATE

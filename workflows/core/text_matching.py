@@ -1,4 +1,4 @@
-"""Finds the topics that a text resembles, by comparing runs of two to four letters."""
+"""Finds the topics that a text resembles, by comparing n-grams of two to four characters."""
 
 from __future__ import annotations
 
@@ -17,19 +17,21 @@ _OF_A_TEXT: Final = 1000
 
 
 class Means:
-    """Topics as the texts that stand for them; a run that few texts have weighs more."""
+    """Represents each topic by the n-grams of its sample texts. Rare n-grams weigh more (TF-IDF)."""
 
     def __init__(self, samples: Mapping[int, Sequence[str]]) -> None:
         self._counts: dict[int, Counter[str]] = {topic: Counter() for topic in samples}
-        spread: Counter[str] = Counter()
+        document_frequency: Counter[str] = Counter()
         for topic, texts in samples.items():
-            for runs in map(_runs, texts):
-                self._counts[topic].update(runs)
-                spread.update(runs)
+            for ngrams in map(_runs, texts):
+                self._counts[topic].update(ngrams)
+                document_frequency.update(ngrams)
         total = sum(map(len, samples.values()))
-        by_spread = [math.log((total + 1) / max(count, 1)) for count in range(total + 1)]
-        self._weights = dict(zip(spread, map(by_spread.__getitem__, spread.values()), strict=True))
-        self._unseen_weight = by_spread[0]
+        weight_by_frequency = [math.log((total + 1) / max(count, 1)) for count in range(total + 1)]
+        self._weights = dict(
+            zip(document_frequency, map(weight_by_frequency.__getitem__, document_frequency.values()), strict=True)
+        )
+        self._unseen_weight = weight_by_frequency[0]
         self._lengths = {
             topic: math.hypot(*map(mul, counts.values(), map(self._weights.__getitem__, counts)))
             for topic, counts in self._counts.items()
@@ -37,13 +39,13 @@ class Means:
 
     def likeliest(self, text: str) -> list[int]:
         """Return up to three topics that are close to the text, the closest first."""
-        runs = _runs(text[:_OF_A_TEXT])
-        weights = {run: self._weights[run] ** 2 for run in runs & self._weights.keys()}
-        length = math.sqrt(math.fsum(weights.values()) + (len(runs) - len(weights)) * self._unseen_weight**2)
+        ngrams = _runs(text[:_OF_A_TEXT])
+        weights = {ngram: self._weights[ngram] ** 2 for ngram in ngrams & self._weights.keys()}
+        length = math.sqrt(math.fsum(weights.values()) + (len(ngrams) - len(weights)) * self._unseen_weight**2)
         scores = {
-            topic: math.fsum(map(mul, map(counts.__getitem__, both), map(weights.__getitem__, both)))
+            topic: math.fsum(map(mul, map(counts.__getitem__, shared), map(weights.__getitem__, shared)))
             for topic, counts in self._counts.items()
-            if (both := counts.keys() & weights.keys())
+            if (shared := counts.keys() & weights.keys())
         }
         close = [topic for topic, score in scores.items() if score >= _MIN_SIMILARITY * length * self._lengths[topic]]
         return heapq.nlargest(_PROPOSED, close, key=lambda topic: scores[topic] / self._lengths[topic])

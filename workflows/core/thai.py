@@ -1,4 +1,4 @@
-"""Thai as it comes out of files: texts in one form, digits and months."""
+"""Normalises Thai text and digits, and lists the Thai month names."""
 
 from __future__ import annotations
 
@@ -33,28 +33,28 @@ def whole_year(year: int) -> int:
 
 
 def trimmed(text: str) -> str:
-    """Return a text without blanks around it; a pasted table keeps the empty cells with which it begins."""
+    """Strip surrounding whitespace, but keep the leading empty cells of a pasted table."""
     plain = text.strip()
     before = text[: len(text) - len(text.lstrip())].rpartition("\n")[2]
     return "\t" * before.count("\t") + plain if "\t" in plain.partition("\n")[2] else plain
 
 
 def tidy(text: str) -> str:
-    """Return a mended text in one line, without spaces around and with one between."""
+    """Repair a text with `mended`, and return it on one line with single spaces."""
     return " ".join((text if text.isascii() and text.isprintable() else mended(text)).split())
 
 
 def canonical(text: str) -> str:
-    """Return a text in the form in which what was read is compared: tidy, with digits 0 to 9."""
+    """Normalise a text for comparison, using `tidy` and Arabic digits."""
     return arabic(tidy(text))
 
 
 def arabic(text: str) -> str:
-    """Return a text with digits 0 to 9."""
+    """Replace Thai digits with the digits 0 to 9."""
     return text.translate(_DIGITS) if _HAS_DIGITS.search(text) else text
 
 
-def shortened(text: str, longest: int) -> str:
-    """Return a text in one line of at most so many signs; where it is cut, it shows that."""
+def shortened(text: str, max_length: int) -> str:
+    """Return a text on one line of at most `max_length` characters, with an ellipsis if it was cut."""
     line = " ".join(text.split())
-    return line if len(line) <= longest else f"{line[: longest - 1]}…"
+    return line if len(line) <= max_length else f"{line[: max_length - 1]}…"

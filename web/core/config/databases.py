@@ -1,4 +1,4 @@
-"""Where a database stands, how that is told, and whether there is an installation in it."""
+"""Interprets database URLs, and checks whether a database contains an installation."""
 
 from __future__ import annotations
 
@@ -13,18 +13,21 @@ from sqlalchemy import Connection, inspect, make_url, text
 from engine import DatabaseUnavailable, current_revision, open_database, sqlite3
 from web.core.config.system_user import may, own_account
 
-_SECRETS: Final = ("password", "sslpassword")  # that libpq also takes behind the question mark
+_SECRETS: Final = ("password", "sslpassword")  # libpq also accepts these as query parameters
 
 
 def make_folder(database_url: str) -> None:
-    """Make the folder in which a SQLite file stands; SQLite makes the file only."""
+    """Create the folder for a SQLite file, because SQLite creates only the file."""
     path = sqlite_file(database_url)
     if path is not None:
         path.parent.mkdir(parents=True, exist_ok=True)
 
 
 def past_the_pool(database_url: str, server: str) -> str:
-    """Return the url of a database at its server `HOST:PORT`, where it leads to a pool and the server is named."""
+    """Return a URL that connects directly to `server` (`HOST:PORT`) instead of to a connection pooler.
+
+    The URL is unchanged if it does not use a pooler or if `server` is empty.
+    """
     url = make_url(database_url)
     if not server or "pooler" not in url.query:
         return database_url
@@ -40,13 +43,13 @@ def sqlite_file(database_url: str) -> Path | None:
 
 
 def is_kept(database_url: str) -> bool:
-    """Tell whether a database outlives its process."""
+    """Return whether a database outlives its process."""
     url = make_url(database_url)
     return url.get_backend_name() != "sqlite" or url.database not in (None, "", ":memory:")
 
 
 def shown(database_url: str) -> str:
-    """Name a database for people: the file, or the server without its password."""
+    """Return a database's name for display, which is its file path or its URL without passwords."""
     path = sqlite_file(database_url)
     if path is not None:
         return str(path.absolute())
@@ -54,9 +57,9 @@ def shown(database_url: str) -> str:
 
 
 def revision_at(database_url: str, *, patience: float | None = None) -> str | None:
-    """Name the revision of a database, None where there is none or it is empty; nothing is made or changed by looking.
+    """Return the schema revision, or None for a missing or empty database. Nothing is created or changed.
 
-    A server has `patience` seconds for each answer, where that is given.
+    `timeout` limits the number of seconds that a server may take for each response.
 
     Raises:
         DatabaseUnavailable: This account may not use the file.
@@ -78,14 +81,14 @@ def revision_at(database_url: str, *, patience: float | None = None) -> str | No
 
 
 def is_read_only(connection: Connection) -> bool:
-    """Tell whether a server refuses whatever is written: a standby does, and one that was set so."""
+    """Return whether a server rejects all writes, because it is a standby or is configured as read-only."""
     if connection.dialect.name != "postgresql":
         return False
     return bool(connection.scalar(text("SELECT current_setting('transaction_read_only') = 'on'")))
 
 
 def tables_at(database_url: str) -> set[str]:
-    """Name the tables of a database, whoever made them; nothing is made or changed by looking.
+    """Return the names of all tables, including those of other programs. Nothing is created or changed.
 
     Raises:
         DatabaseUnavailable: This account may not use the file.
@@ -103,7 +106,7 @@ def tables_at(database_url: str) -> set[str]:
 
 @contextmanager
 def _looking(path: Path) -> Iterator[sqlite3.Connection | None]:
-    """Open a file as it is, for our own way of opening would change it; None where nothing is in it."""
+    """Open a SQLite file directly, because `open_database` would change it. Yield None if empty or missing."""
     try:
         is_empty = path.stat().st_size == 0
     except (FileNotFoundError, NotADirectoryError):
@@ -125,10 +128,10 @@ def _tables(connection: sqlite3.Connection) -> set[str]:
 
 
 def ensure_installed(database_url: str) -> None:
-    """Refuse a database that holds no installation: its address is wrong, and all that is said of it would be true.
+    """Reject a database without an installation. Its URL is wrong, and checks on it would pass trivially.
 
     Raises:
-        DatabaseUnavailable: It holds none, or this account may not use its file.
+        DatabaseUnavailable: The database has no installation, or this account may not use its file.
     """
     if revision_at(database_url) is None:
         raise DatabaseUnavailable(
@@ -140,7 +143,7 @@ def ensure_installed(database_url: str) -> None:
 
 def _not_allowed(path: Path) -> DatabaseUnavailable:
     remedy = "run the command as root, or as the account of the service (`sudo -u saanphaen saanphaen …`)"
-    if os.getuid() == 0:  # and looks with the rights of the service
+    if os.getuid() == 0:  # root is already using the service account's permissions
         remedy = f"chown -R {own_account()}: {path.absolute().parent}"
     return DatabaseUnavailable(
         f"Expected to read and write the database {path} and its folder, but the account {own_account()} may not:"

@@ -1,4 +1,4 @@
-"""On what kind of disk a path lies: one of this machine, or one that others use, too."""
+"""Detects whether a path is on a local disk or on one that is shared with other machines."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ _OCTAL: Final = re.compile(r"\\([0-7]{3})")
 
 
 def kind_of_disk(path: Path) -> str:
-    """Name the kind of file system on which a path lies; empty where the machine does not tell."""
+    """Return the type of a path's file system, or an empty string if the mount table is unavailable."""
     try:
         lines = MOUNTS.read_text("utf-8", "surrogateescape").splitlines()
     except OSError:
@@ -30,5 +30,5 @@ def kind_of_disk(path: Path) -> str:
 
 
 def is_shared(path: Path) -> bool:
-    """Tell whether a path lies on a disk that other machines use, too."""
+    """Return whether a path is on a disk that other machines also use."""
     return _SHARED.fullmatch(kind_of_disk(path)) is not None

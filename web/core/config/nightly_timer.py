@@ -1,4 +1,4 @@
-"""What this machine does by itself each day, the nightly backup above all: whether its clock runs, and when next."""
+"""Finds out whether systemd or cron will run the daily jobs, such as the backup, and when."""
 
 from __future__ import annotations
 
@@ -26,26 +26,27 @@ _NEXT: Final = re.compile(r"^NextElapseUSecRealtime=\w+ (\S+ \S+) UTC$", re.MULT
 
 
 class State(StrEnum):
-    """Whether a thing will be done."""
+    """Whether a daily job will run."""
 
     PLANNED = "planned"
     MISSING = "missing"  # nothing on this machine starts it
-    STOPPED = "stopped"  # it stands in a timetable at which nobody looks
+    STOPPED = "stopped"  # it is in a cron table, but cron is not running
 
 
 @dataclass(frozen=True, slots=True)
 class Plan:
-    """What becomes of one of them, and when; no time where its timetable is not a daily one."""
+    """The state and next run of a job. `next_at` is None if it is unknown, as for a non-daily schedule."""
 
     state: State
     next_at: dt.datetime | None = None
-    mended_by: str = ""  # a command for root
+    mended_by: str = ""  # to be run as root
 
 
 def plan_of(job: str, now: dt.datetime, *, own_file: Path | None) -> Plan:
-    """Say when this machine will next run `saanphaen backup`, or `saanphaen doctor`, for one installation.
+    """Return when this machine will next run `saanphaen backup` or `saanphaen doctor` for an installation.
 
-    That is the one with this settings file, or with None the machine's: the jobs of another do not count.
+    `own_file` is the installation's settings file, or None for the system-wide installation. The jobs of other
+    installations are ignored.
     """
     if service_files.SYSTEMD_RUNS.is_dir() and service_files.is_unit_of(own_file, f"saanphaen-{job}.service"):
         return _by_systemd(job)
@@ -53,34 +54,34 @@ def plan_of(job: str, now: dt.datetime, *, own_file: Path | None) -> Plan:
 
 
 def next_backup(folder: Path | None, now: dt.datetime, *, own_file: Path | None) -> Plan | None:
-    """Return what becomes of the backup; None where it is another machine's, or nobody has named a folder for any."""
+    """Return the backup's schedule, or None if another machine makes backups or no folder is set."""
     if folder is None or service_files.is_for_workers_alone(own_file):
         return None
-    plan = plan_of(BACKUP, now, own_file=own_file)
-    # On a shared disk another machine may make them: by their age one sees whether it does.
-    return None if plan.state is State.MISSING and is_shared(folder) else plan
+    schedule = plan_of(BACKUP, now, own_file=own_file)
+    # On a shared disk, another machine may make the backups. Their age shows whether it does.
+    return None if schedule.state is State.MISSING and is_shared(folder) else schedule
 
 
 def _by_systemd(job: str) -> Plan:
     timer = f"saanphaen-{job}.timer"
-    told = _ask("systemctl", "show", timer, "--property=ActiveState,NextElapseUSecRealtime")
-    if "ActiveState=active" in told.splitlines():
-        found = _NEXT.search(told)  # none while it is at work
-        return Plan(State.PLANNED, dt.datetime.fromisoformat(f"{found[1]}+00:00") if found else None)
-    if not told and (service_files.UNITS / "timers.target.wants" / timer).is_symlink():
-        return Plan(State.PLANNED)  # nobody tells more to this account
+    output = _ask("systemctl", "show", timer, "--property=ActiveState,NextElapseUSecRealtime")
+    if "ActiveState=active" in output.splitlines():
+        next_run = _NEXT.search(output)  # missing while the job is running
+        return Plan(State.PLANNED, dt.datetime.fromisoformat(f"{next_run[1]}+00:00") if next_run else None)
+    if not output and (service_files.UNITS / "timers.target.wants" / timer).is_symlink():
+        return Plan(State.PLANNED)  # the timer is enabled, but this account cannot query systemd
     start = f"systemctl enable --now {timer}"
-    is_there = (service_files.UNITS / timer).exists()
-    return Plan(State.MISSING, mended_by=start if is_there else f"saanphaen init && {start}")
+    is_installed = (service_files.UNITS / timer).exists()
+    return Plan(State.MISSING, mended_by=start if is_installed else f"saanphaen init && {start}")
 
 
 def _ask(name: str, *arguments: str) -> str:
-    """Return what a program of the machine says, with times in UTC; nothing where it cannot be asked."""
+    """Return the output of a system program, with times in UTC, or an empty string if it fails."""
     program = shutil.which(name)
     if program is None:
         return ""
     with suppress(subprocess.TimeoutExpired):
-        done = subprocess.run(  # noqa: S603 - a program of the system, with words of ours
+        process = subprocess.run(  # noqa: S603 - a program of the system, with words of ours
             [program, *arguments],
             env=os.environ | {"TZ": "UTC", "LC_ALL": "C"},
             stdin=subprocess.DEVNULL,
@@ -89,7 +90,7 @@ def _ask(name: str, *arguments: str) -> str:
             check=False,
             timeout=_LONGEST,
         )
-        return done.stdout if done.returncode == 0 else ""
+        return process.stdout if process.returncode == 0 else ""
     return ""
 
 
@@ -105,13 +106,13 @@ def _by_cron(job: str, now: dt.datetime, own_file: Path | None) -> Plan:
     daily = _EACH_DAY.match(line[0])
     if daily is None:
         return Plan(State.PLANNED)
-    here = now.astimezone()  # cron goes by the clock of the machine
-    today = here.replace(minute=int(daily[1]), hour=int(daily[2]), second=0, microsecond=0)
-    return Plan(State.PLANNED, today if today > here else today + dt.timedelta(days=1))
+    local_now = now.astimezone()  # cron uses the machine's time zone
+    today = local_now.replace(minute=int(daily[1]), hour=int(daily[2]), second=0, microsecond=0)
+    return Plan(State.PLANNED, today if today > local_now else today + dt.timedelta(days=1))
 
 
 def _writing_of(job: str, own_file: Path | None) -> str:
-    """Return the command that gives cron the line of a job."""
+    """Return the command that adds a job to cron."""
     if own_file is not None:
         return f"saanphaen init --print cron >{service_files.cron_file_of(own_file)}"
     if not service_files.CRON.is_file():
@@ -121,7 +122,7 @@ def _writing_of(job: str, own_file: Path | None) -> str:
 
 def _cron_runs() -> bool:
     for name in Path("/proc").glob("[0-9]*/comm"):
-        with suppress(OSError):  # it has just ended
+        with suppress(OSError):  # the process has just ended
             if name.read_text("utf-8", "replace").strip() in service_files.CRON_PROCESSES:
                 return True
     return False

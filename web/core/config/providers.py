@@ -1,4 +1,4 @@
-"""The providers with whose accounts people may sign in (OpenID Connect), as the file of the installation names them."""
+"""Reads the OpenID Connect sign-in providers from the installation's provider file."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ HERE: Final = "here"
 BY_PROVIDER: Final = "provider"
 _KEY: Final = re.compile(r"[a-z0-9][a-z0-9-]{0,39}")
 _NEEDED: Final = ("name", "issuer", "client_id", "client_secret")
-_GIVEN: Final = re.compile(r"[!-~]([ -~]*[!-~])?")  # what providers give as name and secret (RFC 6749, A.1 and A.2)
+_GIVEN: Final = re.compile(r"[!-~]([ -~]*[!-~])?")  # a client ID or secret (RFC 6749, A.1 and A.2)
 _KINDS: Final[dict[str, type | tuple[type, ...]]] = {
     **dict.fromkeys((*_NEEDED, "scope"), str),
     "match_email": bool,
@@ -29,25 +29,26 @@ _KINDS: Final[dict[str, type | tuple[type, ...]]] = {
 class Provider:
     """A provider of accounts, and how far it is trusted."""
 
-    key: str  # as addresses name it
-    name: str  # as the button says it
+    key: str  # used in URLs
+    name: str  # shown on the sign-in button
     issuer: str
     client_id: str
     client_secret: str = field(repr=False)
     scope: str = "openid profile email"
-    match_email: bool = False  # an address that it states as verified finds the person of the register
-    second_factor: str | tuple[str, ...] = HERE  # or BY_PROVIDER, or what a token must say of how somebody signed in
+    match_email: bool = False  # whether a verified email address identifies a person in the staff register
+    # or BY_PROVIDER, or the sign-in methods that a token must report
+    second_factor: str | tuple[str, ...] = HERE
     require_auth_time: bool | None = None  # None: required, unless the provider is older than this rule
-    file: Path | None = field(default=None, compare=False)  # where it stands
+    file: Path | None = field(default=None, compare=False)  # the file that defines the provider
 
     @property
     def document(self) -> str:
-        """The address at which it says of itself how it is asked (OpenID Connect Discovery 1.0, 4)."""
+        """The URL of the provider's configuration document (OpenID Connect Discovery 1.0, section 4)."""
         return f"{self.issuer.rstrip('/')}/.well-known/openid-configuration"
 
 
 def read_providers(file: str) -> tuple[Provider, ...]:
-    """Read the providers of a file in TOML, one table each; none where no file is named.
+    """Read the providers from a TOML file with one table for each. An empty file name gives no providers.
 
     Raises:
         ValueError: The file cannot be used; the message says what was expected.
@@ -57,9 +58,9 @@ def read_providers(file: str) -> tuple[Provider, ...]:
     try:
         tables = tomllib.loads(Path(file).read_text("utf-8"))
     except OSError as error:
-        mended = f"; as root: {mending(Path(file))}" if isinstance(error, PermissionError) else ""
-        raise ValueError(f"a file that the account {own_account()} may read ({error.strerror}{mended})") from error
-    except ValueError as error:  # also what is no UTF-8
+        remedy = f"; as root: {mending(Path(file))}" if isinstance(error, PermissionError) else ""
+        raise ValueError(f"a file that the account {own_account()} may read ({error.strerror}{remedy})") from error
+    except ValueError as error:  # includes invalid UTF-8
         raise ValueError(f"a file in TOML ({error})") from error
     problems = [f"[{key}] {problem}" for key, table in tables.items() for problem in _problems(key, table)]
     if problems or not tables:
@@ -68,7 +69,7 @@ def read_providers(file: str) -> tuple[Provider, ...]:
 
 
 def missing_beside(providers: tuple[Provider, ...], site_url: str, emergency_account: str) -> str:
-    """Say which setting is missing beside those for signing in, empty where none is."""
+    """Return a message if the sign-in settings need another setting that is missing, or an empty string."""
     if providers and not site_url:
         return (
             "SAANPHAEN_SITE_URL: expected the address of this site, since SAANPHAEN_SIGN_IN_PROVIDERS is set: providers"
@@ -83,14 +84,16 @@ def missing_beside(providers: tuple[Provider, ...], site_url: str, emergency_acc
 
 
 def _provider(key: str, table: dict[str, Any], file: Path) -> Provider:
-    asked = table.get("second_factor", HERE)
+    second_factor = table.get("second_factor", HERE)
     return Provider(
-        key=key, file=file, **{**table, "second_factor": tuple(asked) if isinstance(asked, list) else asked}
+        key=key,
+        file=file,
+        **{**table, "second_factor": tuple(second_factor) if isinstance(second_factor, list) else second_factor},
     )
 
 
 def _problems(key: str, table: Any) -> Iterator[str]:
-    """Say what is wrong with a table; never what stands in it, for it holds a secret."""
+    """Yield the problems in a provider's table. They never quote values, because one is a secret."""
     if not isinstance(table, dict):
         yield "stands outside of a table"
         return
@@ -109,17 +112,21 @@ def _problems(key: str, table: Any) -> Iterator[str]:
         yield "needs an issuer that begins with https://"
     if "openid" not in table.get("scope", "openid").split():
         yield "needs openid in its scope"
-    asked = table.get("second_factor", HERE)
-    is_named = isinstance(asked, list) and asked and all(isinstance(each, str) and each for each in asked)
-    if not is_named and asked not in (HERE, BY_PROVIDER):
+    second_factor = table.get("second_factor", HERE)
+    is_method_list = (
+        isinstance(second_factor, list)
+        and second_factor
+        and all(isinstance(method, str) and method for method in second_factor)
+    )
+    if not is_method_list and second_factor not in (HERE, BY_PROVIDER):
         yield f'needs "{HERE}", "{BY_PROVIDER}" or a list such as ["mfa"] as second_factor'
 
 
 def _is_issuer(text: str) -> bool:
-    """Tell whether this is the address of a provider; without TLS only on this machine."""
+    """Return whether a text is a valid issuer URL. Plain HTTP is allowed only on this machine."""
     try:
         parts = urlsplit(text)
     except ValueError:
         return False
-    is_here = parts.scheme == "http" and parts.hostname in {"localhost", "127.0.0.1", "::1"}
-    return (parts.scheme == "https" or is_here) and bool(parts.hostname) and not set(text) & set("?#@ ")
+    is_local = parts.scheme == "http" and parts.hostname in {"localhost", "127.0.0.1", "::1"}
+    return (parts.scheme == "https" or is_local) and bool(parts.hostname) and not set(text) & set("?#@ ")

@@ -1,6 +1,6 @@
-"""The pages and workers that run on this machine, and whether they have the settings that count by now.
+"""Tracks the web and worker processes on this machine, and whether they use the current settings.
 
-Each keeps a file in the data folder, locked while it lives, with a mark of its settings that nobody can read back.
+Each process locks a file in the data folder while it runs. The file holds a keyed hash of its settings.
 """
 
 from __future__ import annotations
@@ -21,19 +21,19 @@ from typing import IO, Any, Final
 from web.core.config.settings import Settings
 
 _FOLDER: Final = "running"
-_HELD: Final[list[IO[str]]] = []  # a lock ends with its file
+_HELD: Final[list[IO[str]]] = []  # closing a file would release its lock
 
 
 @dataclass(frozen=True, slots=True)
 class Running:
-    """One of them."""
+    """A running web or worker process. `process` is its process ID."""
 
     process: int
-    is_current: bool  # has the settings that it was compared with
+    is_current: bool  # whether it uses the settings that it was compared with
 
 
 def note_running(settings: Settings) -> None:
-    """Let this process be found until it ends; where there is no data folder to write to, it is not."""
+    """Register this process until it ends. Do nothing if the data folder cannot be written to."""
     folder = settings.data_dir / _FOLDER
     with suppress(OSError):
         folder.mkdir(mode=0o700, exist_ok=True)
@@ -50,13 +50,13 @@ def note_running(settings: Settings) -> None:
 
 
 def forget_running() -> None:
-    """Let this process be found no longer."""
+    """Unregister this process."""
     while _HELD:
         _HELD.pop().close()
 
 
 def running(settings: Settings) -> Iterator[Running]:
-    """Yield what runs here, compared with these settings."""
+    """Yield the registered processes on this machine, each compared with the given settings."""
     for path in sorted((settings.data_dir / _FOLDER).glob(f"{_machine()}-*")):
         with suppress(OSError):
             if not _ended(path):
@@ -78,11 +78,11 @@ def _machine() -> str:
 
 def _mark(settings: Settings) -> str:
     values = dataclasses.asdict(settings)
-    del values["settings"]  # by which way they came changes nothing
-    told = json.dumps(values, default=_plain, sort_keys=True)
-    return hmac.new(settings.secret_key.encode() or b"none", told.encode(), hashlib.sha256).hexdigest()
+    del values["settings"]  # the file that the settings came from is irrelevant
+    serialised = json.dumps(values, default=_plain, sort_keys=True)
+    return hmac.new(settings.secret_key.encode() or b"none", serialised.encode(), hashlib.sha256).hexdigest()
 
 
 def _plain(value: Any) -> object:
-    """Return what JSON has no form for; sets have an order of their own in each process."""
+    """Convert a value that JSON does not support. Sets are sorted, as their order varies by process."""
     return sorted(map(str, value)) if isinstance(value, frozenset) else str(value)

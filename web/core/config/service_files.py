@@ -1,4 +1,7 @@
-"""Where a machine keeps what starts its services, and what that says of it."""
+"""Reads the systemd units and cron tables that start an installation's services.
+
+`own_file` is the settings file of an installation, or None for the system-wide installation.
+"""
 
 from __future__ import annotations
 
@@ -10,27 +13,27 @@ from typing import Final
 
 from web.core.config.settings_file import MACHINE
 
-SYSTEMD_RUNS: Final = Path("/run/systemd/system")  # there while systemd is the machine's first process (sd_booted)
+SYSTEMD_RUNS: Final = Path("/run/systemd/system")  # exists if systemd is the init process (sd_booted)
 UNITS: Final = Path("/etc/systemd/system")
 CRON: Final = Path("/etc/cron.d/saanphaen")
-CRON_ITSELF: Final = Path("/etc/init.d/cron")  # its folder for our file is there without it, too
-CRON_PROCESSES: Final = frozenset({"cron", "crond"})  # of Debian, and elsewhere
+CRON_ITSELF: Final = Path("/etc/init.d/cron")  # /etc/cron.d exists even if cron is not installed
+CRON_PROCESSES: Final = frozenset({"cron", "crond"})  # the names on Debian and on other systems
 BY_CRON: Final = "service cron start"
 UNLESS_SYSTEMD: Final = "test -e /run/systemd/system || "
 _NAMES_SETTINGS: Final = re.compile(r"--settings|SAANPHAEN_SETTINGS=")
-_READ_BY_CRON: Final = re.compile(r"[\w-]+", re.ASCII)  # cron(8): it passes over names with a dot
+_READ_BY_CRON: Final = re.compile(r"[\w-]+", re.ASCII)  # cron(8) ignores file names with a dot
 _CALLED: Final = re.compile(r"^[^#].* (serve|worker)\b", re.MULTILINE)
 
 
 def program_of(settings: Path) -> list[str]:
-    """Return the command `saanphaen` of this installation, wherever it is called."""
+    """Return the command line that runs `saanphaen` for this installation from any directory."""
     script = Path(sys.executable).with_name("saanphaen")
     start = [str(script)] if script.exists() else [sys.executable, "-m", "web.cli"]
     return [*start, *([] if settings == MACHINE else ["--settings", str(settings)])]
 
 
 def is_of(own_file: Path | None, text: str) -> bool:
-    """Tell whether a line of cron, or a unit, is of the installation with this settings file; None is the machine's."""
+    """Return whether a cron line or a systemd unit belongs to the installation with this settings file."""
     if own_file is None and not _NAMES_SETTINGS.search(text):
         return True
     plain = re.sub(r"[\\%]%", "%", text)
@@ -38,30 +41,30 @@ def is_of(own_file: Path | None, text: str) -> bool:
 
 
 def is_unit_of(own_file: Path | None, name: str) -> bool:
-    """Tell whether the unit of this name is of an installation; of one that cannot be read, the machine's."""
+    """Return whether a systemd unit belongs to an installation. An unreadable one counts as system-wide."""
     return is_of(own_file, _text_of(UNITS / name))
 
 
 def cron_lines(own_file: Path | None) -> list[str]:
-    """Return the lines of cron's folder that start something of an installation."""
+    """Return an installation's lines from the files in cron's folder."""
     files = [CRON] if own_file is None else sorted(CRON.parent.glob("*"))
     text = "\n".join(_text_of(file) for file in files if _READ_BY_CRON.fullmatch(file.name))
     return lines_of(own_file, text)
 
 
 def lines_of(own_file: Path | None, table: str) -> list[str]:
-    """Return those lines of a table of cron that count, and are of an installation."""
+    """Return the lines of a cron table that are in effect and belong to an installation."""
     lines = [line for line in table.splitlines() if not line.lstrip().startswith("#") and is_of(own_file, line)]
     return [line for line in lines if not (UNLESS_SYSTEMD in line and SYSTEMD_RUNS.is_dir())]
 
 
 def cron_file_of(own_file: Path) -> Path:
-    """Return where the lines of an installation in its own folder belong: under a name that no other one has."""
+    """Return the uniquely named cron file for an installation that has its own folder."""
     return CRON.with_name(f"{CRON.name}-{zlib.crc32(bytes(own_file)):08x}")
 
 
 def is_for_workers_alone(own_file: Path | None) -> bool:
-    """Tell whether this machine starts workers and no pages: then others have the pages, and make the backups."""
+    """Return whether this machine runs only workers. Other machines then serve pages and make backups."""
     if SYSTEMD_RUNS.is_dir() and is_unit_of(own_file, "saanphaen-worker@.service"):
         enabled = {path.stem.partition("@")[0] for path in UNITS.glob("*.wants/saanphaen-*")}
         return "saanphaen-worker" in enabled and "saanphaen-web" not in enabled
@@ -69,12 +72,12 @@ def is_for_workers_alone(own_file: Path | None) -> bool:
 
 
 def start_of_cron() -> str:
-    """Return the command that starts cron, and brings it where it is missing."""
+    """Return the command that starts cron, and first installs it if necessary."""
     return BY_CRON if CRON_ITSELF.exists() else f"apt-get install --yes cron logrotate && {BY_CRON}"
 
 
 def _text_of(file: Path) -> str:
     try:
         return file.read_text("utf-8", "replace")
-    except OSError:  # it is not there, or not for this account
+    except OSError:  # the file is missing or unreadable
         return ""

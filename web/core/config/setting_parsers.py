@@ -1,4 +1,4 @@
-"""What the text of each setting may be, and its value; whoever expects something else is told what."""
+"""Parses the text of each setting. For invalid text, a `ValueError` describes what was expected."""
 
 from __future__ import annotations
 
@@ -53,13 +53,13 @@ def _minutes(text: str) -> timedelta:
 
 
 def _roles(text: str) -> frozenset[str]:
-    """Read names of roles and candidate groups; a misspelt one would ask nobody for anything, so it is refused."""
+    """Parse roles and candidate groups. An unknown role is rejected, as it would silently match nobody."""
     from workflows.organization.roles import split_group
 
-    named = frozenset(part.strip() for part in text.split(",") if part.strip())
-    if any(find_role(split_group(name)[0]) is None for name in named - {"*"}):
+    names = frozenset(part.strip() for part in text.split(",") if part.strip())
+    if any(find_role(split_group(name)[0]) is None for name in names - {"*"}):
         raise ValueError("roles (system_admin) or candidate groups (governor@TH-52) with commas between, or *")
-    return named
+    return names
 
 
 def _long_enough(text: str) -> str:
@@ -83,11 +83,11 @@ def _days(text: str) -> timedelta:
 
 
 def _days_of_traffic(text: str) -> timedelta:
-    """Read how long is kept who was there: at least 90 days (Computer Crime Act, s. 26)."""
-    kept = _days(text)
-    if kept < timedelta(days=90):
+    """Parse a retention period for access records, which is at least 90 days (Computer Crime Act, s. 26)."""
+    retention = _days(text)
+    if retention < timedelta(days=90):
         raise ValueError("a number of days of at least 90")
-    return kept
+    return retention
 
 
 def _file_kinds(text: str) -> tuple[str, ...]:
@@ -176,10 +176,10 @@ def _hosts(text: str) -> frozenset[str]:
 
 
 def _addresses(text: str) -> tuple[str, ...]:
-    found = tuple(part.strip() for part in text.split(",") if part.strip())
-    if any(part.count("@") != 1 or any(char.isspace() for char in part) for part in found):
+    addresses = tuple(part.strip() for part in text.split(",") if part.strip())
+    if any(part.count("@") != 1 or any(char.isspace() for char in part) for part in addresses):
         raise ValueError("addresses with commas between")
-    return found
+    return addresses
 
 
 def _optional_path(text: str) -> Path | None:

@@ -1,4 +1,4 @@
-"""The settings: every environment variable, typed, explained, and checked before anything starts."""
+"""Defines the settings, which are read from environment variables and validated at start-up."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from workflows.core.files.kinds import USUAL
 if TYPE_CHECKING:
     from web.core.outbound.smtp import Server
 
-MOST_DISCARDED = 256 * 1024 * 1024  # bytes of a request that is too large
+MOST_DISCARDED = 256 * 1024 * 1024  # the most that is read and discarded of an oversized request
 PREFIX = "SAANPHAEN_"
 
 
@@ -253,7 +253,7 @@ class Settings:
     ) -> Settings:
         """Read and check all variables; `signs` is False for commands that sign no cookies and need no key.
 
-        `places` says of variables where they stand, if not in the environment.
+        `places` gives the file and line of each variable that came from a settings file, for error messages.
 
         Raises:
             SettingsError: A variable is unknown or has an unusable value, or a needed one is missing.
@@ -265,7 +265,7 @@ class Settings:
         return settings.checked(signs=signs)
 
     def checked(self, *, signs: bool = True) -> Settings:
-        """Return these settings, completed with the demo's own key.
+        """Validate the settings and return them. In demo mode, a missing secret key is filled in.
 
         Raises:
             SettingsError: The settings do not fit together.
@@ -279,10 +279,10 @@ class Settings:
         self._check_smtp_oauth()
         if bool(self.line_token) != bool(self.line_secret):
             raise SettingsError("SAANPHAEN_LINE_TOKEN, SAANPHAEN_LINE_SECRET: expected both or none")
-        if told := missing_beside(self.sign_in_providers, self.site_url, self.emergency_account):
-            raise SettingsError(told)
-        seals = self.webhook_hosts or self.push_key is not None
-        if seals and not (self.demo or self.factor_key or self.secret_key):
+        if problem := missing_beside(self.sign_in_providers, self.site_url, self.emergency_account):
+            raise SettingsError(problem)
+        encrypts_secrets = self.webhook_hosts or self.push_key is not None
+        if encrypts_secrets and not (self.demo or self.factor_key or self.secret_key):
             raise SettingsError(
                 "SAANPHAEN_SECRET_KEY: expected the key of the pages also here, since secrets of webhooks and web push"
                 " are sealed with it"
@@ -343,25 +343,25 @@ class Settings:
 
     @property
     def office_key_file(self) -> Path:
-        """Where the office key is, or would be created. Backups do not include it."""
+        """The path at which the office key is stored or would be created. Backups do not include it."""
         if self.demo:  # The demo must never use or replace the key of a real office.
             return self.data_dir / "demo-office-key.pem"
         return self.office_key or self.data_dir / "office-key.pem"
 
     @property
     def largest_file(self) -> int:
-        """How many bytes one file may have: what the virus scanner would pass without looking is not accepted."""
+        """The maximum size of one file in bytes. Files that the virus scanner would skip are not accepted."""
         scanned = [self.virus_scanner_limit] if self.virus_scanner else []
         return min(self.file_limit, self.upload_limit, *scanned)
 
     @property
     def site_on_paper(self) -> str:
-        """Where the QR codes of printed forms lead; the demo knows its own address."""
+        """The site URL for the QR codes of printed forms. The demo uses its local URL by default."""
         return self.site_url or (f"http://127.0.0.1:{self.port}" if self.demo else "")
 
     @property
     def push_contact(self) -> str:
-        """Whom push services may ask about our messages (RFC 8292, 2.1); empty where some would refuse them."""
+        """The contact for push services (RFC 8292, 2.1), or empty if there is none that all would accept."""
         sender, site = self.mail_from, urlsplit(self.site_url)
         if re.fullmatch(r"[!-?A-~]+", sender.rpartition("@")[0]) and is_public_name(sender.rpartition("@")[2]):
             return f"mailto:{sender}"
@@ -369,7 +369,7 @@ class Settings:
 
     @property
     def own_file(self) -> Path | None:
-        """The settings file of an installation in a folder of its own; None for that of the machine."""
+        """The settings file of an installation in its own folder, or None for the system-wide installation."""
         return None if self.settings == MACHINE else self.settings
 
     def with_secret(self, secret_key: str) -> Settings:
@@ -382,7 +382,7 @@ def read_setting(name: str, text: str) -> object:
     """Return the value of one setting, by the name of its field.
 
     Raises:
-        ValueError: It cannot be used; the message says what was expected.
+        ValueError: The text is invalid. The message says what was expected.
     """
     return READERS.get(name, str)(text)
 
@@ -395,14 +395,14 @@ def read_variables(environment: Mapping[str, str], places: Mapping[str, str] | N
     """
     problems: list[str] = []
     values: dict[str, object] = {}
-    known = {f"{PREFIX}{name.upper()}": name for name in Settings.__dataclass_fields__}
+    field_names = {f"{PREFIX}{name.upper()}": name for name in Settings.__dataclass_fields__}
     for variable, text in sorted(environment.items()):
         if not variable.startswith(PREFIX) or variable == FILE_VARIABLE:
             continue
-        name = known.get(variable)
+        name = field_names.get(variable)
         place = f" ({places[variable]})" if places and variable in places else ""
         if name is None:
-            problems.append(f"{variable}{place}: expected one of {', '.join(sorted(known))}")
+            problems.append(f"{variable}{place}: expected one of {', '.join(sorted(field_names))}")
             continue
         try:
             values[name] = READERS.get(name, str)(text)
@@ -429,7 +429,7 @@ def _is_loopback(host: str) -> bool:
 
 
 def _kept_secret(path: Path) -> str:
-    """Return the key in this file; several processes and restarts must agree on it, so it is written once."""
+    """Return the key in this file. It is written only once, so that all processes and restarts share it."""
     path.parent.mkdir(parents=True, exist_ok=True)
     try:
         with path.open("x", encoding="ascii") as file:

@@ -1,4 +1,4 @@
-"""The settings file of an installation, in the form of systemd's EnvironmentFile=: found, read, and written."""
+"""Finds, reads and writes an installation's settings file, in systemd's EnvironmentFile= format."""
 
 from __future__ import annotations
 
@@ -10,8 +10,8 @@ from typing import Final
 
 from web.core.config.system_user import own_account
 
-MACHINE: Final = Path("/etc/saanphaen/environment")  # read where nobody names another one
-VARIABLE: Final = "SAANPHAEN_SETTINGS"  # names another one; empty: none is read
+MACHINE: Final = Path("/etc/saanphaen/environment")  # the system-wide file, which is the default
+VARIABLE: Final = "SAANPHAEN_SETTINGS"  # names another file; if it is empty, no file is read
 _DATABASE: Final = ("SAANPHAEN_DATABASE_URL", "DATABASE_URL")
 _SPACE: Final = re.compile(r"[ \t\r]*")
 _COMMENT: Final = re.compile(r"[#;][^\n]*")
@@ -31,7 +31,7 @@ class SettingsFileError(Exception):
 
 @dataclass(frozen=True, slots=True)
 class Setting:
-    """One line of the file; `value` is what systemd makes of it."""
+    """One line of the file, with its `value` as systemd interprets it."""
 
     name: str
     value: str
@@ -40,26 +40,28 @@ class Setting:
 
 @dataclass(frozen=True, slots=True)
 class SettingsFile:
-    """A file as it was read; of a name that stands there twice the last line counts."""
+    """A parsed settings file. If a name occurs twice, the last line applies."""
 
     path: Path
     settings: Mapping[str, Setting]
 
     def place_of(self, name: str) -> str:
-        """Say where a setting stands."""
+        """Return the file and line of a setting, for messages."""
         return f"{self.path}, line {self.settings[name].line}"
 
 
 def installed_file(environment: Mapping[str, str], named: Path | None = None) -> SettingsFile | None:
-    """Read the file that counts: the one that is `named`, else by the environment, else the machine's; None: no file.
+    """Read the settings file, or return None if there is none.
+
+    The file is `named` if given, then the one that the environment names, and otherwise the system-wide file.
 
     Raises:
-        SettingsFileError: It may not be read, a line of it cannot be used, or the one that is named is not there.
+        SettingsFileError: The file is unreadable or has an invalid line, or an explicitly named file is missing.
     """
-    asked = environment.get(VARIABLE)
-    if named is not None or asked:
-        return read_file((named or Path(str(asked))).absolute())
-    if asked is not None:
+    configured_path = environment.get(VARIABLE)
+    if named is not None or configured_path:
+        return read_file((named or Path(str(configured_path))).absolute())
+    if configured_path is not None:
         return None
     try:
         return read_file(MACHINE)
@@ -73,22 +75,22 @@ def installed_file(environment: Mapping[str, str], named: Path | None = None) ->
 
 
 def place_for_new(environment: Mapping[str, str], named: Path | None = None) -> Path:
-    """Return where the settings of an installation that begins shall stand.
+    """Return the path for the settings file of a new installation.
 
     Raises:
         SettingsFileError: The environment says that there is no file.
     """
-    asked = environment.get(VARIABLE, str(MACHINE))
-    if named is None and not asked:
+    configured_path = environment.get(VARIABLE, str(MACHINE))
+    if named is None and not configured_path:
         raise SettingsFileError(f"Expected a place for the settings, but {VARIABLE} is empty: name one by --settings.")
-    return (named or Path(asked)).absolute()
+    return (named or Path(configured_path)).absolute()
 
 
 def read_file(path: Path) -> SettingsFile:
     """Read a settings file.
 
     Raises:
-        SettingsFileError: It is not there, may not be read, or a line of it cannot be used.
+        SettingsFileError: The file is missing or unreadable, or has an invalid line.
     """
     try:
         text = path.read_bytes().decode("utf-8")
@@ -107,21 +109,21 @@ def read_file(path: Path) -> SettingsFile:
         line = error.object[: error.start].count(b"\n") + 1
         raise SettingsFileError(f"{path}, line {line}: expected UTF-8, but found other bytes.") from error
     try:
-        return SettingsFile(path, {one.name: one for one in parse(text)})
+        return SettingsFile(path, {setting.name: setting for setting in parse(text)})
     except _BrokenLine as broken:
         raise SettingsFileError(f"{path}, line {broken.line}: {broken.told}") from broken
 
 
 def add_file(environment: Mapping[str, str], file: SettingsFile) -> dict[str, str]:
-    """Return the environment with what only the file says."""
-    said = {name: setting.value for name, setting in file.settings.items()}
+    """Return the environment with the file's settings added. The environment takes priority."""
+    file_values = {name: setting.value for name, setting in file.settings.items()}
     if any(environment.get(name) for name in _DATABASE):  # both names mean one setting
-        said = {name: value for name, value in said.items() if name not in _DATABASE}
-    return said | dict(environment)
+        file_values = {name: value for name, value in file_values.items() if name not in _DATABASE}
+    return file_values | dict(environment)
 
 
 def without_installation(environment: Mapping[str, str]) -> dict[str, str]:
-    """Return an environment for processes that must know nothing of this machine's installation: trials, benches."""
+    """Return an environment that isolates a trial run or benchmark from this machine's installation."""
     others = {
         name: value
         for name, value in environment.items()
@@ -131,25 +133,26 @@ def without_installation(environment: Mapping[str, str]) -> dict[str, str]:
 
 
 def parse(text: str) -> Iterator[Setting]:
-    """Read lines `NAME=value` as systemd does; what it would pass over in silence is refused."""
-    at, line = 0, 1
-    while at < len(text):
-        at = _end(_SPACE, text, at)
-        if text[at : at + 1] in {"", "\n"}:
-            at, line = at + 1, line + 1
+    """Parse `NAME=value` lines as systemd does, but reject the lines that systemd would silently ignore."""
+    offset, line = 0, 1
+    while offset < len(text):
+        offset = _end(_SPACE, text, offset)
+        if text[offset : offset + 1] in {"", "\n"}:
+            offset, line = offset + 1, line + 1
             continue
-        comment = _COMMENT.match(text, at)
+        comment = _COMMENT.match(text, offset)
         if comment is not None:
-            if comment[0].rstrip("\r").endswith("\\"):  # older versions of systemd take the next line for comment too
+            # older systemd versions continue the comment on the next line
+            if comment[0].rstrip("\r").endswith("\\"):
                 raise _BrokenLine(line, "expected a comment that ends with its line, but it ends in a backslash.")
-            at = comment.end()
+            offset = comment.end()
             continue
-        name = _NAME.match(text, at)
+        name = _NAME.match(text, offset)
         if name is None:
             raise _BrokenLine(line, "expected NAME=value, a comment that begins with #, or nothing.")
-        value, at = _value(text, name.end(), line)
+        value, offset = _value(text, name.end(), line)
         yield Setting(name[1], value, line)
-        line += text.count("\n", name.start(), at)
+        line += text.count("\n", name.start(), offset)
 
 
 class _BrokenLine(Exception):
@@ -160,35 +163,35 @@ class _BrokenLine(Exception):
         super().__init__(line, told)
 
 
-def _value(text: str, at: int, line: int) -> tuple[str, int]:
-    """Return the value that begins here, and where it ends."""
-    quote = text[at : at + 1]
+def _value(text: str, offset: int, line: int) -> tuple[str, int]:
+    """Return the value that begins at `offset`, and the offset of its end."""
+    quote = text[offset : offset + 1]
     if quote not in {"'", '"'}:
-        found = _PLAIN.match(text, at)
-        assert found is not None  # it may be empty
-        signs = _SIGNS.findall(found[0])
-        while signs and signs[-1].isspace():  # one that was escaped belongs to the value
-            signs.pop()
-        plain = "".join(signs)
+        match = _PLAIN.match(text, offset)
+        assert match is not None  # the pattern also matches an empty value
+        characters = _SIGNS.findall(match[0])
+        while characters and characters[-1].isspace():  # escaped whitespace is part of the value
+            characters.pop()
+        plain = "".join(characters)
         if _COMMENT_BEHIND.search(plain):
             raise _BrokenLine(
                 line, "expected a value alone, but a comment stands behind it: it needs a line of its own."
             )
-        return _ESCAPED.sub(lambda one: "" if one[1] == "\n" else one[1], plain), found.end()
-    found = (_SINGLE if quote == "'" else _DOUBLE).match(text, at)
-    if found is None:
+        return _ESCAPED.sub(lambda escape: "" if escape[1] == "\n" else escape[1], plain), match.end()
+    match = (_SINGLE if quote == "'" else _DOUBLE).match(text, offset)
+    if match is None:
         raise _BrokenLine(line, f"expected a value that ends in {quote}, but it does not end.")
-    end = _end(_SPACE, text, found.end())
+    end = _end(_SPACE, text, match.end())
     if text[end : end + 1] not in {"", "\n"}:
         raise _BrokenLine(line, "expected nothing behind the closing quote; a comment needs a line of its own.")
     if quote == "'":
-        return found[1], end
-    return _ESCAPED.sub(lambda one: "" if one[1] == "\n" else one[1] if one[1] in '"\\`$' else one[0], found[1]), end
+        return match[1], end
+    return _ESCAPED.sub(lambda one: "" if one[1] == "\n" else one[1] if one[1] in '"\\`$' else one[0], match[1]), end
 
 
-def _end(pattern: re.Pattern[str], text: str, at: int) -> int:
-    found = pattern.match(text, at)
-    return at if found is None else found.end()
+def _end(pattern: re.Pattern[str], text: str, offset: int) -> int:
+    match = pattern.match(text, offset)
+    return offset if match is None else match.end()
 
 
 def line_of(name: str, value: str) -> str:

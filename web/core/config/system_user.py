@@ -1,4 +1,4 @@
-"""The account of the system under which the service works: root looks and writes with its rights."""
+"""Looks up the service's system account, and lets root read and write with that account's permissions."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from pathlib import Path
 
 
 def account_named(name: str) -> pwd.struct_passwd | None:
-    """Return an account of this machine, None where there is none."""
+    """Return the system account with this name, or None."""
     try:
         return pwd.getpwnam(name)
     except KeyError:
@@ -21,23 +21,23 @@ def account_named(name: str) -> pwd.struct_passwd | None:
 
 
 def own_account() -> str:
-    """Name the account that this process works as."""
+    """Return the name of this process's effective user."""
     return _name_of(os.geteuid())
 
 
 def group_of(name: str) -> str:
-    """Name the group of an account; one that is still to be made gets a group of its own name."""
+    """Return the name of an account's group. An account that does not exist yet will use its own name."""
     account = account_named(name)
     return name if account is None else _group_name(account.pw_gid)
 
 
 def owner_of(path: Path) -> str:
-    """Name the account to which a file belongs."""
+    """Return the name of a file's owner."""
     return _name_of(path.stat().st_uid)
 
 
 def owner_of_first(paths: Sequence[Path | None]) -> pwd.struct_passwd | None:
-    """Return to whom the first of these belongs that is there and not root's; None where all are."""
+    """Return the owner of the first path that exists and does not belong to root, or None."""
     for path in paths:
         if path is not None and path.exists() and path.stat().st_uid != 0:
             return account_named(owner_of(path))
@@ -46,7 +46,7 @@ def owner_of_first(paths: Sequence[Path | None]) -> pwd.struct_passwd | None:
 
 @contextmanager
 def acting_as(account: pwd.struct_passwd | None) -> Iterator[None]:
-    """Work with the rights of another account, as only root can; as oneself with None, or where one is not root."""
+    """Use another account's permissions inside the block. Do nothing for None, or if not running as root."""
     if account is None or os.geteuid() != 0 or account.pw_uid == 0:
         yield
         return
@@ -54,7 +54,7 @@ def acting_as(account: pwd.struct_passwd | None) -> Iterator[None]:
     os.setgroups(os.getgrouplist(account.pw_name, account.pw_gid))
     os.setegid(account.pw_gid)
     os.seteuid(account.pw_uid)
-    os.environ["HOME"] = account.pw_dir  # where the client of PostgreSQL looks for what it needs
+    os.environ["HOME"] = account.pw_dir  # the PostgreSQL client looks for its files there
     try:
         yield
     finally:
@@ -67,7 +67,7 @@ def acting_as(account: pwd.struct_passwd | None) -> Iterator[None]:
 
 
 def become(account: pwd.struct_passwd | None) -> bool:
-    """Work as another account from now on, as only root can; tells whether anything has changed by that."""
+    """Switch permanently to another account, which only root can do. Return whether the account changed."""
     if account is None or os.geteuid() != 0 or account.pw_uid == 0:
         return False
     os.initgroups(account.pw_name, account.pw_gid)
@@ -80,21 +80,22 @@ def become(account: pwd.struct_passwd | None) -> bool:
 
 
 def unreadable_program() -> Path | None:
-    """Return a part of the program that the present account may not read; None where it may read all."""
+    """Return a program file that the current account cannot read, or None if it can read them all."""
     parts = (Path(sys.executable), Path(os.__file__), Path(__file__))
     return next((path for path in parts if not may(path, os.R_OK)), None)
 
 
 def may(path: Path, mode: int) -> bool:
-    """Tell whether the present account may use a file so."""
+    """Return whether the current account has the permissions in `mode` for a path."""
     return os.access(path, mode, effective_ids=os.access in os.supports_effective_ids)
 
 
 def mending(path: Path, *, own: bool = False) -> str:
-    """Return the command by which root lets the present account use a file or folder that is there.
+    """Return the command with which root can give the current account access to a file or folder.
 
-    Empty, where it may already, or where there is nothing. What is to be its `own` it also writes to, or nobody else
-    reads it: keys, data, backups. Everything else is lent by its group.
+    The result is empty if the account already has access or the path does not exist. Use `as_owner` for paths that the
+    account writes or that must be private, such as keys, data and backups. Otherwise, access is granted through the
+    account's group.
     """
     path = path.absolute()
     for folder in reversed(path.parents):
@@ -115,15 +116,15 @@ def _own_group() -> str:
     return _group_name(os.getegid())
 
 
-def _group_name(number: int) -> str:
+def _group_name(group_id: int) -> str:
     try:
-        return grp.getgrgid(number).gr_name
+        return grp.getgrgid(group_id).gr_name
     except KeyError:
-        return str(number)
+        return str(group_id)
 
 
-def _name_of(number: int) -> str:
+def _name_of(user_id: int) -> str:
     try:
-        return pwd.getpwuid(number).pw_name
+        return pwd.getpwuid(user_id).pw_name
     except KeyError:
-        return str(number)
+        return str(user_id)

@@ -1,4 +1,4 @@
-"""The calendar of the civil service: holidays by area with their sources, working days, due dates counted in them."""
+"""Provides the civil service calendar: holidays by area, working days and due dates."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The calendar of the areas that a unit lies in: days off, working hours, and what is not announced yet."""
+"""Defines the calendar of a unit's areas, with holidays, working hours and unannounced holidays."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from workflows.core.calendar.working_hours import Hours, hours_on
 
 @dataclass(frozen=True, slots=True)
 class AwaitedDay:
-    """A day off that will come, but nobody has said yet on which day from `first` to `last`."""
+    """An unannounced holiday, which is expected on some day from `first` to `last`."""
 
     first: dt.date
     last: dt.date
@@ -22,7 +22,7 @@ class AwaitedDay:
 
 @dataclass(frozen=True, slots=True)
 class Calendar:
-    """What counts in an area by one revision of the calendar."""
+    """The holidays and working hours that apply to some areas in one calendar revision."""
 
     days_off: DaysOff
     announced_until: dt.date
@@ -39,11 +39,11 @@ class Calendar:
         return moment_of(day, self.hours_on(day).closes)
 
     def due_moment(self, day: dt.date) -> dt.datetime:
-        """Return until when something that is due on a day is on time, in UTC."""
+        """Return the last moment, in UTC, at which work that is due on this day is on time."""
         return moment_of(day, self.hours_on(day).due_at)
 
     def not_announced(self, start: dt.date, end: dt.date) -> bool:
-        """Tell whether a count from one day to another is provisional, because days off of that time may still come."""
+        """Return whether holidays may still be announced in a period, which makes its due date provisional."""
         first, last = sorted((start, end))
         return last > self.announced_until or any(day.first <= last and day.last >= first for day in self.awaited)
 
@@ -55,7 +55,7 @@ def calendar_of(
     awaited: Iterable[AwaitedDay],
     hours: Iterable[Hours],
 ) -> Calendar:
-    """Return the calendar of areas; offices open when their working hours say."""
+    """Build the calendar of some areas. The opening times come from their working hours."""
     settings, within = tuple(hours), tuple(areas)
     off = DaysOff(days_off, opens_at=lambda day: hours_on(day, settings, within).opens)
     return Calendar(off, announced_until, tuple(awaited), settings, within)

@@ -1,4 +1,4 @@
-"""A counted period line by line: stretches of days that count, numbered, and each day off between them."""
+"""Explains a due date by listing the ranges of counted days and the days off between them."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from workflows.core.calendar.working_days import DayOff
 
 @dataclass(frozen=True, slots=True)
 class SumLine:
-    """Days that count, from one number to another, or one day off that does not."""
+    """A range of counted days with their first and last `numbers`, or one skipped `day_off`."""
 
     first: dt.date
     last: dt.date
@@ -20,7 +20,7 @@ class SumLine:
 
 
 def lines_of(start: dt.date, due: dt.date, skipped: Sequence[DayOff]) -> Iterator[SumLine]:
-    """Yield the lines of a count in its order: forwards, or backwards where it is due before its start."""
+    """Yield the rows in counting order, which is backwards if the due date is before the start."""
     step = dt.timedelta(days=1 if due >= start else -1)
     off = {day.date: day for day in skipped}
     number, begins, day = (0, None, start + step) if start not in off else (-1, None, start)

@@ -1,4 +1,4 @@
-"""Changes of the calendar: days off and working hours are added and withdrawn; each is a revision."""
+"""Adds and withdraws holidays and working hours. Each change is saved as a calendar revision."""
 
 from __future__ import annotations
 
@@ -34,30 +34,30 @@ _ONE_AT_A_TIME: Final = text("SELECT pg_advisory_xact_lock(4921830056112)")
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Change:
-    """What one revision changes; to correct a day off is to withdraw it and to add the right one."""
+    """The changes of one revision. To correct a holiday, withdraw it and add the correct one."""
 
     add: Sequence[SeedHoliday] = ()
     withdraw: Sequence[int] = ()
-    """Numbers of days off in force."""
+    """The IDs of the holidays to withdraw, which must be in force."""
     hours: Sequence[Hours] = ()
     withdraw_hours: Sequence[int] = ()
     announced_until: dt.date | None = None
-    """Until when days off are announced now; as before, unless given."""
+    """The new date up to which holidays have been announced. None keeps the current date."""
 
     @property
     def closes(self) -> frozenset[tuple[dt.date, str]]:
-        """The days that it makes days off, with their areas."""
+        """The date and area of each added holiday, except for unannounced ones."""
         return frozenset((day.date, day.area) for day in self.add if day.until is None)
 
 
 CALENDAR_GUARD: Final = Hook[Callable[[Session, Change, str], None]]("calendar guard")
-"""A permission check that gets every change with its actor. The calendar itself knows no people."""
+"""A permission check that receives every change and its actor. The calendar does not know about users."""
 
 
 def seed_holidays(session: Session, now: dt.datetime) -> int:
-    """Write the shipped holidays into a calendar that has none yet; returns how many.
+    """Write the shipped holidays into an empty calendar, and return how many were added.
 
-    A calendar that was ever written is left as it is: what administrators corrected is not brought back.
+    A calendar that has any revision is left unchanged, so that administrators' corrections are not undone.
     """
     _wait_for_turn(session)
     if session.scalar(select(func.count()).select_from(CalendarRevision)):
@@ -69,33 +69,33 @@ def seed_holidays(session: Session, now: dt.datetime) -> int:
 
 
 def change_calendar(session: Session, change: Change, *, actor: str, note: str, now: dt.datetime) -> int:
-    """Write a change as one revision; returns its number.
+    """Save a change as one revision, and return the revision's ID.
 
     Args:
-        session: Where.
-        change: What is added and withdrawn.
-        actor: Who does it.
-        note: Why: the announcement it comes from.
-        now: When.
+        session: The database session.
+        change: The holidays and working hours to add and withdraw.
+        actor: The user who makes the change.
+        note: The reason, such as the announcement on which the change is based.
+        now: The time of the change.
 
     Raises:
-        HolidayNotFound: What is to be withdrawn is not in force.
-        HolidayRefused: A day off has no name, or stands in the calendar already.
+        HolidayNotFound: An entry to withdraw is not in force.
+        HolidayRefused: A holiday has no name or is already in the calendar.
     """
     if (guard := CALENDAR_GUARD.find()) is not None:
         guard(session, change, actor)
     _wait_for_turn(session)
     until = change.announced_until or announced_until_now(session)
     revision = _revise(session, until, actor=actor, note=note, now=now)
-    for table, numbers in ((Holiday, change.withdraw), (WorkingHours, change.withdraw_hours)):
-        for number in numbers:
-            _withdraw(session, table, number, revision)
+    for table, row_ids in ((Holiday, change.withdraw), (WorkingHours, change.withdraw_hours)):
+        for row_id in row_ids:
+            _withdraw(session, table, row_id, revision)
     seen: set[tuple[dt.date, str, str]] = set()
     for holiday in change.add:
         _check(session, holiday, seen)
     _add(session, change.add, revision)
-    for number in awaited_among(session, change.add):
-        _withdraw(session, Holiday, number, revision)
+    for row_id in awaited_among(session, change.add):
+        _withdraw(session, Holiday, row_id, revision)
     if change.hours:
         session.execute(insert(WorkingHours), [asdict(hours) | {"added_in": revision} for hours in change.hours])
     return revision
@@ -110,10 +110,10 @@ def add_holidays(
     now: dt.datetime,
     announced_until: dt.date | None = None,
 ) -> int:
-    """Add days off in one revision; returns how many.
+    """Add holidays in one revision, and return how many were added.
 
     Raises:
-        HolidayRefused: One has no name, or stands in the calendar already.
+        HolidayRefused: A holiday has no name or is already in the calendar.
     """
     change = Change(add=holidays, announced_until=announced_until)
     change_calendar(session, change, actor=actor, note=note, now=now)
@@ -121,16 +121,16 @@ def add_holidays(
 
 
 def withdraw_holiday(session: Session, holiday_id: int, *, actor: str, note: str, now: dt.datetime) -> None:
-    """Make a day off a working day again; it stays readable, with who withdrew it, when and why.
+    """Make a holiday a working day again. Its row is kept, with who withdrew it, when and why.
 
     Raises:
-        HolidayNotFound: No holiday in force has this number.
+        HolidayNotFound: No holiday in force has this ID.
     """
     change_calendar(session, Change(withdraw=[holiday_id]), actor=actor, note=note, now=now)
 
 
 def announced_until_now(session: Session) -> dt.date:
-    """Return until when holidays are announced; what is counted beyond it is provisional."""
+    """Return the date up to which holidays have been announced. Later due dates are provisional."""
     newest = session.scalar(select(CalendarRevision.announced_until).order_by(CalendarRevision.id.desc()).limit(1))
     return newest or ANNOUNCED_UNTIL
 
@@ -142,7 +142,10 @@ def _add(session: Session, holidays: Sequence[SeedHoliday], revision: int) -> No
 
 
 def awaited_among(session: Session, added: Sequence[SeedHoliday]) -> list[int]:
-    """Return the numbers of what was awaited and has its day now; other programs say its name at greater length."""
+    """Return the IDs of the unannounced holidays that get their date from the added holidays.
+
+    A partial match of the name is enough, because other programs use longer names.
+    """
     awaited = select(Holiday).where(Holiday.kind == str(Kind.AWAITED), Holiday.withdrawn_in.is_(None))
     days = [day for day in added if day.until is None]
     rows = session.scalars(awaited).all() if days else ()
@@ -150,7 +153,7 @@ def awaited_among(session: Session, added: Sequence[SeedHoliday]) -> list[int]:
 
 
 def settles(holiday: Holiday | SeedHoliday, awaited: Holiday) -> bool:
-    """Tell whether a holiday gives an awaited one its date."""
+    """Return whether a holiday supplies the date of an unannounced one."""
     return (
         awaited.until is not None
         and holiday.area == awaited.area
@@ -159,16 +162,17 @@ def settles(holiday: Holiday | SeedHoliday, awaited: Holiday) -> bool:
     )
 
 
-def _withdraw(session: Session, table: type[Holiday | WorkingHours], number: int, revision: int) -> None:
-    done = session.execute(
-        update(table).where(table.id == number, table.withdrawn_in.is_(None)).values(withdrawn_in=revision),
+def _withdraw(session: Session, table: type[Holiday | WorkingHours], row_id: int, revision: int) -> None:
+    result = session.execute(
+        update(table).where(table.id == row_id, table.withdrawn_in.is_(None)).values(withdrawn_in=revision),
         execution_options={"synchronize_session": False},
     )
-    if cast("CursorResult[object]", done).rowcount != 1:
-        raise HolidayNotFound(f"Expected a holiday in force with number {number}, but there is none.", id=number)
+    if cast("CursorResult[object]", result).rowcount != 1:
+        raise HolidayNotFound(f"Expected a holiday in force with number {row_id}, but there is none.", id=row_id)
 
 
 def _check(session: Session, holiday: SeedHoliday, seen: set[tuple[dt.date, str, str]]) -> None:
+    """Reject an invalid or duplicate holiday, and add a valid one to `seen`."""
     if not holiday.name.strip():
         raise HolidayRefused(f"Expected a name for the day off on {holiday.date}, but there is none.")
     if (holiday.kind is Kind.AWAITED) != (holiday.until is not None and holiday.until >= holiday.date):
@@ -196,16 +200,16 @@ def _revise(session: Session, announced_until: dt.date, *, actor: str, note: str
 
 
 def _is_known(session: Session, holiday: SeedHoliday) -> bool:
-    found = select(Holiday.id).where(
+    query = select(Holiday.id).where(
         Holiday.date == holiday.date,
         Holiday.area == holiday.area,
         Holiday.name == holiday.name,
         Holiday.withdrawn_in.is_(None),
     )
-    return session.scalar(found) is not None
+    return session.scalar(query) is not None
 
 
 def _wait_for_turn(session: Session) -> None:
-    """Let revisions be committed in the order of their numbers; on SQLite only one transaction writes anyway."""
+    """Make revisions commit in the order of their IDs. SQLite has only one writer and needs no lock."""
     if session.connection().dialect.name == "postgresql":
         session.execute(_ONE_AT_A_TIME)

@@ -1,4 +1,4 @@
-"""Counts periods as Thai law does: one pure function over a set of days off.
+"""Counts periods as Thai law prescribes, with pure functions over a set of days off.
 
 The first day is not counted. A period in working days counts working days only; one in calendar days, months or years
 that would end on a day off runs to the next working day. A period in months or years ends on the day before the one
@@ -19,18 +19,18 @@ from workflows.core.calendar.errors import PeriodTooLong
 from workflows.core.calendar.working_days import DayOff, DaysOff
 
 LONGEST: Final = 36_525
-"""Days of the longest period that is counted: a hundred years."""
+"""The number of days in the longest supported period, which is a hundred years."""
 
 _ONE: Final = dt.timedelta(days=1)
 _MONTHS_A_YEAR: Final = 12
-_LONGER_BY: Final = dt.timedelta(days=3)  # one month than another, at most
+_LONGER_BY: Final = dt.timedelta(days=3)
 
 
 class Unit(StrEnum):
-    """What a period is counted in."""
+    """The unit in which a period is counted."""
 
     WORKING = "working"  # days on which the offices are open
-    CALENDAR = "calendar"  # days
+    CALENDAR = "calendar"  # calendar days
     MONTHS = "months"
     YEARS = "years"
 
@@ -45,31 +45,32 @@ _LONGEST_IN: Final = {
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Count:
-    """A counted period: when it ends, and what it is the sum of."""
+    """The result of counting a period: its due date, and the days that were counted and skipped."""
 
     start: dt.date
     days: int
-    """How many of the unit; negative backwards."""
+    """The length of the period in `unit`. A negative length counts backwards."""
     unit: Unit
     due: dt.date
     counted: int
-    """How many days were counted towards the period, without sign."""
+    """The number of days that counted towards the period. It is never negative."""
     skipped: tuple[DayOff, ...]
-    """The days off between start and due that were not counted or that the end ran across, in the order of counting."""
+    """The days off that were not counted or that moved the due date, in counting order."""
 
 
 def count(start: dt.date, days: int, unit: Unit, days_off: DaysOff) -> Count:
-    """Count a period from a day and tell its sum.
+    """Count a period from a day, and return the due date with the details of the calculation.
 
     Args:
         start: The day of the event that starts the period; it is not counted.
-        days: How many days, months or years; negative counts backwards, 0 is the start itself, or the next working day.
-        unit: What is counted. Days off within a period that is not in working days count; only those across which its
-            end runs are skipped.
+        days: The number of days, months or years. A negative number counts backwards. Zero gives the start itself, or
+            the next working day if the start is a day off.
+        unit: The unit of `days`. Unless it is working days, days off within the period count, and only those at its end
+            are skipped.
         days_off: The days off of the area.
 
     Raises:
-        PeriodTooLong: It reaches further than a hundred years, or out of the calendar.
+        PeriodTooLong: The period exceeds a hundred years or the range of supported dates.
     """
     if abs(days) > _LONGEST_IN[unit]:
         raise PeriodTooLong(
@@ -80,26 +81,28 @@ def count(start: dt.date, days: int, unit: Unit, days_off: DaysOff) -> Count:
         if unit is Unit.WORKING:
             due = days_off.shift(start, days) if days else days_off.next_working(start)
             counted = abs(days)
-            first = start.toordinal() + step if days else start.toordinal()
+            first_ordinal = start.toordinal() + step if days else start.toordinal()
         else:
             end = end_of_period(start, days, unit)
             due = days_off.last_working(end) if days < 0 else days_off.next_working(end)
             counted = abs((end - start).days)
-            first = end.toordinal()
+            first_ordinal = end.toordinal()
     except (OverflowError, ValueError) as error:
         raise PeriodTooLong(
             f"Expected a period within the calendar, but {days} {unit} from {start} leave it.",
             days=days,
             unit=str(unit),
         ) from error
-    passed = (days_off.find(dt.date.fromordinal(day)) for day in range(first, due.toordinal() + step, step))
+    days_off_passed = (
+        days_off.find(dt.date.fromordinal(day)) for day in range(first_ordinal, due.toordinal() + step, step)
+    )
     return Count(
         start=start,
         days=days,
         unit=unit,
         due=due,
         counted=counted,
-        skipped=tuple(day for day in passed if day is not None),
+        skipped=tuple(day for day in days_off_passed if day is not None),
     )
 
 
@@ -112,14 +115,18 @@ def end_of_period(start: dt.date, number: int, unit: Unit) -> dt.date:
 
 
 def _months_after(start: dt.date, months: int) -> dt.date:
-    begins = start + _ONE  # the day after the event is the first that counts
-    year, month = _month(begins, months)
-    last = calendar.monthrange(year, month)[1]
-    return dt.date(year, month, begins.day) - _ONE if begins.day <= last else dt.date(year, month, last)
+    first_day = start + _ONE  # the day after the event is the first that counts
+    year, month = _month(first_day, months)
+    month_length = calendar.monthrange(year, month)[1]
+    return (
+        dt.date(year, month, first_day.day) - _ONE
+        if first_day.day <= month_length
+        else dt.date(year, month, month_length)
+    )
 
 
 def _months_before(end: dt.date, months: int) -> dt.date:
-    """Return the latest day from which a period of so many months is over by a day."""
+    """Return the latest start date from which a period of `months` ends on or before `end`."""
     year, month = _month(end, -months)
     day = dt.date(year, month, min(end.day, calendar.monthrange(year, month)[1])) + _LONGER_BY
     while _months_after(day, months) > end:
@@ -127,6 +134,7 @@ def _months_before(end: dt.date, months: int) -> dt.date:
     return day
 
 
-def _month(day: dt.date, later: int) -> tuple[int, int]:
-    years, month = divmod(day.month - 1 + later, _MONTHS_A_YEAR)
+def _month(day: dt.date, months: int) -> tuple[int, int]:
+    """Return the year and month that are `months` after a day's month."""
+    years, month = divmod(day.month - 1 + months, _MONTHS_A_YEAR)
     return day.year + years, month + 1

@@ -1,4 +1,4 @@
-"""The calendar as a change would make it, for looking at what the change does before it is made."""
+"""Previews the calendar that a change would produce, without saving the change."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from workflows.core.calendar.working_hours import Hours
 
 
 class Draft:
-    """Reads calendars with a change that was not made."""
+    """Reads calendars as if an unsaved change had been applied."""
 
     def __init__(self, session: Session, change: Change) -> None:
         self._session = session
@@ -34,9 +34,9 @@ class Draft:
         self._hours = (*(_hours(row) for row in hours), *change.hours)
 
     def calendar_of(self, areas: Sequence[str]) -> Calendar:
-        """Return the calendar of areas as it would be."""
-        every: tuple[Holiday | SeedHoliday, ...] = (*self._held, *self._change.add)
-        days = [day for day in every if day.area in areas]
+        """Return the calendar that these areas would have after the change."""
+        all_holidays: tuple[Holiday | SeedHoliday, ...] = (*self._held, *self._change.add)
+        days = [day for day in all_holidays if day.area in areas]
         return calendar_of(
             areas,
             (DayOff(day.date, day.name, day.source) for day in days if day.until is None),

@@ -1,4 +1,4 @@
-"""Due dates as diagrams write them, in working days of the unit; and how late something is in those days."""
+"""Resolves the due dates in diagrams, and measures delays, in the working days of a unit."""
 
 from __future__ import annotations
 
@@ -22,32 +22,35 @@ if TYPE_CHECKING:
     from engine import Variables
 
 AreasOf = Callable[[Session, str], Sequence[str]]
-"""Names the areas that a unit lies in (`TH-52` → `TH`, `NORTH`, `TH-52`); the nation for a unit it does not know."""
+"""Returns the areas that contain a unit (`TH-52` → `TH`, `NORTH`, `TH-52`), or the nation for an unknown unit."""
 
 _UNIT: Final = "unit"
 _A_DAY: Final = re.compile(r"\d{4}-\d{2}-\d{2}", re.ASCII)
 
 
 class DueDates:
-    """Answers periods such as `working-days:<n>` from now in the unit of the variables, and ISO 8601."""
+    """Resolves ISO 8601 values and periods such as `working-days:<n>` to due dates.
+
+    A period is counted from now, by default in the calendar of the unit that the process variables name.
+    """
 
     def __init__(self, areas_of: AreasOf) -> None:
-        from engine import IsoCalendar  # brings the interpreter, which counting does not need
+        from engine import IsoCalendar  # This loads the interpreter, which counting alone does not need.
 
         self._areas_of = areas_of
         self._iso = IsoCalendar(BANGKOK)
 
     def resolve(self, session: Session, value: object, *, now: dt.datetime, variables: Variables) -> dt.datetime:
-        """Return the due moment in UTC: of a period when its last day is over in the unit, of a date when it is.
+        """Return the due moment in UTC. A period or date is due at the unit's due time on its last day.
 
         Raises:
-            ValueError: The value is no date, moment, duration or period.
+            ValueError: The value is not a date, moment, duration or period.
         """
         period, day = read_period(value), _whole_day(value)
         if period is None and day is None:
             return self._iso.resolve(session, value, now=now, variables=variables)
-        whose = (period.whose if period is not None else "") or str(variables.get(_UNIT) or "")
-        calendar = read_calendar(session, self._areas_of(session, whose))
+        unit_code = (period.whose if period is not None else "") or str(variables.get(_UNIT) or "")
+        calendar = read_calendar(session, self._areas_of(session, unit_code))
         if period is None:
             assert day is not None
             return calendar.due_moment(day)
@@ -57,7 +60,7 @@ class DueDates:
             raise ValueError(error.message) from error
 
     def spell(self, session: Session, value: object, *, now: dt.datetime, variables: Variables) -> object:  # noqa: ARG002
-        """Return a period with the unit whose days off count, so that it can be counted again."""
+        """Add the code of the unit whose calendar applies to a period, so that it can be recalculated."""
         period = read_period(value)
         if period is None:
             return value
@@ -65,29 +68,29 @@ class DueDates:
 
 
 def _whole_day(value: object) -> dt.date | None:
-    """Return the day that a due date names, None where it says a moment or another thing."""
+    """Return the value as a date, or None if it includes a time or is not a date."""
     if isinstance(value, str) and _A_DAY.fullmatch(value.strip()):
         return dt.date.fromisoformat(value.strip())
     return value if isinstance(value, dt.date) and not isinstance(value, dt.datetime) else None
 
 
 def due_of(period: Period, start: dt.date, calendar: Calendar) -> dt.datetime:
-    """Return the moment at which a period from a day is over, in UTC.
+    """Return the moment, in UTC, at which a period that is counted from `start` ends.
 
     Raises:
-        PeriodTooLong: It reaches further than a hundred years.
+        PeriodTooLong: The period exceeds a hundred years.
     """
     return calendar.due_moment(count(start, period.number, period.unit, calendar.days_off).due)
 
 
 class WorkingDaysBetween:
-    """Counts the working days of a unit after the day of one moment up to and with that of a later one."""
+    """Counts a unit's working days between two moments, excluding the first day and including the last."""
 
     def __init__(self, areas_of: AreasOf) -> None:
         self._areas_of = areas_of
 
     def __call__(self, session: Session, start: dt.datetime, end: dt.datetime, unit: str) -> int:
-        """Return how many; 0 when the second moment is not on a later day."""
+        """Return the number of working days, or 0 if `end` is not on a later day than `start`."""
         first, last = day_of(start), day_of(end)
         if last <= first:
             return 0
@@ -95,17 +98,17 @@ class WorkingDaysBetween:
 
 
 class UnitCalendar:
-    """The working days of units, as expressions count them; without a session by the shipped calendar."""
+    """Counts the working days of units for expressions. Without a session, it uses the shipped calendar."""
 
     def __init__(self, areas_of: Callable[[str], Sequence[str]]) -> None:
         self._areas_of = areas_of
 
     def add(self, session: Session | None, day: dt.date, count: int, unit: str) -> dt.date:
-        """Return the day so many working days of a unit after a day; before it, where negative."""
+        """Return the date `count` working days after a day, or before it if `count` is negative."""
         return self._days_off(session, unit).shift(day, count)
 
     def between(self, session: Session | None, start: dt.date, end: dt.date, unit: str) -> int:
-        """Return how many working days of a unit lie after a day up to and with another; negative backwards."""
+        """Count a unit's working days after `start`, up to and including `end`. Backwards counts are negative."""
         return self._days_off(session, unit).between(start, end)
 
     def _days_off(self, session: Session | None, unit: str) -> DaysOff:

@@ -1,4 +1,4 @@
-"""What the calendar refuses, and why."""
+"""Defines the errors of the calendar."""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Late means late by one's own fault: the one rule from when lateness is counted, for pages, boards and messages."""
+"""Defines when work counts as late, for pages, dashboards and notifications.
+
+An assignee is not responsible for a delay that occurred before the work reached them.
+"""
 
 from __future__ import annotations
 
@@ -6,22 +9,27 @@ import datetime as dt
 from typing import overload
 
 
-def came_late(due: dt.datetime | None, came: dt.datetime | None) -> bool:
-    """Tell whether the date of some work had passed before it came."""
-    return due is not None and came is not None and came > due
+def came_late(due: dt.datetime | None, received_at: dt.datetime | None) -> bool:
+    """Return whether the work was already overdue when it was received."""
+    return due is not None and received_at is not None and received_at > due
 
 
 @overload
-def late_from(due: dt.datetime, came: dt.datetime | None) -> dt.datetime: ...
+def late_from(due: dt.datetime, received_at: dt.datetime | None) -> dt.datetime: ...
 @overload
-def late_from(due: dt.datetime | None, came: dt.datetime | None) -> dt.datetime | None: ...
-def late_from(due: dt.datetime | None, came: dt.datetime | None) -> dt.datetime | None:
-    """Return from when days of lateness are counted: the due moment, or when the work came if that was later."""
-    return came if came_late(due, came) else due
+def late_from(due: dt.datetime | None, received_at: dt.datetime | None) -> dt.datetime | None: ...
+def late_from(due: dt.datetime | None, received_at: dt.datetime | None) -> dt.datetime | None:
+    """Return the moment from which a delay is counted: the later of `due` and `received_at`."""
+    return received_at if came_late(due, received_at) else due
 
 
-def how_pressing(due: dt.datetime | None, came: dt.datetime, now: dt.datetime) -> tuple[int, dt.datetime, dt.datetime]:
-    """Return the place of some work in the order of urgency: what is late by one's own fault first, then by date."""
+def how_pressing(
+    due: dt.datetime | None, received_at: dt.datetime, now: dt.datetime
+) -> tuple[int, dt.datetime, dt.datetime]:
+    """Return a key that sorts work by urgency.
+
+    Work that became overdue after it was received comes first, then other work by due date, then work without one.
+    """
     if due is None:
-        return 2, came, came
-    return 0 if came <= due < now else 1, due, came
+        return 2, received_at, received_at
+    return 0 if received_at <= due < now else 1, due, received_at

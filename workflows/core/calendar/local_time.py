@@ -1,4 +1,4 @@
-"""Days and moments of Thailand: its zone, when a day and a business day end, and the year as it is written."""
+"""Converts between UTC and Thailand's local days, office hours and Buddhist Era years."""
 
 from __future__ import annotations
 
@@ -14,11 +14,11 @@ END_OF_DAY: Final = dt.time(23, 59, 59)
 NIGHT_BEGINS: Final = dt.time(20, 0)
 OFFICE_OPENS: Final = dt.time(8, 30)
 OFFICE_CLOSES: Final = dt.time(16, 30)
-"""Office hours of the civil service; announcement of the Prime Minister's Office on working hours and holidays."""
+"""The office hours follow the announcement of the Prime Minister's Office on working hours and holidays."""
 
 
 def day_of(moment: dt.datetime) -> dt.date:
-    """Return the day in Thailand that an aware moment lies in."""
+    """Return the date in Thailand at a timezone-aware moment."""
     return moment.astimezone(BANGKOK).date()
 
 
@@ -28,12 +28,12 @@ def moment_of(day: dt.date, time: dt.time) -> dt.datetime:
 
 
 def end_of(day: dt.date) -> dt.datetime:
-    """Return the moment at which a day in Thailand is over, in UTC: until then something due that day is on time."""
+    """Return the end of a day in Thailand, in UTC. Work that is due on that day is on time until then."""
     return moment_of(day, END_OF_DAY)
 
 
 def is_in_time(moment: dt.datetime, due: dt.datetime) -> bool:
-    """Tell whether something done at a moment is on time: the last second of a day belongs to it as a whole."""
+    """Return whether work done at a moment is on time. The whole of the last second counts as on time."""
     return moment.replace(microsecond=0) <= due
 
 
@@ -43,10 +43,10 @@ def end_of_business(day: dt.date) -> dt.datetime:
 
 
 def year_of(year: int, *, fiscal: bool = False) -> tuple[dt.date, dt.date]:
-    """Return the first and last day of a year of the Buddhist era; a fiscal year begins on 1 October before.
+    """Return the first and last day of a Buddhist Era year. A fiscal year starts on the previous 1 October.
 
     Raises:
-        YearUnknown: No calendar has it.
+        YearUnknown: The year is outside the range of supported dates.
     """
     try:
         if fiscal:

@@ -9,29 +9,29 @@ from engine import Base
 from workflows.core.database.columns import BIG, Day, Key, Moment, Ref, Time, Txt
 from workflows.core.database.running_command import FromRequest
 
-# As a literal, because a partial index serves only a query that says the same words.
+# This is literal SQL, because a partial index is used only by queries that have exactly the same condition.
 IN_FORCE = text("withdrawn_in IS NULL")
 
 
 class CalendarRevision(Base, FromRequest):
-    """One change of the calendar: who made it, when, and until when holidays were announced then."""
+    """One change to the calendar, with its author, time and the end of the announced period."""
 
     __tablename__ = "cal_revision"
 
     id: Mapped[Key]
-    stamp: Mapped[Txt] = mapped_column(unique=True)  # names the content for good, whatever happens to the number
+    stamp: Mapped[Txt] = mapped_column(unique=True)  # identifies the content, even if the ID is reused
     at: Mapped[Moment]
     by: Mapped[Txt]
     note: Mapped[Txt]
-    announced_until: Mapped[Day]  # what is counted beyond it is provisional
+    announced_until: Mapped[Day]  # later due dates are provisional
 
 
 class Holiday(Base):
-    """A day off of an area; it is never changed, only withdrawn, so that every earlier count can be repeated."""
+    """A holiday in an area. It is withdrawn instead of edited, so earlier calculations can be repeated."""
 
     __tablename__ = "cal_holiday"
     __table_args__ = (
-        # One reason stands once for a day and area; also how a year is listed.
+        # A name is unique for a date and area. The index also serves to list the holidays of a year.
         Index(
             "uq_cal_holiday_in_force",
             "date",
@@ -48,15 +48,15 @@ class Holiday(Base):
     area: Mapped[Txt]  # TH, a region (NORTH) or a province (TH-50)
     name: Mapped[Txt]
     kind: Mapped[Txt]
-    source: Mapped[Txt | None]  # None: not known, never a guess
+    source: Mapped[Txt | None]  # None if unknown; a source is never guessed
     announced_on: Mapped[Day | None]
-    until: Mapped[Day | None]  # of a day that is awaited: it will be one from `date` to this
+    until: Mapped[Day | None]  # an unannounced holiday is expected between `date` and this day
     added_in: Mapped[Ref] = mapped_column(ForeignKey("cal_revision.id"))
     withdrawn_in: Mapped[int | None] = mapped_column(BIG, ForeignKey("cal_revision.id"))
 
 
 class WorkingHours(Base):
-    """The working hours of an area from a day on; never changed, only withdrawn."""
+    """The working hours of an area from a given date. A row is withdrawn instead of edited."""
 
     __tablename__ = "cal_hours"
 
@@ -65,6 +65,6 @@ class WorkingHours(Base):
     valid_from: Mapped[Day]
     opens: Mapped[Time]
     closes: Mapped[Time]
-    due_at: Mapped[Time]  # until when something due that day is on time
+    due_at: Mapped[Time]  # the latest time at which work due that day is on time
     added_in: Mapped[Ref] = mapped_column(ForeignKey("cal_revision.id"))
     withdrawn_in: Mapped[int | None] = mapped_column(BIG, ForeignKey("cal_revision.id"))

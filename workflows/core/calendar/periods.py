@@ -1,4 +1,7 @@
-"""A period as diagrams write it and clocks keep it: `working-days:5`, `months:3`; `working-days:5@TH-52` says whose."""
+"""Parses and formats the periods used in diagrams and deadlines, such as `working-days:5` or `months:3`.
+
+A suffix, as in `working-days:5@TH-52`, names the unit whose calendar applies.
+"""
 
 from __future__ import annotations
 
@@ -17,18 +20,18 @@ WORDS: Final = {
     Unit.MONTHS: "months",
     Unit.YEARS: "years",
 }
-_UNITS: Final = {word: unit for unit, word in WORDS.items()}
+_UNITS: Final = {prefix: unit for unit, prefix in WORDS.items()}
 _A_PERIOD: Final = re.compile(rf"({'|'.join(_UNITS)}):\s*([+-]?[0-9]{{1,9}})(?:@([\w-]+))?", re.ASCII)
 
 
 @dataclass(frozen=True, slots=True)
 class Period:
-    """So many days, months or years; negative backwards."""
+    """A number of days, months or years. A negative number counts backwards."""
 
     number: int
     unit: Unit
     whose: str = ""
-    """The code of whose days off count; empty where that goes without saying."""
+    """The code of the unit whose calendar applies, or empty if the context determines the unit."""
 
     @override
     def __str__(self) -> str:
@@ -36,29 +39,29 @@ class Period:
 
 
 THAT_DAY: Final = Period(0, Unit.CALENDAR)
-"""The day itself, or the next working one where offices are closed then."""
+"""A period that ends on its start date, or on the next working day if the offices are closed then."""
 
 
 class CountedDate(str):
-    """A due date as its diagram writes it, that knows of which period from which day it is the sum."""
+    """The text of a diagram's due date rule, with the period and start date that the rule evaluated to."""
 
     __slots__ = ("period", "since")
     period: Period
     since: dt.date
 
     def __new__(cls, rule: str, period: Period, since: dt.date) -> Self:
-        """Return the words of a rule with what they came to."""
+        """Attach the period and start date to the text of a rule."""
         made = super().__new__(cls, rule)
         made.period, made.since = period, since
         return made
 
     @override
     def __reduce__(self) -> tuple[Any, ...]:
-        """Return what makes a copy."""
+        """Return the class and its arguments, for copying and pickling."""
         return CountedDate, (str(self), self.period, self.since)
 
 
 def read_period(text: object) -> Period | None:
-    """Return the period that a text says, None where it says another thing, such as a date."""
-    found = _A_PERIOD.fullmatch(text) if isinstance(text, str) else None
-    return Period(int(found[2]), _UNITS[found[1]], found[3] or "") if found else None
+    """Parse a period. Return None for anything else, such as a date."""
+    match = _A_PERIOD.fullmatch(text) if isinstance(text, str) else None
+    return Period(int(match[2]), _UNITS[match[1]], match[3] or "") if match else None

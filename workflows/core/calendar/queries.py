@@ -1,4 +1,4 @@
-"""Reads of the calendar for pages and files: the days off of a time, working hours, and who changed what when."""
+"""Queries holidays, working hours and calendar revisions for pages and exports."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ MOST: Final = 10_000
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class HeldHoliday:
-    """A day off as it stands in the calendar."""
+    """A holiday as it is stored in the calendar."""
 
     id: int
     date: dt.date
@@ -40,7 +40,7 @@ class HeldHoliday:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Revision:
-    """A change of the calendar: who, when, why, and what it added and withdrew."""
+    """A summary of a calendar revision, with the numbers of holidays that it added and withdrew."""
 
     id: int
     at: dt.datetime
@@ -53,25 +53,25 @@ class Revision:
 
 
 def holidays_of(session: Session, first: dt.date, last: dt.date, areas: Sequence[str] = ()) -> list[HeldHoliday]:
-    """Return the days off in force from one day to another, by date; those of all areas unless some are given."""
-    found = (
+    """Return the holidays in force in a date range, ordered by date. Empty `areas` means all areas."""
+    query = (
         select(Holiday.__table__)
         .where(Holiday.withdrawn_in.is_(None), Holiday.date.between(first, last))
         .order_by(Holiday.date, Holiday.area, Holiday.id)
         .limit(MOST)
     )
-    rows = session.execute(found.where(Holiday.area.in_(areas)) if areas else found)
+    rows = session.execute(query.where(Holiday.area.in_(areas)) if areas else query)
     return [_held(row) for row in rows]
 
 
 def get_holiday(session: Session, holiday_id: int) -> HeldHoliday:
-    """Return a day off in force.
+    """Return a holiday that is in force.
 
     Raises:
-        HolidayNotFound: There is none with this number.
+        HolidayNotFound: No holiday in force has this ID.
     """
-    found = select(Holiday.__table__).where(Holiday.id == holiday_id, Holiday.withdrawn_in.is_(None))
-    row = session.execute(found).first()
+    query = select(Holiday.__table__).where(Holiday.id == holiday_id, Holiday.withdrawn_in.is_(None))
+    row = session.execute(query).first()
     if row is None:
         raise HolidayNotFound(
             f"Expected a holiday in force with number {holiday_id}, but there is none.", id=holiday_id
@@ -80,31 +80,31 @@ def get_holiday(session: Session, holiday_id: int) -> HeldHoliday:
 
 
 def changed_in(session: Session, revision: int, *, limit: int = 500) -> list[HeldHoliday]:
-    """Return what a revision added and withdrew."""
-    found = select(Holiday.__table__).where(or_(Holiday.added_in == revision, Holiday.withdrawn_in == revision))
-    return [_held(row) for row in session.execute(found.order_by(Holiday.date, Holiday.id).limit(limit))]
+    """Return the holidays that a revision added or withdrew."""
+    query = select(Holiday.__table__).where(or_(Holiday.added_in == revision, Holiday.withdrawn_in == revision))
+    return [_held(row) for row in session.execute(query.order_by(Holiday.date, Holiday.id).limit(limit))]
 
 
 def hours_of(session: Session) -> Sequence[WorkingHours]:
     """Return the working hours that are set, by area and day."""
-    found = select(WorkingHours).where(WorkingHours.withdrawn_in.is_(None))
+    query = select(WorkingHours).where(WorkingHours.withdrawn_in.is_(None))
     return session.scalars(
-        found.order_by(WorkingHours.area, WorkingHours.valid_from, WorkingHours.id).limit(MOST)
+        query.order_by(WorkingHours.area, WorkingHours.valid_from, WorkingHours.id).limit(MOST)
     ).all()
 
 
 def revisions(
     session: Session, *, before: int | None = None, only: int | None = None, limit: int = 20
 ) -> list[Revision]:
-    """Return the changes of the calendar, the newest first; `before` is the last of the page before."""
-    found = select(CalendarRevision).order_by(CalendarRevision.id.desc()).limit(limit)
+    """Return calendar revisions, newest first. `before` is the last ID on the previous page."""
+    query = select(CalendarRevision).order_by(CalendarRevision.id.desc()).limit(limit)
     if before is not None:
-        found = found.where(CalendarRevision.id < before)
+        query = query.where(CalendarRevision.id < before)
     if only is not None:
-        found = found.where(CalendarRevision.id == only)
-    rows = session.scalars(found).all()
-    numbers = [row.id for row in rows]
-    added, withdrawn = (_counts(session, column, numbers) for column in (Holiday.added_in, Holiday.withdrawn_in))
+        query = query.where(CalendarRevision.id == only)
+    rows = session.scalars(query).all()
+    revision_ids = [row.id for row in rows]
+    added, withdrawn = (_counts(session, column, revision_ids) for column in (Holiday.added_in, Holiday.withdrawn_in))
     return [
         Revision(
             id=row.id,
@@ -120,9 +120,9 @@ def revisions(
     ]
 
 
-def _counts(session: Session, column: Any, numbers: Sequence[int]) -> dict[int, int]:
-    found = select(column, func.count()).where(column.in_(numbers)).group_by(column)
-    return {row[0]: row[1] for row in session.execute(found)}
+def _counts(session: Session, column: Any, revision_ids: Sequence[int]) -> dict[int, int]:
+    query = select(column, func.count()).where(column.in_(revision_ids)).group_by(column)
+    return {row[0]: row[1] for row in session.execute(query)}
 
 
 def _held(row: Row[Any]) -> HeldHoliday:

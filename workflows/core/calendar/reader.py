@@ -1,4 +1,4 @@
-"""Reads the days off of areas; a calendar that did not change costs one small question a transaction."""
+"""Reads and caches the calendars of areas. An unchanged calendar costs one small query per transaction."""
 
 from __future__ import annotations
 
@@ -34,7 +34,10 @@ class _Revision:
 
 
 def read_calendar(session: Session, areas: Sequence[str]) -> Calendar:
-    """Return the calendar in force for areas (`TH`, a region, a province); the shipped one before any was written."""
+    """Return the calendar in force for areas such as `TH`, a region and a province.
+
+    The shipped calendar is used if the database has no revision yet.
+    """
     revision = _newest(session)
     if revision is None:
         return shipped_calendar(tuple(areas))
@@ -44,21 +47,21 @@ def read_calendar(session: Session, areas: Sequence[str]) -> Calendar:
 
 
 def own_hours(session: Session) -> frozenset[str]:
-    """Return the areas and offices for which working hours are set; read once for each revision of the calendar."""
+    """Return the areas and offices that have their own working hours. The result is cached per revision."""
     revision = _newest(session)
     if revision is None:
         return frozenset()
-    found = _with_hours.get(revision.stamp)
-    if found is None:
+    area_codes = _with_hours.get(revision.stamp)
+    if area_codes is None:
         areas = session.scalars(select(WorkingHours.area).where(*in_force(WorkingHours, revision.id)).distinct())
-        found = frozenset(areas)
-        _with_hours.put(revision.stamp, found)
-    return found
+        area_codes = frozenset(areas)
+        _with_hours.put(revision.stamp, area_codes)
+    return area_codes
 
 
 @cache
 def shipped_calendar(areas: tuple[str, ...]) -> Calendar:
-    """Return the calendar of areas as the product is shipped with it, without a database."""
+    """Return the shipped calendar of these areas, without using the database."""
     return Calendar(
         DaysOff(holiday.as_day_off() for holiday in shipped_holidays() if holiday.area in areas),
         ANNOUNCED_UNTIL,
@@ -69,12 +72,15 @@ def shipped_calendar(areas: tuple[str, ...]) -> Calendar:
 
 @dataclass(frozen=True, slots=True)
 class _Content:
-    """The days off and working hours of all areas by one revision: after a change many areas are asked for at once."""
+    """The holidays and working hours of all areas in one revision.
+
+    They are loaded together, because the calendars of many areas are needed right after a change.
+    """
 
     days: Sequence[Row[Any]]
     hours: Sequence[Hours]
     areas: frozenset[str]
-    """Those that have any of their own; most provinces have none and share the calendar of their region."""
+    """The areas that have their own entries. Most provinces have none and share their region's calendar."""
 
 
 # A revision's stamp identifies its content in any database.
@@ -84,12 +90,12 @@ _calendars: Final = Cache[tuple[str, tuple[str, ...]], Calendar](256)
 
 
 def _newest(session: Session) -> _Revision | None:
-    """Return the newest revision, asked for once a transaction."""
+    """Return the newest revision, which is queried only once per transaction."""
     connection = session.connection()
     transaction = connection.get_transaction()
-    asked: tuple[RootTransaction | None, _Revision | None] | None = session.info.get(_IN_SESSION)
-    if asked is not None and asked[0] is transaction:
-        return asked[1]
+    cached: tuple[RootTransaction | None, _Revision | None] | None = session.info.get(_IN_SESSION)
+    if cached is not None and cached[0] is transaction:
+        return cached[1]
     session.flush()
     row = _NEWEST.row(connection, {})
     revision = _Revision(**row) if row is not None else None
@@ -98,13 +104,13 @@ def _newest(session: Session) -> _Revision | None:
 
 
 def forget(session: Session) -> None:
-    """Ask again in this transaction: the calendar was changed in it."""
+    """Clear the cached revision after the current transaction has changed the calendar."""
     session.info.pop(_IN_SESSION, None)
 
 
 def _content(session: Session, revision: _Revision) -> _Content:
-    found = _contents.get(revision.stamp)
-    if found is None:
+    content = _contents.get(revision.stamp)
+    if content is None:
         days: Sequence[Any] = session.execute(
             select(Holiday.area, Holiday.date, Holiday.until, Holiday.name, Holiday.source)
             .where(*in_force(Holiday, revision.id))
@@ -117,23 +123,23 @@ def _content(session: Session, revision: _Revision) -> _Content:
             Hours(area=row.area, valid_from=row.valid_from, opens=row.opens, closes=row.closes, due_at=row.due_at)
             for row in hours
         )
-        areas = frozenset(each.area for each in days) | {each.area for each in settings}
-        found = _Content(days, settings, areas)
-        _contents.put(revision.stamp, found)
-    return found
+        areas = frozenset(holiday.area for holiday in days) | {setting.area for setting in settings}
+        content = _Content(days, settings, areas)
+        _contents.put(revision.stamp, content)
+    return content
 
 
 def _of_areas(content: _Content, revision: _Revision, areas: Sequence[str]) -> Calendar:
-    held = [row for row in content.days if row.area in areas]
+    holidays = [row for row in content.days if row.area in areas]
     return calendar_of(
         areas,
-        (DayOff(row.date, row.name, row.source) for row in held if row.until is None),
+        (DayOff(row.date, row.name, row.source) for row in holidays if row.until is None),
         revision.announced_until,
-        (AwaitedDay(row.date, row.until, row.name) for row in held if row.until is not None),
+        (AwaitedDay(row.date, row.until, row.name) for row in holidays if row.until is not None),
         (hours for hours in content.hours if hours.area in areas),
     )
 
 
 def in_force(table: type[Holiday | WorkingHours], revision: int) -> tuple[ColumnElement[bool], ...]:
-    """Return the conditions of what a revision holds."""
+    """Return the SQL conditions for the rows that are in force in a revision."""
     return table.added_in <= revision, or_(table.withdrawn_in.is_(None), table.withdrawn_in > revision)

@@ -29,18 +29,18 @@ UNCONFIRMED: Final = "ยังไม่ได้ยืนยันกับป�
 
 
 class Kind(StrEnum):
-    """What kind of day off it is."""
+    """The kind of a holiday."""
 
     ANNUAL = "annual"
     SUBSTITUTION = "substitution"
     SPECIAL = "special"
     REGIONAL = "regional"
-    AWAITED = "awaited"  # it will come, but nobody has said yet on which day: none that counts
+    AWAITED = "awaited"  # expected but not yet announced, so it does not count as a day off
 
 
 @dataclass(frozen=True, slots=True)
 class SeedHoliday:
-    """A day off as shipped, or as somebody adds it."""
+    """A holiday to add to the calendar, either from the shipped file or from a user."""
 
     date: dt.date
     name: str
@@ -49,10 +49,10 @@ class SeedHoliday:
     source: str | None = None
     announced_on: dt.date | None = None
     until: dt.date | None = None
-    """Of a day that is awaited: it will be one from `date` to this."""
+    """For an unannounced holiday, the last possible date. `date` is then the first possible date."""
 
     def as_day_off(self) -> DayOff:
-        """Return it for counting."""
+        """Convert the holiday to the form that is used for counting days."""
         return DayOff(self.date, self.name, self.source)
 
 
@@ -89,5 +89,5 @@ def _holiday(row: Mapping[str, str]) -> SeedHoliday:
 
 
 def is_worked(name: str) -> bool:
-    """Tell whether the civil service works on a day off of others, or on its substitute, by its name."""
+    """Return whether the civil service works on the named holiday, such as Labour Day or its substitute."""
     return all(_WORKED.search(part) for part in name.split(";"))

@@ -1,4 +1,4 @@
-"""The days on which offices are closed, arranged so that counting across years costs no more than across days."""
+"""Counts working days. Counting across years takes no longer than counting across a few days."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _WEEKEND: Final = {5: "วันเสาร์", 6: "วันอาทิต�
 
 @dataclass(frozen=True, slots=True)
 class DayOff:
-    """A day on which the offices are closed, with what says so; None where the source is not known."""
+    """A day on which the offices are closed. `source` cites the announcement, or is None if unknown."""
 
     date: dt.date
     name: str
@@ -35,19 +35,19 @@ class DaysOff:
         self, holidays: Iterable[DayOff] = (), *, opens_at: Callable[[dt.date], dt.time] | None = None
     ) -> None:
         self._opens_at = opens_at
-        named: dict[dt.date, DayOff] = {}
+        holidays_by_date: dict[dt.date, DayOff] = {}
         for holiday in holidays:
-            known = named.get(holiday.date)
-            named[holiday.date] = holiday if known is None else _both(known, holiday)
-        self._named: Mapping[dt.date, DayOff] = named
-        # A holiday on a weekend takes nothing away.
-        self._weekdays = sorted(day.toordinal() for day in named if day.weekday() < _SATURDAY)
+            existing = holidays_by_date.get(holiday.date)
+            holidays_by_date[holiday.date] = holiday if existing is None else _both(existing, holiday)
+        self._named: Mapping[dt.date, DayOff] = holidays_by_date
+        # A holiday on a weekend does not reduce the number of working days.
+        self._weekdays = sorted(day.toordinal() for day in holidays_by_date if day.weekday() < _SATURDAY)
 
     def find(self, day: dt.date) -> DayOff | None:
-        """Return why a day is off, None where it is a working day; a holiday's name goes before the weekend's."""
-        named = self._named.get(day)
-        if named is not None:
-            return named
+        """Return the day off on a date, or None for a working day. A holiday takes priority over a weekend."""
+        holiday = self._named.get(day)
+        if holiday is not None:
+            return holiday
         weekend = _WEEKEND.get(day.weekday())
         return DayOff(day, weekend) if weekend is not None else None
 
@@ -56,34 +56,34 @@ class DaysOff:
         return moment_of(day, self._opens_at(day) if self._opens_at is not None else OFFICE_OPENS)
 
     def awake(self, moment: dt.datetime) -> dt.datetime:
-        """Return a moment where it lies in a working day before its night; else when the offices open next."""
+        """Return the moment if it is between opening time and night on a working day, or else the next opening."""
         day = day_of(moment)
         if self.is_working(day) and moment < moment_of(day, NIGHT_BEGINS):
             return max(moment, self.opening(day))
         return self.opening(self.next_working(day + dt.timedelta(days=1)))
 
     def is_working(self, day: dt.date) -> bool:
-        """Tell whether the offices are open."""
+        """Return whether the offices are open on a day."""
         return day.weekday() < _SATURDAY and day not in self._named
 
     def between(self, start: dt.date, end: dt.date) -> int:
-        """Count the working days after `start` up to and with `end`; negative where `end` is the earlier one."""
+        """Count the working days after `start`, up to and including `end`. Backwards counts are negative."""
         return self._upto(end.toordinal()) - self._upto(start.toordinal())
 
     def next_working(self, day: dt.date) -> dt.date:
-        """Return the day itself where it is a working day, else the next one."""
+        """Return the first working day on or after a day."""
         while not self.is_working(day):
             day += _ONE
         return day
 
     def last_working(self, day: dt.date) -> dt.date:
-        """Return the day itself where it is a working day, else the one before."""
+        """Return the last working day on or before a day."""
         while not self.is_working(day):
             day -= _ONE
         return day
 
     def shift(self, day: dt.date, working_days: int) -> dt.date:
-        """Return the day so many working days after a day (before it, where negative); 0 is the day itself."""
+        """Move a date by a number of working days, backwards if negative. Zero returns the date itself."""
         if working_days > 0:
             return self._at(self._upto(day.toordinal()) + working_days)
         if working_days < 0:
@@ -91,25 +91,25 @@ class DaysOff:
         return day
 
     def _upto(self, ordinal: int) -> int:
-        """Count the working days up to and with a day, from the beginning of the calendar, which was a Monday."""
+        """Count the working days from ordinal 1, which is a Monday, up to and including `ordinal`."""
         weeks, rest = divmod(ordinal, _WEEK)
         weekdays = weeks * _WORKING_DAYS_A_WEEK + min(rest, _WORKING_DAYS_A_WEEK)
         return weekdays - bisect_right(self._weekdays, ordinal)
 
     def _at(self, rank: int) -> dt.date:
-        """Return the working day of a rank, as `_upto` counts them."""
-        below = 0
+        """Return the working day for which `_upto` returns `rank`."""
+        holidays_skipped = 0
         while True:
-            # Without holidays it would be this weekday; each holiday before it moves it on.
-            weeks, rest = divmod(rank + below - 1, _WORKING_DAYS_A_WEEK)
+            # Each earlier holiday moves the result by one weekday. Repeat until no further holiday is passed.
+            weeks, rest = divmod(rank + holidays_skipped - 1, _WORKING_DAYS_A_WEEK)
             ordinal = weeks * _WEEK + rest + 1
-            found = bisect_right(self._weekdays, ordinal)
-            if found == below:
+            holidays_passed = bisect_right(self._weekdays, ordinal)
+            if holidays_passed == holidays_skipped:
                 return dt.date.fromordinal(ordinal)
-            below = found
+            holidays_skipped = holidays_passed
 
 
 def _both(first: DayOff, second: DayOff) -> DayOff:
-    """Two reasons for one day off."""
+    """Merge the names and sources of two holidays that fall on the same date."""
     sources = [source for source in (first.source, second.source) if source]
     return DayOff(first.date, f"{first.name}; {second.name}", "; ".join(dict.fromkeys(sources)) or None)

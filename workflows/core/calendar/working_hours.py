@@ -1,4 +1,4 @@
-"""Working hours of offices as dated settings: when they open and close, and at what time a due day is over."""
+"""Defines dated settings for when offices open and close, and for the time of day at which work is due."""
 
 from __future__ import annotations
 
@@ -19,23 +19,23 @@ class Hours:
     opens: dt.time
     closes: dt.time
     due_at: dt.time
-    """Until when something due that day is on time: the end of the business day, or of the day."""
+    """The latest time at which work due that day is on time, either closing time or the end of the day."""
 
 
 USUAL: Final = Hours(area="TH", valid_from=dt.date.min, opens=OFFICE_OPENS, closes=OFFICE_CLOSES, due_at=END_OF_DAY)
-"""What holds where nothing else is set: announcement of the Prime Minister's Office on working hours and holidays."""
+"""The default follows the announcement of the Prime Minister's Office on working hours and holidays."""
 
 
 def hours_on(day: dt.date, settings: Sequence[Hours], areas: Sequence[str]) -> Hours:
-    """Return the hours of a day: of the smallest area that has any by then, the newest of them.
+    """Return the newest working hours of the smallest area that has any in force on a day.
 
     Args:
-        day: Which.
-        settings: In the order in which they were made.
-        areas: From the largest to the smallest, as a unit lies in them.
+        day: The day to look up.
+        settings: The working hours, in the order in which they were created.
+        areas: The areas that contain the unit, from the largest to the smallest.
     """
     for area in reversed(areas):
-        known = [hours for hours in settings if hours.area == area and hours.valid_from <= day]
-        if known:
-            return max(enumerate(known), key=lambda each: (each[1].valid_from, each[0]))[1]
+        applicable = [hours for hours in settings if hours.area == area and hours.valid_from <= day]
+        if applicable:
+            return max(enumerate(applicable), key=lambda each: (each[1].valid_from, each[0]))[1]
     return USUAL

@@ -26,34 +26,34 @@ def bar_svg(value: Decimal | float, most: Decimal | float, least: Decimal | floa
     return element("svg", *parts, class_="chart-bar", width="100%", height=10, fill=paint(colour), aria_hidden="true")
 
 
-def bar_figure(chart: BarChart, words: Words) -> Figure:
+def bar_figure(chart: BarChart, texts: Words) -> Figure:
     """Return a table with a bar in each row, so that the browser wraps long labels."""
     low, high = _extent(bar.value for bar in chart.bars)
-    others: Colour = "edge" if any(bar.highlighted for bar in chart.bars) else "brand"
+    default_colour: Colour = "edge" if any(bar.highlighted for bar in chart.bars) else "brand"
     rows = [
         Row(
             Cell(bar.label, url=link(bar.url)),
-            [value_cell(bar.value, words, bar.note)],
+            [value_cell(bar.value, texts, bar.note)],
             bar.highlighted,
-            "" if bar.value is None else bar_svg(bar.value, high, low, "brand" if bar.highlighted else others),
+            "" if bar.value is None else bar_svg(bar.value, high, low, "brand" if bar.highlighted else default_colour),
         )
         for bar in chart.bars
     ]
-    headings = [chart.heading or words.item, chart.unit or words.value]
-    return Figure("bars", headings, rows, notes=[] if rows else [words.no_data])
+    headings = [chart.heading or texts.item, chart.unit or texts.value]
+    return Figure("bars", headings, rows, notes=[] if rows else [texts.no_data])
 
 
 def bar_drawing(figure: Figure) -> Drawing:
     """Return the table of a bar chart as one drawing, for documents."""
     values = [with_unit(row.cells[0].text, row.cells[0].note) for row in figure.rows]
-    column = min(WIDE / 3, max(map(text_width, [*values, figure.headings[1]])) + 1)
+    value_width = min(WIDE / 3, max(map(text_width, [*values, figure.headings[1]])) + 1)
     rows = [(figure.headings[0], figure.headings[1], True, "")]
     rows += [
         (row.heading.text, value, row.highlighted, row.bar) for row, value in zip(figure.rows, values, strict=True)
     ]
-    parts, top, width = [], 0, WIDE - column - 16
+    parts, top, width = [], 0, WIDE - value_width - 16
     for label, value, bold, bar in rows:
-        left, right, weight = wrapped(label, width), wrapped(value, column), 600 if bold else None
+        left, right, weight = wrapped(label, width), wrapped(value, value_width), 600 if bold else None
         for lines, x, anchor in ((left, 0, None), (right, WIDE, "end")):
             for index, line in enumerate(lines):
                 parts.append(text(line, x, top + 17 + index * LINE_HEIGHT, text_anchor=anchor, font_weight=weight))
@@ -64,34 +64,35 @@ def bar_drawing(figure: Figure) -> Drawing:
     return Drawing(canvas(WIDE, top, *parts), WIDE, top)
 
 
-def progress_figure(chart: Progress, words: Words) -> Figure:
+def progress_figure(chart: Progress, texts: Words) -> Figure:
     """Return a bar with marks for the target and the baseline. The legend gives all of its numbers."""
     low, high = _extent((chart.value, chart.target, chart.baseline))
     parts = [element("rect", y=6, width="100%", height=12, rx=2, fill=paint("edge"), fill_opacity=0.2)]
-    entries = [(element("rect", y=3, width=28, height=10, rx=2, fill=paint("brand")), words.latest, chart.value)]
+    entries = [(element("rect", y=3, width=28, height=10, rx=2, fill=paint("brand")), texts.latest, chart.value)]
     notes = []
     if chart.value is not None:
         parts.append(_bar(chart.value, low, high, y=6, height=12, fill=paint("brand")))
         gap = chart.value - chart.target if chart.lower_is_better else chart.target - chart.value
         notes.append(
-            words.remaining.format(f"{label_text(gap, words)} {chart.unit}".strip()) if gap > 0 else words.reached
+            texts.remaining.format(f"{label_text(gap, texts)} {chart.unit}".strip()) if gap > 0 else texts.reached
         )
-    for name, value, dashes in ((words.target, chart.target, None), (words.baseline, chart.baseline, "3 2")):
+    for name, value, dashes in ((texts.target, chart.target, None), (texts.baseline, chart.baseline, "3 2")):
         if value is not None:
-            at = min(99.6, max(0.4, _share(value, low, high)))
+            position = min(99.6, max(0.4, _share(value, low, high)))
             style = {"stroke": paint("ink"), "stroke_width": "2.5", "stroke_dasharray": dashes}
-            parts += [_rule(at, 6, 18, stroke=paint("surface"), stroke_width=5), _rule(at, 0, 24, **style)]
+            parts += [_rule(position, 6, 18, stroke=paint("surface"), stroke_width=5), _rule(position, 0, 24, **style)]
             entries.append((_rule(50, 0, 16, **style), name, value))
     svg = element("svg", *parts, width="100%", height=24, role="img", aria_label=chart.title)
-    rows = [Row(Cell(name), [value_cell(value, words)]) for _symbol, name, value in entries]
+    rows = [Row(Cell(name), [value_cell(value, texts)]) for _symbol, name, value in entries]
     legend = [
-        (swatch(symbol), f"{name}: {value_cell(value, words).text} {'' if value is None else chart.unit}".strip())
+        (swatch(symbol), f"{name}: {value_cell(value, texts).text} {'' if value is None else chart.unit}".strip())
         for symbol, name, value in entries
     ]
-    return Figure("progress", [words.item, chart.unit or words.value], rows, [Drawing(svg, WIDE, 24)], legend, notes)
+    return Figure("progress", [texts.item, chart.unit or texts.value], rows, [Drawing(svg, WIDE, 24)], legend, notes)
 
 
 def _extent(values: Iterable[Decimal | None]) -> tuple[Decimal, Decimal]:
+    """Return the lowest and highest value of a scale that includes zero and all values."""
     known = [Decimal(0), *(value for value in values if value is not None)]
     return min(known), max(known)
 

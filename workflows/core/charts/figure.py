@@ -54,10 +54,10 @@ class Figure:
     notes: Sequence[str] = ()
 
 
-def value_cell(value: Decimal | None, words: Words, note: str = "", url: str = "") -> Cell:
+def value_cell(value: Decimal | None, texts: Words, note: str = "", url: str = "") -> Cell:
     """Return the cell of a value. Without a value, the note says why there is none."""
     if value is None:
-        return Cell(note or words.no_data, url=link(url))
+        return Cell(note or texts.no_data, url=link(url))
     return Cell(format_trimmed(value), note, link(url))
 
 

@@ -43,7 +43,7 @@ def seats() -> Mapping[str, Position]:
 
 
 def has_outline(code: str) -> bool:
-    """Tell whether a map can show a province or a district."""
+    """Return whether a map can show a province or a district."""
     return code in outlines() or code.rpartition("-")[2] in seats()
 
 
@@ -60,7 +60,9 @@ def coarse_outline(province: str, cell: int) -> str:
     paths = []
     for ring in rings(province):
         corners = [(round(x / cell), round(y / cell)) for x, y in ring]
-        if steps := " ".join(f"{b[0] - a[0]} {b[1] - a[1]}" for a, b in pairwise(corners) if a != b):
+        if steps := " ".join(
+            f"{end[0] - start[0]} {end[1] - start[1]}" for start, end in pairwise(corners) if start != end
+        ):
             paths.append(f"M{corners[0][0]} {corners[0][1]}l{steps.replace(' -', '-')}z")
     return "".join(paths)
 
@@ -72,9 +74,10 @@ def point_of(latitude: float, longitude: float) -> Position:
 
 
 def is_in_province(province: str, latitude: float, longitude: float) -> bool:
-    """Tell whether a place is in a province or up to about 5 km from it, because the outlines are not exact."""
+    """Return whether a place is in a province or within about 5 km of it, since the outlines are inexact."""
     x, y = point_of(latitude, longitude)
     edges = [edge for ring in rings(province) for edge in pairwise([*ring, ring[0]])]
+    # A point is inside a polygon if a ray from it crosses an odd number of edges.
     crossed = sum(x < ax + (y - ay) * (bx - ax) / (by - ay) for (ax, ay), (bx, by) in edges if (ay > y) != (by > y))
     return crossed % 2 == 1 or any(math.dist(corner, (x, y)) <= _MARGIN for corner, _ in edges)
 

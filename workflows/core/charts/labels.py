@@ -25,15 +25,17 @@ _WIDTHS: Final = {
 
 def text_width(content: str) -> float:
     """Return a generous estimate of a text's width in Sarabun. Thai marks above and below a letter take no space."""
-    return FONT_SIZE * sum(_WIDTHS.get(sign, 0.66) for sign in str(content) if unicodedata.category(sign) != "Mn")
+    return FONT_SIZE * sum(
+        _WIDTHS.get(character, 0.66) for character in str(content) if unicodedata.category(character) != "Mn"
+    )
 
 
 def wrapped(content: str, width: float) -> list[str]:
     """Split a text into lines that fit a width."""
     rest, lines = " ".join(content.split()), []
     while (end := _fitting(rest, width)) < len(rest):
-        breaks = [found.start() for found in _BREAKS.finditer(rest, end // 2, end) if found.start()]
-        end = max(breaks, key=lambda at: (rest[at - 1] == " ", at), default=end)
+        breaks = [match.start() for match in _BREAKS.finditer(rest, end // 2, end) if match.start()]
+        end = max(breaks, key=lambda position: (rest[position - 1] == " ", position), default=end)
         lines.append(rest[:end].rstrip())
         rest = rest[end:].lstrip()
     return [*lines, rest]
@@ -62,12 +64,12 @@ class Labels:
 
     def place(self, content: str, centres: Iterable[tuple[float, float]], *, bold: bool = False) -> str:
         """Return the label at the first free position, or an empty string."""
-        half, rise = text_width(content) / 2 + 2, FONT_SIZE * 0.68
+        half_width, half_height = text_width(content) / 2 + 2, FONT_SIZE * 0.68
         left, top, right, bottom = self.bounds
-        for wanted, y in centres:
-            x = min(max(wanted, left + half), right - half)
-            box = (x - half, y - rise, x + half, y + rise)
-            inside = 2 * half <= right - left and top <= box[1] and box[3] <= bottom
+        for preferred_x, y in centres:
+            x = min(max(preferred_x, left + half_width), right - half_width)
+            box = (x - half_width, y - half_height, x + half_width, y + half_height)
+            inside = 2 * half_width <= right - left and top <= box[1] and box[3] <= bottom
             if inside and not any(_overlap(box, other) for other in self.taken):
                 self.taken.append(box)
                 return text(content, x, y + FONT_SIZE * 0.36, font_weight=600 if bold else None)
@@ -88,5 +90,5 @@ def label_layer(labels: Iterable[str]) -> str:
     )
 
 
-def _overlap(one: Box, other: Box) -> bool:
-    return one[0] < other[2] and other[0] < one[2] and one[1] < other[3] and other[1] < one[3]
+def _overlap(box: Box, other: Box) -> bool:
+    return box[0] < other[2] and other[0] < box[2] and box[1] < other[3] and other[1] < box[3]

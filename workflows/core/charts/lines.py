@@ -38,6 +38,8 @@ _Known = tuple[Point, Decimal]
 
 @dataclass(frozen=True, slots=True)
 class _Series:
+    """A chart line, split into segments of connected points. The rank selects its colour and dashes."""
+
     line: Line
     runs: Sequence[Sequence[_Known]]
     rank: int  # among the measured lines, or among the targets
@@ -70,6 +72,8 @@ class _Series:
 
 @dataclass(frozen=True, slots=True)
 class _Scale:
+    """Maps a range of dates and values to the coordinate ranges `xs` and `ys` of a drawing."""
+
     days: tuple[dt.date, dt.date]
     values: tuple[Decimal, Decimal]
     xs: tuple[float, float]
@@ -87,33 +91,39 @@ class _Scale:
         return "".join("M" + " ".join(f"{self.x(p.at):g},{self.y(value):g}" for p, value in run) for run in series.runs)
 
 
-def line_figure(chart: LineChart, words: Words) -> Figure:
+def line_figure(chart: LineChart, texts: Words) -> Figure:
     """Return a line chart in two widths, with its legend and its table."""
     lines = [line for line in chart.lines if line.points]
-    headings = [words.period, *(with_unit(line.name or words.value, chart.unit) for line in lines)]
+    headings = [texts.period, *(with_unit(line.name or texts.value, chart.unit) for line in lines)]
     ranked = [
         _Series(line, _runs(line, chart.breaks), rank)
         for target in (False, True)
         for rank, line in enumerate(line for line in lines if line.target == target)
     ]
-    series = [one for one in ranked if one.runs and one.rank < len(_STYLES)]
-    rows = _rows(lines, chart.breaks, words)
-    if not series:
-        return Figure("line", headings, rows, notes=[words.no_data])
-    periods = sorted({point.at: point.label for one in reversed(series) for point in one.line.points}.items())
-    breaks = [one for one in chart.breaks if periods[0][0] < one.at <= periods[-1][0]]
-    drawings = [_drawing(chart, series, periods, breaks, words=words, width=width) for width in (WIDE, NARROW)]
-    left_out = ", ".join(str(one.line.name) for one in ranked if one.rank >= len(_STYLES))
-    legend = [(swatch(one.stroke("M1 8H27"), one.marker(14, 8)), one.line.name) for one in series]
+    drawn_series = [series for series in ranked if series.runs and series.rank < len(_STYLES)]
+    rows = _rows(lines, chart.breaks, texts)
+    if not drawn_series:
+        return Figure("line", headings, rows, notes=[texts.no_data])
+    periods = sorted(
+        {point.at: point.label for series in reversed(drawn_series) for point in series.line.points}.items()
+    )
+    breaks = [change for change in chart.breaks if periods[0][0] < change.at <= periods[-1][0]]
+    drawings = [_drawing(chart, drawn_series, periods, breaks, words=texts, width=width) for width in (WIDE, NARROW)]
+    omitted_names = ", ".join(str(series.line.name) for series in ranked if series.rank >= len(_STYLES))
+    legend = [(swatch(series.stroke("M1 8H27"), series.marker(14, 8)), series.line.name) for series in drawn_series]
     if len(lines) == 1 and not lines[0].target:
         legend = []
-    if any(point.provisional for one in series for point, _value in one.known):
-        legend.append((swatch(series[0].marker(14, 8, provisional=True)), words.provisional))
-    if _missing(series[0]):
-        reasons = (str(point.note or words.no_data) for point in series[0].line.points if point.value is None)
+    if any(point.provisional for series in drawn_series for point, _value in series.known):
+        legend.append((swatch(drawn_series[0].marker(14, 8, provisional=True)), texts.provisional))
+    if _missing(drawn_series[0]):
+        reasons = (str(point.note or texts.no_data) for point in drawn_series[0].line.points if point.value is None)
         legend.append((swatch(_crosses([14], 8)), " / ".join(dict.fromkeys(reasons))))
-    legend += [(swatch(_break_line(14, 0, 16)), one.label) for one in sorted(breaks, key=lambda one: one.at)]
-    return Figure("line", headings, rows, drawings, legend, [words.not_drawn.format(left_out)] if left_out else [])
+    legend += [
+        (swatch(_break_line(14, 0, 16)), change.label) for change in sorted(breaks, key=lambda change: change.at)
+    ]
+    return Figure(
+        "line", headings, rows, drawings, legend, [texts.not_drawn.format(omitted_names)] if omitted_names else []
+    )
 
 
 def sparkline_figure(chart: Sparkline) -> Figure:
@@ -122,21 +132,28 @@ def sparkline_figure(chart: Sparkline) -> Figure:
     line = Line(chart.title, chart.points)
     series = _Series(line, _runs(line, ()), 0)
     targets = [(point, point.value) for point in chart.targets if point.value is not None]
-    known = [*series.known, *targets]
-    if not known:
+    points_with_values = [*series.known, *targets]
+    if not points_with_values:
         return Figure("sparkline", [], [], [])
     days = [point.at for point in (*chart.points, *chart.targets)]
-    values = [value for _point, value in known]
+    values = [value for _point, value in points_with_values]
     scale = _Scale((min(days), max(days)), (min(values), max(values)), (6, width - 6), (height - 6, 6))
     parts = []
     if targets:
-        ahead = _Series(Line(chart.title, chart.targets, target=True), [[*series.known[-1:], *targets]], 0)
+        target_series = _Series(Line(chart.title, chart.targets, target=True), [[*series.known[-1:], *targets]], 0)
         last, target = targets[-1]
-        parts += [ahead.stroke(scale.path(ahead)), ahead.marker(scale.x(last.at), scale.y(target))]
+        parts += [
+            target_series.stroke(scale.path(target_series)),
+            target_series.marker(scale.x(last.at), scale.y(target)),
+        ]
     parts.append(series.stroke(scale.path(series)))
-    marked = [*(run[0] for run in series.runs[:-1] if len(run) == 1), *series.known[-1:]]
-    parts += [series.marker(scale.x(p.at), scale.y(value), provisional=p.provisional) for p, value in marked]
-    ends = dict.fromkeys(f"{point.label}: {format_trimmed(value)}" for point, value in (known[0], known[-1]))
+    marked = [*(segment[0] for segment in series.runs[:-1] if len(segment) == 1), *series.known[-1:]]
+    parts += [
+        series.marker(scale.x(point.at), scale.y(value), provisional=point.provisional) for point, value in marked
+    ]
+    ends = dict.fromkeys(
+        f"{point.label}: {format_trimmed(value)}" for point, value in (points_with_values[0], points_with_values[-1])
+    )
     svg = canvas(width, height, *parts, role="img", aria_label=f"{chart.title} ({'; '.join(ends)})")
     return Figure("sparkline", [], [], [Drawing(svg, width, height)])
 
@@ -144,55 +161,59 @@ def sparkline_figure(chart: Sparkline) -> Figure:
 def _runs(line: Line, breaks: Sequence[Break]) -> list[list[_Known]]:
     """Split a line at missing values, at changes of method, and where it skips its usual interval."""
     points = sorted(line.points, key=lambda point: point.at)
-    usual = median_low([(b.at - a.at).days for a, b in pairwise(points) if a.at != b.at] or [0])
-    runs: list[list[_Known]] = []
-    for before, point in zip([None, *points], points, strict=False):
+    usual_interval = median_low(
+        [(later.at - earlier.at).days for earlier, later in pairwise(points) if earlier.at != later.at] or [0]
+    )
+    segments: list[list[_Known]] = []
+    for previous, point in zip([None, *points], points, strict=False):
         if point.value is None:
             continue
-        if before is None or before.value is None:
-            runs.append([])
+        if previous is None or previous.value is None:
+            segments.append([])
         elif not line.target:
-            skipped = (point.at - before.at).days > 1.5 * usual
-            if skipped or any(before.at < one.at <= point.at for one in breaks):
-                runs.append([])
-        runs[-1].append((point, point.value))
-    return runs
+            skipped = (point.at - previous.at).days > 1.5 * usual_interval
+            if skipped or any(previous.at < change.at <= point.at for change in breaks):
+                segments.append([])
+        segments[-1].append((point, point.value))
+    return segments
 
 
-def _rows(lines: Sequence[Line], breaks: Sequence[Break], words: Words) -> list[Row]:
+def _rows(lines: Sequence[Line], breaks: Sequence[Break], texts: Words) -> list[Row]:
     columns = [{(point.at, point.label): point for point in line.points} for line in lines]
     periods = sorted({period for column in columns for period in column})
     rows = []
     for index, (day, label) in enumerate(periods):
-        changes = "; ".join(str(one.label) for one in breaks if index and periods[index - 1][0] < one.at <= day)
-        rows.append(Row(Cell(label, changes), [_cell(column.get((day, label)), words) for column in columns]))
+        changes = "; ".join(
+            str(change.label) for change in breaks if index and periods[index - 1][0] < change.at <= day
+        )
+        rows.append(Row(Cell(label, changes), [_cell(column.get((day, label)), texts) for column in columns]))
     return rows
 
 
-def _cell(point: Point | None, words: Words) -> Cell:
+def _cell(point: Point | None, texts: Words) -> Cell:
     if point is None:
         return Cell("–")
-    status = words.provisional if point.provisional and point.value is not None else ""
-    return value_cell(point.value, words, point.note or status, point.url)
+    status = texts.provisional if point.provisional and point.value is not None else ""
+    return value_cell(point.value, texts, point.note or status, point.url)
 
 
 def _drawing(
     chart: LineChart,
-    series: Sequence[_Series],
+    drawn_series: Sequence[_Series],
     periods: Sequence[tuple[dt.date, str]],
     breaks: Sequence[Break],
     *,
     words: Words,
     width: int,
 ) -> Drawing:
-    ticks = axis_ticks([value for one in series for _point, value in one.known])
-    texts = tick_texts(ticks, words)
-    left = max(map(text_width, texts)) + 8
+    ticks = axis_ticks([value for series in drawn_series for _point, value in series.known])
+    tick_labels = tick_texts(ticks, words)
+    left = max(map(text_width, tick_labels)) + 8
     overhang = [text_width(clipped(periods[end][1], width / 3)) / 2 for end in (0, -1)]
     xs = (max(left + _INSET, overhang[0]), width - max(_INSET, overhang[1]))
     scale = _Scale((periods[0][0], periods[-1][0]), (ticks[0], ticks[-1]), xs, (_BOTTOM, _TOP))
     parts = [text(clipped(chart.unit, width), 0, 15, "muted")] if chart.unit else []
-    for tick, content in zip(ticks, texts, strict=True):
+    for tick, content in zip(ticks, tick_labels, strict=True):
         y = scale.y(tick)
         rule = element("line", x1=left, x2=width, y1=y, y2=y, stroke=paint("line" if tick else "edge"))
         parts.append(
@@ -202,13 +223,13 @@ def _drawing(
     for change in breaks:
         before = max(day for day, _label in periods if day < change.at)
         parts.append(_break_line((scale.x(before) + scale.x(change.at)) / 2, _TOP - 12, _AXIS))
-    if missing := _missing(series[0]):
+    if missing := _missing(drawn_series[0]):
         parts.append(_crosses([scale.x(day) for day in missing], _AXIS - 9))
     labels = Labels((left, 19.5, width, _AXIS))
-    for one in reversed(series):
-        marks = _markers(one, scale, labels)
-        parts.append(element("g", one.stroke(scale.path(one)), *marks, data_line=one.line.name))
-    parts.append(label_layer(_value_labels(series, scale, labels, words)))
+    for series in reversed(drawn_series):
+        marks = _markers(series, scale, labels)
+        parts.append(element("g", series.stroke(scale.path(series)), *marks, data_line=series.line.name))
+    parts.append(label_layer(_value_labels(drawn_series, scale, labels, words)))
     return Drawing(canvas(width, _HEIGHT, *parts, role="img", aria_label=chart.title), width, _HEIGHT)
 
 
@@ -228,19 +249,19 @@ def _time_axis(periods: Sequence[tuple[dt.date, str]], scale: _Scale, width: int
 
 def _markers(series: _Series, scale: _Scale, labels: Labels) -> Iterator[str]:
     """Mark every point if there is space, and otherwise only the last, isolated and provisional ones."""
-    known = series.known
-    spacious = scale.x(known[-1][0].at) - scale.x(known[0][0].at) >= _MARKER_SPACE * (len(known) - 1)
-    for run in series.runs:
-        for point, value in run:
+    points = series.known
+    spacious = scale.x(points[-1][0].at) - scale.x(points[0][0].at) >= _MARKER_SPACE * (len(points) - 1)
+    for segment in series.runs:
+        for point, value in segment:
             x, y = scale.x(point.at), scale.y(value)
             if not series.rank and spacious:
                 labels.avoid(x, y, 4)
-            if spacious or point.provisional or len(run) == 1 or point is known[-1][0]:
+            if spacious or point.provisional or len(segment) == 1 or point is points[-1][0]:
                 tips = [tooltip(f"{point.label}: {format_trimmed(value)}")] if spacious else []
                 yield series.marker(x, y, *tips, provisional=point.provisional)
 
 
-def _value_labels(series: Sequence[_Series], scale: _Scale, labels: Labels, words: Words) -> Iterator[str]:
+def _value_labels(drawn_series: Sequence[_Series], scale: _Scale, labels: Labels, texts: Words) -> Iterator[str]:
     """Label the last value of the main line and of its targets, and the others if there is space between them."""
 
     def label(known: Sequence[_Known], index: int, *, bold: bool = False) -> str:
@@ -248,20 +269,20 @@ def _value_labels(series: Sequence[_Series], scale: _Scale, labels: Labels, word
         around = [other for _point, other in known[max(0, index - 1) : index + 2]]
         offset = 14.5 if value == min(around) < max(around) else -14.5
         x, y = scale.x(point.at), scale.y(value)
-        return labels.place(label_text(value, words), [(x, y + offset), (x, y - offset)], bold=bold)
+        return labels.place(label_text(value, texts), [(x, y + offset), (x, y - offset)], bold=bold)
 
-    main = [one for one in series if not one.rank]
-    for one in main:
-        yield label(one.known, len(one.known) - 1, bold=not one.line.target)
-    for one in main:
-        known = one.known
-        if len(known) > _MOST_LABELS or (len(main) < len(series) and not one.line.target):
+    main = [series for series in drawn_series if not series.rank]
+    for series in main:
+        yield label(series.known, len(series.known) - 1, bold=not series.line.target)
+    for series in main:
+        points = series.known
+        if len(points) > _MOST_LABELS or (len(main) < len(drawn_series) and not series.line.target):
             continue  # between several lines, a label could belong to any of them
-        space = max(text_width(label_text(value, words)) for _point, value in known) + 4
-        if all(scale.x(b.at) - scale.x(a.at) >= space for (a, _), (b, _) in pairwise(known)):
-            yield from (label(known, index) for index in range(len(known) - 1))
+        space = max(text_width(label_text(value, texts)) for _point, value in points) + 4
+        if all(scale.x(later.at) - scale.x(earlier.at) >= space for (earlier, _), (later, _) in pairwise(points)):
+            yield from (label(points, index) for index in range(len(points) - 1))
         else:
-            yield label(known, 0)
+            yield label(points, 0)
 
 
 def _missing(series: _Series) -> list[dt.date]:

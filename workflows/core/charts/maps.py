@@ -30,32 +30,32 @@ class _Layout(NamedTuple):
     notes: Sequence[str] = ()
 
 
-def map_figure(chart: AreaMap, words: Words) -> Figure:
+def map_figure(chart: AreaMap, texts: Words) -> Figure:
     """Return a map with its legend, and a table that begins with the highest value."""
-    named = {category.key: category.label for category in chart.categories}
+    category_labels = {category.key: category.label for category in chart.categories}
     rows = [
-        Row(Cell(area.label, url=link(area.url)), [_cell(area, named, words)], area.highlighted)
+        Row(Cell(area.label, url=link(area.url)), [_cell(area, category_labels, texts)], area.highlighted)
         for area in sorted(chart.areas, key=lambda area: (area.value is None, -(area.value or 0)))
     ]
-    headings = [words.area, chart.unit or words.value]
+    headings = [texts.area, chart.unit or texts.value]
     codes = [code for code in seats() if f"TH-{code[:2]}" == chart.province] if chart.province else list(outlines())
-    given = {area.code.rpartition("-")[2] if chart.province else area.code: area for area in chart.areas}
-    absent = ", ".join(str(area.label) for code, area in given.items() if code not in codes)
-    notes = [words.not_drawn.format(absent)] if absent else []
+    areas_by_code = {area.code.rpartition("-")[2] if chart.province else area.code: area for area in chart.areas}
+    absent = ", ".join(str(area.label) for code, area in areas_by_code.items() if code not in codes)
+    notes = [texts.not_drawn.format(absent)] if absent else []
     if not codes:
         return Figure("map", headings, rows, notes=notes)
-    areas = {code: given.get(code) or Area(code, "", None) for code in codes}
-    categories, areas = (chart.categories, areas) if named else _classified(areas, words)
+    areas = {code: areas_by_code.get(code) or Area(code, "", None) for code in codes}
+    categories, areas = (chart.categories, areas) if category_labels else _classified(areas, texts)
 
     prefix = f"map-{zlib.crc32(repr(chart).encode()):x}"  # several maps on a page need different pattern IDs
     ids = {category.key: f"{prefix}-{index}" for index, category in enumerate(categories)}
-    shapes, overlay, height, numbered = _districts(chart.province, areas) if chart.province else _provinces(areas)
+    shapes, overlay, height, district_notes = _districts(chart.province, areas) if chart.province else _provinces(areas)
     scale = 1 if chart.province else _COUNTRY_SCALE
     shaded = []
     for code, area in sorted(areas.items(), key=lambda pair: (pair[1].highlighted, pair[1].category not in ids)):
         if area.highlighted:  # the frame lies under the area, so that a small one keeps its colour
             shaded.append(_frame(shapes[code], 5 / scale))
-        shaded.append(_shaded(area, shapes[code], ids, _cell(area, named, words)))
+        shaded.append(_shaded(area, shapes[code], ids, _cell(area, category_labels, texts)))
     svg = canvas(
         _WIDTH,
         height,
@@ -76,26 +76,29 @@ def map_figure(chart: AreaMap, words: Words) -> Figure:
     )
     legend = [(_symbol(category, f"{ids[category.key]}-key"), category.label) for category in categories]
     if any(area.category not in ids for area in areas.values()):
-        legend.append((swatch(_box(paint("surface"), stroke=paint("edge"), stroke_dasharray="3 2")), words.no_data))
+        legend.append((swatch(_box(paint("surface"), stroke=paint("edge"), stroke_dasharray="3 2")), texts.no_data))
     frame = swatch(_box("none", stroke=paint("ink"), stroke_width=2))
     legend += [(frame, area.label) for area in areas.values() if area.highlighted]
-    unit = [words.unit.format(chart.unit)] if chart.unit and not named else []
-    sources = [words.seats, words.outlines] if chart.province else [words.outlines]
-    return Figure("map", headings, rows, [Drawing(svg, _WIDTH, height)], legend, [*unit, *numbered, *notes, *sources])
+    unit = [texts.unit.format(chart.unit)] if chart.unit and not category_labels else []
+    sources = [texts.seats, texts.outlines] if chart.province else [texts.outlines]
+    return Figure(
+        "map", headings, rows, [Drawing(svg, _WIDTH, height)], legend, [*unit, *district_notes, *notes, *sources]
+    )
 
 
-def _cell(area: Area, named: Mapping[str, str], words: Words) -> Cell:
-    return value_cell(area.value, words, area.note or named.get(area.category, ""))
+def _cell(area: Area, category_labels: Mapping[str, str], texts: Words) -> Cell:
+    return value_cell(area.value, texts, area.note or category_labels.get(area.category, ""))
 
 
-def _classified(areas: Mapping[str, Area], words: Words) -> tuple[Sequence[Category], dict[str, Area]]:
+def _classified(areas: Mapping[str, Area], texts: Words) -> tuple[Sequence[Category], dict[str, Area]]:
+    """Create a category for each range of values, and assign the areas to these categories."""
     ranges = class_ranges([area.value for area in areas.values() if area.value is not None])
     categories, classified = [], dict(areas)
     for index, (low, high) in enumerate(ranges):
         label = (
-            label_text(low, words)
+            label_text(low, texts)
             if low == high
-            else words.range.format(label_text(low, words), label_text(high, words))
+            else texts.range.format(label_text(low, texts), label_text(high, texts))
         )
         level = round(index * (CLASSES - 1) / (len(ranges) - 1)) if len(ranges) > 1 else CLASSES // 2
         categories.append(Category(str(index), label, level))
@@ -107,25 +110,28 @@ def _classified(areas: Mapping[str, Area], words: Words) -> tuple[Sequence[Categ
 
 def _provinces(areas: Mapping[str, Area]) -> _Layout:
     shapes = {code: element("path", d=coarse_outline(code, _CELL)) for code in areas}
-    chosen = [code for code, area in areas.items() if area.highlighted]
+    highlighted_codes = [code for code, area in areas.items() if area.highlighted]
     labels, names = Labels((0, 0, _WIDTH - 10, _COUNTRY_HEIGHT - 10)), []
-    for code in chosen:  # the name helps to find a small province
+    for code in highlighted_codes:  # the name helps to find a small province
         xs, ys = ([at * _COUNTRY_SCALE / _CELL for at in axis] for axis in zip(*max(rings(code), key=len), strict=True))
         x = (min(xs) + max(xs)) / 2
         names.append(labels.place(areas[code].label, [(x, max(ys) + 13), (x, min(ys) - 13)], bold=True))
-    named = element("g", label_layer(names), transform=f"scale({1 / _COUNTRY_SCALE:g})")
-    return _Layout(shapes, named, _COUNTRY_HEIGHT)
+    label_group = element("g", label_layer(names), transform=f"scale({1 / _COUNTRY_SCALE:g})")
+    return _Layout(shapes, label_group, _COUNTRY_HEIGHT)
 
 
 def _districts(province: str, areas: Mapping[str, Area]) -> _Layout:
     """Place a circle for each district. Where its name has no space, it gets a number that a note explains."""
     positions = [seats()[code] for code in areas]
     xs, ys = zip(*positions, *(corner for ring in rings(province) for corner in ring), strict=True)
-    across, down = max(xs) - min(xs), max(ys) - min(ys)
-    few = len(areas) <= _FEW_DISTRICTS
-    scale = min((_WIDTH - 2 * _MARGIN) / across, ((_WIDTH if few else _PROVINCE_HEIGHT) - 2 * _MARGIN) / down)
-    left, top = (_WIDTH - across * scale) / 2 - min(xs) * scale, _MARGIN - min(ys) * scale
-    height, radius = round(down * scale) + 2 * _MARGIN, 16 if few else 11
+    grid_width, grid_height = max(xs) - min(xs), max(ys) - min(ys)
+    has_few_districts = len(areas) <= _FEW_DISTRICTS
+    scale = min(
+        (_WIDTH - 2 * _MARGIN) / grid_width,
+        ((_WIDTH if has_few_districts else _PROVINCE_HEIGHT) - 2 * _MARGIN) / grid_height,
+    )
+    left, top = (_WIDTH - grid_width * scale) / 2 - min(xs) * scale, _MARGIN - min(ys) * scale
+    height, radius = round(grid_height * scale) + 2 * _MARGIN, 16 if has_few_districts else 11
     centres = spread([(left + x * scale, top + y * scale) for x, y in positions], [radius + 1] * len(areas))
     shapes = {
         province: element(

@@ -17,27 +17,28 @@ _LONGEST_LABEL: Final = 12
 _LABEL_DECIMALS: Final = 4
 
 
-def label_text(value: Decimal, words: Words) -> str:
+def label_text(value: Decimal, texts: Words) -> str:
     """Return a number for a drawing. A long one is shortened, with a tilde if that rounds it."""
     exact = format_trimmed(value)
     if len(exact) <= _LONGEST_LABEL and len(exact.partition(".")[2]) <= _LABEL_DECIMALS:
         return exact
-    power, pattern = _scale(Decimal(value), words)
+    power, pattern = _scale(Decimal(value), texts)
     scaled = Decimal(value).scaleb(-power)
-    shown = Decimal(f"{scaled:.{max(2, 2 - scaled.adjusted())}f}")
-    written, rounded = pattern.format(format_trimmed(shown)), shown != scaled
-    return f"~{written}" if rounded else written
+    shortened = Decimal(f"{scaled:.{max(2, 2 - scaled.adjusted())}f}")
+    label, is_rounded = pattern.format(format_trimmed(shortened)), shortened != scaled
+    return f"~{label}" if is_rounded else label
 
 
-def _scale(value: Decimal, words: Words) -> tuple[int, str]:
-    scales = ((12, words.trillions), (6, words.millions))
+def _scale(value: Decimal, texts: Words) -> tuple[int, str]:
+    """Return the power of ten by which to shorten a number, and the format that names that scale."""
+    scales = ((12, texts.trillions), (6, texts.millions))
     return next((scale for scale in scales if value.adjusted() >= scale[0]), (0, "{}"))
 
 
 def axis_ticks(values: Collection[Decimal]) -> list[Decimal]:
     """Return at least two evenly spaced round numbers that enclose the values."""
     low, high = Decimal(min(values)), Decimal(max(values))
-    if high - low <= abs(high) / 10_000:  # ticks could not tell such values apart
+    if high - low <= abs(high) / 10_000:  # the tick labels could not distinguish such close values
         low, high = min(low, Decimal(0)), max(high, Decimal(0))
     rough = (high - low) / _STEPS
     if all(value == int(value) for value in values):
@@ -47,9 +48,9 @@ def axis_ticks(values: Collection[Decimal]) -> list[Decimal]:
     return [step * index for index in range(first, max(first + 1, math.ceil(high / step)) + 1)]
 
 
-def tick_texts(ticks: Sequence[Decimal], words: Words) -> list[str]:
+def tick_texts(ticks: Sequence[Decimal], texts: Words) -> list[str]:
     """Return short, exact labels for ticks, all on the same scale."""
-    power, pattern = _scale(max(abs(tick) for tick in ticks), words)
+    power, pattern = _scale(max(abs(tick) for tick in ticks), texts)
     scaled = [format_trimmed(tick.scaleb(-power)) for tick in ticks]
     return [number if number == "0" else pattern.format(number) for number in scaled]
 
@@ -58,10 +59,10 @@ def class_ranges(values: Collection[Decimal]) -> list[tuple[Decimal, Decimal]]:
     """Return the lowest and highest value of up to five classes of similar size. Equal values share a class."""
     rest = sorted(values)
     ranges = []
-    for left in range(min(CLASSES, len(set(rest))), 0, -1):
+    for classes_left in range(min(CLASSES, len(set(rest))), 0, -1):
         distinct = sorted(set(rest))
-        wanted = bisect_left(distinct, rest[math.ceil(len(rest) / left) - 1])
-        highest = distinct[min(wanted, len(distinct) - left)]  # every later class needs a value
+        ideal_index = bisect_left(distinct, rest[math.ceil(len(rest) / classes_left) - 1])
+        highest = distinct[min(ideal_index, len(distinct) - classes_left)]  # every later class needs a value
         ranges.append((rest[0], highest))
         rest = [value for value in rest if value > highest]
     return ranges

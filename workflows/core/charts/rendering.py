@@ -20,7 +20,7 @@ def render(chart: Chart, language: str = "th") -> Figure:
     figure = _figure(chart, language)
     if isinstance(chart, Sparkline) or not chart.unit.lower().startswith(("บาท", "baht")):
         return figure
-    rows = [replace(row, cells=[replace(one, text=_satang(one.text)) for one in row.cells]) for row in figure.rows]
+    rows = [replace(row, cells=[replace(cell, text=_satang(cell.text)) for cell in row.cells]) for row in figure.rows]
     return replace(figure, rows=rows)
 
 
@@ -30,18 +30,18 @@ def _satang(cell: str) -> str:
 
 
 def _figure(chart: Chart, language: str) -> Figure:
-    words = ENGLISH if language == "en" else THAI
+    texts = ENGLISH if language == "en" else THAI
     match chart:
         case LineChart():
-            return line_figure(chart, words)
+            return line_figure(chart, texts)
         case Sparkline():
             return sparkline_figure(chart)
         case BarChart():
-            return bar_figure(chart, words)
+            return bar_figure(chart, texts)
         case Progress():
-            return progress_figure(chart, words)
+            return progress_figure(chart, texts)
         case AreaMap():
-            return map_figure(chart, words)
+            return map_figure(chart, texts)
 
 
 def standalone_svg(chart: Chart, language: str = "th") -> str:

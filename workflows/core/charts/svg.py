@@ -36,13 +36,13 @@ def paint(colour: Colour) -> str:
 
 def with_print_colours(markup: str) -> str:
     """Replace the theme's colours with fixed ones."""
-    return re.sub(r'(fill|stroke)="var\(--sp-(\w+)\)"', lambda found: f'{found[1]}="{PRINT_COLOURS[found[2]]}"', markup)
+    return re.sub(r'(fill|stroke)="var\(--sp-(\w+)\)"', lambda match: f'{match[1]}="{PRINT_COLOURS[match[2]]}"', markup)
 
 
 def element(name: str, *children: str, **attributes: str | float | None) -> str:
     """Return an element around finished markup. `stroke_width` becomes `stroke-width`, and None is left out."""
-    written = "".join(map(_attribute, attributes, attributes.values()))
-    return f"<{name}{written}>{''.join(children)}</{name}>" if children else f"<{name}{written}/>"
+    attribute_markup = "".join(map(_attribute, attributes, attributes.values()))
+    return f"<{name}{attribute_markup}>{''.join(children)}</{name}>" if children else f"<{name}{attribute_markup}/>"
 
 
 def text(content: str, x: float, y: float, colour: Colour = "ink", **attributes: str | float | None) -> str:

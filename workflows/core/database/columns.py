@@ -11,7 +11,7 @@ from sqlalchemy.orm import mapped_column
 
 from engine import UtcDateTime
 
-# SQLite counts rows by itself only in a column of exactly INTEGER.
+# SQLite generates primary keys only for a column whose type is exactly INTEGER.
 BIG = BigInteger().with_variant(Integer(), "sqlite")
 
 Key = Annotated[int, mapped_column(BIG, primary_key=True)]

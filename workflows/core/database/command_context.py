@@ -1,4 +1,4 @@
-"""What a command needs from its transaction: the session, the actor and the time."""
+"""Defines the type that gives a command its session, actor and time."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The transaction in which an action or a service task handler changes records."""
+"""Defines the context in which an action or a service task handler changes records."""
 
 from __future__ import annotations
 

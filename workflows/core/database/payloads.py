@@ -31,8 +31,8 @@ def _converter() -> Converter:
     from cattrs.cols import is_namedtuple
 
     converter = Converter(unstruct_collection_overrides={set: sorted, frozenset: sorted})
-    for exact in (dt.date, dt.time, Decimal):
-        converter.register_structure_hook(exact, lambda value, _type: value)  # the engine's codec has restored it
+    for exact_type in (dt.date, dt.time, Decimal):
+        converter.register_structure_hook(exact_type, lambda value, _type: value)  # the engine's codec has restored it
     converter.register_structure_hook_func(  # cattrs does not resolve the postponed annotations of named tuples
         is_namedtuple, lambda values, cls: cls(*map(converter.structure, values, get_type_hints(cls).values()))
     )

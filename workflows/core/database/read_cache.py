@@ -14,7 +14,7 @@ Key = TypeVar("Key")
 
 
 def is_reading(session: Session) -> bool:
-    """Tell whether a transaction is read-only, so that all its queries see the data of one moment."""
+    """Return whether a transaction is read-only, so that all its queries see the same snapshot."""
     return bool(session.info.get("read_only"))
 
 
@@ -58,10 +58,10 @@ def once_per_key(
     def cached(session: Session, keys: Collection[Key], /, *arguments: P.args, **options: P.kwargs) -> dict[Key, T]:
         caches: dict[object, tuple[set[Key], dict[Key, T]]]
         caches = session.info.setdefault(query, {}) if is_reading(session) else {}
-        asked, results = caches.setdefault((arguments, *options.items()), (set(), {}))
-        if new_keys := [key for key in dict.fromkeys(keys) if key not in asked]:
+        loaded_keys, results = caches.setdefault((arguments, *options.items()), (set(), {}))
+        if new_keys := [key for key in dict.fromkeys(keys) if key not in loaded_keys]:
             results.update(query(session, new_keys, *arguments, **options))
-            asked.update(new_keys)
+            loaded_keys.update(new_keys)
         return {key: results[key] for key in keys if key in results}
 
     return cached
@@ -69,5 +69,5 @@ def once_per_key(
 
 @once_per_reading
 def shared_row(session: Session, model: type[T], key: object) -> T:
-    """Return a row like `Session.get_one`, and keep it: the session alone forgets a row that nothing refers to."""
+    """Return a row like `Session.get_one`, and cache it, because the session drops unreferenced rows."""
     return session.get_one(model, key)

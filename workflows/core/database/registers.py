@@ -24,13 +24,13 @@ class Register(Generic[Key, Row]):
     """
 
     def __init__(self, load: Callable[[Session, Collection[Key]], Iterable[tuple[Key, Row]]]) -> None:
-        def grouped(session: Session, keys: Collection[Key]) -> dict[Key, list[Row]]:
+        def load_grouped(session: Session, keys: Collection[Key]) -> dict[Key, list[Row]]:
             rows: dict[Key, list[Row]] = defaultdict(list)
             for key, row in load(session, keys):
                 rows[key].append(row)
             return rows
 
-        self._rows = once_per_key(grouped)
+        self._rows = once_per_key(load_grouped)
 
     def of(self, session: Session, key: Key) -> Sequence[Row]:
         """Return the rows of one owner. The caller must not change the list."""
@@ -49,16 +49,16 @@ def plain_register(statement: Select[*tuple[Any, ...]], owner: SQLColumnExpressi
     """
     record: Any = namedtuple("Record", statement.selected_columns.keys())  # type: ignore[misc]  # noqa: PYI024
     with_owner = statement.add_columns(owner.label("register_owner"))
-    of_one = Prepared(with_owner.where(owner == bindparam("key")))
-    of_several = with_owner.where(owner.in_(bindparam("keys", expanding=True)))
+    single_owner_query = Prepared(with_owner.where(owner == bindparam("key")))
+    multi_owner_query = with_owner.where(owner.in_(bindparam("keys", expanding=True)))
 
     def load(session: Session, keys: Collection[Any]) -> Iterable[tuple[Any, Any]]:
         session.flush()
         rows: Iterable[Iterable[Any]]
         if len(keys) == 1:
-            rows = map(dict.values, of_one.rows(session.connection(), {"key": next(iter(keys))}))
+            rows = map(dict.values, single_owner_query.rows(session.connection(), {"key": next(iter(keys))}))
         else:
-            rows = session.connection().execute(of_several, {"keys": list(keys)})
+            rows = session.connection().execute(multi_owner_query, {"keys": list(keys)})
         return ((key, record._make(values)) for *values, key in rows)
 
     return Register(load)
@@ -69,16 +69,16 @@ def mapped_register(
 ) -> Register[Any, Row]:
     """Return a register that goes through the ORM, for objects that commands also change. `make` converts a row."""
     with_owner = statement.add_columns(owner.label("register_owner"))
-    of_one = with_owner.where(owner == bindparam("key"))
-    of_several = with_owner.where(owner.in_(bindparam("keys", expanding=True)))
+    single_owner_query = with_owner.where(owner == bindparam("key"))
+    multi_owner_query = with_owner.where(owner.in_(bindparam("keys", expanding=True)))
 
     def load(session: Session, keys: Collection[Any]) -> Iterable[tuple[Any, Row]]:
         # Callers filter by attributes, so a command must not get the values that an object had before a lock.
         options = {} if is_reading(session) else {"populate_existing": True}
         if len(keys) == 1:
-            rows = session.execute(of_one, {"key": next(iter(keys))}, execution_options=options)
+            rows = session.execute(single_owner_query, {"key": next(iter(keys))}, execution_options=options)
         else:
-            rows = session.execute(of_several, {"keys": list(keys)}, execution_options=options)
+            rows = session.execute(multi_owner_query, {"keys": list(keys)}, execution_options=options)
         return ((row[-1], make(row)) for row in rows)
 
     return Register(load)

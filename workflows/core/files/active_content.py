@@ -1,4 +1,4 @@
-"""What is looked for in the parts of a document while they are unpacked, a piece at a time."""
+"""Scans the parts of a document for macros, programs and external content while they are unpacked."""
 
 from __future__ import annotations
 
@@ -21,9 +21,9 @@ _IN_OLE: Final = (
     ("Ole10Native".encode("utf-16-le"), "program"),
     ("_VBA_PROJECT".encode("utf-16-le"), "macros"),
 )
-_LONGEST_SIGN: Final = max(len(sign) for sign, _reason in _IN_OLE)
+_LONGEST_SIGN: Final = max(len(stream_name) for stream_name, _reason in _IN_OLE)
 _FETCHED_ON_CLICK: Final = frozenset({"hyperlink", "externalLinkPath", "externalLinkLong", "xlPathMissing"})
-"""Relationships to the outside that nothing follows by itself: links, and formulas that name another workbook."""
+"""External relationships that are not followed automatically: links, and formulas that use another workbook."""
 _USUAL_SCHEMES: Final = frozenset({"", "http", "https", "mailto", "ftp", "tel", "file"})
 _DRIVE: Final = re.compile(r"[A-Za-z]:[\\/]")
 _MACRO_TYPES: Final = re.compile(
@@ -35,21 +35,21 @@ Attributes = Mapping[str, str]
 
 
 class Watcher(Protocol):
-    """Gets the pieces of one part and refuses what it does not like."""
+    """Receives one part of a document in chunks, and raises an error if the content is not allowed."""
 
-    def feed(self, piece: bytes) -> None:
-        """Look at the next piece."""
+    def feed(self, chunk: bytes) -> None:
+        """Scan the next chunk."""
         ...
 
     def close(self) -> None:
-        """Look at the whole."""
+        """Finish the scan after the last chunk."""
         ...
 
 
 class XmlWatcher:
-    """Refuses XML that defines types or entities, or is not well-formed; may look at the elements.
+    """Rejects XML that declares a document type or entities, or is not well-formed.
 
-    Names come as `namespace local`, text in pieces.
+    The optional callbacks receive element names as `namespace local`, and text in chunks.
     """
 
     def __init__(
@@ -71,11 +71,11 @@ class XmlWatcher:
             self._parser.CharacterDataHandler = text
         self._fed = 0
 
-    def feed(self, piece: bytes) -> None:
-        """Parse the next piece; nothing is kept of it."""
-        self._fed += len(piece)
+    def feed(self, chunk: bytes) -> None:
+        """Parse the next chunk without keeping it."""
+        self._fed += len(chunk)
         try:
-            self._parser.Parse(piece, False)  # noqa: FBT003 (the library's own signature)
+            self._parser.Parse(chunk, False)  # noqa: FBT003 (the library's own signature)
         except expat.ExpatError as error:
             raise broken("an XML part of it is not well-formed") from error
         if self._fed - self._parser.CurrentByteIndex > _LONGEST_TOKEN:
@@ -90,78 +90,80 @@ class XmlWatcher:
 
 
 class OleWatcher:
-    """Refuses an embedded object of the old kind that holds a program or macros."""
+    """Rejects an embedded OLE object that contains a program or macros."""
 
     def __init__(self) -> None:
         self._tail = b""
 
-    def feed(self, piece: bytes) -> None:
-        """Look for the names of such streams."""
-        text = self._tail + piece
-        for sign, reason in _IN_OLE:
-            if sign in text:
+    def feed(self, chunk: bytes) -> None:
+        """Search for the names of forbidden streams, including names that span two chunks."""
+        text = self._tail + chunk
+        for stream_name, reason in _IN_OLE:
+            if stream_name in text:
                 raise _active(reason)
         self._tail = text[-_LONGEST_SIGN:]
 
     def close(self) -> None:
-        """Nothing is left to look at."""
+        """Do nothing, because `feed` has already scanned every chunk."""
 
 
 class NestedWatcher:
-    """Holds a document in the document, up to a limit, and has it checked as a whole."""
+    """Buffers an embedded document, up to a size limit, and then checks it as a whole."""
 
     def __init__(self, limits: Limits, check: Callable[[io.BytesIO], None]) -> None:
         self._limits = limits
         self._check = check
         self._held = io.BytesIO()
 
-    def feed(self, piece: bytes) -> None:
-        """Keep the piece."""
-        if self._held.tell() + len(piece) > self._limits.nested_bytes:
+    def feed(self, chunk: bytes) -> None:
+        """Add the chunk to the buffer."""
+        if self._held.tell() + len(chunk) > self._limits.nested_bytes:
             raise too_much(f"a document in it is larger than {self._limits.nested_bytes} bytes")
-        self._held.write(piece)
+        self._held.write(chunk)
 
     def close(self) -> None:
-        """Check what was kept."""
+        """Check the buffered document."""
         self._check(self._held)
         self._held.close()
 
 
 class NoWatcher:
-    """For parts of which only size and checksum matter."""
+    """Accepts any content. It is used for parts of which only the size and checksum are verified."""
 
-    def feed(self, piece: bytes) -> None:
-        """Look at nothing."""
+    def feed(self, chunk: bytes) -> None:
+        """Ignore the chunk."""
 
     def close(self) -> None:
-        """Look at nothing."""
+        """Do nothing."""
 
 
 def watcher_of(name: str, start: bytes, limits: Limits, check: Callable[[io.BytesIO], None]) -> Watcher:
-    """Return who looks at a part, by its name and by how it begins.
+    """Choose the scanner for a part from its name and its first bytes.
 
     Raises:
-        FileRefused: It is a program, or a picture of too many pixels.
+        FileRefused: The part is a program, or an image with too many pixels.
     """
     if start.startswith(START):
         return NestedWatcher(limits, check)
     if start.startswith(_OLE):
         return OleWatcher()
-    lower = name.lower()
-    if lower.endswith(_XML):
-        return XmlWatcher(next((look for fits, look in _LOOKS if fits.search(lower)), None))
+    lower_name = name.lower()
+    if lower_name.endswith(_XML):
+        return XmlWatcher(
+            next((element_check for pattern, element_check in _LOOKS if pattern.search(lower_name)), None)
+        )
     if start.startswith(_PROGRAMS):
         raise _active("program")
     check_pixels(start, limits)
     return NoWatcher()
 
 
-def _no_doctype(*_told: object) -> None:
+def _no_doctype(*_declaration: object) -> None:
     raise FileRefused("Expected XML without a document type, but a part defines one.", reason="xml")
 
 
 def _known_encoding(_version: str, encoding: str | None, _standalone: int) -> None:
-    """Try it apart: the parser raises for it what cannot be told from a fault of a handler."""
+    """Test the encoding in a separate parser. In the main parser, its error would look like a handler's."""
     try:
         expat.ParserCreate(encoding).Parse(b"<")
     except (LookupError, ValueError, expat.ExpatError) as error:
@@ -185,7 +187,7 @@ def _scheme(target: str) -> str:
     try:
         return urlsplit(target.strip()).scheme.lower()
     except ValueError:
-        return ""  # no address at all: nothing opens it
+        return ""  # this is not a URL, so nothing can open it
 
 
 def _content_type(_name: str, attributes: Attributes) -> None:
@@ -204,8 +206,8 @@ def _event(name: str, _attributes: Attributes) -> None:
 
 
 def _active(reason: str) -> FileRefused:
-    what = "macros" if reason == "macros" else "a program"
-    return FileRefused(f"Expected a document without {what}, but it holds some.", reason=reason)
+    description = "macros" if reason == "macros" else "a program"
+    return FileRefused(f"Expected a document without {description}, but it holds some.", reason=reason)
 
 
 _XML: Final = (".rels", ".xml", ".vml", ".rdf", ".svg")
@@ -215,4 +217,4 @@ _LOOKS: Final = (
     (re.compile(r"^xl/externallinks/.*\.xml$"), _external_link),
     (re.compile(r"^(?:content|styles|settings)\.xml$|/content\.xml$"), _event),
 )
-"""Who looks at the elements of an XML part, by its name."""
+"""Patterns for the names of XML parts, each with the function that checks the part's elements."""

@@ -1,4 +1,4 @@
-"""A ZIP archive that nobody trusts: read where it stands, counted while it is unpacked, never written out."""
+"""Reads an untrusted ZIP archive in place. Unpacked bytes are counted and never written to disk."""
 
 from __future__ import annotations
 
@@ -20,19 +20,19 @@ _END_SIZE: Final = 22
 _LONGEST_COMMENT: Final = 65_535
 _LOCAL: Final = struct.Struct("<4s5H3I2H")
 _ENCRYPTED: Final = 0x1 | 0x40 | 0x2000
-_SLACK: Final = 4_096  # bytes between the entries that nothing tells about: data descriptors, padding
+_SLACK: Final = 4_096  # unlisted bytes allowed between entries, such as data descriptors and padding
 _METHODS: Final = frozenset({zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED})
 
 
 class Archive:
-    """The entries of an archive; opening it refuses what no document needs."""
+    """The entries of a ZIP archive. The constructor rejects features that no document needs."""
 
     def __init__(self, file: IO[bytes], budget: Budget) -> None:
         """Read and check the table of contents.
 
         Raises:
-            FileRefused: It is broken, too large, encrypted, holds links or names that lead out of it, or is two kinds
-                of file at once.
+            FileRefused: The archive is damaged, too large or encrypted, contains links or unsafe paths, or is also
+                valid as another file type.
         """
         self._file = file
         self._budget = budget
@@ -50,57 +50,61 @@ class Archive:
         self._check_layout(start_of_directory)
 
     def content(self, entry: zipfile.ZipInfo) -> Iterator[bytes]:
-        """Unpack an entry, a piece at a time; what comes out is counted, not what the archive says of itself.
+        """Unpack an entry in chunks. The limits apply to the actual output, not to the declared size.
 
         Raises:
-            FileRefused: It unpacks to too much, to another size or checksum than it claims, or not at all.
+            FileRefused: The entry exceeds the limits, differs from its declared size or checksum, or cannot be
+                unpacked.
         """
         size = checksum = 0
         try:
-            for piece in self._pieces(entry):
-                self._budget.unpack(len(piece))
-                size += len(piece)
-                checksum = zlib.crc32(piece, checksum)
-                yield piece
+            for chunk in self._pieces(entry):
+                self._budget.unpack(len(chunk))
+                size += len(chunk)
+                checksum = zlib.crc32(chunk, checksum)
+                yield chunk
         except (zlib.error, struct.error) as error:
             raise broken(f"its part {entry.filename!r} cannot be unpacked") from error
         if size != entry.file_size or checksum != entry.CRC:
             raise broken(f"its part {entry.filename!r} is not what the archive says")
 
     def _pieces(self, entry: zipfile.ZipInfo) -> Iterator[bytes]:
-        at = self._data_of(entry)
-        left = entry.compress_size
+        offset = self._data_of(entry)
+        remaining = entry.compress_size
         inflate = zlib.decompressobj(-zlib.MAX_WBITS)
-        stored = entry.compress_type == zipfile.ZIP_STORED
-        waiting = b""
-        while left or not (stored or inflate.eof):
-            if not waiting:
-                self._file.seek(at)
-                waiting = self._file.read(min(left, CHUNK))
-                at, left = at + len(waiting), left - len(waiting)
-                if not waiting:
+        is_uncompressed = entry.compress_type == zipfile.ZIP_STORED
+        pending = b""
+        while remaining or not (is_uncompressed or inflate.eof):
+            if not pending:
+                self._file.seek(offset)
+                pending = self._file.read(min(remaining, CHUNK))
+                offset, remaining = offset + len(pending), remaining - len(pending)
+                if not pending:
                     raise broken(f"its part {entry.filename!r} ends in the middle")
-            if stored:
-                yield waiting
-                waiting = b""
+            if is_uncompressed:
+                yield pending
+                pending = b""
                 continue
-            piece = inflate.decompress(waiting, CHUNK)
-            waiting = inflate.unconsumed_tail
-            while piece:
-                yield piece
-                piece = b"" if waiting else inflate.decompress(b"", CHUNK)
-            if inflate.eof and (left or inflate.unused_data):
+            chunk = inflate.decompress(pending, CHUNK)
+            pending = inflate.unconsumed_tail
+            while chunk:
+                yield chunk
+                chunk = b"" if pending else inflate.decompress(b"", CHUNK)
+            if inflate.eof and (remaining or inflate.unused_data):
                 raise broken(f"its part {entry.filename!r} goes on after its end")
 
     def _data_of(self, entry: zipfile.ZipInfo) -> int:
+        """Check an entry's local header, and return the offset at which its data begins."""
         self._file.seek(entry.header_offset)
         raw = self._file.read(_LOCAL.size)
-        head = _LOCAL.unpack(raw) if len(raw) == _LOCAL.size else (b"",)
-        if head[0] != START:
+        header = _LOCAL.unpack(raw) if len(raw) == _LOCAL.size else (b"",)
+        if header[0] != START:
             raise broken(f"its part {entry.filename!r} is not where the archive says")
-        if head[2] & _ENCRYPTED or head[3] != entry.compress_type:
+        # Header fields 2 and 3 are the flags and the method. Fields 9 and 10 are the lengths of the name and extra
+        # data.
+        if header[2] & _ENCRYPTED or header[3] != entry.compress_type:
             raise broken(f"its part {entry.filename!r} contradicts the table of contents")
-        return entry.header_offset + _LOCAL.size + int(head[9]) + int(head[10])
+        return entry.header_offset + _LOCAL.size + int(header[9]) + int(header[10])
 
     def _check_entries(self) -> None:
         seen: set[str] = set()
@@ -120,7 +124,7 @@ class Archive:
                 raise broken(f"its part {entry.filename!r} is packed by an unknown method")
 
     def _check_layout(self, start_of_directory: int) -> None:
-        """Refuse parts that share bytes, and bytes that belong to no part: the archive is then something else too."""
+        """Reject overlapping entries, and bytes outside all entries, which could hide another type of file."""
         end = hidden = 0
         for entry in sorted(self.entries, key=lambda entry: entry.header_offset):
             hidden += entry.header_offset - end
@@ -136,7 +140,7 @@ class Archive:
 
 
 class _Guarded:
-    """A file of which no more than so much may be read at once: the table of contents is read in one piece."""
+    """Limits the size of each read, and so of the table of contents, which `zipfile` reads all at once."""
 
     def __init__(self, file: IO[bytes], most: int) -> None:
         self._file = file
@@ -150,7 +154,7 @@ class _Guarded:
 
 
 def _promised(file: IO[bytes], size: int) -> int:
-    """Return how many entries the end of the archive promises; nothing may stand behind that end."""
+    """Return the number of entries in the archive's end record. No data may follow that record."""
     file.seek(max(0, size - _END_SIZE - _LONGEST_COMMENT))
     tail = file.read(_END_SIZE + _LONGEST_COMMENT)
     end = tail.rfind(_END)
@@ -163,18 +167,18 @@ def _promised(file: IO[bytes], size: int) -> int:
 
 
 def ends_as_archive(tail: Buffer) -> bool:
-    """Tell whether a file that is something else could be opened as an archive too."""
-    found = bytes(tail)
-    return _END in found and b"PK\x01\x02" in found
+    """Return whether a file of another type could also be opened as a ZIP archive."""
+    tail_bytes = bytes(tail)
+    return _END in tail_bytes and b"PK\x01\x02" in tail_bytes
 
 
-def broken(why: str) -> FileRefused:
-    """Return the refusal of an archive that cannot be read."""
-    return FileRefused(f"Expected a readable document, but {why}.", reason="broken")
+def broken(problem: str) -> FileRefused:
+    """Return the error for an archive that cannot be read."""
+    return FileRefused(f"Expected a readable document, but {problem}.", reason="broken")
 
 
 def mixed() -> FileRefused:
-    """Return the refusal of what is two kinds of file at once."""
+    """Return the error for a file that is valid as two different file types."""
     return FileRefused("Expected one kind of file, but it is two at once.", reason="mixed")
 
 

@@ -1,4 +1,4 @@
-"""What the room of files refuses, and what keeps it from deciding."""
+"""Defines the errors for rejected files, and for failures of the file store and the virus scanner."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Whether stored bytes are still those that their hash names."""
+"""Checks that stored files still match their hashes."""
 
 from __future__ import annotations
 
@@ -17,14 +17,14 @@ _AT_ONCE: Final = 1024 * 1024
 
 
 class Damage(StrEnum):
-    """What is wrong with a stored file."""
+    """The ways in which a stored file can be damaged."""
 
     ALTERED = "altered"
-    GONE = "gone"  # or it cannot be read
+    GONE = "gone"  # missing or unreadable
 
 
 def damage_of(store: FileStore, sha256: str) -> Damage | None:
-    """Read a stored file to its end, and return what is wrong with it; None where it is intact."""
+    """Hash a stored file, and return the kind of damage, or None if the file is intact."""
     try:
         with store.open(sha256) as stored:
             digest = hashlib.sha256()
@@ -36,7 +36,10 @@ def damage_of(store: FileStore, sha256: str) -> Damage | None:
 
 
 def is_intact(store: FileStore, sha256: str) -> bool:
-    """Tell the same, and read a file only once until it is written to: a reader of PDF asks for it in many pieces."""
+    """Return whether a stored file is intact.
+
+    A positive result is cached until the file changes, because a PDF viewer requests one file in many ranges.
+    """
     try:
         with store.open(sha256) as stored:
             state = os.fstat(stored.fileno())
@@ -50,6 +53,6 @@ def is_intact(store: FileStore, sha256: str) -> bool:
 
 @lru_cache(maxsize=_REMEMBERED)
 def _expect_intact(store: FileStore, sha256: str, _state: tuple[int, ...]) -> None:
-    """Raise for a damaged file, so that only intact ones are remembered."""
+    """Raise `FileGone` for a damaged file, so that only intact files are cached."""
     if damage := damage_of(store, sha256):
         raise FileGone(f"Expected the stored bytes {sha256}, but they are {damage}.")

@@ -1,4 +1,4 @@
-"""The kinds of files that may be accepted: media type, ending, and what browsers say they are."""
+"""Defines the accepted file types, with their extensions and the media types that browsers send."""
 
 from __future__ import annotations
 
@@ -20,40 +20,40 @@ JPEG: Final = "image/jpeg"
 _UNDECIDED: Final = frozenset(
     {"", "application/octet-stream", "binary/octet-stream", "application/force-download", "application/x-download"}
 )
-"""What browsers say of a file that their machine does not know."""
+"""The media types that browsers send when they do not recognise a file."""
 _ZIPPED: Final = frozenset({"application/zip", "application/x-zip", "application/x-zip-compressed"})
 _ENDING: Final = re.compile(r"\.([A-Za-z][A-Za-z0-9]{0,9})$")
 
 
 @dataclass(frozen=True, slots=True)
 class FileKind:
-    """One kind; `name` is the setting's word for it, `called` what people call it."""
+    """A file type. Settings refer to it by `name`, users see `called`, and `endings` are its extensions."""
 
     name: str
     media_type: str
     endings: tuple[str, ...]
     called: str
-    declared_as: frozenset[str] = frozenset()  # beside its own media type
+    declared_as: frozenset[str] = frozenset()  # other media types that browsers send for it
 
     @property
     def ending(self) -> str:
-        """The ending that its files are given."""
+        """The extension that files of this type are given."""
         return self.endings[0]
 
     def fits_name(self, name: str) -> bool:
-        """Tell whether a file name does not pretend to be of another kind; one without an ending pretends nothing."""
-        found = _ENDING.search(name.rstrip(" ."))
-        return found is None or f".{found[1].lower()}" in self.endings
+        """Return whether a file name has one of this type's extensions, or no extension at all."""
+        match = _ENDING.search(name.rstrip(" ."))
+        return match is None or f".{match[1].lower()}" in self.endings
 
     def fits_declaration(self, declared: str) -> bool:
-        """Tell whether the type that a browser gives does not contradict the content."""
-        said = declared.partition(";")[0].strip().lower()
-        return said == self.media_type or said in _UNDECIDED or said in self.declared_as
+        """Return whether the media type that a browser sent is compatible with this file type."""
+        media_type = declared.partition(";")[0].strip().lower()
+        return media_type == self.media_type or media_type in _UNDECIDED or media_type in self.declared_as
 
 
 KINDS: Final = tuple(
-    FileKind(name, media_type, endings, called, frozenset(said))
-    for name, media_type, endings, called, said in (
+    FileKind(name, media_type, extensions, label, frozenset(aliases))
+    for name, media_type, extensions, label, aliases in (
         ("pdf", PDF, (".pdf",), "PDF", {"application/x-pdf"}),
         ("docx", DOCX, (".docx",), "Word (.docx)", {"application/msword", *_ZIPPED}),
         ("xlsx", XLSX, (".xlsx",), "Excel (.xlsx)", {"application/vnd.ms-excel", *_ZIPPED}),
@@ -67,12 +67,12 @@ KINDS: Final = tuple(
 KIND_OF_TYPE: Final = {kind.media_type: kind for kind in KINDS}
 KIND_NAMES: Final = tuple(kind.name for kind in KINDS)
 USUAL: Final = ("pdf", "docx", "xlsx")
-"""What is accepted unless an installation says otherwise."""
+"""The file types that are accepted unless an installation configures others."""
 SEALED_PDF: Final = FileKind("sealed-pdf", PDF, (".pdf",), "PDF")
 """A PDF that may embed data. A caller accepts it only after it has verified the seal."""
 PHOTOGRAPHS: Final = ("png", "jpg")
 
 
 def chosen_kinds(names: tuple[str, ...]) -> tuple[FileKind, ...]:
-    """Return the kinds of these names in the order of the table."""
+    """Return the file types with these names, in the order of `KINDS`."""
     return tuple(kind for kind in KINDS if kind.name in names)

@@ -1,4 +1,4 @@
-"""How large and how deep a file may be."""
+"""Defines the limits on the size and nesting depth of uploaded files."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from workflows.core.files.errors import FileRefused
 
 MEGABYTE: Final = 1024 * 1024
 CHUNK: Final = 64 * 1024
-"""Bytes that are held of a file at a time, packed or unpacked."""
+"""The number of bytes of a file, packed or unpacked, that are held in memory at a time."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -17,19 +17,19 @@ class Limits:
     """Limits of one file."""
 
     file_bytes: int = 50 * MEGABYTE
-    unpacked_bytes: int = 500 * MEGABYTE  # of an archive with all that is in it, counted while it is unpacked
+    unpacked_bytes: int = 500 * MEGABYTE  # the total for an archive, counted during unpacking
     entries: int = 5_000  # in all archives of the file together
     directory_bytes: int = MEGABYTE  # of the table of contents of an archive
-    ratio: int = 250  # unpacked to packed; asked from `ratio_from` on, because a small document may be all spaces
+    ratio: int = 250  # unpacked to packed size; applies above `ratio_from`, as small files can be all spaces
     ratio_from: int = 32 * MEGABYTE
-    depth: int = 3  # documents in documents
-    nested_bytes: int = 16 * MEGABYTE  # of a document in a document, which is held in memory
-    pixels: int = 100_000_000  # of a picture
+    depth: int = 3  # levels of embedded documents
+    nested_bytes: int = 16 * MEGABYTE  # per embedded document, which is held in memory
+    pixels: int = 100_000_000  # per image
 
 
 @dataclass(slots=True)
 class Budget:
-    """What the archives of one file have unpacked so far."""
+    """Counts the bytes and entries unpacked from one file, including its nested archives."""
 
     limits: Limits
     packed: int
@@ -40,24 +40,24 @@ class Budget:
         """Count unpacked bytes.
 
         Raises:
-            FileRefused: They are too many, or too many for so small a file.
+            FileRefused: The total size or the compression ratio exceeds its limit.
         """
         self.unpacked += size
-        many = self.unpacked > self.limits.unpacked_bytes
-        if many or (self.unpacked > self.limits.ratio_from and self.unpacked > self.packed * self.limits.ratio):
+        too_large = self.unpacked > self.limits.unpacked_bytes
+        if too_large or (self.unpacked > self.limits.ratio_from and self.unpacked > self.packed * self.limits.ratio):
             raise too_much(f"it unpacks to more than {self.unpacked - 1} bytes")
 
     def enter(self, count: int) -> None:
         """Count entries of an archive.
 
         Raises:
-            FileRefused: They are too many.
+            FileRefused: The file has too many entries.
         """
         self.entries += count
         if self.entries > self.limits.entries:
             raise too_much(f"it has {self.entries} parts")
 
 
-def too_much(what: str) -> FileRefused:
-    """Return the refusal of what is far larger than a document needs."""
-    return FileRefused(f"Expected a document of ordinary size, but {what}.", reason="unpacks_too_large")
+def too_much(problem: str) -> FileRefused:
+    """Return the error for content that is far larger than any document needs."""
+    return FileRefused(f"Expected a document of ordinary size, but {problem}.", reason="unpacks_too_large")

@@ -1,4 +1,4 @@
-"""File names as they may be kept and sent: no path, no control signs, nothing that reads differently than it is."""
+"""Makes file names safe to store and send by removing paths, control characters and misleading text."""
 
 from __future__ import annotations
 
@@ -13,21 +13,21 @@ _DEVICES: Final = frozenset(
     {"CON", "PRN", "AUX", "NUL", "CONIN$", "CONOUT$"}
     | {f"{port}{number}" for port in ("COM", "LPT") for number in (*range(10), "¹", "²", "³")}
 )
-"""What Windows takes for a device, with any ending."""
+"""The names that Windows reserves for devices, with any extension."""
 
 
 def clean_name(name: str, kind: FileKind) -> str:
-    """Return a file name without path, control signs, reversed writing and a false ending.
+    """Return a file name without a path or control characters, and with the correct extension.
 
-    Invisible signs go (Unicode's Cf: overrides of the direction of writing, joiners), names of Windows devices get a
-    stroke before them, and what is too long is cut before its ending.
+    Invisible characters (Unicode category Cf, such as direction overrides and joiners) are removed. Windows device
+    names get a leading underscore. A name that is too long is shortened before its extension.
     """
     base = unicodedata.normalize("NFC", name).replace("\\", "/").rpartition("/")[2]
     base = "".join(char for char in base if char.isprintable() and char not in _NOT_IN_NAMES).rstrip(" .")
     stem = base
-    for ending in kind.endings:
-        if base.lower().endswith(ending):
-            stem = base[: -len(ending)]
+    for extension in kind.endings:
+        if base.lower().endswith(extension):
+            stem = base[: -len(extension)]
             break
     stem = stem.strip(" .") or "file"
     if stem.partition(".")[0].strip().upper() in _DEVICES:

@@ -1,4 +1,4 @@
-"""PDF files: read once from end to end, in pieces, for what acts by itself when somebody opens them."""
+"""Scans a PDF file in one pass for content that runs automatically when the file is opened."""
 
 from __future__ import annotations
 
@@ -12,16 +12,16 @@ from workflows.core.files.limits import CHUNK, MEGABYTE, Limits, too_much
 
 START: Final = b"%PDF-"
 _PIECE: Final = MEGABYTE
-_DICTIONARY: Final = 4_096  # the longest dictionary of an object stream, before and behind its type
+_DICTIONARY: Final = 4_096  # how far an object stream's dictionary may extend on each side of its type
 _OVERLAP: Final = 3 * _DICTIONARY
 _TAIL: Final = 70_000
 _MOST_OBJECT_BYTES: Final = 64 * MEGABYTE  # unpacked, of all object streams together
 
 
 def _spelled(name: str) -> str:
-    """Return a pattern of a PDF name; any sign of it may be written as # and two digits."""
-    signs = (f"(?:{re.escape(sign)}|#{ord(sign):02x}|#{ord(sign):02X})" for sign in name)
-    return "/" + "".join(signs) + r"(?=[\x00\t\n\f\r ()<>\[\]{}/%]|$)"
+    """Return a pattern for a PDF name, in which any character may be escaped as # and two hex digits."""
+    character_patterns = (f"(?:{re.escape(char)}|#{ord(char):02x}|#{ord(char):02X})" for char in name)
+    return "/" + "".join(character_patterns) + r"(?=[\x00\t\n\f\r ()<>\[\]{}/%]|$)"
 
 
 def _any_of(*names: str) -> re.Pattern[bytes]:
@@ -41,14 +41,14 @@ _FORBIDDEN_THERE: Final = re.compile(rb"[()%#]|/DecodeParms|/DP\b|/F\s")
 
 
 def check_pdf(file: IO[bytes], size: int, limits: Limits, *, may_embed: bool = False) -> None:
-    """Look through a PDF file.
+    """Scan a PDF file for harmful content.
 
-    Names of actions are found wherever they stand: in plain objects, in object streams (which are unpacked, counted),
-    spelled with escapes. What cannot be looked into is refused: encrypted files, object streams packed in an unusual
-    way. With `may_embed`, plain objects may hold attachments.
+    Action names are detected in plain objects and in object streams, even if they use escapes. Object streams are
+    unpacked within a size limit. Content that cannot be scanned is rejected, namely encrypted files and object streams
+    with unusual compression. With `may_embed`, plain objects may contain attachments.
 
     Raises:
-        FileRefused: It has no end, is an archive too, or holds scripts, programs, attachments or encryption.
+        FileRefused: The file is truncated, is also a ZIP archive, or has scripts, programs, attachments or encryption.
     """
     file.seek(max(0, size - _TAIL))
     tail = file.read(_TAIL)
@@ -56,71 +56,70 @@ def check_pdf(file: IO[bytes], size: int, limits: Limits, *, may_embed: bool = F
         raise FileRefused("Expected a whole PDF file, but its end is missing.", reason="broken")
     if ends_as_archive(tail):
         raise mixed()
-    done = looked = unpacked = 0
+    bytes_read = searched_until = unpacked = 0
     window = b""
-    while done < size:
-        file.seek(done)
-        piece = file.read(_PIECE)
-        if not piece:
+    while bytes_read < size:
+        file.seek(bytes_read)
+        chunk = file.read(_PIECE)
+        if not chunk:
             break
-        window = window[-_OVERLAP:] + piece
-        done += len(piece)
+        window = window[-_OVERLAP:] + chunk
+        bytes_read += len(chunk)
         _refuse_harmful(_EMBEDDING.sub(b" ", window) if may_embed else window)
-        begin = done - len(window)
-        until = len(window) if done >= size else len(window) - _DICTIONARY
-        for found in _OBJECT_STREAM.finditer(window, max(0, looked - begin), max(0, until)):
-            unpacked += _check_object_stream(file, begin + _data_of(window, found.start()), limits)
+        window_start = bytes_read - len(window)
+        search_end = len(window) if bytes_read >= size else len(window) - _DICTIONARY
+        for match in _OBJECT_STREAM.finditer(window, max(0, searched_until - window_start), max(0, search_end)):
+            unpacked += _check_object_stream(file, window_start + _data_of(window, match.start()), limits)
             if unpacked > _MOST_OBJECT_BYTES:
                 raise too_much("its objects unpack to far too much")
-        looked = begin + max(0, until)
+        searched_until = window_start + max(0, search_end)
 
 
-def _data_of(window: bytes, at: int) -> int:
-    """Return where the data of an object stream begin whose type stands here.
+def _data_of(window: bytes, type_offset: int) -> int:
+    """Return the offset of the data of the object stream whose type name is at `type_offset`.
 
-    Its dictionary holds no texts and no comments, so that what looks like its begin, its end and its filter is just
-    that; one that does is hiding something.
+    The stream's dictionary must not contain strings or comments, because they could fake its start, end or filter.
     """
-    before = window[max(0, at - _DICTIONARY) : at]
-    begins = [found.end() for found in _BEGIN.finditer(before)]
-    end = window.find(b"stream", at, at + _DICTIONARY)
-    if not begins or end < 0:
+    before = window[max(0, type_offset - _DICTIONARY) : type_offset]
+    object_starts = [match.end() for match in _BEGIN.finditer(before)]
+    end = window.find(b"stream", type_offset, type_offset + _DICTIONARY)
+    if not object_starts or end < 0:
         raise _hidden()
-    dictionary = before[begins[-1] :] + window[at:end]
-    plain = dictionary.count(b"/Filter") == 1 and _PACKED.search(dictionary)
-    if not plain or _FORBIDDEN_THERE.search(dictionary.replace(window[at : at + 7], b"", 1)):
+    dictionary = before[object_starts[-1] :] + window[type_offset:end]
+    is_plain = dictionary.count(b"/Filter") == 1 and _PACKED.search(dictionary)
+    if not is_plain or _FORBIDDEN_THERE.search(dictionary.replace(window[type_offset : type_offset + 7], b"", 1)):
         raise _hidden()
     return end + len(b"stream")
 
 
 def _check_object_stream(file: IO[bytes], start: int, limits: Limits) -> int:
-    """Unpack an object stream and look through it; returns how much it was."""
+    """Unpack and scan an object stream, and return its unpacked size."""
     file.seek(start)
     inflate = zlib.decompressobj()
     size = 0
-    kept = b""
-    waiting = file.read(CHUNK).lstrip(b" \t\r\n")
+    overlap = b""
+    pending = file.read(CHUNK).lstrip(b" \t\r\n")
     while not inflate.eof:
-        waiting = waiting or file.read(CHUNK)
-        if not waiting:
+        pending = pending or file.read(CHUNK)
+        if not pending:
             raise _hidden()
         try:
-            piece = inflate.decompress(waiting, CHUNK)
+            chunk = inflate.decompress(pending, CHUNK)
         except zlib.error as error:
             raise _hidden() from error
-        waiting = inflate.unconsumed_tail
-        size += len(piece)
+        pending = inflate.unconsumed_tail
+        size += len(chunk)
         if size > min(_MOST_OBJECT_BYTES, limits.unpacked_bytes):
             raise too_much("its objects unpack to far too much")
-        _refuse_harmful(kept + piece)
-        kept = (kept + piece)[-128:]
+        _refuse_harmful(overlap + chunk)
+        overlap = (overlap + chunk)[-128:]
     return size
 
 
 def _refuse_harmful(text: bytes) -> None:
-    for reason, sought, without in _HARMFUL:
-        if sought.search(text):
-            raise FileRefused(f"Expected {without}, but it has some.", reason=reason)
+    for reason, pattern, expectation in _HARMFUL:
+        if pattern.search(text):
+            raise FileRefused(f"Expected {expectation}, but it has some.", reason=reason)
 
 
 def _hidden() -> FileRefused:

@@ -29,7 +29,7 @@ _BAD_METADATA: Final = (*DAMAGED, ZeroDivisionError, UserWarning)
 
 
 class Photograph(NamedTuple):
-    """A photograph without metadata, and what its metadata said."""
+    """A photograph in two sizes without metadata, with the place and date from its original metadata."""
 
     image: EncodedImage
     small: EncodedImage
@@ -77,9 +77,10 @@ def _shrunk(image: Image, side: int) -> EncodedImage:
 
 
 def _place(exif: Exif) -> Coordinates | None:
-    """Phones that lack or hide the position write zeros."""
+    """Return the GPS position, or None. Phones that lack or hide the position write zeros."""
     with suppress(*_BAD_METADATA):
         gps = exif.get_ifd(_GPS)
+        # Tags 2 and 4 hold degrees, minutes and seconds. Tags 1 and 3 hold the hemispheres.
         north, east = (sum(float(part) / 60**index for index, part in enumerate(gps[tag])) for tag in (2, 4))
         if 0 < north <= _POLE and 0 < east <= _DATE_LINE:
             return -north if gps.get(1) == "S" else north, -east if gps.get(3) == "W" else east
@@ -87,7 +88,7 @@ def _place(exif: Exif) -> Coordinates | None:
 
 
 def _day(exif: Exif) -> dt.date | None:
-    """The year may be in the Buddhist era."""
+    """Return the date on which the photograph was taken. The recorded year may be in the Buddhist Era."""
     with suppress(*_BAD_METADATA):
         year, month, day = map(int, re.findall(r"\d+", exif.get_ifd(_EXIF)[_TAKEN])[:3])
         return dt.date(to_common_year(year) if year > _BUDDHIST_FROM else year, month, day)

@@ -44,7 +44,7 @@ class EncodedImage:
 
     @property
     def sha256(self) -> str:
-        """Its address in the file store."""
+        """The hash under which the image is stored."""
         return hashlib.sha256(self.data).hexdigest()
 
 
@@ -59,7 +59,7 @@ def reencode(data: bytes, *, edit: Callable[[Image], Image] | None = None) -> En
     `edit` crops or turns the pixels as they are in the file, in place of the camera's orientation.
 
     Raises:
-        ImageRefused: It is past a limit, which is checked before decoding, or is damaged or of another format.
+        ImageRefused: The image exceeds a limit (checked before decoding), is damaged or has an unsupported format.
     """
     from PIL import Image as Pillow
 
@@ -142,19 +142,19 @@ def _encoded(image: Image, media_type: str) -> EncodedImage:
 
 def _is_bare_png(data: bytes) -> bool:
     """Return whether a file is a PNG with intact pixel chunks and nothing else."""
-    at = len(PNG_START)
-    while data[at + 4 : at + 8] in _PNG_CHUNKS:
-        end = at + 8 + int.from_bytes(data[at : at + 4])
-        if zlib.crc32(data[at + 4 : end]) != int.from_bytes(data[end : end + 4]):
+    offset = len(PNG_START)
+    while data[offset + 4 : offset + 8] in _PNG_CHUNKS:
+        end = offset + 8 + int.from_bytes(data[offset : offset + 4])
+        if zlib.crc32(data[offset + 4 : end]) != int.from_bytes(data[end : end + 4]):
             return False
-        at = end + 4
-    return data.startswith(PNG_START) and data[at:] == _PNG_END
+        offset = end + 4
+    return data.startswith(PNG_START) and data[offset:] == _PNG_END
 
 
 def _is_bare_jpeg(data: bytes) -> bool:
     """Return whether a file is a baseline JPEG with its tables, one scan and nothing else."""
-    at = len(_JPEG_HEADER)
-    while data[at : at + 2] in _JPEG_SEGMENTS:
-        at += 2 + int.from_bytes(data[at + 2 : at + 4])
-    marker = _JPEG_MARKER.search(data, at)
+    offset = len(_JPEG_HEADER)
+    while data[offset : offset + 2] in _JPEG_SEGMENTS:
+        offset += 2 + int.from_bytes(data[offset + 2 : offset + 4])
+    marker = _JPEG_MARKER.search(data, offset)
     return data.startswith(_JPEG_HEADER) and marker is not None and data[marker.start() :] == b"\xff\xd9"

@@ -1,4 +1,4 @@
-"""Where the bytes of accepted files stand: under their SHA-256, outside of what is served, whole or not at all."""
+"""Stores accepted files atomically under their SHA-256 hash, outside the directories that are served."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ _FULL: Final = frozenset({errno.ENOSPC, errno.EDQUOT, errno.EFBIG})
 
 @dataclass(frozen=True, slots=True)
 class StoredFile:
-    """What was stored: where it is found again, and what it is."""
+    """The hash, size and media type of a stored file."""
 
     sha256: str
     size: int
@@ -37,19 +37,19 @@ class StoredFile:
 
 
 class IncomingFile(Protocol):
-    """A file that was received and checked; it is in the store only when it is kept."""
+    """A file that has been received and checked. It enters the store only when `keep` is called."""
 
     @property
     def stored(self) -> StoredFile:
-        """What it is."""
+        """The file's hash, size and media type."""
         ...
 
     def keep(self) -> None:
-        """Take it into the store; a second time does nothing."""
+        """Move the file into the store. A second call does nothing."""
         ...
 
     def drop(self) -> None:
-        """Leave nothing of it, unless the same bytes were in the store already or have been sent again since."""
+        """Delete the file, unless the same content was already stored or has been uploaded again since."""
         ...
 
 
@@ -59,11 +59,11 @@ class FileStore(Protocol):
     def receive(
         self, source: IO[bytes], *, name: str = "", declared: str = "", also: Sequence[FileKind] = ()
     ) -> IncomingFile:
-        """Receive and check a file, beside the store."""
+        """Receive and check a file without adding it to the store yet."""
         ...
 
     def put(self, source: IO[bytes]) -> StoredFile:
-        """Store the bytes of an accepted file; the same bytes twice are stored once."""
+        """Store an accepted file. Identical content is stored only once."""
         ...
 
     def open(self, sha256: str) -> BinaryIO:
@@ -72,7 +72,7 @@ class FileStore(Protocol):
 
 
 class DirectoryStore:
-    """Files in a directory that no web server serves; written whole or not at all."""
+    """Stores files atomically in a directory that no web server serves."""
 
     def __init__(
         self,
@@ -90,18 +90,18 @@ class DirectoryStore:
     def receive(
         self, source: IO[bytes], *, name: str = "", declared: str = "", also: Sequence[FileKind] = ()
     ) -> IncomingFile:
-        """Receive a file in pieces and check it; it stands beside the store until it is kept or dropped.
+        """Receive a file in chunks and check it. It remains a temporary file until it is kept or dropped.
 
         Args:
-            source: The bytes.
-            name: Its name as it was sent; its ending may not contradict the content.
-            declared: The media type that the browser gave; the same.
-            also: Kinds that are accepted this time, beside those of the store.
+            source: The file's content.
+            name: The uploaded file name. Its extension must not contradict the content.
+            declared: The media type that the browser sent. It must not contradict the content.
+            also: File types to accept for this upload, in addition to the store's.
 
         Raises:
-            FileRefused: It is too large, of no accepted kind, or holds what could do harm.
+            FileRefused: The file is too large, is not of an accepted type, or has harmful content.
             ScannerUnavailable: The virus scanner does not answer.
-            StoreFull: There is no room on the disk.
+            StoreFull: The disk is full.
         """
 
         def inspect(path: Path) -> str:
@@ -136,7 +136,7 @@ class DirectoryStore:
         return _Incoming(self, path, StoredFile(sha256, size, media_type))
 
     def put(self, source: IO[bytes]) -> StoredFile:
-        """Store an accepted file; raises what `receive` raises."""
+        """Check and store a file. This raises the same errors as `receive`."""
         incoming = self.receive(source)
         incoming.keep()
         return incoming.stored
@@ -145,7 +145,7 @@ class DirectoryStore:
         """Open stored bytes.
 
         Raises:
-            FileGone: There are none under this hash.
+            FileGone: No file is stored under this hash.
         """
         try:
             return self.path_of(sha256).open("rb")
@@ -153,31 +153,32 @@ class DirectoryStore:
             raise FileGone(f"Expected the stored bytes {sha256}, but they are gone.") from error
 
     def path_of(self, sha256: str) -> Path:
-        """Return where the bytes of a hash stand."""
+        """Return the path of the file with this hash."""
         return self._root / sha256[:2] / sha256[2:4] / sha256
 
     def held(self) -> Iterator[Path]:
-        """Walk through what is in the store, in the order of the hashes."""
+        """Yield the paths of all stored files, ordered by hash."""
         for folder in sorted(self._root.glob("[0-9a-f][0-9a-f]/[0-9a-f][0-9a-f]")):
             yield from sorted(folder.iterdir())
 
     def unfinished(self) -> Iterator[Path]:
-        """Walk through what was being received; after a crash some of it stays behind."""
+        """Yield the temporary files of uploads in progress, including those left behind by a crash."""
         yield from self._root.glob(f"{_INCOMING}*")
 
     def remove_unused(self, paths: Collection[Path], *, before: float) -> list[Path]:
-        """Remove files that nothing refers to and that were last sent before a moment (seconds since 1970).
+        """Remove those of the given unreferenced files that were last uploaded before a Unix timestamp.
 
-        Whoever sends the same bytes at the same time comes before (then they stay) or after (then they come anew).
+        The lock makes a concurrent upload of the same content safe. If the upload comes first, the file stays. If it
+        comes second, the file is stored again.
         """
-        gone = []
+        removed = []
         with self.locked():
             for path in paths:
                 with suppress(FileNotFoundError):
                     if path.stat().st_mtime < before:
                         path.unlink()
-                        gone.append(path)
-        return gone
+                        removed.append(path)
+        return removed
 
     @contextmanager
     def locked(self) -> Iterator[None]:
@@ -204,13 +205,13 @@ class DirectoryStore:
 
 
 class _Incoming(IncomingFile):
-    """A file beside the store of a directory."""
+    """A temporary file that is waiting to be added to a `DirectoryStore`."""
 
     def __init__(self, store: DirectoryStore, path: Path, stored: StoredFile) -> None:
         self._store = store
         self._path: Path | None = path
         self._stored = stored
-        self._brought: int | None = None  # when it was put there by us: the file's time, in nanoseconds
+        self._brought: int | None = None  # set only if this upload added the file to the store
 
     @property
     @override
@@ -225,7 +226,7 @@ class _Incoming(IncomingFile):
         with self._store.locked():
             final.parent.mkdir(parents=True, exist_ok=True)
             if final.exists() and filecmp.cmp(final, self._path, shallow=False):  # else the upload repairs it
-                os.utime(final)  # so that nobody takes it for unused while it is being referred to
+                os.utime(final)  # prevents a purge while the new reference is being saved
                 self._path.unlink()
             else:
                 self._path.replace(final)
@@ -256,9 +257,9 @@ def _room(root: Path) -> Iterator[IO[bytes]]:
 
 
 def _sync(folder: Path) -> None:
-    """Make the names in a folder survive a loss of power."""
-    opened = os.open(folder, os.O_RDONLY)
+    """Flush a directory to disk, so that its entries survive a power failure."""
+    descriptor = os.open(folder, os.O_RDONLY)
     try:
-        os.fsync(opened)
+        os.fsync(descriptor)
     finally:
-        os.close(opened)
+        os.close(descriptor)

@@ -32,17 +32,17 @@ _PROGRAMS: Final = (
 )
 _LONGEST_TYPE: Final = 100
 _MAY_BE_EMPTY: Final = "Configurations2/"
-"""LibreOffice writes XML without anything in it there."""
+"""LibreOffice writes empty XML files in this folder."""
 
 _OLD_OFFICE: Final = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"
 
 
 def recognise(path: Path, *, name: str, declared: str, kinds: Sequence[FileKind], limits: Limits) -> FileKind:
-    """Return the kind of a file after looking through all of it.
+    """Scan a whole file and return its type.
 
     Raises:
-        FileRefused: It is empty, of no accepted kind, of another kind than its name or its declared type say, broken,
-            or holds what could do harm; `reason` among the facts says which.
+        FileRefused: The file is empty, damaged, harmful, not of an accepted type, or contradicts its name or declared
+            type. The error's `reason` fact says which.
     """
     size = path.stat().st_size
     if size == 0:
@@ -76,11 +76,11 @@ def _kind(path: Path, size: int, limits: Limits, *, sealed: bool) -> FileKind:
     raise _other()
 
 
-def _is_known_as(ending: str, start: bytes) -> bool:
+def _is_known_as(extension: str, start: bytes) -> bool:
     import puremagic
 
     try:
-        return f".{ending}" in {guess.extension for guess in puremagic.magic_string(start[:8192])}
+        return f".{extension}" in {guess.extension for guess in puremagic.magic_string(start[:8192])}
     except puremagic.PureError:
         return False
 
@@ -90,10 +90,10 @@ def _other() -> FileRefused:
 
 
 def check_document(file: IO[bytes], size: int, limits: Limits) -> str:
-    """Return the media type of a document after every part of it was unpacked and looked at.
+    """Unpack and scan every part of an office document, and return its media type.
 
     Raises:
-        FileRefused: It is no such document, is broken, unpacks to too much, or holds what could do harm.
+        FileRefused: The file is not an office document, is damaged, exceeds the limits or has harmful content.
     """
     return _check(file, Budget(limits, size), 1)
 
@@ -122,44 +122,44 @@ def _check_names(names: list[str]) -> None:
 def _media_type(archive: Archive, names: list[str]) -> str:
     if _CONTENT_TYPES in names:
         # Word on the web calls its main part word/document2.xml.
-        found = {
+        media_types = {
             kind
             for name in names
             for part, kind in _MAIN_PARTS.items()
             if name.startswith(part) and name.endswith(".xml") and name[len(part) : -4].strip("0123456789") == ""
         }
-        if len(found) == 1:
-            return found.pop()
+        if len(media_types) == 1:
+            return media_types.pop()
     elif names and names[0] == "mimetype":
-        said = _start(archive.content(archive.entries[0]))[:_LONGEST_TYPE].decode("ascii", "replace").strip()
-        if said in (ODT, ODS) and "content.xml" in names:
-            return said
+        declared_type = _start(archive.content(archive.entries[0]))[:_LONGEST_TYPE].decode("ascii", "replace").strip()
+        if declared_type in (ODT, ODS) and "content.xml" in names:
+            return declared_type
     raise FileRefused("Expected a document, but the archive holds something else.", reason="other_type")
 
 
 def _check_part(archive: Archive, entry: zipfile.ZipInfo, budget: Budget, depth: int) -> None:
-    pieces = archive.content(entry)
-    start = _start(pieces)
+    chunks = archive.content(entry)
+    start = _start(chunks)
     if entry.is_dir() and start:
         raise broken("a folder of it has content")
     if not start and entry.filename.startswith(_MAY_BE_EMPTY):
         return
 
-    def check_nested(held: io.BytesIO) -> None:
-        _check(held, budget, depth + 1)
+    def check_nested(document: io.BytesIO) -> None:
+        _check(document, budget, depth + 1)
 
-    watcher = watcher_of(entry.filename, start, budget.limits, check_nested)
-    watcher.feed(start)
-    for piece in pieces:
-        watcher.feed(piece)
-    watcher.close()
+    scanner = watcher_of(entry.filename, start, budget.limits, check_nested)
+    scanner.feed(start)
+    for chunk in chunks:
+        scanner.feed(chunk)
+    scanner.close()
 
 
 def _start(pieces: Iterator[bytes]) -> bytes:
     """Return the first bytes of a part, enough to know what it is."""
     start = b""
-    for piece in pieces:
-        start += piece
+    for chunk in pieces:
+        start += chunk
         if len(start) >= CHUNK // 2:
             break
     return start

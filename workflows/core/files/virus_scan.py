@@ -1,4 +1,4 @@
-"""An optional virus scanner: ClamAV's daemon, asked over its socket while the file goes through it in pieces."""
+"""Provides optional virus scanning by streaming files to the socket of ClamAV's daemon."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from workflows.core.files.limits import CHUNK
 
 _LONGEST_ANSWER: Final = 4_096
 _ADDRESS: Final = re.compile(r"tcp://(?P<host>\[[0-9a-fA-F:.]+\]|[^:/\[\]]+):(?P<port>[0-9]{1,5})")
-_NOT_LOOKED: Final = "Heuristics.Limits.Exceeded"  # so it calls what it did not look at, where AlertExceedsMax is set
+_NOT_LOOKED: Final = "Heuristics.Limits.Exceeded"  # reported for skipped content if AlertExceedsMax is set
 _MOST_PORT: Final = 65_535
 
 
@@ -21,26 +21,26 @@ class Scanner(Protocol):
     """Looks for malware in a file."""
 
     def check(self, path: Path) -> None:
-        """Refuse a file in which something was found."""
+        """Reject the file if it contains malware."""
         ...
 
 
 class NoScanner:
-    """Where no scanner is set."""
+    """The scanner that is used when none is configured."""
 
     def check(self, path: Path) -> None:
-        """Let every file pass."""
+        """Accept every file."""
 
 
 class ClamAv:
-    """Asks clamd by its command INSTREAM; without a clear answer nothing passes."""
+    """Scans files with clamd's INSTREAM command. A file passes only if clamd reports it as clean."""
 
     def __init__(self, address: str, *, timeout: float = 60.0) -> None:
-        """Take the address of the daemon.
+        """Set the address of the daemon.
 
         Args:
             address: `unix:///run/clamav/clamd.ctl` or `tcp://host:3310`.
-            timeout: Seconds that one step of the conversation may take.
+            timeout: The number of seconds that each socket operation may take.
         """
         self._family, self._target = read_address(address)
         self._timeout = timeout
@@ -49,85 +49,85 @@ class ClamAv:
         """Send a file through the scanner.
 
         Raises:
-            FileRefused: The scanner found something, or does not take a file of this size.
-            ScannerUnavailable: It cannot be reached, or gives no clear answer.
+            FileRefused: The scanner found malware, or does not accept a file of this size.
+            ScannerUnavailable: The scanner cannot be reached, or its reply is not understood.
         """
         try:
-            answer = self._ask(path)
+            reply = self._ask(path)
         except OSError as error:
             raise ScannerUnavailable(f"Expected the virus scanner to answer, but: {error}.") from error
-        if "size limit exceeded" in answer or _NOT_LOOKED in answer:
+        if "size limit exceeded" in reply or _NOT_LOOKED in reply:
             raise FileRefused("Expected a file that the scanner takes, but it is too large for it.", reason="unscanned")
-        if answer.endswith(" FOUND"):
+        if reply.endswith(" FOUND"):
             raise FileRefused("Expected a clean file, but the scanner found something.", reason="infected")
-        if answer != "stream: OK":
-            raise ScannerUnavailable(f"Expected a clear answer of the virus scanner, but it said {answer!r}.")
+        if reply != "stream: OK":
+            raise ScannerUnavailable(f"Expected a clear answer of the virus scanner, but it said {reply!r}.")
 
     def ping(self) -> None:
-        """Ask whether it is there.
+        """Check that the daemon responds.
 
         Raises:
-            ScannerUnavailable: It is not.
+            ScannerUnavailable: The daemon cannot be reached or does not reply with PONG.
         """
         try:
-            with self._connected() as line:
-                line.sendall(b"zPING\0")
-                answer = _answer(line)
+            with self._connected() as connection:
+                connection.sendall(b"zPING\0")
+                reply = _answer(connection)
         except OSError as error:
             raise ScannerUnavailable(f"Expected the virus scanner to answer, but: {error}.") from error
-        if answer != "PONG":
-            raise ScannerUnavailable(f"Expected the virus scanner to say PONG, but it said {answer!r}.")
+        if reply != "PONG":
+            raise ScannerUnavailable(f"Expected the virus scanner to say PONG, but it said {reply!r}.")
 
     def _ask(self, path: Path) -> str:
-        with self._connected() as line, path.open("rb") as file:
+        with self._connected() as connection, path.open("rb") as file:
             try:
-                line.sendall(b"zINSTREAM\0")
-                while piece := file.read(CHUNK):
-                    line.sendall(struct.pack(">I", len(piece)) + piece)
-                line.sendall(struct.pack(">I", 0))
+                connection.sendall(b"zINSTREAM\0")
+                while chunk := file.read(CHUNK):
+                    connection.sendall(struct.pack(">I", len(chunk)) + chunk)
+                connection.sendall(struct.pack(">I", 0))
             except (BrokenPipeError, ConnectionResetError):
-                # It hangs up in the middle when it has had enough; what it said before tells why.
-                return _answer(line) or "nothing"
-            return _answer(line)
+                # The daemon closes the connection early when a limit is reached. Its reply gives the reason.
+                return _answer(connection) or "nothing"
+            return _answer(connection)
 
     def _connected(self) -> socket.socket:
         if not isinstance(self._target, str):  # a host may have several addresses, which are tried in their order
             return socket.create_connection(self._target, self._timeout)
-        line = socket.socket(self._family, socket.SOCK_STREAM)
-        line.settimeout(self._timeout)
+        connection = socket.socket(self._family, socket.SOCK_STREAM)
+        connection.settimeout(self._timeout)
         try:
-            line.connect(self._target)
+            connection.connect(self._target)
         except BaseException:
-            line.close()
+            connection.close()
             raise
-        return line
+        return connection
 
 
 def read_address(address: str) -> tuple[socket.AddressFamily, str | tuple[str, int]]:
-    """Read an address of the daemon.
+    """Parse the daemon's address into a socket family and a socket address.
 
     Raises:
-        ValueError: It is none.
+        ValueError: The address is invalid.
     """
     if address.startswith("unix:///"):
         return socket.AF_UNIX, address.removeprefix("unix://")
-    found = _ADDRESS.fullmatch(address)
-    if found is None or not 0 < int(found["port"]) <= _MOST_PORT:
+    match = _ADDRESS.fullmatch(address)
+    if match is None or not 0 < int(match["port"]) <= _MOST_PORT:
         raise ValueError("unix:///path/of/the/socket or tcp://host:port")
-    host = found["host"].strip("[]")
-    return (socket.AF_INET6 if ":" in host else socket.AF_INET), (host, int(found["port"]))
+    host = match["host"].strip("[]")
+    return (socket.AF_INET6 if ":" in host else socket.AF_INET), (host, int(match["port"]))
 
 
 def scanner_at(address: str) -> Scanner:
-    """Return the scanner at an address, or none where there is no address."""
+    """Return the ClamAV scanner at an address, or a `NoScanner` if the address is empty."""
     return ClamAv(address) if address else NoScanner()
 
 
-def _answer(line: socket.socket) -> str:
-    heard = b""
-    while len(heard) < _LONGEST_ANSWER and not heard.endswith(b"\0"):
-        piece = line.recv(_LONGEST_ANSWER)
-        if not piece:
+def _answer(connection: socket.socket) -> str:
+    reply = b""
+    while len(reply) < _LONGEST_ANSWER and not reply.endswith(b"\0"):
+        chunk = connection.recv(_LONGEST_ANSWER)
+        if not chunk:
             break
-        heard += piece
-    return heard.rstrip(b"\0\n").decode("utf-8", "replace")
+        reply += chunk
+    return reply.rstrip(b"\0\n").decode("utf-8", "replace")

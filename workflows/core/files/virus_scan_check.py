@@ -1,7 +1,7 @@
-"""Tries whether a virus scanner looks through a file, with the harmless sign that all of them know (EICAR's).
+"""Tests whether a virus scanner scans whole files, using the harmless EICAR test signature.
 
-ClamAV answers OK for whatever it has not looked at because of a limit of its own (clamd.conf: `MaxFileSize`,
-`MaxScanSize`, `MaxRecursion`), unless `AlertExceedsMax` is set. The sign stands at the end, behind all else.
+ClamAV replies OK for content that it skipped because of its own limits (`MaxFileSize`, `MaxScanSize` and `MaxRecursion`
+in clamd.conf), unless `AlertExceedsMax` is set. The signature is therefore placed at the very end.
 """
 
 from __future__ import annotations
@@ -18,21 +18,21 @@ from workflows.core.files.limits import CHUNK
 from workflows.core.files.virus_scan import Scanner
 
 _SIGN: Final = "*H+H$!ELIF-TSET-SURIVITNA-DRADNATS-RACIE$}7)CC7)^P(45XZP\\4[PA@%P!O5X"[::-1].encode()
-"""Written backwards, so that no scanner takes this program for what it finds."""
+"""The signature is written backwards, so that scanners do not flag this source file."""
 
-_LAYERS: Final = 40  # ClamAV opens 17 unless told otherwise
+_LAYERS: Final = 40  # ClamAV opens 17 by default
 
 
 class Verdict(StrEnum):
-    """What a scanner says of a file in which there is something to find."""
+    """A scanner's result for a file that contains the test signature."""
 
     FOUND = "found"
-    NOT_LOOKED = "not_looked"  # it does not take it, and says so
+    NOT_LOOKED = "not_looked"  # the scanner reports that it did not scan the file
     PASSED = "passed"
 
 
 def try_size(scanner: Scanner, size: int) -> Verdict:
-    """Send a file of so many bytes."""
+    """Scan a test archive of `size` bytes."""
     smallest = io.BytesIO()
     _pack(smallest, 0)
     with tempfile.NamedTemporaryFile(suffix=".zip") as file:
@@ -42,7 +42,7 @@ def try_size(scanner: Scanner, size: int) -> Verdict:
 
 
 def try_depth(scanner: Scanner) -> Verdict:
-    """Send a small file with archives in archives, more than any scanner opens."""
+    """Scan a small test file whose archives are nested more deeply than any scanner opens."""
     content = _SIGN
     for _ in range(_LAYERS):
         layer = io.BytesIO()
@@ -58,14 +58,14 @@ def try_depth(scanner: Scanner) -> Verdict:
 def _ask(scanner: Scanner, path: Path) -> Verdict:
     try:
         scanner.check(path)
-    except FileRefused as refused:
-        return Verdict.FOUND if refused.facts.get("reason") == "infected" else Verdict.NOT_LOOKED
+    except FileRefused as error:
+        return Verdict.FOUND if error.facts.get("reason") == "infected" else Verdict.NOT_LOOKED
     return Verdict.PASSED
 
 
 def _pack(file: IO[bytes], padding: int) -> None:
     with zipfile.ZipFile(file, "w", zipfile.ZIP_STORED) as archive:
-        with archive.open("padding", "w") as room:
+        with archive.open("padding", "w") as padding_entry:
             for begin in range(0, padding, CHUNK):
-                room.write(bytes(min(CHUNK, padding - begin)))
+                padding_entry.write(bytes(min(CHUNK, padding - begin)))
         archive.writestr("sign", _SIGN)

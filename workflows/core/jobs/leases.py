@@ -97,16 +97,21 @@ class LeasedRunner(Runner):
         self._write(lease, {**values, "due_at": None}, save=save)
 
     def _next(self, now: dt.datetime, *where: ColumnElement[bool]) -> Lease | None:
+        """Return the latest lease of the job that has been due the longest, or None if no job is due."""
         table = self.table
         due = select(self._id, table.turn, table.attempts).where(table.due_at <= now, self._scope(), *where)
         with self._engine.reading() as read:
             row = read.session.execute(due.order_by(table.due_at, self._id).limit(1)).first()
         return None if row is None else Lease(*row)
 
-    def _claim(self, last: Lease) -> Lease | None:
-        now, lease = self._engine.clock.now(), Lease(last.job_id, last.turn + 1, last.attempt + 1)
+    def _claim(self, previous_lease: Lease) -> Lease | None:
+        """Take a new lease on a job. Return None if the job has changed, as when another runner has claimed it."""
+        now, lease = (
+            self._engine.clock.now(),
+            Lease(previous_lease.job_id, previous_lease.turn + 1, previous_lease.attempt + 1),
+        )
         values = {**self.on_claim, "turn": lease.turn, "attempts": lease.attempt, "due_at": now + self.lease_time}
-        return lease if self._write(last, values, self.table.due_at <= now) else None
+        return lease if self._write(previous_lease, values, self.table.due_at <= now) else None
 
     def _attempt(self, lease: Lease) -> None:
         if lease.attempt > ATTEMPTS:
@@ -134,9 +139,9 @@ class LeasedRunner(Runner):
         self, lease: Lease, values: Mapping[str, object], *where: ColumnElement[bool], save: Save | None = None
     ) -> bool:
         """Update the job. If the lease is lost, write nothing and return False."""
-        held = self._id == lease.job_id, self.table.turn == lease.turn, self.table.due_at.is_not(None)
+        lease_conditions = self._id == lease.job_id, self.table.turn == lease.turn, self.table.due_at.is_not(None)
         with self._engine.unit_of_work() as uow:
-            change = update(self.table).where(*held, *where).values(changed_at=uow.now, **values)
+            change = update(self.table).where(*lease_conditions, *where).values(changed_at=uow.now, **values)
             if uow.session.scalar(change.returning(self.table.turn)) is None:
                 return False
             if save is not None:

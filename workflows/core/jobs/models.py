@@ -14,7 +14,7 @@ class LeasedRow(Base):
 
     __abstract__ = True
 
-    # When a runner may claim it. For a running job that is the end of its lease; for an ended job it is None.
+    # When a runner may claim the job. It is the end of the lease for a running job, and None for an ended job.
     due_at: Mapped[Moment | None] = mapped_column(index=True)
     attempts: Mapped[int] = mapped_column(default=0)  # since it was last requested
     turn: Mapped[int] = mapped_column(default=0)  # grows with each claim; only the latest claim may write

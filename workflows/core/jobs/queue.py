@@ -55,9 +55,9 @@ class QueueRunner(LeasedRunner, Generic[Payload]):
         values = {"payload": dump_payload(payload), "due_at": uow.now, "changed_at": uow.now, "error": ""}
         values |= {"attempts": 0, "done": 0, "total": 0}
         insert = sqlite.insert if uow.session.get_bind().dialect.name == "sqlite" else postgresql.insert
-        new = insert(QueuedJob).values(kind=cls.kind, key=key, **values)
+        statement = insert(QueuedJob).values(kind=cls.kind, key=key, **values)
         replaced = {**values, "turn": QueuedJob.turn + 1}
-        uow.session.execute(new.on_conflict_do_update(index_elements=["kind", "key"], set_=replaced))
+        uow.session.execute(statement.on_conflict_do_update(index_elements=["kind", "key"], set_=replaced))
 
     @classmethod
     def find(cls, session: Session, key: str = "") -> QueuedJob | None:

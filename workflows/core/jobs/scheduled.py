@@ -11,15 +11,15 @@ from engine import Prepared
 
 
 class TimedDuty:
-    """The half of an `engine.Duty` that says when; each adds its `run`."""
+    """The scheduling part of an `engine.Duty`, which is a scheduled job. Each subclass adds `run`."""
 
     next_due: ClassVar[Prepared]
 
     def ask_when(self, session: Session) -> None:
-        """Ask for that along with what others ask (engine.AsksWhen)."""
+        """Queue the `next_due` query, so that it is sent with those of other jobs (see `engine.AsksWhen`)."""
         self.next_due.ahead(session.connection(), {})
 
     def earliest(self, session: Session) -> dt.datetime | None:
-        """Return when something falls due next."""
-        found: dt.datetime | None = self.next_due.scalar(session.connection(), {})
-        return found
+        """Return the next time at which the job has work to do."""
+        due_at: dt.datetime | None = self.next_due.scalar(session.connection(), {})
+        return due_at

@@ -1,1 +1,1 @@
-"""The one detector of personal data in text, and the profiles that say what each audience may not read."""
+"""Detects personal data in text, and defines which kinds are masked for each audience."""

@@ -38,7 +38,7 @@ class Finding(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class DocumentCheck:
-    """What a search found, and what it could not read. Pictures are never read."""
+    """The personal data found in a document, and the pages that could not be read. Images are never read."""
 
     findings: tuple[Finding, ...] = ()
     unread_pages: tuple[int, ...] = ()
@@ -65,7 +65,7 @@ def check_document(path: Path, media_type: str) -> DocumentCheck:
 
 
 def _extract(path: Path) -> tuple[list[str], bool]:
-    """Return the text of each page that could be reached, and whether those are all."""
+    """Return the text of each page that could be extracted, and whether the extraction finished."""
     spec = find_spec("pypdf")
     packages = Path(spec.origin).parents[1] if spec and spec.origin else ""
     script = Path(__file__).with_name("text_process.py")
@@ -83,9 +83,9 @@ def _extract(path: Path) -> tuple[list[str], bool]:
 
 
 def _is_legible(text: str) -> bool:
-    """Tell text from an empty page, and from the symbols that a font without a character map yields."""
-    letters = sum(len(run[0]) for run in _LETTERS.finditer(text))
-    return letters >= _LEAST_LETTERS and 2 * letters > sum(len(run[0]) for run in _NOT_FILLERS.finditer(text))
+    """Return whether a page has real text. A font without a character map yields only symbols."""
+    letters = sum(len(match[0]) for match in _LETTERS.finditer(text))
+    return letters >= _LEAST_LETTERS and 2 * letters > sum(len(match[0]) for match in _NOT_FILLERS.finditer(text))
 
 
 def _personal_data(text: str) -> Iterator[str]:

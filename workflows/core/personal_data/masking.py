@@ -24,6 +24,7 @@ _PLACEHOLDERS: Final = {
     NAME: NO_NAME,
 }
 MARKS: Final = (*_PLACEHOLDERS, THREAT)
+# A match of the first kind is dropped if a match of the second kind ends at the same position.
 _PART_OF: Final = {"link": "email", "line_id": "email", "phone": "id_number"}
 
 
@@ -38,28 +39,30 @@ class Profile:
 
     def pieces(self, text: str) -> list[tuple[str, str]]:
         """Split a text into pieces, each with the kind of its data or with an empty kind."""
-        seen, done = mended(text), 0
-        cut: list[tuple[str, str]] = []
-        for start, end, kind in self._spans(seen):
-            if start >= done or (end > done and cut[-1][1] != kind):
-                cut += [(seen[done:start], ""), (seen[max(start, done) : end], kind)]
+        cleaned, position = mended(text), 0
+        segments: list[tuple[str, str]] = []
+        for start, end, kind in self._spans(cleaned):
+            if start >= position or (end > position and segments[-1][1] != kind):
+                segments += [(cleaned[position:start], ""), (cleaned[max(start, position) : end], kind)]
             else:
-                cut[-1] = (cut[-1][0] + seen[done:end], cut[-1][1])
-            done = max(done, end)
-        return [one for one in (*cut, (seen[done:], "")) if one[0]] if cut else [(text, "")]
+                segments[-1] = (segments[-1][0] + cleaned[position:end], segments[-1][1])
+            position = max(position, end)
+        return [one for one in (*segments, (cleaned[position:], "")) if one[0]] if segments else [(text, "")]
 
     def kinds_in(self, text: str) -> list[str]:
         """Return the kinds of data that a text seems to contain, each once."""
-        found = {kind for _start, _end, kind in self._spans(mended(text))}
-        return [kind for kind in MARKS if kind in found]
+        detected_kinds = {kind for _start, _end, kind in self._spans(mended(text))}
+        return [kind for kind in MARKS if kind in detected_kinds]
 
     def mask(self, text: str, *, keep: Collection[str] = ()) -> str:
         """Return a text with a placeholder instead of each piece of personal data, except the pieces in `keep`."""
-        return "".join(shown for _piece, shown in self.replacements(text, keep=keep))
+        return "".join(replacement for _piece, replacement in self.replacements(text, keep=keep))
 
     def replacements(self, text: str, *, keep: Collection[str] = ()) -> list[tuple[str, str]]:
         """Split a text into pieces, each with the text that `mask` shows for it."""
-        return [(one, one if one in keep else _PLACEHOLDERS.get(kind, one)) for one, kind in self.pieces(text)]
+        return [
+            (piece, piece if piece in keep else _PLACEHOLDERS.get(kind, piece)) for piece, kind in self.pieces(text)
+        ]
 
     def mask_all(self, value: Any) -> Any:
         """Mask every text in nested lists and mappings, including the keys."""
@@ -69,38 +72,39 @@ class Profile:
             return type(value)(map(self.mask_all, value))
         return self.mask(value) if isinstance(value, str) else value
 
-    def _spans(self, seen: str) -> list[tuple[int, int, str]]:
-        plain = keyboard_form(seen)
-        found = [(start, end, kind.value) for start, end, kind in find_numbers(plain, mistyped=self.mistyped)]
+    def _spans(self, cleaned: str) -> list[tuple[int, int, str]]:
+        """Return the start, end and kind of each match, ordered by position and then longest first."""
+        plain = keyboard_form(cleaned)
+        spans = [(start, end, kind.value) for start, end, kind in find_numbers(plain, mistyped=self.mistyped)]
         for kind, pattern in patterns_of(self.kinds, strict=self.strict):
-            found += [(*one.span(one.lastindex or 0), kind) for one in pattern.finditer(plain)]
+            spans += [(*match.span(match.lastindex or 0), kind) for match in pattern.finditer(plain)]
         if self.known_names is not None:
-            found += [(*one.span(), NAME) for one in self.known_names.finditer(seen)]
-        ends = {(end, kind) for _start, end, kind in found}
-        whole = (one for one in found if (one[1], _PART_OF.get(one[2])) not in ends)
-        return sorted(whole, key=lambda one: (one[0], -one[1]))
+            spans += [(*match.span(), NAME) for match in self.known_names.finditer(cleaned)]
+        ends = {(end, kind) for _start, end, kind in spans}
+        complete_spans = (one for one in spans if (one[1], _PART_OF.get(one[2])) not in ends)
+        return sorted(complete_spans, key=lambda one: (one[0], -one[1]))
 
 
 SCREENING: Final = Profile(frozenset(MARKS))
-"""What moderators should look at before anybody else reads an opinion. Threats are marked but never masked."""
+"""Marks text for moderators before anybody else reads an opinion. Threats are marked but never masked."""
 
 PUBLIC: Final = Profile(frozenset(_PLACEHOLDERS))
-"""A citizen's words for the public, in exports, and for an agency that answers them."""
+"""Masks a citizen's text for the public, for exports and for the agency that answers it."""
 
 PUBLIC_ANSWER: Final = Profile(PUBLIC.kinds - {"link", "plate"})
-"""An official's words for the public. Links stay, and so do letter numbers, which look like number plates."""
+"""Masks an official's text for the public. It keeps links, and letter numbers, which look like number plates."""
 
 PUBLIC_VENUE: Final = Profile(PUBLIC_ANSWER.kinds - {"address"})
-"""The place of a public meeting."""
+"""Masks the venue of a public meeting, but keeps its address."""
 
 PUBLIC_OUTPUT: Final = Profile(PUBLIC_VENUE.kinds, mistyped=False, strict=True)
-"""Everything that the public site sends. Plans and statistics may contain codes of 13 digits."""
+"""Masks everything that the public site sends. Plans and statistics may contain codes of 13 digits."""
 
 DOCUMENT: Final = Profile(frozenset({NAME}), mistyped=False, strict=True)
-"""What the signer of a book should look at. The book itself is never masked."""
+"""Finds the personal data that the signer of a plan book should review. The book itself is never masked."""
 
 STAFF: Final = Profile()
-"""Opinions for officials who do not moderate them."""
+"""Masks opinions for officials who do not moderate them."""
 
 PLAN_TEXT: Final = Profile(mistyped=False)
-"""A plan's texts for its partners, and imported lists. Both may contain codes of 13 digits."""
+"""Masks imported lists, and a plan's texts for its partners. Both may contain codes of 13 digits."""

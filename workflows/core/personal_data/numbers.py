@@ -1,4 +1,4 @@
-"""Finds Thai phone numbers and identification numbers, and tells them from amounts, dates and codes."""
+"""Finds Thai phone and identification numbers, and distinguishes them from amounts, dates and codes."""
 
 from __future__ import annotations
 
@@ -73,7 +73,7 @@ _CONTEXT: Final = 24  # characters before a number
 
 def keyboard_form(text: str) -> str:
     """Replace digits of any script, dashes, spaces and wide letters with ASCII ones. Positions do not change."""
-    return _ODD.sub(lambda found: _keyboard_character(found[0]), text)
+    return _ODD.sub(lambda match: _keyboard_character(match[0]), text)
 
 
 def find_numbers(plain: str, *, mistyped: bool) -> Iterator[tuple[int, int, Kind]]:
@@ -83,43 +83,45 @@ def find_numbers(plain: str, *, mistyped: bool) -> Iterator[tuple[int, int, Kind
     """
     if _MAY_HAVE_NUMBER.search(plain) is None:
         return
-    found = [(kind, one) for kind, pattern in _LABELLED for one in pattern.finditer(plain)]
-    found += [(Kind.ID_NUMBER, one) for one in _id_numbers(plain, mistyped=mistyped)]
-    found += [(Kind.PHONE, one) for pattern in _PHONES for one in pattern.finditer(plain) if not _is_fragment(one)]
-    for kind, one in found:
-        is_code = _CODE_LABEL.search(_before(one)) or _is_letter_number(one)
-        is_amount = _MONEY.match(plain, one.end(1)) or _THOUSANDS.match(plain, one.end(1))
-        if not (is_code or is_amount or _DATE_OR_FIGURES.fullmatch(one[1].lstrip("("))):
-            yield *one.span(1), kind
+    candidates = [(kind, match) for kind, pattern in _LABELLED for match in pattern.finditer(plain)]
+    candidates += [(Kind.ID_NUMBER, match) for match in _id_numbers(plain, mistyped=mistyped)]
+    candidates += [
+        (Kind.PHONE, match) for pattern in _PHONES for match in pattern.finditer(plain) if not _is_fragment(match)
+    ]
+    for kind, match in candidates:
+        is_code = _CODE_LABEL.search(_before(match)) or _is_letter_number(match)
+        is_amount = _MONEY.match(plain, match.end(1)) or _THOUSANDS.match(plain, match.end(1))
+        if not (is_code or is_amount or _DATE_OR_FIGURES.fullmatch(match[1].lstrip("("))):
+            yield *match.span(1), kind
 
 
 def _id_numbers(plain: str, *, mistyped: bool) -> Iterator[re.Match[str]]:
-    for one in _THIRTEEN_DIGITS.finditer(plain):
-        if _has_check_digit(one[1]) and not _is_fraction(one):
-            yield one
-    for one in _GROUPED_AS_ID.finditer(plain):
-        is_as_on_card = [*map(len, re.findall(r"\d+", one[1]))] == [1, 4, 5, 2, 1]
-        may_be_mistyped = mistyped and one[1][0] not in "09" and _NO_UNIT.match(plain, one.end())
-        if is_as_on_card or ((may_be_mistyped or _has_check_digit(one[1])) and not _is_fraction(one)):
-            yield one
+    for match in _THIRTEEN_DIGITS.finditer(plain):
+        if _has_check_digit(match[1]) and not _is_fraction(match):
+            yield match
+    for match in _GROUPED_AS_ID.finditer(plain):
+        is_as_on_card = [*map(len, re.findall(r"\d+", match[1]))] == [1, 4, 5, 2, 1]
+        may_be_mistyped = mistyped and match[1][0] not in "09" and _NO_UNIT.match(plain, match.end())
+        if is_as_on_card or ((may_be_mistyped or _has_check_digit(match[1])) and not _is_fraction(match)):
+            yield match
 
 
-def _is_fragment(found: re.Match[str]) -> bool:
-    """Tell whether a match only continues a longer figure or code, and is not the next phone number in a list."""
-    continues = _INSIDE_NUMBER.search(before := _before(found)) and not _IN_A_LIST.search(before)
-    return bool(continues) and (_is_fraction(found) or not _SURELY_PHONE.fullmatch(found[1]))
+def _is_fragment(match: re.Match[str]) -> bool:
+    """Return whether a match continues a longer figure or code, and is not the next phone number in a list."""
+    continues = _INSIDE_NUMBER.search(before := _before(match)) and not _IN_A_LIST.search(before)
+    return bool(continues) and (_is_fraction(match) or not _SURELY_PHONE.fullmatch(match[1]))
 
 
-def _is_letter_number(found: re.Match[str]) -> bool:
-    return bool(_LETTER_NUMBER.fullmatch(found[1]) and _LETTER_PREFIX.search(_before(found)))
+def _is_letter_number(match: re.Match[str]) -> bool:
+    return bool(_LETTER_NUMBER.fullmatch(match[1]) and _LETTER_PREFIX.search(_before(match)))
 
 
-def _is_fraction(found: re.Match[str]) -> bool:
-    return found[1].isdigit() and _INTEGER_PART.search(_before(found)) is not None
+def _is_fraction(match: re.Match[str]) -> bool:
+    return match[1].isdigit() and _INTEGER_PART.search(_before(match)) is not None
 
 
-def _before(found: re.Match[str]) -> str:
-    return found.string[max(0, found.start(1) - _CONTEXT) : found.start(1)]
+def _before(match: re.Match[str]) -> str:
+    return match.string[max(0, match.start(1) - _CONTEXT) : match.start(1)]
 
 
 def _has_check_digit(number: str) -> bool:

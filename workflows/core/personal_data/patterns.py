@@ -16,10 +16,10 @@ NO_PERSON: Final = re.compile(
     "มหาวิทยาลัย|วิทยาลัย|หอการค้า|สภา|สมาคม|สหกรณ์|มูลนิธิ|บริษัท|ธนาคาร|กลุ่ม|เครือข่าย|ชมรม|ชุมชน|หน่วยงาน|ราชการ|"
     "ภาคประชา|ภาคธุรกิจ|ภาคเอกชน|ผู้แทน|ตัวแทน|ผู้เข้าร่วม|ประชาชน|ชาวบ้าน|เกษตรกร|ไม่ระบุ|ไม่ประสงค์"
 )
-"""How the names of offices and groups begin, and what is written where nobody is named."""
-WORD_ENDS: Final = r"(?![\u0e30-\u0e3a\u0e45-\u0e4e])"  # a vowel or a tone would make another word of it
+"""Matches the first words of the names of offices and groups, and phrases that mean "anonymous"."""
+WORD_ENDS: Final = r"(?![\u0e30-\u0e3a\u0e45-\u0e4e])"  # a following vowel or tone mark makes a different word
 
-# Thai has no blanks between words: นาย also stands in ทนายความ and in ตำบลนายาง.
+# Thai has no spaces between words, so นาย (Mr) also occurs inside ทนายความ (lawyer) and ตำบลนายาง (a place).
 _BEFORE_A_NAME: Final = (
     r"(?:(?<![ก-๎a-z.])|ชื่อ|ผม|ฉัน|ข้าพเจ้า|ติดต่อ|โดย|จาก|ของ|ให้|กับ|และ|คือ|ว่า|แจ้ง|เรียน|สอบ|ถาม|เพราะ|หน้าบ้าน|ข้างบ้าน)"
 )
@@ -38,7 +38,7 @@ _A_NAME: Final = (
 )
 _WORD: Final = f"{_NO_NAME}(?:(?!ติดต่อ|โทร|เบอร์|สอบถาม|ครับ|ค่ะ|ด้วย|บัตร)[ก-๎])"
 _TWO_NAMES: Final = f"{_WORD}{{2,12}} {_WORD}{{3,18}}(?![ก-๎])"
-_PATTERNS: Final[Mapping[str, tuple[str, ...]]] = {  # where one has a group, that is the place
+_PATTERNS: Final[Mapping[str, tuple[str, ...]]] = {  # if a pattern has a group, only the group is marked
     "email": (
         r"(?<![\w.+-])[\w.+-]{1,64} ?(?:@|\(at\)|\[at\]|แอท) ?(?:[\w-]{1,63}(?:\.[a-z]{2,20}){1,4}|gmail|hotmail)",
     ),
@@ -126,7 +126,9 @@ _LINE: Final = r"(?:(?<!ออน|ออฟ|เบส|ซิป)(?<!ไทม์
 _LINE_ID: Final = r"(?!line\b|official|openchat|application)(@?[a-z][\w.-]{3,30}|@\w[\w.-]{3,30})"
 _STRICT_PATTERNS: Final[Mapping[str, tuple[str, ...]]] = {
     **_PATTERNS,
-    "email": tuple(rf"(?![\w.+-]{{1,64}}@example\.(?:com|net|org)(?!\.?[\w-])){one}" for one in _PATTERNS["email"]),
+    "email": tuple(
+        rf"(?![\w.+-]{{1,64}}@example\.(?:com|net|org)(?!\.?[\w-])){pattern}" for pattern in _PATTERNS["email"]
+    ),
     "line_id": (
         rf"(?:{_LINE} ?(?:id\b|ไอดี)|(?:ไอดี|\bid) ?(?:ไลน์|line\b))(?: ?คือ)?[ :=]{{0,3}}{_LINE_ID}",
         rf"{_LINE}(?: ?[:=] ?| ?(?=@)| (?=[a-z]{{3,30}}[\d_])){_LINE_ID}",
@@ -143,4 +145,9 @@ def patterns_of(kinds: frozenset[str], *, strict: bool = False) -> list[tuple[st
     """Return the compiled patterns of some kinds, each with its kind."""
     flags = re.IGNORECASE | re.ASCII
     patterns = _STRICT_PATTERNS if strict else _PATTERNS
-    return [(kind, re.compile(one, flags)) for kind, its in patterns.items() if kind in kinds for one in its]
+    return [
+        (kind, re.compile(pattern, flags))
+        for kind, kind_patterns in patterns.items()
+        if kind in kinds
+        for pattern in kind_patterns
+    ]

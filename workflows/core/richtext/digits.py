@@ -63,7 +63,7 @@ def block_in_digits(block: Block, *, thai: bool) -> Block:
             caption=text_in_digits(part.caption, thai=thai),
             source=text_in_digits(part.source, thai=thai),
             number_format=digits if part.kind is BlockKind.NUMBERED and counts_in_digits else part.number_format,
-            pattern=_LITERAL_DIGIT.sub(lambda found: text_in_digits(found[0], thai=thai), part.pattern),
+            pattern=_LITERAL_DIGIT.sub(lambda match: text_in_digits(match[0], thai=thai), part.pattern),
         )
 
     return map_blocks(block, convert)

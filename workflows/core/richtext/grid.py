@@ -29,10 +29,10 @@ def placed(table: Table) -> Iterator[Placed]:
 def grid(table: Table) -> list[list[Placed]]:
     """Return the cell that covers each position, by row and column. A merged cell appears at all its positions."""
     covering = {
-        (one.row + down, one.column + across): one
-        for one in placed(table)
-        for down in range(one.cell.rowspan)
-        for across in range(one.cell.colspan)
+        (placed_cell.row + down, placed_cell.column + across): placed_cell
+        for placed_cell in placed(table)
+        for down in range(placed_cell.cell.rowspan)
+        for across in range(placed_cell.cell.colspan)
     }
     return [[covering[row, column] for column in range(len(table.columns))] for row in range(len(table.rows))]
 
@@ -53,18 +53,18 @@ def table_of(rows: Sequence[Sequence[Cell | str]], *, header_rows: int = 0, widt
     """Build a table as HTML does: each cell takes the next free column. The ids are r1, r2, … and c1, c2, …."""
     cells: dict[tuple[int, int], Cell] = {}
     free_from: dict[int, int] = {}
-    for row, given in enumerate(rows):
+    for row, row_contents in enumerate(rows):
         column = 0
-        for one in given:
+        for content in row_contents:
             while free_from.get(column, 0) > row:
                 column += 1
-            cell = cells[row, column] = cell_of(one) if isinstance(one, str) else one
+            cell = cells[row, column] = cell_of(content) if isinstance(content, str) else content
             for covered in range(column, column + cell.colspan):
                 free_from[covered] = max(free_from.get(covered, 0), row + cell.rowspan)
             column += cell.colspan
     count = max(free_from, default=0) + 1
-    columns = [Column(id=f"c{at + 1}", width=widths[at] if at < len(widths) else 0) for at in range(count)]
-    return fitted([f"r{at + 1}" for at in range(len(rows) or 1)], columns, cells, header_rows)
+    columns = [Column(id=f"c{index + 1}", width=widths[index] if index < len(widths) else 0) for index in range(count)]
+    return fitted([f"r{index + 1}" for index in range(len(rows) or 1)], columns, cells, header_rows)
 
 
 def fitted(

@@ -20,6 +20,7 @@ _ALPHABETS: Final = {
     NumberFormat.LOWER_LETTERS: string.ascii_lowercase,
     NumberFormat.UPPER_LETTERS: string.ascii_uppercase,
 }
+# For each decimal digit, the indexes of its symbols in a triple such as "ivx".
 _ROMAN_DIGITS: Final = ("", "0", "00", "000", "01", "1", "10", "100", "1000", "02")
 _SPELLED: Final = range(1, 1000)  # other numbers are always written in digits
 
@@ -68,7 +69,9 @@ def format_number(number: int, number_format: NumberFormat) -> str:
         repeats, index = divmod(number - 1, len(alphabet))
         return alphabet[index] * (repeats + 1)
     places = zip(f"{number:03}", ("cdm", "xlc", "ivx"), strict=True)
-    roman = "".join(signs[int(sign)] for digit, signs in places for sign in _ROMAN_DIGITS[int(digit)])
+    roman = "".join(
+        symbols[int(symbol_index)] for digit, symbols in places for symbol_index in _ROMAN_DIGITS[int(digit)]
+    )
     return roman.upper() if number_format is NumberFormat.UPPER_ROMAN else roman
 
 
@@ -121,8 +124,12 @@ def number_book(sections: Iterable[tuple[str, Sequence[Block]]]) -> Numbers:
                 listed = numbers.tables if is_table else numbers.figures
                 listed.append(Caption("table" if is_table else "figure", len(listed) + 1, block.caption, uid, block.id))
                 numbers.captions[uid, block.id] = listed[-1]
-            if notes := [run.footnote for one in all_blocks([block]) for run in one.runs if run.footnote]:
-                numbers.footnotes[uid, block.id] = [Footnote(*one) for one in enumerate(notes, footnotes + 1)]
+            if notes := [
+                run.footnote for inner_block in all_blocks([block]) for run in inner_block.runs if run.footnote
+            ]:
+                numbers.footnotes[uid, block.id] = [
+                    Footnote(*numbered_note) for numbered_note in enumerate(notes, footnotes + 1)
+                ]
                 footnotes += len(notes)
     return numbers
 
@@ -133,5 +140,5 @@ def with_pending_caption(block: Block) -> Block:
 
 
 def _numbered(pattern: str, counters: Sequence[tuple[int, NumberFormat]]) -> ListItem:
-    label = _PLACEHOLDER.sub(lambda found: format_number(*counters[min(int(found[1]), len(counters)) - 1]), pattern)
+    label = _PLACEHOLDER.sub(lambda match: format_number(*counters[min(int(match[1]), len(counters)) - 1]), pattern)
     return ListItem(label, tuple(number for number, _format in counters))

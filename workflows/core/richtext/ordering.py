@@ -6,16 +6,21 @@ from collections.abc import Sequence
 
 
 def merged_order(base: Sequence[str], yours: Sequence[str], theirs: Sequence[str]) -> list[str]:
-    """Return the ids of both in their order, or in yours where you have moved one; each new one follows its own."""
+    """Return the IDs of both versions, in the order of `theirs` unless `yours` has moved an ID.
+
+    An ID that only the other version has is placed after its predecessor in that version.
+    """
     common = {*base} & {*yours}
-    has_moved = [one for one in base if one in common] != [one for one in yours if one in common]
+    has_moved = [item_id for item_id in base if item_id in common] != [
+        item_id for item_id in yours if item_id in common
+    ]
     leading, other = (yours, theirs) if has_moved else (theirs, yours)
     known = set(leading)
     following: dict[str | None, list[str]] = {}
     last = None
-    for one in other:
-        if one in known:
-            last = one
+    for item_id in other:
+        if item_id in known:
+            last = item_id
         else:
-            following.setdefault(last, []).append(one)
+            following.setdefault(last, []).append(item_id)
     return [*following.get(None, ()), *(each for one in leading for each in (one, *following.get(one, ())))]

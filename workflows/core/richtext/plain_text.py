@@ -14,7 +14,7 @@ from workflows.core.richtext.ordering import merged_order
 from workflows.core.richtext.walk import once_per_row
 
 _SIGNS: Final = {BlockKind.HEADING: "#", BlockKind.BULLET: "-", BlockKind.NUMBERED: "+"}
-_KINDS: Final = {sign: kind for kind, sign in _SIGNS.items()}
+_KINDS: Final = {character: kind for kind, character in _SIGNS.items()}
 _PREFIX: Final = re.compile(r"([#+-])\1{0,8} ")
 _MARKED: Final = re.compile(r"\*\*([^*]+)\*\*|__([^_]+)__")
 _FORMATS: Final = {"u": "underline", "sup": "superscript", "sub": "subscript"}
@@ -37,7 +37,7 @@ def describe(block: Block) -> list[str]:
     elif image := block.image:
         lines.append(f"[[image {image.sha256[:8]} {image.width}%]] {image.alt}".strip())
     elif live := block.live:
-        lines.append(f"[[{' '.join((live.query, live.view, *(one.value for one in live.parameters)))}]]")
+        lines.append(f"[[{' '.join((live.query, live.view, *(parameter.value for parameter in live.parameters)))}]]")
     else:
         lines.append("[[landscape]]" if block.landscape else "[[portrait]]")
     return [line for line in (*lines, block.source) if line]
@@ -45,27 +45,33 @@ def describe(block: Block) -> list[str]:
 
 def read_lines(lines: Sequence[str], base: Sequence[Block]) -> list[Block]:
     """Return the blocks of edited lines. A block that has a placeholder is kept even if that line is missing."""
-    objects = {_placeholder(one): one for one in base if one.kind not in TEXT_KINDS}
-    known = hashlib.sha256(" ".join(one.id for one in base).encode()).hexdigest()
-    latest = {(one.kind, one.level): one for one in reversed(base)}
+    objects = {_placeholder(base_block): base_block for base_block in base if base_block.kind not in TEXT_KINDS}
+    base_hash = hashlib.sha256(" ".join(base_block.id for base_block in base).encode()).hexdigest()
+    latest = {(base_block.kind, base_block.level): base_block for base_block in reversed(base)}
     blocks: dict[str, Block] = {}
     for tag, start, end, first, last in SequenceMatcher(None, [*map(_line, base)], lines).get_opcodes():
         if tag == "equal":
-            blocks.update((one.id, one) for one in base[start:end])
-            latest.update(((one.kind, one.level), one) for one in base[start:end])
+            blocks.update((base_block.id, base_block) for base_block in base[start:end])
+            latest.update(((base_block.kind, base_block.level), base_block) for base_block in base[start:end])
             continue
-        replaced = (one for one in base[start:end] if one.kind in TEXT_KINDS)
-        for at, line in enumerate(lines[first:last], first):
+        replaced = (base_block for base_block in base[start:end] if base_block.kind in TEXT_KINDS)
+        for index, line in enumerate(lines[first:last], first):
             head, bracket, caption = line.strip().partition("]]")
-            if found := objects.get(head + bracket):
-                is_break = found.kind is BlockKind.SECTION_BREAK
-                blocks[found.id] = found if is_break else replace(found, caption=caption.strip().replace(_BREAK, "\n"))
+            if object_block := objects.get(head + bracket):
+                is_break = object_block.kind is BlockKind.SECTION_BREAK
+                blocks[object_block.id] = (
+                    object_block if is_break else replace(object_block, caption=caption.strip().replace(_BREAK, "\n"))
+                )
             elif line.strip():
-                new = hashlib.sha256(f"{known} {at} {line}".encode()).hexdigest()[:12]  # the same if sent twice
-                block = _block(line, next(replaced, Block(id=new)), latest)
+                new_id = hashlib.sha256(f"{base_hash} {index} {line}".encode()).hexdigest()[
+                    :12
+                ]  # the same if sent twice
+                block = _block(line, next(replaced, Block(id=new_id)), latest)
                 blocks[block.id] = latest[block.kind, block.level] = block
-    kept = {one.id: one for one in objects.values()} | blocks
-    return [kept[one] for one in merged_order((), [one.id for one in base if one.id in kept], [*blocks])]
+    blocks_by_id = {base_block.id: base_block for base_block in objects.values()} | blocks
+    return [
+        blocks_by_id[one] for one in merged_order((), [one.id for one in base if one.id in blocks_by_id], [*blocks])
+    ]
 
 
 @once_per_row
@@ -101,8 +107,10 @@ def _block(line: str, old: Block, latest: dict[tuple[BlockKind, int], Block]) ->
     if prefix := _PREFIX.match(line):
         kind, level, line = _KINDS[prefix[1]], prefix.end() - 2, line[prefix.end() :]
     if (old.kind, old.level) != (kind, level):
-        like = latest.get((kind, level), Block())
-        old = Block(id=old.id, kind=kind, level=level, number_format=like.number_format, pattern=like.pattern)
+        similar_block = latest.get((kind, level), Block())
+        old = Block(
+            id=old.id, kind=kind, level=level, number_format=similar_block.number_format, pattern=similar_block.pattern
+        )
     return replace(old, runs=tuple(_tagged(line.replace(_BREAK, "\n"))))
 
 
@@ -118,10 +126,10 @@ def _tagged(line: str) -> Iterator[Run]:
         yield from [Run(footnote=text)] if tag == "note" else _runs(text, Run(**formats))
 
 
-def _runs(text: str, look: Run) -> Iterator[Run]:
-    at = 0
-    for found in _MARKED.finditer(text):
-        yield replace(look, text=text[at : found.start()])
-        yield from _runs(found[1] or found[2], replace(look, bold=True) if found[1] else replace(look, italic=True))
-        at = found.end()
-    yield replace(look, text=text[at:])
+def _runs(text: str, style: Run) -> Iterator[Run]:
+    offset = 0
+    for match in _MARKED.finditer(text):
+        yield replace(style, text=text[offset : match.start()])
+        yield from _runs(match[1] or match[2], replace(style, bold=True) if match[1] else replace(style, italic=True))
+        offset = match.end()
+    yield replace(style, text=text[offset:])

@@ -26,31 +26,38 @@ class Version:
         self.widths = {column.id: column.width for column in table.columns}
         self.rows = {row.id: row for row in table.rows}
         rows, columns = list(self.rows), list(self.widths)
+        # Axis 0 holds the row IDs and axis 1 the column IDs, each as an ordered set.
         self.axes = dict.fromkeys(rows), dict.fromkeys(columns)
         self.content: dict[Position, Blocks] = {}
         self.spans: dict[Position, tuple[list[str], list[str]]] = {}
-        self.covered: dict[Position, Position] = {}  # by the merged cell that begins there
+        self.covered: dict[Position, Position] = {}  # maps to the first position of the merged cell
         for row, column, row_id, cell in placed(table):
-            at = row_id, cell.column
+            position = row_id, cell.column
             if cell.blocks:
-                self.content[at] = cell.blocks
+                self.content[position] = cell.blocks
             if cell.rowspan * cell.colspan > 1:
-                self.spans[at] = rows[row : row + cell.rowspan], columns[column : column + cell.colspan]
-                self.covered.update((one, at) for one in product(*self.spans[at]) if one != at)
+                self.spans[position] = rows[row : row + cell.rowspan], columns[column : column + cell.colspan]
+                self.covered.update(
+                    (spanned, position) for spanned in product(*self.spans[position]) if spanned != position
+                )
 
     def has(self, at: Position) -> bool:
-        """Return whether it has both the row and the column."""
+        """Return whether this version has both the row and the column of a position."""
         return at[0] in self.axes[0] and at[1] in self.axes[1]
 
-    def span(self, at: Position) -> tuple[list[str], list[str]]:
+    def span(self, position: Position) -> tuple[list[str], list[str]]:
         """Return the rows and columns of the cell that begins at a position."""
-        return self.spans.get(at) or ([at[0]], [at[1]])
+        return self.spans.get(position) or ([position[0]], [position[1]])
 
     def moves(self, base: Version) -> dict[Position, Position]:
         """Return where the text of cells has moved, through merging cells or through cut and paste."""
         left, arrived = _only_in(base, self), _only_in(self, base)
-        pasted = {at[0]: arrived[block][0] for block, at in left.items() if len(at) == 1 and block in arrived}
-        return pasted | {at: first for at, first in self.covered.items() if at in base.content}
+        pasted = {
+            position[0]: arrived[block][0]
+            for block, position in left.items()
+            if len(position) == 1 and block in arrived
+        }
+        return pasted | {position: first for position, first in self.covered.items() if position in base.content}
 
 
 class TableMerge:
@@ -61,49 +68,58 @@ class TableMerge:
         self.cell_conflicts: list[Position] = []  # both wrote in the cell
         moves, their_moves = self.yours.moves(self.base), self.theirs.moves(self.base)
         # Both moved the same text, or one wrote in a cell that the other deleted or merged.
-        self.layout_conflicts = [at for at, to in moves.items() if their_moves.get(at, to) != to]
+        self.layout_conflicts = [
+            position for position, destination in moves.items() if their_moves.get(position, destination) != destination
+        ]
         self._linked: defaultdict[Position, list[Position]] = defaultdict(list)
         for source, target in (*moves.items(), *their_moves.items()):
             self._linked[source].append(target)
             self._linked[target].append(source)
-        for at in self.theirs.content | self.yours.content:
-            was, mine, other = (version.content.get(at) for version in self._versions)
-            if mine == other:
+        for position in self.theirs.content | self.yours.content:
+            base_content, your_content, their_content = (version.content.get(position) for version in self._versions)
+            if your_content == their_content:
                 continue
-            if not (self.yours.has(at) and self.theirs.has(at)):
-                if (mine or other) != was and self._is_deleted(at):
-                    self.layout_conflicts.append(at)
-            elif was not in (mine, other):
+            if not (self.yours.has(position) and self.theirs.has(position)):
+                if (your_content or their_content) != base_content and self._is_deleted(position):
+                    self.layout_conflicts.append(position)
+            elif base_content not in (your_content, their_content):
                 is_same_shape = (
-                    at not in self._linked
-                    and at not in self.yours.covered
-                    and at not in self.theirs.covered
-                    and self.yours.span(at) == self.theirs.span(at)
+                    position not in self._linked
+                    and position not in self.yours.covered
+                    and position not in self.theirs.covered
+                    and self.yours.span(position) == self.theirs.span(position)
                 )
-                (self.cell_conflicts if is_same_shape else self.layout_conflicts).append(at)
+                (self.cell_conflicts if is_same_shape else self.layout_conflicts).append(position)
 
     def table(self, winner: Version) -> Table | None:
-        """Return all changes that do not conflict, and the winner's others. None if no row or column is left."""
+        """Return the merged table, in which `winner` decides conflicts, or None if no row or column is left."""
         loser = self.theirs if winner is self.yours else self.yours
         region, restored = self._region(winner, loser)
         rows, columns = ({one: at for at, one in enumerate(self._axis(axis, restored[axis]))} for axis in (0, 1))
         if not rows or not columns:
             return None
         cells = {}
-        for at in {*winner.content, *loser.content, *winner.spans, *loser.spans}:
-            if at[0] not in rows or at[1] not in columns:
+        for position in {*winner.content, *loser.content, *winner.spans, *loser.spans}:
+            if position[0] not in rows or position[1] not in columns:
                 continue
-            is_won = at in region and (winner.has(at) or at in self._linked)
+            is_won = position in region and (winner.has(position) or position in self._linked)
             versions = (winner,) * 3 if is_won else (self.base, winner, loser)
-            blocks = prefer(*(version.content.get(at, ()) for version in versions))
+            blocks = prefer(*(version.content.get(position, ()) for version in versions))
             height = width = 1
-            if at in winner.spans or at in loser.spans:
-                height, width = _extent(versions, at, 0, rows), _extent(versions, at, 1, columns)
+            if position in winner.spans or position in loser.spans:
+                height, width = _extent(versions, position, 0, rows), _extent(versions, position, 1, columns)
             if blocks or height * width > 1:
-                cells[rows[at[0]], columns[at[1]]] = Cell(column=at[1], blocks=blocks, rowspan=height, colspan=width)
+                cells[rows[position[0]], columns[position[1]]] = Cell(
+                    column=position[1], blocks=blocks, rowspan=height, colspan=width
+                )
         widths = [
-            Column(id=one, width=prefer(*(v.widths.get(one, self.base.widths.get(one, 0)) for v in self._versions)))
-            for one in columns
+            Column(
+                id=column_id,
+                width=prefer(
+                    *(version.widths.get(column_id, self.base.widths.get(column_id, 0)) for version in self._versions)
+                ),
+            )
+            for column_id in columns
         ]
         table = fitted(list(rows), widths, cells, self._header_rows(rows))
         stored = self.theirs.rows  # unchanged rows keep their cached results
@@ -111,19 +127,20 @@ class TableMerge:
 
     def _header_rows(self, rows: Mapping[str, int]) -> int:
         headers = _members(*(list(version.axes[0])[: version.header_rows] for version in self._versions))
-        return max((rows[one] + 1 for one in headers if one in rows), default=0)
+        return max((rows[row_id] + 1 for row_id in headers if row_id in rows), default=0)
 
-    def _is_deleted(self, at: Position) -> bool:
+    def _is_deleted(self, position: Position) -> bool:
         return any(
-            one in self.base.axes[axis] and one not in version.axes[axis]
-            for axis, one in enumerate(at)
+            axis_id in self.base.axes[axis] and axis_id not in version.axes[axis]
+            for axis, axis_id in enumerate(position)
             for version in (self.yours, self.theirs)
         )
 
     def _axis(self, axis: int, restored: set[str]) -> list[str]:
+        """Return the merged row IDs (axis 0) or column IDs (axis 1), in order."""
         ids = [list(version.axes[axis]) for version in self._versions]
-        kept = _members(*ids) | restored
-        return [one for one in merged_order(*ids) if one in kept]
+        remaining_ids = _members(*ids) | restored
+        return [axis_id for axis_id in merged_order(*ids) if axis_id in remaining_ids]
 
     def _region(self, winner: Version, loser: Version) -> tuple[set[Position], tuple[set[str], set[str]]]:
         """Return the positions that the winner decides, and the deleted rows and columns that its text needs.
@@ -134,16 +151,20 @@ class TableMerge:
         restored: tuple[set[str], set[str]] = set(), set()
         waiting = list(self.layout_conflicts)
         while waiting:
-            if (at := waiting.pop()) in region:
+            if (position := waiting.pop()) in region:
                 continue
-            region.add(at)
-            waiting += self._linked.get(at, ())
+            region.add(position)
+            waiting += self._linked.get(position, ())
             for version in self._versions:
-                waiting += [version.covered.get(at, at), *product(*version.span(at))]
-            for axis, one in enumerate(at if at in winner.content else ()):
-                if one in self.base.axes[axis] and one not in loser.axes[axis] and one not in restored[axis]:
-                    restored[axis].add(one)
-                    waiting += ((other, one) if axis else (one, other) for other in winner.axes[1 - axis])
+                waiting += [version.covered.get(position, position), *product(*version.span(position))]
+            for axis, axis_id in enumerate(position if position in winner.content else ()):
+                if (
+                    axis_id in self.base.axes[axis]
+                    and axis_id not in loser.axes[axis]
+                    and axis_id not in restored[axis]
+                ):
+                    restored[axis].add(axis_id)
+                    waiting += ((other, axis_id) if axis else (axis_id, other) for other in winner.axes[1 - axis])
         return region, restored
 
 
@@ -162,7 +183,7 @@ def merged_by_row(base: Table, yours: Table, theirs: Table) -> Table | None:
     if not layout(base) == layout(yours) == layout(theirs):
         return None
     rows = list(zip(base.rows, yours.rows, theirs.rows, strict=True))
-    if any(was not in (mine, other) for was, mine, other in rows):
+    if any(base_row not in (your_row, their_row) for base_row, your_row, their_row in rows):
         return None
     return replace(base, rows=tuple(prefer(*versions) for versions in rows))
 
@@ -174,11 +195,11 @@ def prefer(base: T, winner: T, loser: T) -> T:
 
 def with_content(table: Table, source: Version, positions: Collection[Position]) -> Table:
     """Return a table in which some cells have the content of another version."""
-    wanted, row_ids = set(positions), {row for row, _column in positions}
+    replaced_positions, row_ids = set(positions), {row for row, _column in positions}
 
     def filled(row_id: str, cell: Cell) -> Cell:
-        at = row_id, cell.column
-        return replace(cell, blocks=source.content.get(at, ())) if at in wanted else cell
+        position = row_id, cell.column
+        return replace(cell, blocks=source.content.get(position, ())) if position in replaced_positions else cell
 
     rows = (
         replace(row, cells=tuple(filled(row.id, cell) for cell in row.cells)) if row.id in row_ids else row
@@ -188,20 +209,22 @@ def with_content(table: Table, source: Version, positions: Collection[Position])
 
 
 def _only_in(version: Version, other: Version) -> dict[Block, list[Position]]:
-    found: dict[Block, list[Position]] = {}
-    for at, blocks in version.content.items():
-        if blocks != (others := other.content.get(at, ())):
-            kept = set(others)
-            for block in (one for one in blocks if one not in kept):
-                found.setdefault(block, []).append(at)
-    return found
+    """Return the positions at which `version` has a block that `other` lacks, grouped by block."""
+    positions_by_block: dict[Block, list[Position]] = {}
+    for position, blocks in version.content.items():
+        if blocks != (others := other.content.get(position, ())):
+            other_blocks = set(others)
+            for block in (candidate for candidate in blocks if candidate not in other_blocks):
+                positions_by_block.setdefault(block, []).append(position)
+    return positions_by_block
 
 
-def _members(base: Collection[str], one: Collection[str], other: Collection[str]) -> set[str]:
+def _members(base: Collection[str], first: Collection[str], second: Collection[str]) -> set[str]:
     """Return the ids that both kept or that either added."""
-    return ({*one} & {*other}) | ({*one, *other} - {*base})
+    return ({*first} & {*second}) | ({*first, *second} - {*base})
 
 
-def _extent(versions: Sequence[Version], at: Position, axis: int, indexes: Mapping[str, int]) -> int:
-    members = _members(*(version.span(at)[axis] for version in versions))
-    return max(indexes.get(one, 0) for one in members) - indexes[at[axis]] + 1
+def _extent(versions: Sequence[Version], position: Position, axis: int, indexes: Mapping[str, int]) -> int:
+    """Return how many rows (axis 0) or columns (axis 1) a cell spans in the merged table."""
+    members = _members(*(version.span(position)[axis] for version in versions))
+    return max(indexes.get(axis_id, 0) for axis_id in members) - indexes[position[axis]] + 1

@@ -36,7 +36,7 @@ class TooManyCells(InvalidBlocks):
 
 
 def is_safe_link(url: str) -> bool:
-    """Return whether a chapter may link to an address."""
+    """Return whether a chapter may link to a URL."""
     return len(url) <= MAX_LINK and url.isprintable() and _LINK.fullmatch(url) is not None
 
 
@@ -89,13 +89,17 @@ def _is_grid(rows: Sequence[Row], columns: Sequence[str]) -> bool:
             free_from = [index + 1] * len(columns)
             continue
         cells = iter(row.cells)
-        for at, column in enumerate(columns):
-            if free_from[at] > index:
+        for column_index, column in enumerate(columns):
+            if free_from[column_index] > index:
                 continue
             cell = next(cells, None)
-            if cell is None or cell.column != column or free_from[at : at + cell.colspan] != [index] * cell.colspan:
+            if (
+                cell is None
+                or cell.column != column
+                or free_from[column_index : column_index + cell.colspan] != [index] * cell.colspan
+            ):
                 return False
-            free_from[at : at + cell.colspan] = [index + cell.rowspan] * cell.colspan
+            free_from[column_index : column_index + cell.colspan] = [index + cell.rowspan] * cell.colspan
         if next(cells, None):
             return False
     return set(free_from) == {len(rows)}

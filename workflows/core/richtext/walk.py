@@ -57,21 +57,23 @@ def texts(block: Block, row: str = "", column: str = "") -> Iterator[Text]:
             yield Text(run.link, "link", row, column)
     if block.image and block.image.alt:
         yield Text(block.image.alt, "alt", row, column)
-    for one in block.table.rows if block.table else ():
-        for cell in one.cells:
-            yield from (found for inner in cell.blocks for found in texts(inner, one.id, cell.column))
+    for table_row in block.table.rows if block.table else ():
+        for cell in table_row.cells:
+            yield from (
+                block_text for cell_block in cell.blocks for block_text in texts(cell_block, table_row.id, cell.column)
+            )
     if block.source:
         yield Text(block.source, "source", row, column)
 
 
 def full_text(block: Block) -> str:
     """Return all texts of a block, one on each line."""
-    return "\n".join(one.text for one in texts(block))
+    return "\n".join(block_text.text for block_text in texts(block))
 
 
 def has_content(block: Block) -> bool:
     """Return whether a block shows text, an image or live data."""
-    return bool(block.live or any(one.text.strip() for one in texts(block)) or images([block]))
+    return bool(block.live or any(block_text.text.strip() for block_text in texts(block)) or images([block]))
 
 
 def once_per_row(function: Callable[[Row], T]) -> Callable[[Row], T]:

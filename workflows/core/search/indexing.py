@@ -55,6 +55,7 @@ class Indexer(Runner):
                 _save(uow.session, name, change_ids, changes, rows)
 
     def _rows(self, read: UnitOfWork, source: IndexSource, changes: Changes) -> list[Row]:
+        """Build the rows of the changed records. After an error, retry each record and skip those that fail."""
         try:
             return [row_of(source.name, entry, self._translate) for entry in source.entries(read, changes)]
         except DBAPIError:
@@ -123,6 +124,7 @@ def _next_batch(session: Session, source: IndexSource) -> tuple[list[int], Chang
 
 
 def _save(session: Session, source: str, change_ids: list[int], changes: Changes, rows: list[Row]) -> None:
+    """Replace the entries of a batch, and remove its changes from the queue."""
     connection = session.connection()
     if connection.dialect.name == "postgresql":
         connection.execute(select(func.pg_advisory_xact_lock(_LOCK)))

@@ -17,7 +17,7 @@ INDEXED_CATEGORIES: Final = ("agreement", "budget", "letter", "measure", "meetin
 
 
 class SearchEntry(Base):
-    """One thing that a search can find. `sources.Entry` explains the columns."""
+    """A searchable record, or a part of one. `sources.Entry` explains the columns."""
 
     __tablename__ = "search_entry"
     __table_args__ = (

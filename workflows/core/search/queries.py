@@ -90,7 +90,7 @@ def may_match(session: Session, terms: Terms, category: str) -> bool:
 
 @once_per_reading
 def _rare_matches(session: Session, terms: Terms) -> dict[str, list[tuple[int, str]]] | None:
-    """Return the ID and scope of all matches by category, or None if there are many or FTS5 cannot tell."""
+    """Return the ID and scope of all matches by category, or None if there are many or FTS5 is unusable."""
     connection = session.connection()
     if not terms.long_words or not _uses_fts(connection):
         return None
@@ -132,13 +132,13 @@ def _nearest_rows(
 
 def load_entries(session: Session, hits: Sequence[Hit]) -> list[SearchEntry]:
     """Return the entries of some hits in the same order."""
-    wanted = select(SearchEntry).where(SearchEntry.id.in_([hit.id for hit in hits])).options(defer(SearchEntry.words))
-    entries = {entry.id: entry for entry in session.scalars(wanted)}
+    query = select(SearchEntry).where(SearchEntry.id.in_([hit.id for hit in hits])).options(defer(SearchEntry.words))
+    entries = {entry.id: entry for entry in session.scalars(query)}
     return [entries[hit.id] for hit in hits]
 
 
 def has_backlog(session: Session, *, more_than: int) -> bool:
-    """Tell whether more than this many changes wait to be indexed."""
+    """Return whether more than this many changes are waiting to be indexed."""
     return session.scalar(select(SearchChange.id).offset(more_than).limit(1)) is not None
 
 

@@ -15,7 +15,7 @@ Changes = Mapping[int, set[str]]
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Entry:
-    """What the index keeps of a record, or of one part of it."""
+    """The indexed data of a record, or of one part of it."""
 
     record: int
     category: str  # a query searches one category

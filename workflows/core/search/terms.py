@@ -32,7 +32,7 @@ _TO_LATIN: Final = str.maketrans(_KEDMANEE, _QWERTY)
 
 
 class Rank(IntEnum):
-    """Where a record matches. Lower ranks are listed first."""
+    """The part of a record that matches. Lower ranks are listed first."""
 
     WHOLE_TITLE = 0
     TITLE = 1
@@ -56,7 +56,7 @@ _normalised_name: Final = lru_cache(maxsize=8_192)(normalised)
 
 
 def in_other_layout(text: str) -> str:
-    """Return what the same keys type in the other keyboard layout, or nothing if that cannot be Thai or English."""
+    """Retype a text in the other keyboard layout. Return an empty text if that cannot be Thai or English."""
     retyped = text.translate(_TO_THAI if text.isascii() else _TO_LATIN)
     return "" if _IMPOSSIBLE.search(retyped) else retyped
 
@@ -101,13 +101,13 @@ class Terms:
         return {word: _word_start(word) for word in self.words if _SHORT_ENGLISH.fullmatch(word)}
 
     def are_in(self, words: str) -> bool:
-        """Tell whether a normalised text contains every word."""
+        """Return whether a normalised text contains every word."""
         if not all(map(words.__contains__, self.words)):
             return False
         return not self.prefixes or all(pattern.search(words) for pattern in self.prefixes.values())
 
     def match(self, *names: str) -> bool:
-        """Tell whether some short texts together contain every word."""
+        """Return whether some short texts together contain every word."""
         return self.are_in(" ".join(map(_normalised_name, names)))
 
     def rank(self, *titles: str) -> Rank:
