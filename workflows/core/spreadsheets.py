@@ -128,7 +128,8 @@ def _protect(worksheet: WriteOnlyWorksheet, sheet: Sheet) -> Callable[[list[Writ
         ("formatCells", "formatColumns", "formatRows", "insertRows", "sort", "autoFilter"), False
     )
     worksheet.protection = SheetProtection(sheet=True, **allowed_operations)
-    unlocked, grey = Protection(locked=False), PatternFill("solid", fgColor="E7E6E6")
+    unlocked = Protection(locked=False)
+    grey = PatternFill("solid", fgColor="E7E6E6")
     for column_index in range(len(sheet.headings)):
         column = worksheet.column_dimensions[get_column_letter(column_index + 1)]
         if column_index not in sheet.locked:

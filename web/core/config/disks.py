@@ -19,14 +19,17 @@ def kind_of_disk(path: Path) -> str:
         lines = MOUNTS.read_text("utf-8", "surrogateescape").splitlines()
     except OSError:
         return ""
-    place = path.resolve()
-    found = (-1, "")
+    resolved_path = path.resolve()
+    mount_depth = -1
+    file_system = ""
     for line in lines:
         before, _dash, after = line.partition(" - ")
-        mount = Path(_OCTAL.sub(lambda sign: chr(int(sign[1], 8)), before.split()[4]))
-        if place.is_relative_to(mount) and len(mount.parts) >= found[0]:  # a later one lies over those before
-            found = (len(mount.parts), after.split()[0])
-    return found[1]
+        mount = Path(_OCTAL.sub(lambda match: chr(int(match[1], 8)), before.split()[4]))
+        # A later mount hides earlier ones at the same path.
+        if resolved_path.is_relative_to(mount) and len(mount.parts) >= mount_depth:
+            mount_depth = len(mount.parts)
+            file_system = after.split()[0]
+    return file_system
 
 
 def is_shared(path: Path) -> bool:

@@ -81,7 +81,7 @@ def _ask(name: str, *arguments: str) -> str:
     if program is None:
         return ""
     with suppress(subprocess.TimeoutExpired):
-        process = subprocess.run(  # noqa: S603 - a program of the system, with words of ours
+        process = subprocess.run(  # noqa: S603 - a system program with our own arguments
             [program, *arguments],
             env=os.environ | {"TZ": "UTC", "LC_ALL": "C"},
             stdin=subprocess.DEVNULL,

@@ -362,7 +362,8 @@ class Settings:
     @property
     def push_contact(self) -> str:
         """The contact for push services (RFC 8292, 2.1), or empty if there is none that all would accept."""
-        sender, site = self.mail_from, urlsplit(self.site_url)
+        sender = self.mail_from
+        site = urlsplit(self.site_url)
         if re.fullmatch(r"[!-?A-~]+", sender.rpartition("@")[0]) and is_public_name(sender.rpartition("@")[2]):
             return f"mailto:{sender}"
         return f"https://{site.hostname}" if site.scheme == "https" and is_public_name(site.hostname or "") else ""

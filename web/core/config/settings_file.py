@@ -111,7 +111,7 @@ def read_file(path: Path) -> SettingsFile:
     try:
         return SettingsFile(path, {setting.name: setting for setting in parse(text)})
     except _BrokenLine as broken:
-        raise SettingsFileError(f"{path}, line {broken.line}: {broken.told}") from broken
+        raise SettingsFileError(f"{path}, line {broken.line}: {broken.problem}") from broken
 
 
 def add_file(environment: Mapping[str, str], file: SettingsFile) -> dict[str, str]:
@@ -134,11 +134,13 @@ def without_installation(environment: Mapping[str, str]) -> dict[str, str]:
 
 def parse(text: str) -> Iterator[Setting]:
     """Parse `NAME=value` lines as systemd does, but reject the lines that systemd would silently ignore."""
-    offset, line = 0, 1
+    offset = 0
+    line = 1
     while offset < len(text):
         offset = _end(_SPACE, text, offset)
         if text[offset : offset + 1] in {"", "\n"}:
-            offset, line = offset + 1, line + 1
+            offset = offset + 1
+            line = line + 1
             continue
         comment = _COMMENT.match(text, offset)
         if comment is not None:
@@ -159,7 +161,8 @@ class _BrokenLine(Exception):
     """Expected a line `NAME=value`; never tells what stands there: it may be part of a key."""
 
     def __init__(self, line: int, told: str) -> None:
-        self.line, self.told = line, told
+        self.line = line
+        self.problem = told
         super().__init__(line, told)
 
 
@@ -186,7 +189,13 @@ def _value(text: str, offset: int, line: int) -> tuple[str, int]:
         raise _BrokenLine(line, "expected nothing behind the closing quote; a comment needs a line of its own.")
     if quote == "'":
         return match[1], end
-    return _ESCAPED.sub(lambda one: "" if one[1] == "\n" else one[1] if one[1] in '"\\`$' else one[0], match[1]), end
+
+    def unescape(escape: re.Match[str]) -> str:
+        if escape[1] == "\n":
+            return ""
+        return escape[1] if escape[1] in '"\\`$' else escape[0]
+
+    return _ESCAPED.sub(unescape, match[1]), end
 
 
 def _end(pattern: re.Pattern[str], text: str, offset: int) -> int:

@@ -50,7 +50,9 @@ def acting_as(account: pwd.struct_passwd | None) -> Iterator[None]:
     if account is None or os.geteuid() != 0 or account.pw_uid == 0:
         yield
         return
-    groups, group, home = os.getgroups(), os.getegid(), os.environ.get("HOME")
+    groups = os.getgroups()
+    group = os.getegid()
+    home = os.environ.get("HOME")
     os.setgroups(os.getgrouplist(account.pw_name, account.pw_gid))
     os.setegid(account.pw_gid)
     os.seteuid(account.pw_uid)
@@ -103,8 +105,14 @@ def mending(path: Path, *, own: bool = False) -> str:
             return f"chgrp {_own_group()} {shlex.quote(str(folder))} && chmod g+x {shlex.quote(str(folder))}"
     if not path.exists():
         return ""
-    is_folder, quoted = path.is_dir(), shlex.quote(str(path))
-    if may(path, os.R_OK | (os.X_OK if is_folder else 0) | (os.W_OK if own and is_folder else 0)):
+    is_folder = path.is_dir()
+    quoted = shlex.quote(str(path))
+    required_mode = os.R_OK
+    if is_folder:
+        required_mode |= os.X_OK
+        if own:
+            required_mode |= os.W_OK
+    if may(path, required_mode):
         return ""
     if own:
         flag, rights = ("-R ", "u+rwx") if is_folder else ("", "u+rw")

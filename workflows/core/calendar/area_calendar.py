@@ -56,6 +56,7 @@ def calendar_of(
     hours: Iterable[Hours],
 ) -> Calendar:
     """Build the calendar of some areas. The opening times come from their working hours."""
-    settings, within = tuple(hours), tuple(areas)
-    off = DaysOff(days_off, opens_at=lambda day: hours_on(day, settings, within).opens)
-    return Calendar(off, announced_until, tuple(awaited), settings, within)
+    settings = tuple(hours)
+    area_codes = tuple(areas)
+    closed_days = DaysOff(days_off, opens_at=lambda day: hours_on(day, settings, area_codes).opens)
+    return Calendar(closed_days, announced_until, tuple(awaited), hours=settings, areas=area_codes)

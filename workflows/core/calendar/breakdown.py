@@ -22,17 +22,23 @@ class SumLine:
 def lines_of(start: dt.date, due: dt.date, skipped: Sequence[DayOff]) -> Iterator[SumLine]:
     """Yield the rows in counting order, which is backwards if the due date is before the start."""
     step = dt.timedelta(days=1 if due >= start else -1)
-    off = {day.date: day for day in skipped}
-    number, begins, day = (0, None, start + step) if start not in off else (-1, None, start)
+    days_off = {day_off.date: day_off for day_off in skipped}
+    if start in days_off:
+        number = -1
+        day = start
+    else:
+        number = 0
+        day = start + step
+    range_start: tuple[dt.date, int] | None = None  # the first day of the current range, and its number
     while (due - day) / step >= 0:
-        if day in off:
-            if begins is not None:
-                yield SumLine(begins[0], day - step, (begins[1], number), None)
-                begins = None
-            yield SumLine(day, day, None, off[day])
+        if day in days_off:
+            if range_start is not None:
+                yield SumLine(range_start[0], day - step, numbers=(range_start[1], number), day_off=None)
+                range_start = None
+            yield SumLine(day, day, numbers=None, day_off=days_off[day])
         else:
             number += 1
-            begins = begins or (day, number)
+            range_start = range_start or (day, number)
         day += step
-    if begins is not None:
-        yield SumLine(begins[0], due, (begins[1], number), None)
+    if range_start is not None:
+        yield SumLine(range_start[0], due, numbers=(range_start[1], number), day_off=None)

@@ -46,7 +46,8 @@ class DueDates:
         Raises:
             ValueError: The value is not a date, moment, duration or period.
         """
-        period, day = read_period(value), _whole_day(value)
+        period = read_period(value)
+        day = _whole_day(value)
         if period is None and day is None:
             return self._iso.resolve(session, value, now=now, variables=variables)
         unit_code = (period.whose if period is not None else "") or str(variables.get(_UNIT) or "")
@@ -91,7 +92,8 @@ class WorkingDaysBetween:
 
     def __call__(self, session: Session, start: dt.datetime, end: dt.datetime, unit: str) -> int:
         """Return the number of working days, or 0 if `end` is not on a later day than `start`."""
-        first, last = day_of(start), day_of(end)
+        first = day_of(start)
+        last = day_of(end)
         if last <= first:
             return 0
         return read_calendar(session, self._areas_of(session, unit)).days_off.between(first, last)

@@ -60,12 +60,20 @@ def read_duration(typed: str, *, exact: bool = False) -> Duration | None:
         return None
     if exact and max(lengths) > UNITS["week"][0]:
         return None
-    return Duration(sign * sum(count * UNITS[unit][0] for count, unit in terms), next(filter(None, kinds), ""))
+    days = sum(count * UNITS[unit][0] for count, unit in terms)
+    kind = next(filter(None, kinds), "")
+    return Duration(sign * days, kind)
 
 
 def _terms(text: str) -> list[tuple[int, str]]:
     """Split a text into numbers and their units."""
     if iso := _ISO.fullmatch(text):
         return [(int(count), unit) for count, unit in zip(iso.groups(), _ISO_UNITS, strict=True) if count]
-    found = _TERM.findall(text) if _TERM.match(text) else []
-    return [(int(re.sub("[, ]", "", count)), re.sub(r" |-(?=[a-z])|(?<=[a-z])s ?$", "", unit)) for count, unit in found]
+    matches = _TERM.findall(text) if _TERM.match(text) else []
+    terms: list[tuple[int, str]] = []
+    for number_text, unit_text in matches:
+        number = int(re.sub("[, ]", "", number_text))
+        # The keys of `UNITS` have no spaces, hyphens or plural endings.
+        unit_key = re.sub(r" |-(?=[a-z])|(?<=[a-z])s ?$", "", unit_text)
+        terms.append((number, unit_key))
+    return terms

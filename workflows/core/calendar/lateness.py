@@ -32,4 +32,5 @@ def how_pressing(
     """
     if due is None:
         return 2, received_at, received_at
-    return 0 if received_at <= due < now else 1, due, received_at
+    group = 0 if received_at <= due < now else 1
+    return group, due, received_at

@@ -27,9 +27,8 @@ def go_on(resumed_on: dt.date, remaining_days: int, unit: Unit, days_off: DaysOf
     """
     if unit is not Unit.WORKING:
         return count(resumed_on, remaining_days, Unit.CALENDAR, days_off)
-    return count(
-        days_off.last_working(resumed_on) if late or remaining_days < 0 else resumed_on, remaining_days, unit, days_off
-    )
+    start = days_off.last_working(resumed_on) if late or remaining_days < 0 else resumed_on
+    return count(start, remaining_days, unit, days_off)
 
 
 def extend(due: dt.date, days: int, unit: Unit, days_off: DaysOff) -> Count:

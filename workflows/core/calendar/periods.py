@@ -51,9 +51,10 @@ class CountedDate(str):
 
     def __new__(cls, rule: str, period: Period, since: dt.date) -> Self:
         """Attach the period and start date to the text of a rule."""
-        made = super().__new__(cls, rule)
-        made.period, made.since = period, since
-        return made
+        counted_date = super().__new__(cls, rule)
+        counted_date.period = period
+        counted_date.since = since
+        return counted_date
 
     @override
     def __reduce__(self) -> tuple[Any, ...]:

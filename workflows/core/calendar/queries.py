@@ -104,7 +104,8 @@ def revisions(
         query = query.where(CalendarRevision.id == only)
     rows = session.scalars(query).all()
     revision_ids = [row.id for row in rows]
-    added, withdrawn = (_counts(session, column, revision_ids) for column in (Holiday.added_in, Holiday.withdrawn_in))
+    added = _counts(session, Holiday.added_in, revision_ids)
+    withdrawn = _counts(session, Holiday.withdrawn_in, revision_ids)
     return [
         Revision(
             id=row.id,

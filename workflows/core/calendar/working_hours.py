@@ -37,5 +37,6 @@ def hours_on(day: dt.date, settings: Sequence[Hours], areas: Sequence[str]) -> H
     for area in reversed(areas):
         applicable = [hours for hours in settings if hours.area == area and hours.valid_from <= day]
         if applicable:
-            return max(enumerate(applicable), key=lambda each: (each[1].valid_from, each[0]))[1]
+            # If two settings start on the same date, the one that was created later applies.
+            return max(reversed(applicable), key=lambda hours: hours.valid_from)
     return USUAL

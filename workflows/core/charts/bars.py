@@ -30,15 +30,13 @@ def bar_figure(chart: BarChart, texts: Words) -> Figure:
     """Return a table with a bar in each row, so that the browser wraps long labels."""
     low, high = _extent(bar.value for bar in chart.bars)
     default_colour: Colour = "edge" if any(bar.highlighted for bar in chart.bars) else "brand"
-    rows = [
-        Row(
-            Cell(bar.label, url=link(bar.url)),
-            [value_cell(bar.value, texts, bar.note)],
-            bar.highlighted,
-            "" if bar.value is None else bar_svg(bar.value, high, low, "brand" if bar.highlighted else default_colour),
-        )
-        for bar in chart.bars
-    ]
+    rows: list[Row] = []
+    for bar in chart.bars:
+        heading = Cell(bar.label, url=link(bar.url))
+        cell = value_cell(bar.value, texts, bar.note)
+        colour: Colour = "brand" if bar.highlighted else default_colour
+        svg = "" if bar.value is None else bar_svg(bar.value, high, low, colour)
+        rows.append(Row(heading, [cell], highlighted=bar.highlighted, bar=svg))
     headings = [chart.heading or texts.item, chart.unit or texts.value]
     return Figure("bars", headings, rows, notes=[] if rows else [texts.no_data])
 
@@ -51,9 +49,13 @@ def bar_drawing(figure: Figure) -> Drawing:
     rows += [
         (row.heading.text, value, row.highlighted, row.bar) for row, value in zip(figure.rows, values, strict=True)
     ]
-    parts, top, width = [], 0, WIDE - value_width - 16
+    parts = []
+    top = 0
+    width = WIDE - value_width - 16
     for label, value, bold, bar in rows:
-        left, right, weight = wrapped(label, width), wrapped(value, value_width), 600 if bold else None
+        left = wrapped(label, width)
+        right = wrapped(value, value_width)
+        weight = 600 if bold else None
         for lines, x, anchor in ((left, 0, None), (right, WIDE, "end")):
             for index, line in enumerate(lines):
                 parts.append(text(line, x, top + 17 + index * LINE_HEIGHT, text_anchor=anchor, font_weight=weight))
@@ -88,7 +90,14 @@ def progress_figure(chart: Progress, texts: Words) -> Figure:
         (swatch(symbol), f"{name}: {value_cell(value, texts).text} {'' if value is None else chart.unit}".strip())
         for symbol, name, value in entries
     ]
-    return Figure("progress", [texts.item, chart.unit or texts.value], rows, [Drawing(svg, WIDE, 24)], legend, notes)
+    return Figure(
+        "progress",
+        headings=[texts.item, chart.unit or texts.value],
+        rows=rows,
+        drawings=[Drawing(svg, WIDE, 24)],
+        legend=legend,
+        notes=notes,
+    )
 
 
 def _extent(values: Iterable[Decimal | None]) -> tuple[Decimal, Decimal]:

@@ -21,7 +21,10 @@ from typing import Final
 
 Position = tuple[float, float]
 
-_WEST, _EAST, _NORTH, _WIDTH = 97.3438, 105.6369, 20.4634, 2798
+_WEST = 97.3438
+_EAST = 105.6369
+_NORTH = 20.4634
+_WIDTH = 2798
 _SCALE: Final = _WIDTH / math.radians(_EAST - _WEST)
 _ECCENTRICITY: Final = 0.0818192  # of WGS 84; a sphere would put the south 10 km off the outlines
 _POLE: Final = 85
@@ -69,7 +72,8 @@ def coarse_outline(province: str, cell: int) -> str:
 
 def point_of(latitude: float, longitude: float) -> Position:
     """Return the position of coordinates on the grid."""
-    x, y = math.radians(longitude - _WEST), _mercator(_NORTH) - _mercator(max(-_POLE, min(_POLE, latitude)))
+    x = math.radians(longitude - _WEST)
+    y = _mercator(_NORTH) - _mercator(max(-_POLE, min(_POLE, latitude)))
     return round(x * _SCALE, 1), round(y * _SCALE, 1)
 
 
@@ -84,14 +88,16 @@ def is_in_province(province: str, latitude: float, longitude: float) -> bool:
 
 def spread(centres: Iterable[Position], radii: Sequence[float]) -> list[Position]:
     """Move circles just far enough apart that they do not cover each other."""
-    at = [complex(*centre) for centre in centres]
+    positions = [complex(*centre) for centre in centres]
     for _round in range(_ROUNDS):
-        for one, other in combinations(range(len(at)), 2):
-            way = at[other] - at[one] or 1
-            if (lacking := radii[one] + radii[other] - abs(way)) > 0:
-                step = way / abs(way) * lacking / 2
-                at[one], at[other] = at[one] - step, at[other] + step
-    return [(round(centre.real, 1), round(centre.imag, 1)) for centre in at]
+        for first, second in combinations(range(len(positions)), 2):
+            offset = positions[second] - positions[first] or 1
+            overlap = radii[first] + radii[second] - abs(offset)
+            if overlap > 0:
+                step = offset / abs(offset) * overlap / 2
+                positions[first] -= step
+                positions[second] += step
+    return [(round(centre.real, 1), round(centre.imag, 1)) for centre in positions]
 
 
 def _mercator(latitude: float) -> float:

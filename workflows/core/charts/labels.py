@@ -32,7 +32,8 @@ def text_width(content: str) -> float:
 
 def wrapped(content: str, width: float) -> list[str]:
     """Split a text into lines that fit a width."""
-    rest, lines = " ".join(content.split()), []
+    rest = " ".join(content.split())
+    lines = []
     while (end := _fitting(rest, width)) < len(rest):
         breaks = [match.start() for match in _BREAKS.finditer(rest, end // 2, end) if match.start()]
         end = max(breaks, key=lambda position: (rest[position - 1] == " ", position), default=end)
@@ -64,7 +65,8 @@ class Labels:
 
     def place(self, content: str, centres: Iterable[tuple[float, float]], *, bold: bool = False) -> str:
         """Return the label at the first free position, or an empty string."""
-        half_width, half_height = text_width(content) / 2 + 2, FONT_SIZE * 0.68
+        half_width = text_width(content) / 2 + 2
+        half_height = FONT_SIZE * 0.68
         left, top, right, bottom = self.bounds
         for preferred_x, y in centres:
             x = min(max(preferred_x, left + half_width), right - half_width)

@@ -18,7 +18,10 @@ from workflows.core.charts.svg import Colour, canvas, element, paint, swatch, te
 from workflows.core.charts.texts import Words
 from workflows.core.numbers import format_trimmed
 
-_HEIGHT, _TOP, _BOTTOM, _AXIS = 270, 44, 218, 244
+_HEIGHT = 270
+_TOP = 44
+_BOTTOM = 218
+_AXIS = 244
 _INSET: Final = 20
 _MARKER_SPACE: Final = 9
 _MANY_YEARS: Final = 4
@@ -46,7 +49,7 @@ class _Series:
 
     @property
     def known(self) -> list[_Known]:
-        return [known for run in self.runs for known in run]
+        return [pair for segment in self.runs for pair in segment]
 
     def stroke(self, path: str) -> str:
         colour, dashes = _STYLES[self.rank]
@@ -88,7 +91,11 @@ class _Scale:
         return _between(self.ys, float((value - low) / (high - low)) if low != high else 0.5)
 
     def path(self, series: _Series) -> str:
-        return "".join("M" + " ".join(f"{self.x(p.at):g},{self.y(value):g}" for p, value in run) for run in series.runs)
+        subpaths: list[str] = []
+        for segment in series.runs:
+            coordinates = " ".join(f"{self.x(point.at):g},{self.y(value):g}" for point, value in segment)
+            subpaths.append("M" + coordinates)
+        return "".join(subpaths)
 
 
 def line_figure(chart: LineChart, texts: Words) -> Figure:
@@ -121,14 +128,14 @@ def line_figure(chart: LineChart, texts: Words) -> Figure:
     legend += [
         (swatch(_break_line(14, 0, 16)), change.label) for change in sorted(breaks, key=lambda change: change.at)
     ]
-    return Figure(
-        "line", headings, rows, drawings, legend, [texts.not_drawn.format(omitted_names)] if omitted_names else []
-    )
+    notes = [texts.not_drawn.format(omitted_names)] if omitted_names else []
+    return Figure("line", headings, rows, drawings=drawings, legend=legend, notes=notes)
 
 
 def sparkline_figure(chart: Sparkline) -> Figure:
     """Return a sparkline whose accessible name gives its first and last value."""
-    width, height = 96, 28
+    width = 96
+    height = 28
     line = Line(chart.title, chart.points)
     series = _Series(line, _runs(line, ()), 0)
     targets = [(point, point.value) for point in chart.targets if point.value is not None]
@@ -137,7 +144,9 @@ def sparkline_figure(chart: Sparkline) -> Figure:
         return Figure("sparkline", [], [], [])
     days = [point.at for point in (*chart.points, *chart.targets)]
     values = [value for _point, value in points_with_values]
-    scale = _Scale((min(days), max(days)), (min(values), max(values)), (6, width - 6), (height - 6, 6))
+    scale = _Scale(
+        days=(min(days), max(days)), values=(min(values), max(values)), xs=(6, width - 6), ys=(height - 6, 6)
+    )
     parts = []
     if targets:
         target_series = _Series(Line(chart.title, chart.targets, target=True), [[*series.known[-1:], *targets]], 0)
@@ -211,7 +220,7 @@ def _drawing(
     left = max(map(text_width, tick_labels)) + 8
     overhang = [text_width(clipped(periods[end][1], width / 3)) / 2 for end in (0, -1)]
     xs = (max(left + _INSET, overhang[0]), width - max(_INSET, overhang[1]))
-    scale = _Scale((periods[0][0], periods[-1][0]), (ticks[0], ticks[-1]), xs, (_BOTTOM, _TOP))
+    scale = _Scale(days=(periods[0][0], periods[-1][0]), values=(ticks[0], ticks[-1]), xs=xs, ys=(_BOTTOM, _TOP))
     parts = [text(clipped(chart.unit, width), 0, 15, "muted")] if chart.unit else []
     for tick, content in zip(ticks, tick_labels, strict=True):
         y = scale.y(tick)
@@ -239,7 +248,8 @@ def _time_axis(periods: Sequence[tuple[dt.date, str]], scale: _Scale, width: int
     if len({day.year for day, _label in same_month}) >= _MANY_YEARS and len(periods) > 2 * len(same_month):
         periods = same_month
     names = [(scale.x(day), clipped(label, width / 3)) for day, label in periods]
-    space, last = max(text_width(name) for _x, name in names) + 6, float("inf")
+    space = max(text_width(name) for _x, name in names) + 6
+    last = float("inf")
     for x, name in reversed(names):
         if last - x >= space and text_width(name) / 2 <= min(x, width - x) + 1:
             last = x
@@ -253,7 +263,8 @@ def _markers(series: _Series, scale: _Scale, labels: Labels) -> Iterator[str]:
     spacious = scale.x(points[-1][0].at) - scale.x(points[0][0].at) >= _MARKER_SPACE * (len(points) - 1)
     for segment in series.runs:
         for point, value in segment:
-            x, y = scale.x(point.at), scale.y(value)
+            x = scale.x(point.at)
+            y = scale.y(value)
             if not series.rank and spacious:
                 labels.avoid(x, y, 4)
             if spacious or point.provisional or len(segment) == 1 or point is points[-1][0]:
@@ -268,7 +279,8 @@ def _value_labels(drawn_series: Sequence[_Series], scale: _Scale, labels: Labels
         point, value = known[index]
         around = [other for _point, other in known[max(0, index - 1) : index + 2]]
         offset = 14.5 if value == min(around) < max(around) else -14.5
-        x, y = scale.x(point.at), scale.y(value)
+        x = scale.x(point.at)
+        y = scale.y(value)
         return labels.place(label_text(value, texts), [(x, y + offset), (x, y - offset)], bold=bold)
 
     main = [series for series in drawn_series if not series.rank]

@@ -16,8 +16,12 @@ from workflows.core.charts.specs import Area, AreaMap, Category
 from workflows.core.charts.svg import canvas, element, paint, swatch, text, tooltip
 from workflows.core.charts.texts import Words
 
-_WIDTH, _COUNTRY_HEIGHT, _PROVINCE_HEIGHT, _MARGIN = 360, 652, 520, 30
-_CELL, _COUNTRY_SCALE = 4, 0.5
+_WIDTH = 360
+_COUNTRY_HEIGHT = 652
+_PROVINCE_HEIGHT = 520
+_MARGIN = 30
+_CELL = 4
+_COUNTRY_SCALE = 0.5
 _FEW_DISTRICTS: Final = 10
 _TINTS: Final = (0.2, 0.35, 0.52, 0.76, 1.0)
 _TEXTURES: Final = ("", "M2.5 3h1.2", "M0 6L6 0M-1 1L1-1M5 7L7 5", "M0 3H6M3 0V6", "")
@@ -45,7 +49,11 @@ def map_figure(chart: AreaMap, texts: Words) -> Figure:
     if not codes:
         return Figure("map", headings, rows, notes=notes)
     areas = {code: areas_by_code.get(code) or Area(code, "", None) for code in codes}
-    categories, areas = (chart.categories, areas) if category_labels else _classified(areas, texts)
+    categories: Sequence[Category]
+    if category_labels:
+        categories = chart.categories
+    else:
+        categories, areas = _classified(areas, texts)
 
     prefix = f"map-{zlib.crc32(repr(chart).encode()):x}"  # several maps on a page need different pattern IDs
     ids = {category.key: f"{prefix}-{index}" for index, category in enumerate(categories)}
@@ -82,7 +90,12 @@ def map_figure(chart: AreaMap, texts: Words) -> Figure:
     unit = [texts.unit.format(chart.unit)] if chart.unit and not category_labels else []
     sources = [texts.seats, texts.outlines] if chart.province else [texts.outlines]
     return Figure(
-        "map", headings, rows, [Drawing(svg, _WIDTH, height)], legend, [*unit, *district_notes, *notes, *sources]
+        "map",
+        headings,
+        rows,
+        drawings=[Drawing(svg, _WIDTH, height)],
+        legend=legend,
+        notes=[*unit, *district_notes, *notes, *sources],
     )
 
 
@@ -93,7 +106,8 @@ def _cell(area: Area, category_labels: Mapping[str, str], texts: Words) -> Cell:
 def _classified(areas: Mapping[str, Area], texts: Words) -> tuple[Sequence[Category], dict[str, Area]]:
     """Create a category for each range of values, and assign the areas to these categories."""
     ranges = class_ranges([area.value for area in areas.values() if area.value is not None])
-    categories, classified = [], dict(areas)
+    categories = []
+    classified = dict(areas)
     for index, (low, high) in enumerate(ranges):
         label = (
             label_text(low, texts)
@@ -111,9 +125,12 @@ def _classified(areas: Mapping[str, Area], texts: Words) -> tuple[Sequence[Categ
 def _provinces(areas: Mapping[str, Area]) -> _Layout:
     shapes = {code: element("path", d=coarse_outline(code, _CELL)) for code in areas}
     highlighted_codes = [code for code, area in areas.items() if area.highlighted]
-    labels, names = Labels((0, 0, _WIDTH - 10, _COUNTRY_HEIGHT - 10)), []
+    labels = Labels((0, 0, _WIDTH - 10, _COUNTRY_HEIGHT - 10))
+    names = []
     for code in highlighted_codes:  # the name helps to find a small province
-        xs, ys = ([at * _COUNTRY_SCALE / _CELL for at in axis] for axis in zip(*max(rings(code), key=len), strict=True))
+        mainland = max(rings(code), key=len)
+        xs = [corner[0] * _COUNTRY_SCALE / _CELL for corner in mainland]
+        ys = [corner[1] * _COUNTRY_SCALE / _CELL for corner in mainland]
         x = (min(xs) + max(xs)) / 2
         names.append(labels.place(areas[code].label, [(x, max(ys) + 13), (x, min(ys) - 13)], bold=True))
     label_group = element("g", label_layer(names), transform=f"scale({1 / _COUNTRY_SCALE:g})")
@@ -124,14 +141,17 @@ def _districts(province: str, areas: Mapping[str, Area]) -> _Layout:
     """Place a circle for each district. Where its name has no space, it gets a number that a note explains."""
     positions = [seats()[code] for code in areas]
     xs, ys = zip(*positions, *(corner for ring in rings(province) for corner in ring), strict=True)
-    grid_width, grid_height = max(xs) - min(xs), max(ys) - min(ys)
+    grid_width = max(xs) - min(xs)
+    grid_height = max(ys) - min(ys)
     has_few_districts = len(areas) <= _FEW_DISTRICTS
     scale = min(
         (_WIDTH - 2 * _MARGIN) / grid_width,
         ((_WIDTH if has_few_districts else _PROVINCE_HEIGHT) - 2 * _MARGIN) / grid_height,
     )
-    left, top = (_WIDTH - grid_width * scale) / 2 - min(xs) * scale, _MARGIN - min(ys) * scale
-    height, radius = round(grid_height * scale) + 2 * _MARGIN, 16 if has_few_districts else 11
+    left = (_WIDTH - grid_width * scale) / 2 - min(xs) * scale
+    top = _MARGIN - min(ys) * scale
+    height = round(grid_height * scale) + 2 * _MARGIN
+    radius = 16 if has_few_districts else 11
     centres = spread([(left + x * scale, top + y * scale) for x, y in positions], [radius + 1] * len(areas))
     shapes = {
         province: element(
@@ -143,14 +163,16 @@ def _districts(province: str, areas: Mapping[str, Area]) -> _Layout:
             stroke_width=1 / scale,
         )
     }
-    labels, names = Labels((0, 0, _WIDTH, height)), []
+    labels = Labels((0, 0, _WIDTH, height))
+    names = []
     for code, (x, y) in zip(areas, centres, strict=True):
         shapes[code] = element("circle", cx=x, cy=y, r=radius)
         labels.avoid(x, y, radius)
     numbered: list[str] = []
     for area, (x, y) in sorted(zip(areas.values(), centres, strict=True), key=lambda pair: not pair[0].highlighted):
         if name := re.sub(r"^อำเภอ\s*| District$", "", str(area.label)):
-            dx, dy = radius + text_width(name) / 2 + 2.5, radius + 10
+            dx = radius + text_width(name) / 2 + 2.5
+            dy = radius + 10
             names.append(
                 labels.place(name, [(x, y + dy), (x, y - dy), (x + dx, y), (x - dx, y)], bold=area.highlighted)
             )
@@ -162,7 +184,8 @@ def _districts(province: str, areas: Mapping[str, Area]) -> _Layout:
 
 def _shaded(area: Area, shape: str, ids: Mapping[str, str], cell: Cell) -> str:
     """Return an area with its tooltip. Keyboard users follow its link from the table."""
-    pattern, url = ids.get(area.category), link(area.url)
+    pattern = ids.get(area.category)
+    url = link(area.url)
     return element(
         "a" if url else "g",
         tooltip(f"{area.label}: {cell.text}" if area.label else cell.text),

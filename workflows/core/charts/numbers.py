@@ -25,7 +25,8 @@ def label_text(value: Decimal, texts: Words) -> str:
     power, pattern = _scale(Decimal(value), texts)
     scaled = Decimal(value).scaleb(-power)
     shortened = Decimal(f"{scaled:.{max(2, 2 - scaled.adjusted())}f}")
-    label, is_rounded = pattern.format(format_trimmed(shortened)), shortened != scaled
+    label = pattern.format(format_trimmed(shortened))
+    is_rounded = shortened != scaled
     return f"~{label}" if is_rounded else label
 
 
@@ -37,13 +38,16 @@ def _scale(value: Decimal, texts: Words) -> tuple[int, str]:
 
 def axis_ticks(values: Collection[Decimal]) -> list[Decimal]:
     """Return at least two evenly spaced round numbers that enclose the values."""
-    low, high = Decimal(min(values)), Decimal(max(values))
+    low = Decimal(min(values))
+    high = Decimal(max(values))
     if high - low <= abs(high) / 10_000:  # the tick labels could not distinguish such close values
-        low, high = min(low, Decimal(0)), max(high, Decimal(0))
+        low = min(low, Decimal(0))
+        high = max(high, Decimal(0))
     rough = (high - low) / _STEPS
     if all(value == int(value) for value in values):
         rough = max(rough, Decimal(1))
-    step = next(step for factor in (1, 2, 5, 10) if (step := Decimal(factor).scaleb(rough.adjusted())) >= rough)
+    round_steps = (Decimal(factor).scaleb(rough.adjusted()) for factor in (1, 2, 5, 10))
+    step = next(candidate for candidate in round_steps if candidate >= rough)
     first = math.floor(low / step)
     return [step * index for index in range(first, max(first + 1, math.ceil(high / step)) + 1)]
 

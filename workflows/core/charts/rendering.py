@@ -48,16 +48,21 @@ def standalone_svg(chart: Chart, language: str = "th") -> str:
     """Return an SVG file with the drawing, legend and credits. It needs only the Sarabun font."""
     figure = render(chart, language)
     drawing = bar_drawing(figure) if isinstance(chart, BarChart) else next(iter(figure.drawings), Drawing("", WIDE, 1))
-    parts, width = [tooltip(chart.title), drawing.svg], drawing.width
-    x, top, bottom = width, drawing.height, drawing.height
+    parts = [tooltip(chart.title), drawing.svg]
+    width = drawing.width
+    x = width
+    top = drawing.height
+    bottom = drawing.height
     for symbol, label in figure.legend:
         needed = 34 + text_width(label)
         if x + needed > width:
-            x, top = 0, bottom + 4
+            x = 0
+            top = bottom + 4
         lines = wrapped(label, width - 34)
         parts.append(element("g", symbol, transform=f"translate({x:g} {top + 3:g})"))
         parts += [text(line, x + 34, top + 16 + index * LINE_HEIGHT) for index, line in enumerate(lines)]
-        x, bottom = x + needed + 12, top + len(lines) * LINE_HEIGHT
+        x = x + needed + 12
+        bottom = top + len(lines) * LINE_HEIGHT
     for note in figure.notes:
         for line in wrapped(note, width):
             parts.append(text(line, 0, bottom + 17, "muted", font_size=12))

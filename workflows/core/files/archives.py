@@ -78,7 +78,8 @@ class Archive:
             if not pending:
                 self._file.seek(offset)
                 pending = self._file.read(min(remaining, CHUNK))
-                offset, remaining = offset + len(pending), remaining - len(pending)
+                offset = offset + len(pending)
+                remaining = remaining - len(pending)
                 if not pending:
                     raise broken(f"its part {entry.filename!r} ends in the middle")
             if is_uncompressed:
@@ -145,7 +146,9 @@ class _Guarded:
     def __init__(self, file: IO[bytes], most: int) -> None:
         self._file = file
         self._most = max(most, _LONGEST_COMMENT + _END_SIZE)
-        self.seek, self.tell, self.seekable = file.seek, file.tell, file.seekable
+        self.seek = file.seek
+        self.tell = file.tell
+        self.seekable = file.seekable
 
     def read(self, size: int = -1) -> bytes:
         if size > self._most:

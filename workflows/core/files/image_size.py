@@ -35,12 +35,12 @@ def size_of(start: bytes) -> tuple[int, int] | None:
 
 def _size_of_jpeg(start: bytes) -> tuple[int, int] | None:
     offset = 2
-    while offset + 9 <= len(start) and start[offset] == 0xFF:  # noqa: PLR2004 (every marker begins so)
+    while offset + 9 <= len(start) and start[offset] == 0xFF:  # noqa: PLR2004 (the prefix of every marker)
         marker = start[offset + 1]
         if marker in _SIZES:
             height, width = struct.unpack_from(">HH", start, offset + 5)
             return width, height
-        if marker == 0xFF or marker in _ALONE:  # noqa: PLR2004 (filling)
+        if marker == 0xFF or marker in _ALONE:  # noqa: PLR2004 (a padding byte)
             offset += 1 if marker == 0xFF else 2  # noqa: PLR2004
             continue
         offset += 2 + struct.unpack_from(">H", start, offset + 2)[0]

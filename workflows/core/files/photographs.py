@@ -22,9 +22,12 @@ LONGEST_SIDE: Final = 1600
 _SMALL_SIDE: Final = 480
 _MAX_JPEG_PIXELS: Final = 210_000_000  # a baseline JPEG is decoded at a fraction of its size
 _HEIC: Final = re.compile(rb"....ftyp(?:hei[cxms]|hev[cx]|m[is]f1)", re.DOTALL)
-_GPS, _EXIF, _TAKEN = 0x8825, 0x8769, 0x9003
+_GPS = 0x8825
+_EXIF = 0x8769
+_TAKEN = 0x9003
 _BUDDHIST_FROM: Final = 2500
-_POLE, _DATE_LINE = 90, 180
+_POLE = 90
+_DATE_LINE = 180
 _BAD_METADATA: Final = (*DAMAGED, ZeroDivisionError, UserWarning)
 
 
@@ -61,7 +64,8 @@ def _opened(data: bytes) -> Image:
 
     if _HEIC.match(data):
         raise ImageRefused(reason="heic")
-    is_jpeg, file = data.startswith(JPEG_START), io.BytesIO(data)
+    is_jpeg = data.startswith(JPEG_START)
+    file = io.BytesIO(data)
     image = JpegImageFile(file) if is_jpeg else Pillow.open(file, formats=FORMATS)
     if image.width * image.height > (_MAX_JPEG_PIXELS if is_jpeg and "progressive" not in image.info else MAX_PIXELS):
         raise ImageRefused(reason="too_many_pixels")
@@ -72,7 +76,8 @@ def _opened(data: bytes) -> Image:
 
 def _shrunk(image: Image, side: int) -> EncodedImage:
     image.thumbnail((side, side))
-    image.save(output := io.BytesIO(), "JPEG", quality=80)
+    output = io.BytesIO()
+    image.save(output, "JPEG", quality=80)
     return EncodedImage(output.getvalue(), JPEG, *image.size)
 
 
@@ -83,7 +88,9 @@ def _place(exif: Exif) -> Coordinates | None:
         # Tags 2 and 4 hold degrees, minutes and seconds. Tags 1 and 3 hold the hemispheres.
         north, east = (sum(float(part) / 60**index for index, part in enumerate(gps[tag])) for tag in (2, 4))
         if 0 < north <= _POLE and 0 < east <= _DATE_LINE:
-            return -north if gps.get(1) == "S" else north, -east if gps.get(3) == "W" else east
+            latitude = -north if gps.get(1) == "S" else north
+            longitude = -east if gps.get(3) == "W" else east
+            return latitude, longitude
     return None
 
 

@@ -120,7 +120,8 @@ def in_srgb(image: Image) -> Image:
         image = image.convert("RGBA")
     if (profile := image.info.get("icc_profile")) and image.mode in {"RGB", "RGBA", "CMYK"}:
         with suppress(ImageCms.PyCMSError):
-            mode, srgb = "RGBA" if image.mode == "RGBA" else "RGB", ImageCms.createProfile("sRGB")
+            mode = "RGBA" if image.mode == "RGBA" else "RGB"
+            srgb = ImageCms.createProfile("sRGB")
             image = ImageCms.profileToProfile(image, io.BytesIO(profile), srgb, outputMode=mode) or image
     return image if image.mode in _PLAIN_MODES else image.convert("RGB")
 

@@ -66,8 +66,12 @@ class LeasedRunner(Runner):
     def run_due(self, *where: ColumnElement[bool]) -> int:
         """Run the due jobs that match `where` in this thread, and return how many were claimed."""
         claimed = 0
-        while not self._stopping.is_set() and (last := self._next(self._engine.clock.now(), *where)) is not None:
-            if (lease := self._claim(last)) is not None:
+        while not self._stopping.is_set():
+            previous_lease = self._next(self._engine.clock.now(), *where)
+            if previous_lease is None:
+                break
+            lease = self._claim(previous_lease)
+            if lease is not None:
                 self._held = lease
                 try:
                     self._attempt(lease)
@@ -106,10 +110,8 @@ class LeasedRunner(Runner):
 
     def _claim(self, previous_lease: Lease) -> Lease | None:
         """Take a new lease on a job. Return None if the job has changed, as when another runner has claimed it."""
-        now, lease = (
-            self._engine.clock.now(),
-            Lease(previous_lease.job_id, previous_lease.turn + 1, previous_lease.attempt + 1),
-        )
+        now = self._engine.clock.now()
+        lease = Lease(previous_lease.job_id, previous_lease.turn + 1, previous_lease.attempt + 1)
         values = {**self.on_claim, "turn": lease.turn, "attempts": lease.attempt, "due_at": now + self.lease_time}
         return lease if self._write(previous_lease, values, self.table.due_at <= now) else None
 

@@ -37,7 +37,8 @@ class Progress:
 
     def report(self, done: int, total: int) -> None:
         """Note that `done` of `total` items are finished."""
-        self.done, self.total = done, total
+        self.done = done
+        self.total = total
 
 
 class QueueRunner(LeasedRunner, Generic[Payload]):
@@ -93,13 +94,17 @@ class QueueRunner(LeasedRunner, Generic[Payload]):
 
     @contextmanager
     def _heartbeat(self, lease: Lease) -> Iterator[Progress]:
-        progress, ended = Progress(), threading.Event()
+        progress = Progress()
+        ended = threading.Event()
 
         def renew() -> None:
-            last, idle = asdict(progress), 0.0  # Counting heartbeats ignores a jump of the clock.
+            # Counting heartbeats ignores a jump of the clock.
+            last = asdict(progress)
+            idle = 0.0
             while not ended.wait(HEARTBEAT):
                 current = asdict(progress)
-                last, idle = current, idle + HEARTBEAT if current == last else 0.0
+                idle = idle + HEARTBEAT if current == last else 0.0
+                last = current
                 with suppress(EngineError):  # the next heartbeat tries again
                     if idle > self.stall_timeout.total_seconds():
                         self._abandon(lease)

@@ -39,7 +39,8 @@ class Profile:
 
     def pieces(self, text: str) -> list[tuple[str, str]]:
         """Split a text into pieces, each with the kind of its data or with an empty kind."""
-        cleaned, position = mended(text), 0
+        cleaned = mended(text)
+        position = 0
         segments: list[tuple[str, str]] = []
         for start, end, kind in self._spans(cleaned):
             if start >= position or (end > position and segments[-1][1] != kind):
@@ -47,7 +48,10 @@ class Profile:
             else:
                 segments[-1] = (segments[-1][0] + cleaned[position:end], segments[-1][1])
             position = max(position, end)
-        return [one for one in (*segments, (cleaned[position:], "")) if one[0]] if segments else [(text, "")]
+        if not segments:
+            return [(text, "")]
+        segments.append((cleaned[position:], ""))
+        return [segment for segment in segments if segment[0]]
 
     def kinds_in(self, text: str) -> list[str]:
         """Return the kinds of data that a text seems to contain, each once."""
@@ -81,8 +85,8 @@ class Profile:
         if self.known_names is not None:
             spans += [(*match.span(), NAME) for match in self.known_names.finditer(cleaned)]
         ends = {(end, kind) for _start, end, kind in spans}
-        complete_spans = (one for one in spans if (one[1], _PART_OF.get(one[2])) not in ends)
-        return sorted(complete_spans, key=lambda one: (one[0], -one[1]))
+        complete_spans = (span for span in spans if (span[1], _PART_OF.get(span[2])) not in ends)
+        return sorted(complete_spans, key=lambda span: (span[0], -span[1]))
 
 
 SCREENING: Final = Profile(frozenset(MARKS))

@@ -108,7 +108,8 @@ def _id_numbers(plain: str, *, mistyped: bool) -> Iterator[re.Match[str]]:
 
 def _is_fragment(match: re.Match[str]) -> bool:
     """Return whether a match continues a longer figure or code, and is not the next phone number in a list."""
-    continues = _INSIDE_NUMBER.search(before := _before(match)) and not _IN_A_LIST.search(before)
+    before = _before(match)
+    continues = _INSIDE_NUMBER.search(before) and not _IN_A_LIST.search(before)
     return bool(continues) and (_is_fraction(match) or not _SURELY_PHONE.fullmatch(match[1]))
 
 

@@ -116,7 +116,8 @@ def list_labels(blocks: Iterable[Block]) -> list[str]:
 
 def number_book(sections: Iterable[tuple[str, Sequence[Block]]]) -> Numbers:
     """Number the footnotes, and the tables and figures that have a caption, through (uid, blocks) in book order."""
-    numbers, footnotes = Numbers(), 0
+    numbers = Numbers()
+    footnotes = 0
     for uid, blocks in sections:
         for block in blocks:
             if block.caption.strip():

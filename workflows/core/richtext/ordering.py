@@ -23,4 +23,8 @@ def merged_order(base: Sequence[str], yours: Sequence[str], theirs: Sequence[str
             last = item_id
         else:
             following.setdefault(last, []).append(item_id)
-    return [*following.get(None, ()), *(each for one in leading for each in (one, *following.get(one, ())))]
+    merged = list(following.get(None, ()))
+    for item_id in leading:
+        merged.append(item_id)
+        merged.extend(following.get(item_id, ()))
+    return merged

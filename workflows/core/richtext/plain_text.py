@@ -69,9 +69,8 @@ def read_lines(lines: Sequence[str], base: Sequence[Block]) -> list[Block]:
                 block = _block(line, next(replaced, Block(id=new_id)), latest)
                 blocks[block.id] = latest[block.kind, block.level] = block
     blocks_by_id = {base_block.id: base_block for base_block in objects.values()} | blocks
-    return [
-        blocks_by_id[one] for one in merged_order((), [one.id for one in base if one.id in blocks_by_id], [*blocks])
-    ]
+    base_order = [base_block.id for base_block in base if base_block.id in blocks_by_id]
+    return [blocks_by_id[block_id] for block_id in merged_order((), base_order, [*blocks])]
 
 
 @once_per_row
@@ -93,7 +92,11 @@ def _line(block: Block) -> str:
 def _marked(run: Run) -> str:
     if run.footnote:
         return f"[[note]]{run.footnote}[[/note]]"
-    marks = "**" * run.bold + "__" * run.italic
+    marks = ""
+    if run.bold:
+        marks += "**"
+    if run.italic:
+        marks += "__"
     text = f"{marks}{run.text}{marks[::-1]}"
     for tag, name in _FORMATS.items():
         if getattr(run, name):
@@ -103,9 +106,12 @@ def _marked(run: Run) -> str:
 
 def _block(line: str, old: Block, latest: dict[tuple[BlockKind, int], Block]) -> Block:
     """Read a line. It keeps the format of the block that it replaces, or is numbered like its neighbours."""
-    kind, level = BlockKind.PARAGRAPH, 0
+    kind = BlockKind.PARAGRAPH
+    level = 0
     if prefix := _PREFIX.match(line):
-        kind, level, line = _KINDS[prefix[1]], prefix.end() - 2, line[prefix.end() :]
+        kind = _KINDS[prefix[1]]
+        level = prefix.end() - 2
+        line = line[prefix.end() :]
     if (old.kind, old.level) != (kind, level):
         similar_block = latest.get((kind, level), Block())
         old = Block(

@@ -25,7 +25,8 @@ class Version:
         self.header_rows = table.header_rows
         self.widths = {column.id: column.width for column in table.columns}
         self.rows = {row.id: row for row in table.rows}
-        rows, columns = list(self.rows), list(self.widths)
+        rows = list(self.rows)
+        columns = list(self.widths)
         # Axis 0 holds the row IDs and axis 1 the column IDs, each as an ordered set.
         self.axes = dict.fromkeys(rows), dict.fromkeys(columns)
         self.content: dict[Position, Blocks] = {}
@@ -51,11 +52,10 @@ class Version:
 
     def moves(self, base: Version) -> dict[Position, Position]:
         """Return where the text of cells has moved, through merging cells or through cut and paste."""
-        left, arrived = _only_in(base, self), _only_in(self, base)
+        removed = _only_in(base, self)
+        added = _only_in(self, base)
         pasted = {
-            position[0]: arrived[block][0]
-            for block, position in left.items()
-            if len(position) == 1 and block in arrived
+            sources[0]: added[block][0] for block, sources in removed.items() if len(sources) == 1 and block in added
         }
         return pasted | {position: first for position, first in self.covered.items() if position in base.content}
 
@@ -64,9 +64,13 @@ class TableMerge:
     """Finds the conflicts between two versions, and builds the table in which one version wins them."""
 
     def __init__(self, base: Table, yours: Table, theirs: Table) -> None:
-        self.base, self.yours, self.theirs = self._versions = Version(base), Version(yours), Version(theirs)
+        self.base = Version(base)
+        self.yours = Version(yours)
+        self.theirs = Version(theirs)
+        self._versions = (self.base, self.yours, self.theirs)
         self.cell_conflicts: list[Position] = []  # both wrote in the cell
-        moves, their_moves = self.yours.moves(self.base), self.theirs.moves(self.base)
+        moves = self.yours.moves(self.base)
+        their_moves = self.theirs.moves(self.base)
         # Both moved the same text, or one wrote in a cell that the other deleted or merged.
         self.layout_conflicts = [
             position for position, destination in moves.items() if their_moves.get(position, destination) != destination
@@ -89,13 +93,15 @@ class TableMerge:
                     and position not in self.theirs.covered
                     and self.yours.span(position) == self.theirs.span(position)
                 )
-                (self.cell_conflicts if is_same_shape else self.layout_conflicts).append(position)
+                conflicts = self.cell_conflicts if is_same_shape else self.layout_conflicts
+                conflicts.append(position)
 
     def table(self, winner: Version) -> Table | None:
         """Return the merged table, in which `winner` decides conflicts, or None if no row or column is left."""
         loser = self.theirs if winner is self.yours else self.yours
         region, restored = self._region(winner, loser)
-        rows, columns = ({one: at for at, one in enumerate(self._axis(axis, restored[axis]))} for axis in (0, 1))
+        rows = {row_id: index for index, row_id in enumerate(self._axis(0, restored[0]))}
+        columns = {column_id: index for index, column_id in enumerate(self._axis(1, restored[1]))}
         if not rows or not columns:
             return None
         cells = {}
@@ -107,7 +113,8 @@ class TableMerge:
             blocks = prefer(*(version.content.get(position, ()) for version in versions))
             height = width = 1
             if position in winner.spans or position in loser.spans:
-                height, width = _extent(versions, position, 0, rows), _extent(versions, position, 1, columns)
+                height = _extent(versions, position, 0, rows)
+                width = _extent(versions, position, 1, columns)
             if blocks or height * width > 1:
                 cells[rows[position[0]], columns[position[1]]] = Cell(
                     column=position[1], blocks=blocks, rowspan=height, colspan=width
@@ -195,7 +202,8 @@ def prefer(base: T, winner: T, loser: T) -> T:
 
 def with_content(table: Table, source: Version, positions: Collection[Position]) -> Table:
     """Return a table in which some cells have the content of another version."""
-    replaced_positions, row_ids = set(positions), {row for row, _column in positions}
+    replaced_positions = set(positions)
+    row_ids = {row for row, _column in positions}
 
     def filled(row_id: str, cell: Cell) -> Cell:
         position = row_id, cell.column
