@@ -73,7 +73,7 @@ from workflows.core.ordering import Ordered
 
 
 def _install_plans_panels(panels: Panels) -> None:
-    """Add what the task page shows about a plan."""
+    """Register the task page's panels about a plan."""
     register_task_panels(panels)
     register_agendas(panels)
     register_texts_for_partners(panels)

@@ -34,7 +34,7 @@ from workflows.plans.states import Presence
 
 
 class RoundRecord(NamedTuple):
-    """A round of consultation, with the figures that spare most pages its longer lists."""
+    """A consultation round with summary figures, so that most pages need not load its lists."""
 
     consultation: Consultation
     invited_at: dt.datetime | None  # None if nobody was invited
@@ -78,21 +78,21 @@ STEPS: Final[Register[int, Step]] = plain_register(select(Step.__table__).order_
 INVITATIONS: Final[Register[int, Invitation]] = plain_register(
     select(Invitation.__table__).order_by(Invitation.id), Invitation.consultation_id
 )
-"""By the ID of the round."""
+"""Invitations, keyed by the ID of the round."""
 ATTENDANCE: Final[Register[int, Attendance]] = plain_register(
     select(Attendance.__table__).order_by(Attendance.id), Attendance.consultation_id
 )
-"""By the ID of the round."""
+"""Attendance records, keyed by the ID of the round."""
 CYCLE_DUES: Final[Register[int, CycleDue]] = plain_register(
     select(CycleDue.__table__).order_by(CycleDue.id), CycleDue.cycle_id
 )
-"""By the ID of the cycle."""
+"""Due dates, keyed by the ID of the cycle."""
 UNIT_PLANS: Final[Register[str, UnitPlan]] = mapped_register(
     select(Document, Cycle).join(Cycle, Cycle.id == Document.cycle_id).order_by(Cycle.fiscal_year, Cycle.id),
     Document.unit,
     lambda row: UnitPlan(row[0], row[1]),
 )
-"""By the code of the unit, the oldest first."""
+"""Plans, keyed by the code of the unit, oldest first."""
 
 
 def standing_decisions(session: Session, plan_id: int) -> list[Decision]:

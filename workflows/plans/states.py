@@ -1,4 +1,4 @@
-"""The codes of the planning domain: kinds, states, outcomes, and what may follow what."""
+"""The enumerations of the planning domain, and the groups of states and outcomes that its rules use."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from workflows.organization.bodies import Body, Outcome
 
 
 class CycleKind(StrEnum):
-    """What a cycle makes."""
+    """The kind of plan that a cycle produces."""
 
     NEW_PLAN = "new_plan"  # a new five-year plan
     REVISION = "revision"  # the yearly revised edition, ฉบับทบทวน
@@ -28,23 +28,23 @@ def is_registered_key(key: str) -> bool:
 
 
 class CycleState(StrEnum):
-    """Life of a cycle."""
+    """The lifecycle state of a cycle."""
 
     PREPARING = "preparing"
     ISSUED = "issued"
     CLOSED = "closed"
-    REGISTERED = "registered"  # it never ran: it only holds the years of one registered plan
+    REGISTERED = "registered"  # a cycle that never ran, and only holds the years of one registered plan
 
 
 class Level(StrEnum):
-    """Whose plan it is."""
+    """The kind of unit that owns a plan."""
 
     PROVINCE = "province"
     CLUSTER = "cluster"
 
 
 class DocumentState(StrEnum):
-    """Where a plan stands, in one word."""
+    """The overall state of a plan."""
 
     PLANNED = "planned"
     DRAFTING = "drafting"
@@ -63,7 +63,7 @@ FINAL_STATES: Final = frozenset(
 
 
 class EditionState(StrEnum):
-    """Life of an edition: files may be added to a draft only; a decided edition never changes again."""
+    """The state of an edition. Files can be added only to a draft, and a decided edition never changes."""
 
     DRAFT = "draft"
     SUBMITTED = "submitted"
@@ -71,7 +71,7 @@ class EditionState(StrEnum):
 
 
 class ReviewStage(StrEnum):
-    """How far a plan came in the national review."""
+    """The stage that a plan has reached in national review."""
 
     AWAITED = "awaited"
     ARRIVED = "arrived"
@@ -87,15 +87,24 @@ NATIONAL: Final = frozenset({Body.CENTRAL_TEAM, Body.REGIONAL_SUBCOMMITTEE, Body
 
 
 AGAINST: Final = frozenset(
-    {Outcome.DISAGREE, Outcome.RETURN, Outcome.REJECT, Outcome.DEFER, Outcome.OBJECT, Outcome.END, Outcome.SKIPPED,
-     Outcome.RECALLED}
-)  # fmt: skip
-"""The outcomes that are no consent."""
+    {
+        Outcome.DISAGREE,
+        Outcome.RETURN,
+        Outcome.REJECT,
+        Outcome.DEFER,
+        Outcome.OBJECT,
+        Outcome.END,
+        Outcome.SKIPPED,
+        Outcome.RECALLED,
+    }
+)
+"""The outcomes that do not express consent."""
 CONSENTING: Final = frozenset(Outcome) - AGAINST - {Outcome.REVISE, Outcome.NO_CHANGE}
-"""Those by which a body stands for an edition as it is."""
+"""The outcomes with which a body endorses an edition as it is."""
 ENDING: Final = frozenset({Outcome.REJECT, Outcome.END})
-"""The outcomes with which a plan does not come again unless its unit wants it to."""
+"""The outcomes that end a plan unless its unit chooses to submit it again."""
 
+# The outcomes with which a plan advances to the next step.
 FORWARD: Final = frozenset(
     {
         Outcome.APPROVE,
@@ -122,11 +131,11 @@ ASKS_FOR: Final[Mapping[str, str]] = {
     **dict.fromkeys(NEEDS_REASON, "comment"),
     Outcome.APPROVE_WITH_OBSERVATIONS: "observations",
 }
-"""By outcome: the answer without which it is none."""
+"""The form field that each outcome requires."""
 
 
 class Subject(StrEnum):
-    """What a decision is about."""
+    """The subject of a decision."""
 
     PLAN = "plan"
     REVIEW = "review"  # revise or no change
@@ -134,7 +143,7 @@ class Subject(StrEnum):
 
 
 class Sector(StrEnum):
-    """Who takes part in a consultation."""
+    """The sectors that take part in a consultation."""
 
     CENTRAL = "central"
     REGIONAL = "regional"
@@ -146,12 +155,12 @@ class Sector(StrEnum):
 
 
 def uninvited(invited: Collection[object]) -> list[Sector]:
-    """Return the sectors that a consultation has to hear, but for those that are invited."""
-    return [one for one in Sector if one is not Sector.CITIZEN and one not in invited]
+    """Return the sectors that must be consulted but are not among the invited ones."""
+    return [sector for sector in Sector if sector is not Sector.CITIZEN and sector not in invited]
 
 
 class Presence(StrEnum):
-    """Whether an invited one came."""
+    """Whether an invitee attended."""
 
     ATTENDED = "attended"
     REPRESENTED = "represented"
@@ -159,17 +168,17 @@ class Presence(StrEnum):
 
 
 class Disposition(StrEnum):
-    """What became of an opinion."""
+    """The kind of answer that an opinion received."""
 
     ACCEPTED = "accepted"
     PARTLY = "partly"
-    PASSED_ON = "passed_on"  # to whom it concerns
+    PASSED_ON = "passed_on"  # forwarded to whoever is responsible
     DECLINED = "declined"
-    NOTED = "noted"  # it asks for nothing
+    NOTED = "noted"  # the opinion requests nothing
 
 
 class Way(StrEnum):
-    """How an opinion came."""
+    """The channel through which an opinion arrived."""
 
     PUBLIC = "public"
     INVITED = "invited"
@@ -182,7 +191,7 @@ class Way(StrEnum):
 class OpinionState(StrEnum):
     """Whether an opinion is to be answered."""
 
-    HELD = "held"  # doubtful: a person lets it in or withholds it
+    HELD = "held"  # flagged as doubtful, until a person admits or withholds it
     IN = "in"
     WITHHELD = "withheld"
     WITHDRAWN = "withdrawn"  # by its sender
@@ -190,25 +199,25 @@ class OpinionState(StrEnum):
 
 
 class ObservationState(StrEnum):
-    """Life of a remark of a reviewing body."""
+    """The state of a reviewing body's remark."""
 
     OPEN = "open"
     CLOSED = "closed"
 
 
 class CarriedBy(StrEnum):
-    """Why a remark went on from a plan without an answer."""
+    """The reason why an unanswered remark was carried over to a later plan."""
 
-    DRAFTERS = "drafters"  # they gave a reason
+    DRAFTERS = "drafters"  # the drafters deferred it with a reason
     NO_CHANGE = "no_change"
-    END = "end"  # the plan was not approved, or its run was ended
+    END = "end"  # the plan was not approved, or its instance was ended
     ANNOUNCEMENT = "announcement"
 
 
 class InputState(StrEnum):
-    """What became of a province's input to the cluster plan."""
+    """The state of a province's input to the cluster plan."""
 
-    OFFERED = "offered"  # as offers; the province has not said yet that these are all
+    OFFERED = "offered"  # projects were offered, but the province has not declared the list complete
     RECEIVED = "received"
     ADDENDUM = "addendum"  # after the cut-off, not yet considered
     ACCEPTED = "accepted"
@@ -216,7 +225,7 @@ class InputState(StrEnum):
 
 
 class FileRole(StrEnum):
-    """What a file is in the submission package."""
+    """The role of a file in the submission package."""
 
     PLAN = "plan"
     FORMS = "forms"
@@ -231,15 +240,15 @@ class FileRole(StrEnum):
 WRITTEN: Final = frozenset({FileRole.CONTENT})
 """The files that only the system writes."""
 UPLOADED: Final = tuple(role for role in FileRole if role not in WRITTEN)
-"""The files that people bring."""
+"""The files that users upload."""
 NAMING_PEOPLE: Final = (FileRole.MINUTES, FileRole.ATTENDANCE, FileRole.OPINIONS)
-"""The papers of meetings and surveys that hold names and telephones of those who came, or said something."""
+"""The meeting and survey files that contain the names and telephone numbers of participants."""
 WITHHOLDABLE: Final = (FileRole.SURVEY, FileRole.ATTACHMENT, FileRole.PLAN)
-"""The files that partners, and of the last kind the public, read unless their unit withholds them."""
+"""The files that partners can read unless the unit withholds them. For `PLAN`, so can the public."""
 
 
 class StepState(StrEnum):
-    """Life of one task as the plan's path shows it."""
+    """The state of a task in a plan's progress."""
 
     OPEN = "open"
     DONE = "done"
@@ -247,9 +256,9 @@ class StepState(StrEnum):
 
 
 class EffectKind(StrEnum):
-    """What shows that an opinion was accepted."""
+    """The kinds of evidence that an opinion was accepted."""
 
-    CHANGED = "changed"  # an object that says something else than in the edition heard
-    PROJECT = "project"  # one whose budget for a year is new or changed
-    BOOK = "book"  # a named place in an uploaded plan that is another file now
-    OBSERVATION = "observation"  # which the next edition has to answer
+    CHANGED = "changed"  # a content object that differs from the consulted edition
+    PROJECT = "project"  # a project whose budget for a year is new or changed
+    BOOK = "book"  # a named passage in an uploaded plan book that has since been replaced
+    OBSERVATION = "observation"  # a remark that the next edition has to answer

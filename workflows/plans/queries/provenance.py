@@ -1,4 +1,4 @@
-"""Reads where recorded work comes from: the paper, its real date, and who entered and confirmed it.
+"""Reads the origin of work recorded from paper: its real date, and who entered and confirmed it.
 
 In a row with a `paper_id`, the actor is the recorder and the timestamp is the time of entry.
 """
@@ -24,7 +24,7 @@ from workflows.plans.models import Document, PaperKind, PaperRecord, Step
 
 @dataclass(frozen=True, slots=True)
 class Provenance:
-    """A paper record as readers show it; `unit` and `level` are those of its plan."""
+    """A paper record prepared for display. `unit` and `level` are those of the record's plan."""
 
     id: int
     document_id: int
@@ -47,11 +47,11 @@ class Provenance:
 
     @property
     def happened_at(self) -> dt.datetime:
-        """The start of the real date."""
+        """The start of the day on which the work was really done."""
         return moment_of(self.dated, dt.time())
 
     def is_after(self, due: dt.datetime | None) -> bool:
-        """Tell whether the paper missed a deadline. Deadlines do not apply before adoption."""
+        """Return whether the paper is dated after a deadline. Deadlines do not apply before adoption."""
         return due is not None and not self.is_before_adoption and self.happened_at > due
 
 
@@ -63,9 +63,12 @@ _PAPERS: Final = Register(_of_plans)
 
 
 def is_implied(step: Step, paper: Provenance | None) -> bool:
-    """Tell whether a step only led to a meeting before adoption. The minutes do not say when it was done."""
-    leads_up = step.element_id in {MEETING.element_id, INVITING, AMENDING.element_id}
-    return leads_up and paper is not None and paper.is_before_adoption
+    """Return whether a step only prepared a meeting that was held before adoption.
+
+    The minutes do not say when such a step was done.
+    """
+    prepares_meeting = step.element_id in {MEETING.element_id, INVITING, AMENDING.element_id}
+    return prepares_meeting and paper is not None and paper.is_before_adoption
 
 
 def provenance_in(session: Session, document_ids: Collection[int]) -> dict[int, Provenance]:
@@ -91,42 +94,56 @@ def paper_ids_in(session: Session, entries: Sequence[HistoryEntry]) -> list[int 
     tasks = [text(entry.details, "task") if entry.kind == "task_completed" else "" for entry in entries]
     papers = (mapping(entry.details.get("paper")) for entry in entries)
     cited = [(number(paper, "request"), text(paper, "stage")) for paper in papers]
-    of_tasks, requests = paper_ids_of(session, set(tasks) - {""}), {request for request, _stage in cited if request}
+    paper_ids_by_task, requests = (
+        paper_ids_of(session, set(tasks) - {""}),
+        {request for request, _stage in cited if request},
+    )
     records = _read(session, PaperRecord.request_id.in_(requests)).values() if requests else ()
     ids: dict[tuple[int | None, str], int] = {(paper.request_id, paper.stage): paper.id for paper in records}
-    return [of_tasks.get(task) or ids.get(key) for task, key in zip(tasks, cited, strict=True)]
+    return [paper_ids_by_task.get(task) or ids.get(key) for task, key in zip(tasks, cited, strict=True)]
 
 
 def finished_at(session: Session, task_id: str, now: dt.datetime) -> dt.datetime | None:
     """Return the moment by which a task's deadline is judged; None for work that was done before adoption."""
-    of_task = PaperRecord.id.in_(select(Step.paper_id).where(Step.task_id == task_id))
-    paper = next(iter(_read(session, of_task).values()), None)
+    belongs_to_task = PaperRecord.id.in_(select(Step.paper_id).where(Step.task_id == task_id))
+    paper = next(iter(_read(session, belongs_to_task).values()), None)
     if paper is None:
         return now
     return None if paper.is_before_adoption else paper.happened_at
 
 
 def tasks_before_adoption(session: Session) -> list[int]:
-    """Return the ids of the tasks done before adoption. Each unit has at most those of its first plans."""
-    of_paper = (PaperRecord.document_id == Step.document_id) & (PaperRecord.id == Step.paper_id)
-    earlier = PaperRecord.kind == PaperKind.BEFORE_ADOPTION
-    plans = select(PaperRecord.document_id).where(earlier).correlate(None)
-    tasks = select(Step.task_id).join(PaperRecord, of_paper).where(earlier, Step.document_id.in_(plans))
+    """Return the ids of the tasks done before adoption. Only a unit's first plans can have any."""
+    join_condition = (PaperRecord.document_id == Step.document_id) & (PaperRecord.id == Step.paper_id)
+    before_adoption = PaperRecord.kind == PaperKind.BEFORE_ADOPTION
+    plans = select(PaperRecord.document_id).where(before_adoption).correlate(None)
+    tasks = select(Step.task_id).join(PaperRecord, join_condition).where(before_adoption, Step.document_id.in_(plans))
     return [int(task) for task in session.scalars(tasks)]
 
 
-def _read(session: Session, wanted: ColumnElement[bool]) -> dict[int, Provenance]:
+def _read(session: Session, condition: ColumnElement[bool]) -> dict[int, Provenance]:
     rows = session.execute(
         select(PaperRecord, Document.unit, Document.level, ApprovalFile.sha256)
         .join(Document, Document.id == PaperRecord.document_id)
         .outerjoin(ApprovalFile, ApprovalFile.id == PaperRecord.scan_id)
-        .where(wanted)
+        .where(condition)
         .order_by(PaperRecord.id)
     )
     return {
         row.id: Provenance(
-            row.id, row.document_id, row.request_id, row.kind, row.stage, row.reference, row.dated, row.recorded_by,
-            row.confirmed_by, row.entered_at, unit, level, sha256,
+            row.id,
+            row.document_id,
+            row.request_id,
+            row.kind,
+            row.stage,
+            row.reference,
+            row.dated,
+            row.recorded_by,
+            row.confirmed_by,
+            row.entered_at,
+            unit,
+            level,
+            sha256,
         )
         for row, unit, level, sha256 in rows
-    }  # fmt: skip
+    }

@@ -1,4 +1,4 @@
-"""The page of a plan as somebody reads it: without the editions and names that are not for them."""
+"""Filters a plan's page for one reader, removing the editions and names that they may not see."""
 
 from __future__ import annotations
 
@@ -40,16 +40,24 @@ def read_by(
     document: Document,
     page: PlanPage,
     capacity: str,
-    in_hand: Callable[[], Collection[int]],
+    load_task_editions: Callable[[], Collection[int]],
     *,
     hides_drafts: bool = False,
 ) -> PlanPage:
-    """Return the facts of a plan without what is not read in this position; `in_hand` is that of `readable`."""
-    return cast("PlanPage", _ReaderView(session, document, page, capacity, in_hand, hides_drafts=hides_drafts))
+    """Return a plan's page without what a user in this capacity may not read.
+
+    `load_task_editions` returns the numbers of the editions that the user's open tasks are about.
+    """
+    return cast(
+        "PlanPage", _ReaderView(session, document, page, capacity, load_task_editions, hides_drafts=hides_drafts)
+    )
 
 
 class _ReaderView:
-    """Stands in for a `PlanPage`. It filters and masks each fact at its first use, so no fact can bypass the mask."""
+    """A proxy for a `PlanPage`.
+
+    It filters and masks each attribute on first access, so no attribute can bypass the mask.
+    """
 
     def __init__(
         self,
@@ -66,43 +74,45 @@ class _ReaderView:
         self._reader, self._position = reader_of(capacity, document), split_capacity(capacity)[0]
 
     def __getattr__(self, name: str) -> Any:
-        fact = self._filtered(name, getattr(self._whole, name))
+        attribute = self._filtered(name, getattr(self._whole, name))
         if self._reader not in KNOWS_SPEAKERS:
-            named = {name: self._without_speakers(name, fact)}  # The mask recognises a text by its name.
-            fact = veil_of(self._session, self._document.id).through(named)[name]
-        setattr(self, name, fact)
-        return fact
+            # The mask recognises a text by its attribute name.
+            attribute_by_name = {name: self._without_speakers(name, attribute)}
+            attribute = veil_of(self._session, self._document.id).through(attribute_by_name)[name]
+        setattr(self, name, attribute)
+        return attribute
 
-    def _filtered(self, name: str, fact: Any) -> Any:
+    def _filtered(self, name: str, attribute: Any) -> Any:
         if name == "editions":
-            return tuple(self._editions(fact))
+            return tuple(self._editions(attribute))
         if name == "files" and self._reader is Reader.OWN:
-            return _marked(fact, self._reached.stage_of_plan()) if fact else ()
+            return _marked(attribute, self._reached.stage_of_plan()) if attribute else ()
         if name == "files":
-            return _files(fact, self._reader) if self._readable.whole else ()
+            return _files(attribute, self._reader) if self._readable.whole else ()
         if name == "owed" and self._reader not in KNOWS_MATERIAL:
-            seat = split_group(self._position)[1]
-            return tuple(row if row.unit == seat else _without_data(row) for row in fact)
-        return fact
+            reader_unit = split_group(self._position)[1]
+            return tuple(row if row.unit == reader_unit else _without_data(row) for row in attribute)
+        return attribute
 
     def _editions(self, editions: Sequence[EditionView]) -> Iterator[EditionView]:
         for edition in editions:
             if self._hides_drafts and edition.state == EditionState.DRAFT:
                 continue
             if self._reader is Reader.OWN:
-                is_passed = edition.number < (self._reached.consulted or 0)
+                predates_consultation = edition.number < (self._reached.consulted or 0)
                 yield replace(
-                    edition, files=_marked(edition.files, self._reached.stage_of(edition), is_passed=is_passed)
+                    edition,
+                    files=_marked(edition.files, self._reached.stage_of(edition), is_passed=predates_consultation),
                 )
             elif edition.number in self._readable.editions.values():
                 yield replace(edition, files=_files(edition.files, self._reader))
 
-    def _without_speakers(self, name: str, fact: Any) -> Any:
+    def _without_speakers(self, name: str, attribute: Any) -> Any:
         if name == "consultations":
-            return tuple(_without_names(consultation, self._position) for consultation in fact)
+            return tuple(_without_names(consultation, self._position) for consultation in attribute)
         if name in {"steps", "waiting"}:
-            return tuple(_without_giver(step, self._position) for step in fact)
-        return fact
+            return tuple(_without_giver(step, self._position) for step in attribute)
+        return attribute
 
     @lazy_property
     def _reached(self) -> Reached:
@@ -114,37 +124,47 @@ class _ReaderView:
 
 
 def _files(files: Sequence[FileView], reader: Reader) -> tuple[FileView, ...]:
-    """Return the files that are read; none of them names another that is not."""
-    read = [file for file in files if reads_file(reader, file.role, withheld=file.withheld)]
-    known = {(file.name, file.sha256) for file in read}
+    """Return the files that the reader may read, without references to files that they may not."""
+    readable_files = [file for file in files if reads_file(reader, file.role, withheld=file.withheld)]
+    readable_keys = {(file.name, file.sha256) for file in readable_files}
     return tuple(
-        replace(file, superseded_by=tuple(one for one in file.superseded_by if (one.name, one.sha256) in known))
-        for file in read
+        replace(
+            file,
+            superseded_by=tuple(
+                successor for successor in file.superseded_by if (successor.name, successor.sha256) in readable_keys
+            ),
+        )
+        for file in readable_files
     )
 
 
 def _marked(files: Sequence[FileView], stage: Stage, *, is_passed: bool = False) -> tuple[FileView, ...]:
-    """Tell the plan's own unit from when partners read each file."""
-    when = "now" if Reader.PARTNER in READS[stage] else "submitted" if is_passed else "later"
+    """Mark each file with when partners can read it, for display to the plan's own unit."""
+    readable_from = "now" if Reader.PARTNER in READS[stage] else "submitted" if is_passed else "later"
     return tuple(
-        replace(file, partners=when if reads_file(Reader.PARTNER, file.role, withheld=file.withheld) else "never")
+        replace(
+            file, partners=readable_from if reads_file(Reader.PARTNER, file.role, withheld=file.withheld) else "never"
+        )
         for file in files
     )
 
 
 def _without_giver(step: StepView, position: str) -> StepView:
-    """Return a step as a partner reads it: of the opinion of another, neither person nor office."""
+    """Hide from a partner the person and the office of a step in which someone else gives an opinion."""
     if (step.process_id, step.element_id) != OPINING or position in step.groups:
         return step
     return replace(step, groups=(), actor=None, capacity=None)
 
 
 def _without_data(row: OwedView) -> OwedView:
-    """Return an office as another one reads it: whether it has answered, not what."""
+    """Hide the content of an agency's reply from other offices, leaving only whether it replied."""
     return replace(row, summary="", needs="", source="")
 
 
 def _without_names(consultation: ConsultationView, position: str) -> ConsultationView:
-    """Return a round as a partner reads it: what was said, by which sector, and which of it is their own."""
-    said = for_a_partner(consultation.opinions, position, is_answered=consultation.is_answered)
-    return replace(consultation, parties=(), opinions=said)
+    """Return a consultation round as a partner may see it.
+
+    Partners see the opinions, the sector of each, and which opinions are their own.
+    """
+    opinions = for_a_partner(consultation.opinions, position, is_answered=consultation.is_answered)
+    return replace(consultation, parties=(), opinions=opinions)

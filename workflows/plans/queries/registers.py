@@ -1,4 +1,4 @@
-"""The registers of a plan as pages show them: editions with files, decisions, inputs."""
+"""Builds the views of a plan's editions, files, decisions and inputs for display."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ _DATA_RETURNS: Final[Register[int, DataReturn]] = plain_register(
 
 @dataclass(frozen=True, slots=True)
 class FileView(Upload):
-    """One file."""
+    """A file of an edition, or of the plan as a whole."""
 
     id: int
     role: str
@@ -61,10 +61,10 @@ class FileView(Upload):
     uploaded_by: str
     edition: int | None
     copied: bool
-    went_out: bool = False  # of the plan as a whole, and there when an edition was sent on
-    superseded_by: tuple[Upload, ...] = ()  # the files that count in its place
-    withheld: bool = False  # from partners, by its unit
-    partners: str = ""  # told to its unit: they read it `now`, `later`, once the plan is `submitted`, or `never`
+    went_out: bool = False  # a plan-level file that existed when an edition was submitted
+    superseded_by: tuple[Upload, ...] = ()  # the files that replace this one
+    withheld: bool = False  # the plan's unit withholds the file from partners
+    partners: str = ""  # for the plan's unit, when partners can read it: `now`, `later`, `submitted` or `never`
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,18 +81,18 @@ class EditionView:
     capacity: str
     files: tuple[FileView, ...]
     find_missing: Callable[[], tuple[FileRole, ...]] = field(compare=False)
-    rival_books: tuple[str, ...] = ()  # the names of its plan books, where one may have been meant to replace another
+    rival_books: tuple[str, ...] = ()  # names of plan books of which one may have been meant to replace another
     sealed_at: dt.datetime | None = None
 
     @property
     def missing(self) -> tuple[FileRole, ...]:
-        """The members of the package that the edition lacks. They are looked up at the first use."""
+        """The required files that the edition lacks. They are looked up on first use."""
         return self.find_missing()
 
 
 @dataclass(frozen=True, slots=True)
 class DecisionView:
-    """One decision."""
+    """A body's decision, prepared for display."""
 
     body: str
     subject: str
@@ -105,35 +105,35 @@ class DecisionView:
     actor: str
     capacity: str
     at: dt.datetime
-    left_out: LeftOutView | None = None  # nobody has decided
+    left_out: LeftOutView | None = None  # set if the decision was skipped
     id: int = 0
-    word: str = ""  # in which it was taken, where that is known
+    word: str = ""  # the wording of the outcome, if known
     remarks: tuple[str, ...] = ()
-    correction: str = ""  # why it replaces an earlier version
+    correction: str = ""  # why this version replaces an earlier one
     is_replaced: bool = False
     fix_by: dt.date | None = None
-    task_id: str | None = None  # also of its corrections
+    task_id: str | None = None  # corrections keep the task of the original decision
     paper_id: int | None = None
 
     @property
     def consents(self) -> bool:
-        """Tell whether a body has said yes."""
+        """Whether the outcome is favourable."""
         return self.outcome not in AGAINST
 
     @property
     def is_receipt(self) -> bool:
-        """Tell whether it only records that the letter "no revision" has come: nobody has decided anything."""
+        """Whether the entry only records receipt of a "no revision" letter, which is not a real decision."""
         return (self.body, self.subject) == (Body.CENTRAL_TEAM, Subject.REVIEW)
 
     @property
     def stands(self) -> bool:
-        """Tell whether it was neither corrected nor taken back."""
+        """Whether the decision is still valid, that is, neither corrected nor withdrawn."""
         return not self.is_replaced and self.outcome != Outcome.RECALLED
 
 
 @dataclass(frozen=True, slots=True)
 class ReturnView:
-    """The decision that sent a plan back, with its observations, until an edition goes on again."""
+    """The decision that returned a plan, with its remarks. It applies until the next submission."""
 
     body: str
     comment: str
@@ -144,12 +144,12 @@ class ReturnView:
     remarks: tuple[str, ...]
     is_rejection: bool
     paper_id: int | None = None
-    decided_on: dt.date | None = None  # as a letter reports it
+    decided_on: dt.date | None = None  # the date of the decision according to its paper record
 
 
 @dataclass(frozen=True, slots=True)
 class SendingView:
-    """One time that an edition was sent on; `missing` are kinds of files."""
+    """One submission of an edition. `missing` lists the roles of the required files that it lacked."""
 
     edition: int
     hash: str
@@ -170,13 +170,13 @@ class OwedView:
     returned_at: dt.datetime | None
     summary: str
     needs: str
-    source: str = ""  # of its data, and their date
+    source: str = ""  # the source and date of the agency's data
     paper_id: int | None = None
 
 
 @dataclass(frozen=True, slots=True)
 class InputView:
-    """A member province's input to a cluster plan; `received_at` is empty for one that is missing."""
+    """A member province's input to a cluster plan. `received_at` is None if nothing has arrived."""
 
     province: str
     name: str
@@ -186,32 +186,32 @@ class InputView:
     projects: str
     summary: str
     comment: str
-    after_closing: bool = False  # it came when the cluster had closed its inputs, whatever its date
-    joined_after_closing: bool = False  # the province was not in the cycle then
-    to: str = ""  # the key of the cluster's plan, where something came
-    id: int | None = None  # of what came
+    after_closing: bool = False  # the input arrived after the cluster closed its inputs, late or not
+    joined_after_closing: bool = False  # the province joined the cycle after the inputs were closed
+    to: str = ""  # the key of the cluster's plan, if an input arrived
+    id: int | None = None  # the id of the input, if one arrived
     paper_id: int | None = None
 
     @property
     def in_time_but_closed(self) -> bool:
-        """Tell whether it met its date, and is an addendum all the same."""
+        """Whether the input met its deadline but is an addendum, because the cluster closed early."""
         return self.after_closing and not self.late
 
 
 def last_word(decisions: Sequence[DecisionView], bodies: Collection[str]) -> DecisionView | None:
-    """Return the last decision that stands of any of these bodies."""
-    return next((one for one in reversed(decisions) if one.stands and one.body in bodies), None)
+    """Return the latest decision of any of these bodies that was neither corrected nor withdrawn."""
+    return next((decision for decision in reversed(decisions) if decision.stands and decision.body in bodies), None)
 
 
 def editions_of(session: Session, document: Document) -> tuple[EditionView, ...]:
     """Return the editions, newest first."""
-    found, files = EDITIONS.of(session, document.id)[::-1], FILES.of(session, document.id)
-    numbers = {edition.id: edition.number for edition in found}
-    verdicts = verdicts_on(session, document, found)
+    editions, files = EDITIONS.of(session, document.id)[::-1], FILES.of(session, document.id)
+    numbers = {edition.id: edition.number for edition in editions}
+    verdicts = verdicts_on(session, document, editions)
 
     def missing_in(edition: Edition) -> tuple[FileRole, ...]:
-        own = (file for file in files if file.edition_id in {edition.id, None})
-        absent = missing_of(asked_in_package(session, document), own, stand_ins(session, files))
+        edition_files = (file for file in files if file.edition_id in {edition.id, None})
+        absent = missing_of(asked_in_package(session, document), edition_files, stand_ins(session, files))
         return generated_minutes(session, document.id).still_missing(absent, document.id, edition.number)
 
     return tuple(
@@ -229,17 +229,17 @@ def editions_of(session: Session, document: Document) -> tuple[EditionView, ...]
             find_missing=cache(partial(missing_in, edition)),
             rival_books=rival_books(file for file in files if file.edition_id == edition.id),
         )
-        for edition in found
+        for edition in editions
     )
 
 
 def files_of_plan(session: Session, document: Document) -> tuple[FileView, ...]:
-    """Return the files that hang on the plan as a whole, the superseded ones last."""
+    """Return the files attached to the plan as a whole, with the superseded files last."""
     files = kept_with(session, document)
     until = sealed_until(session, document) if files else None
     return tuple(
-        replace(_file(file, {}), went_out=until is not None and file.uploaded_at <= until, superseded_by=others)
-        for file, others in with_successors(files)
+        replace(_file(file, {}), went_out=until is not None and file.uploaded_at <= until, superseded_by=successors)
+        for file, successors in with_successors(files)
     )
 
 
@@ -250,126 +250,186 @@ def decisions_of(session: Session, document: Document) -> tuple[DecisionView, ..
     return decision_views(decisions, left_out_of(session, document) if has_skips else ())
 
 
-def decision_views(found: Sequence[Decision], left_out: tuple[LeftOutView, ...] = ()) -> tuple[DecisionView, ...]:
-    """Return decisions, or what stands instead of them; all versions of each have to be among them."""
-    replaced = {row.corrects for row in found}
+def decision_views(decisions: Sequence[Decision], left_out: tuple[LeftOutView, ...] = ()) -> tuple[DecisionView, ...]:
+    """Build the views of decisions, including skipped ones.
+
+    `decisions` must contain every version of each decision, so that replaced versions are recognised.
+    """
+    replaced_ids = {row.corrects for row in decisions}
     return tuple(
         DecisionView(
-            row.body, row.subject, row.outcome, row.edition_number, row.edition_hash, row.comment, row.meeting_no,
-            row.meeting_date, row.actor, row.capacity, row.at, instead_of(row, left_out), row.id, row.word,
-            tuple(points_of(row.remarks)), row.correction, row.id in replaced, row.fix_by, row.task_id, row.paper_id,
+            row.body,
+            row.subject,
+            row.outcome,
+            row.edition_number,
+            row.edition_hash,
+            row.comment,
+            row.meeting_no,
+            row.meeting_date,
+            row.actor,
+            row.capacity,
+            row.at,
+            instead_of(row, left_out),
+            row.id,
+            row.word,
+            tuple(points_of(row.remarks)),
+            row.correction,
+            row.id in replaced_ids,
+            row.fix_by,
+            row.task_id,
+            row.paper_id,
         )
-        for row in found
-    )  # fmt: skip
+        for row in decisions
+    )
 
 
 def sendings_of(session: Session, document: Document) -> tuple[SendingView, ...]:
-    """Return when which edition was sent on, oldest first."""
-    found = SENDINGS.of(session, document.id)
+    """Return the submissions of a plan's editions, oldest first."""
+    submissions = SENDINGS.of(session, document.id)
     return tuple(
         SendingView(
-            row.edition_number, row.edition_hash, row.element_id, tuple(filter(None, row.missing.split(","))),
-            row.reason, row.actor, row.capacity, row.at,
+            row.edition_number,
+            row.edition_hash,
+            row.element_id,
+            tuple(filter(None, row.missing.split(","))),
+            row.reason,
+            row.actor,
+            row.capacity,
+            row.at,
         )
-        for row in found
-    )  # fmt: skip
+        for row in submissions
+    )
 
 
 def returned_to(session: Session, document: Document) -> ReturnView | None:
-    """Return why a plan is back with its writers; None where it is not."""
-    found = standing_return(session, document)
-    if found is None:
+    """Return the decision that sent a plan back to its authors, or None if it is not currently returned."""
+    decision = standing_return(session, document)
+    if decision is None:
         return None
-    remarks = tuple(remarks_of(session, found))
+    remarks = tuple(remarks_of(session, decision))
     return ReturnView(
-        found.body,
-        found.comment,
-        found.edition_number,
-        found.actor,
-        found.capacity,
-        found.at,
+        decision.body,
+        decision.comment,
+        decision.edition_number,
+        decision.actor,
+        decision.capacity,
+        decision.at,
         remarks,
-        found.outcome == Outcome.REJECT,
-        found.paper_id,
-        found.meeting_date if found.paper_id else None,
+        decision.outcome == Outcome.REJECT,
+        decision.paper_id,
+        decision.meeting_date if decision.paper_id else None,
     )
 
 
 @once_per_reading
 def owed_to(session: Session, document: Document) -> tuple[OwedView, ...]:
-    """Return who was asked for data; who has not answered comes first."""
-    found = _DATA_RETURNS.of(session, document.id)
+    """Return the agencies that were asked for data, starting with those that have not answered."""
+    data_returns = _DATA_RETURNS.of(session, document.id)
     views = [
-        OwedView(row.unit, row.name, row.returned_at, row.summary, row.needs, row.source, row.paper_id) for row in found
+        OwedView(row.unit, row.name, row.returned_at, row.summary, row.needs, row.source, row.paper_id)
+        for row in data_returns
     ]
     return tuple(sorted(views, key=lambda view: (view.returned_at is not None, name_order(view.name))))
 
 
 @once_per_reading
 def inputs_to(session: Session, document: Document) -> tuple[InputView, ...]:
-    """Return the inputs to a cluster plan; member provinces that sent nothing are named with an empty moment."""
-    home, closed = session.get(CycleUnit, (document.cycle_id, document.unit)), document.inputs_closed_at
-    assert home is not None
+    """Return the inputs to a cluster plan.
+
+    A member province that sent nothing gets an entry whose `received_at` is None.
+    """
+    cluster, closed_at = session.get(CycleUnit, (document.cycle_id, document.unit)), document.inputs_closed_at
+    assert cluster is not None
     members = session.execute(
         select(CycleUnit, Document.opened_at)
         .outerjoin(Document, (Document.cycle_id == CycleUnit.cycle_id) & (Document.unit == CycleUnit.unit))
         .where(CycleUnit.cycle_id == document.cycle_id, CycleUnit.cluster == document.unit)
         .order_by(CycleUnit.unit)
     ).all()
-    rows: dict[str, list[ClusterInput]] = {}
+    inputs_by_province: dict[str, list[ClusterInput]] = {}
     for row in _INPUTS.of(session, document.id):
-        rows.setdefault(row.province, []).append(row)
+        inputs_by_province.setdefault(row.province, []).append(row)
     views: list[InputView] = []
     external = external_members(session, session.get_one(Cycle, document.cycle_id), document)
-    for member, began in (*((row[0], row[1]) for row in members), *((one, None) for one in external)):
-        came: Sequence[ClusterInput] = rows.get(member.unit, ())
-        joined = closed is not None and member.joining > home.joining and (began is None or began > closed)
+    for member, opened_at in (*((row[0], row[1]) for row in members), *((province, None) for province in external)):
+        member_inputs: Sequence[ClusterInput] = inputs_by_province.get(member.unit, ())
+        joined_after_closing = (
+            closed_at is not None and member.joining > cluster.joining and (opened_at is None or opened_at > closed_at)
+        )
         views += [
             InputView(
-                member.unit, member.name, row.received_at, row.late, row.state, row.projects, row.summary, row.comment,
-                after_closing=closed is not None and row.state != InputState.RECEIVED and row.received_at >= closed,
-                joined_after_closing=joined, to=document.plan_key, id=row.id, paper_id=row.paper_id,
+                member.unit,
+                member.name,
+                row.received_at,
+                row.late,
+                row.state,
+                row.projects,
+                row.summary,
+                row.comment,
+                after_closing=closed_at is not None
+                and row.state != InputState.RECEIVED
+                and row.received_at >= closed_at,
+                joined_after_closing=joined_after_closing,
+                to=document.plan_key,
+                id=row.id,
+                paper_id=row.paper_id,
             )
-            for row in came
-        ]  # fmt: skip
-        if not came and (member in external or member.feeds(home)):
+            for row in member_inputs
+        ]
+        if not member_inputs and (member in external or member.feeds(cluster)):
             views.append(
                 InputView(
-                    member.unit, member.name, None, late=False, state="", projects="", summary="", comment="",
-                    joined_after_closing=joined,
+                    member.unit,
+                    member.name,
+                    None,
+                    late=False,
+                    state="",
+                    projects="",
+                    summary="",
+                    comment="",
+                    joined_after_closing=joined_after_closing,
                 )
-            )  # fmt: skip
+            )
     return tuple(views)
 
 
 def input_from(session: Session, province: Document) -> InputView | None:
-    """Return the first input of a province as its cluster sees it; None where it has no cluster in the cycle."""
+    """Return a province's first input to its cluster, or None if it has no cluster in the cycle."""
     member = session.get(CycleUnit, (province.cycle_id, province.unit))
     if member is None or member.cluster is None:
         return None
     cluster = find_document(session, plan_key(session.get_one(Cycle, province.cycle_id).code, member.cluster))
-    sent = inputs_to(session, cluster) if cluster is not None else ()
-    return next((row for row in sent if row.province == province.unit), None)
+    inputs = inputs_to(session, cluster) if cluster is not None else ()
+    return next((row for row in inputs if row.province == province.unit), None)
 
 
 def kept_for(session: Session, document: Document) -> tuple[InputView, ...]:
-    """Return the inputs that earlier plans of a cluster have kept, since the last one that was announced."""
-    own = session.get_one(Cycle, document.cycle_id)
-    family = reversed(plans_of_family(session, document.unit, own.kind))
-    earlier = [plan for plan, cycle in family if cycle.fiscal_year < own.fiscal_year]
+    """Return the inputs that a cluster's earlier plans carried over, back to the last announced plan."""
+    current_cycle = session.get_one(Cycle, document.cycle_id)
+    family = reversed(plans_of_family(session, document.unit, current_cycle.kind))
+    earlier = [plan for plan, cycle in family if cycle.fiscal_year < current_cycle.fiscal_year]
     inputs = _INPUTS.of_each(session, [plan.id for plan in (document, *earlier[:_YEARS_BACK])])
-    kept: list[InputView] = []
+    carried_over: list[InputView] = []
     for plan in earlier[:_YEARS_BACK]:
         if any(row.state == InputState.CARRIED_OVER for row in inputs[plan.id]):
-            kept += [row for row in inputs_to(session, plan) if row.state == InputState.CARRIED_OVER]
+            carried_over += [row for row in inputs_to(session, plan) if row.state == InputState.CARRIED_OVER]
         if plan.state == DocumentState.ANNOUNCED:
             break
-    return tuple(kept)
+    return tuple(carried_over)
 
 
-def _file(file: PlanFile, numbers: dict[int, int]) -> FileView:
-    number = numbers.get(file.edition_id) if file.edition_id is not None else None
+def _file(file: PlanFile, edition_numbers: dict[int, int]) -> FileView:
+    number = edition_numbers.get(file.edition_id) if file.edition_id is not None else None
     return FileView(
-        file.name, file.sha256, file.uploaded_at, file.id, file.role, file.media_type, file.size, file.uploaded_by,
-        number, file.copied, withheld=file.withheld,
-    )  # fmt: skip
+        file.name,
+        file.sha256,
+        file.uploaded_at,
+        file.id,
+        file.role,
+        file.media_type,
+        file.size,
+        file.uploaded_by,
+        number,
+        file.copied,
+        withheld=file.withheld,
+    )

@@ -1,4 +1,7 @@
-"""How a unit has answered rejections and postponements: only the history of its run keeps the word and the reason."""
+"""Reads a unit's answers to rejections and postponements.
+
+The chosen outcome and the reason are stored only in the audit log of the plan's instance.
+"""
 
 from __future__ import annotations
 
@@ -11,28 +14,35 @@ if TYPE_CHECKING:
     from engine import HistoryEntry, UnitOfWork
 
 ANSWERS: Final = (ANSWERS_REJECTION, ANSWERS_POSTPONEMENT)
-_LAST_STEPS: Final = 200  # few follow a rejection
+_LAST_STEPS: Final = 200  # enough, because few steps follow a rejection
 
 
-def done_in(read: UnitOfWork, run: str) -> list[HistoryEntry]:
-    """Return the last steps that were done in the run of a plan, the latest first."""
-    return list(read.history.latest(run, limit=_LAST_STEPS, kinds=("task_completed",)))
+def done_in(read: UnitOfWork, instance_id: str) -> list[HistoryEntry]:
+    """Return the audit entries of an instance's most recently completed tasks, newest first."""
+    return list(read.history.latest(instance_id, limit=_LAST_STEPS, kinds=("task_completed",)))
 
 
-def answers_in(read: UnitOfWork, run: str) -> list[HistoryEntry]:
-    """Return the answers among them."""
-    return [one for one in done_in(read, run) if one.element_id in ANSWERS]
+def answers_in(read: UnitOfWork, instance_id: str) -> list[HistoryEntry]:
+    """Return the recent audit entries that answer a rejection or postponement, newest first."""
+    return [entry for entry in done_in(read, instance_id) if entry.element_id in ANSWERS]
 
 
-def explanation_since(read: UnitOfWork, run: str, postponed_at: dt.datetime) -> str:
-    """Return what a unit has written to a postponement that had no remarks; empty where nothing."""
-    found = (one for one in answers_in(read, run) if one.element_id == ANSWERS_POSTPONEMENT and one.at >= postponed_at)
-    return next((str(one.details.get("comment") or "") for one in found), "")
+def explanation_since(read: UnitOfWork, instance_id: str, postponed_at: dt.datetime) -> str:
+    """Return the unit's explanation after a postponement without remarks, or "" if it gave none."""
+    answers = (
+        entry
+        for entry in answers_in(read, instance_id)
+        if entry.element_id == ANSWERS_POSTPONEMENT and entry.at >= postponed_at
+    )
+    return next((str(entry.details.get("comment") or "") for entry in answers), "")
 
 
-def answer_to_rejection(read: UnitOfWork, run: str, *, recorded_in: str = "") -> HistoryEntry | None:
-    """Return the answer to the rejection that a task has recorded, else to the last; None while there is none."""
-    found = [one for one in answers_in(read, run) if one.element_id == ANSWERS_REJECTION]
+def answer_to_rejection(read: UnitOfWork, instance_id: str, *, recorded_in: str = "") -> HistoryEntry | None:
+    """Return the unit's answer to a rejection, or None if it has not answered.
+
+    `recorded_in` is the id of the task that recorded the rejection. Without it, the latest answer is returned.
+    """
+    answers = [entry for entry in answers_in(read, instance_id) if entry.element_id == ANSWERS_REJECTION]
     if recorded_in:
-        found = [one for one in reversed(found) if int(str(one.details["task"])) > int(recorded_in)]
-    return next(iter(found), None)
+        answers = [entry for entry in reversed(answers) if int(str(entry.details["task"])) > int(recorded_in)]
+    return next(iter(answers), None)

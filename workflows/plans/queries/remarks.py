@@ -1,4 +1,4 @@
-"""The remarks on a unit's plans as pages show them: in which edition each is due, and how it stands in one plan."""
+"""Reads the remarks on a unit's plans, with when each is due and its status in a given plan."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from workflows.plans.states import FINAL_STATES, CarriedBy, CycleKind, CycleStat
 from workflows.plans.tracking.carried_remarks import PROMISED_IN
 
 MOST_OF_A_UNIT: Final = 500
-"""So many remarks are read for each unit, the open ones first."""
+"""At most this many remarks are read for each unit, starting with the open ones."""
 
 _CARRYINGS: Final[Register[str, Any]] = plain_register(
     select(Carrying.observation_id, Carrying.document_id, Cycle.fiscal_year, Carrying.why, Carrying.reason, Carrying.at)
@@ -42,9 +42,9 @@ _CONCERNS_PLANS: Final = or_(
 
 
 class RemarkStanding(StrEnum):
-    """What a plan has done with a remark."""
+    """The status of a remark in one plan."""
 
-    OPEN = "open"  # it is due here, and nobody has said anything
+    OPEN = "open"  # due in this plan, and neither answered nor carried over
     CARRIED = "carried"
     ANSWERED = "answered"
     NEW = "new"  # made on this plan, for a later edition
@@ -52,7 +52,7 @@ class RemarkStanding(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class DueIn:
-    """An edition that is at work or can still come."""
+    """The plan in which a remark is due. It is either in progress or not yet started."""
 
     fiscal_year: int
     kind: CycleKind
@@ -60,14 +60,14 @@ class DueIn:
 
 @dataclass(frozen=True, slots=True)
 class BeforeMeeting:
-    """The next meeting of a body that has postponed a plan; `by` is the day for answers, where it has set one."""
+    """The next meeting of a body that postponed a plan. `by` is the deadline for answers, if any."""
 
     by: dt.date | None
 
 
 @dataclass(frozen=True, slots=True)
 class CarryingView:
-    """One time that a remark went on from a plan."""
+    """A record that a remark was carried over from one plan to a later one."""
 
     document_id: int
     fiscal_year: int
@@ -88,7 +88,7 @@ class ObservationView:
     owner: str
     raised_on: int | None
     raised_at: dt.datetime
-    due_fiscal_year: int  # from this year on
+    due_fiscal_year: int  # the first year in which the remark is due
     due_in: DueIn
     state: str
     proof: str
@@ -97,24 +97,27 @@ class ObservationView:
     closed_at: dt.datetime | None
     closed_by: str | None
     carried: tuple[CarryingView, ...]
-    before_meeting: BeforeMeeting | None  # while its plan waits for that
-    decision_id: int | None = None  # with which it was made
-    about: str | None = None  # the uid of the object to which it was pinned
-    sent_back: tuple[int, str] | None = None  # an edition that had answered it, and its proof
+    before_meeting: BeforeMeeting | None  # set while the postponed plan waits for the body's next meeting
+    decision_id: int | None = None  # the decision with which the remark was made
+    about: str | None = None  # the uid of the content object to which the remark is pinned
+    sent_back: tuple[int, str] | None = None  # the edition number and proof of an answer that no longer counts
 
     def is_promised_after(self, fiscal_year: int) -> bool:
-        """Tell whether it is a consultation promise that is not yet due in a year of the Buddhist era."""
-        was_due = any(one.fiscal_year == fiscal_year and one.document_id != self.document_id for one in self.carried)
+        """Return whether the remark is a consultation promise that is not yet due in a fiscal year (B.E.)."""
+        was_due = any(
+            carry_over.fiscal_year == fiscal_year and carry_over.document_id != self.document_id
+            for carry_over in self.carried
+        )
         return self.body == PROMISED_IN and self.due_fiscal_year > fiscal_year and not was_due
 
 
 @dataclass(frozen=True, slots=True)
 class RemarkInPlan:
-    """A remark as it stands in one plan."""
+    """A remark with its status in one plan."""
 
     remark: ObservationView
     standing: RemarkStanding
-    is_named: bool  # the plan was announced while it was open
+    is_named: bool  # the plan was announced while the remark was open
 
 
 @dataclass(frozen=True, slots=True)
@@ -126,19 +129,19 @@ class RemarksOfPlan:
     remarks: tuple[RemarkInPlan, ...]
 
     def that_are(self, *standings: str) -> list[ObservationView]:
-        """Return those that stand so."""
-        return [one.remark for one in self.remarks if one.standing in standings]
+        """Return the remarks that have any of these statuses."""
+        return [entry.remark for entry in self.remarks if entry.standing in standings]
 
     @property
     def unanswered(self) -> list[ObservationView]:
         """The open remarks that this plan was due to answer, without those that are first due in a later year."""
         due = self.that_are(RemarkStanding.OPEN, RemarkStanding.CARRIED)
-        return [one for one in due if one.state == ObservationState.OPEN]
+        return [remark for remark in due if remark.state == ObservationState.OPEN]
 
     @property
     def named(self) -> list[ObservationView]:
-        """Those that stayed open when the plan was announced."""
-        return [one.remark for one in self.remarks if one.is_named]
+        """The remarks that were still open when the plan was announced."""
+        return [entry.remark for entry in self.remarks if entry.is_named]
 
 
 def observations(
@@ -150,7 +153,10 @@ def observations(
 
 
 def remarks_in(session: Session, plan_keys: Collection[str]) -> list[RemarksOfPlan]:
-    """Return what is due in some plans, was answered or carried on there, or was said of them; each plan that is."""
+    """Return the remarks that are due in, answered in, carried over from or made on each plan.
+
+    Unknown plan keys are ignored.
+    """
     return list(_remarks_in(session, *plan_keys))
 
 
@@ -171,7 +177,10 @@ def _remarks_in(session: Session, *plan_keys: str) -> list[RemarksOfPlan]:
 
 
 def _concerning(session: Session, documents: Sequence[Document], kind: str) -> list[ObservationView]:
-    """Return at least the remarks that concern some plans. One plan shares the list of its unit, if that is whole."""
+    """Return the remarks that concern the plans, and possibly others.
+
+    For a single plan, the cached list of its unit is reused unless that list reached the limit.
+    """
     if len(documents) == 1 and len(remarks := _of_unit(session, documents[0].unit, kind)) < MOST_OF_A_UNIT:
         return remarks
     units = {document.unit for document in documents}
@@ -179,115 +188,145 @@ def _concerning(session: Session, documents: Sequence[Document], kind: str) -> l
 
 
 def _of_plan(document: Document, year: int, remarks: Sequence[ObservationView]) -> RemarksOfPlan:
-    found = []
+    """Select the remarks that concern a plan and give each its status, with new remarks last."""
+    plan_remarks = []
     for remark in remarks:
-        ways = {one.why for one in remark.carried if one.document_id == document.id}
+        carry_causes = {carry_over.why for carry_over in remark.carried if carry_over.document_id == document.id}
         if remark.is_promised_after(year):
-            ways.clear()  # earlier releases carried promises over with the announcement
-        standing = _standing(remark, document, year, ways)
+            carry_causes.clear()  # earlier releases carried promises over with the announcement
+        standing = _standing(remark, document, year, carry_causes)
         if standing is not None:
-            found.append(RemarkInPlan(remark, standing, is_named=CarriedBy.ANNOUNCEMENT in ways))
-    found.sort(key=lambda one: one.standing is RemarkStanding.NEW)
-    return RemarksOfPlan(document.plan_key, document.title, tuple(found))
+            plan_remarks.append(RemarkInPlan(remark, standing, is_named=CarriedBy.ANNOUNCEMENT in carry_causes))
+    plan_remarks.sort(key=lambda entry: entry.standing is RemarkStanding.NEW)
+    return RemarksOfPlan(document.plan_key, document.title, tuple(plan_remarks))
 
 
-def _standing(remark: ObservationView, document: Document, year: int, ways: set[str]) -> RemarkStanding | None:
+def _standing(remark: ObservationView, document: Document, year: int, carry_causes: set[str]) -> RemarkStanding | None:
+    """Return the status of a remark in a plan, or None if the remark does not concern the plan."""
     is_open = remark.state == ObservationState.OPEN
     if remark.closed_document_id == document.id:
         return RemarkStanding.ANSWERED
-    if ways - {CarriedBy.ANNOUNCEMENT}:
+    if carry_causes - {CarriedBy.ANNOUNCEMENT}:
         return RemarkStanding.CARRIED
-    if ways or (is_open and remark.due_fiscal_year <= year):
+    if carry_causes or (is_open and remark.due_fiscal_year <= year):
         return RemarkStanding.OPEN
     return RemarkStanding.NEW if is_open and remark.document_id == document.id else None
 
 
 @cache
-def _remarks(kind: str, *which: ColumnElement[bool]) -> Select[Observation, str, str]:
+def _remarks(kind: str, *conditions: ColumnElement[bool]) -> Select[Observation, str, str]:
     """Build the statement once. The conditions must be module constants."""
     return (
         select(Observation, Decision.remarks, Decision.outcome)
         .outerjoin(Decision, Decision.id == Observation.decision_id)
-        .where(Observation.unit.in_(bindparam("units")), remarks_in_family(kind), *which)
+        .where(Observation.unit.in_(bindparam("units")), remarks_in_family(kind), *conditions)
         .order_by(Observation.state != ObservationState.OPEN, Observation.due_fiscal_year, Observation.id)
         .limit(bindparam("limit"))
     )
 
 
 def _read(
-    session: Session, units: Collection[str], kind: str, *which: ColumnElement[bool], plan_ids: Collection[int] = ()
+    session: Session,
+    units: Collection[str],
+    kind: str,
+    *conditions: ColumnElement[bool],
+    plan_ids: Collection[int] = (),
 ) -> list[ObservationView]:
-    values = {"units": list(units), "plans": list(plan_ids), "limit": MOST_OF_A_UNIT * len(units)}
-    rows = session.execute(_remarks(kind, *which), values).all()
-    found = _as_written([(row, written or "") for row, written, _outcome in rows])
-    if not found:
+    parameters = {"units": list(units), "plans": list(plan_ids), "limit": MOST_OF_A_UNIT * len(units)}
+    rows = session.execute(_remarks(kind, *conditions), parameters).all()
+    remarks = _as_written([(row, decision_remarks or "") for row, decision_remarks, _outcome in rows])
+    if not remarks:
         return []
     plans = {
         unit: [(plan.document.state, plan.cycle) for plan in family]
         for unit, family in families_of(session, units, kind).items()
     }
     carried = _carried(session, units)
-    postponed = {row.id: row.document_id for row, _written, outcome in rows if outcome == Outcome.DEFER}
+    postponed = {row.id: row.document_id for row, _decision_remarks, outcome in rows if outcome == Outcome.DEFER}
     meetings = _meetings(session, set(postponed.values())) if postponed else {}
     views = [
         ObservationView(
-            row.id, row.document_id, row.unit, row.body, row.text, row.owner, row.raised_on, row.raised_at,
-            row.due_fiscal_year, _due_in(row.due_fiscal_year, plans[row.unit]), row.state, row.proof, row.closed_in,
-            row.closed_document_id, row.closed_at, row.closed_by, tuple(carried[row.id]),
-            meetings.get(row.document_id) if row.id in postponed and not carried[row.id] else None, row.decision_id,
+            row.id,
+            row.document_id,
+            row.unit,
+            row.body,
+            row.text,
+            row.owner,
+            row.raised_on,
+            row.raised_at,
+            row.due_fiscal_year,
+            _due_in(row.due_fiscal_year, plans[row.unit]),
+            row.state,
+            row.proof,
+            row.closed_in,
+            row.closed_document_id,
+            row.closed_at,
+            row.closed_by,
+            tuple(carried[row.id]),
+            meetings.get(row.document_id) if row.id in postponed and not carried[row.id] else None,
+            row.decision_id,
             row.about,
         )
-        for row in found
-    ]  # fmt: skip
+        for row in remarks
+    ]
     return list(map(_without_lapsed_answer, views))
 
 
-def _without_lapsed_answer(one: ObservationView) -> ObservationView:
-    if one.state != ObservationState.OPEN or one.closed_in is None:
-        return one
+def _without_lapsed_answer(remark: ObservationView) -> ObservationView:
+    """Move the earlier answer of a reopened remark to `sent_back`."""
+    if remark.state != ObservationState.OPEN or remark.closed_in is None:
+        return remark
     return replace(
-        one, sent_back=(one.closed_in, one.proof), proof="", closed_in=None, closed_document_id=None, closed_at=None,
+        remark,
+        sent_back=(remark.closed_in, remark.proof),
+        proof="",
+        closed_in=None,
+        closed_document_id=None,
+        closed_at=None,
         closed_by=None,
-    )  # fmt: skip
+    )
 
 
 def _meetings(session: Session, documents: Collection[int]) -> dict[int | None, BeforeMeeting]:
-    """Return those of some plans on which a postponement is the last word."""
-    last = select(func.max(Decision.id)).where(
+    """Return the awaited meeting of each plan whose latest valid decision is a postponement."""
+    latest_ids = select(func.max(Decision.id)).where(
         Decision.document_id.in_(documents), Decision.outcome != Outcome.RECALLED, STANDS
     )
-    wanted = select(Decision.document_id, Decision.fix_by).where(Decision.outcome == Outcome.DEFER)
-    found = session.execute(wanted.where(Decision.id.in_(last.group_by(Decision.document_id))))
-    return {document: BeforeMeeting(by) for document, by in found}
+    postponements = select(Decision.document_id, Decision.fix_by).where(Decision.outcome == Outcome.DEFER)
+    rows = session.execute(postponements.where(Decision.id.in_(latest_ids.group_by(Decision.document_id))))
+    return {document_id: BeforeMeeting(fix_by) for document_id, fix_by in rows}
 
 
 def _as_written(rows: Sequence[tuple[Observation, str]]) -> list[Observation]:
-    """Return remarks by their decisions, and in the order in which each has them, whatever became of them since."""
+    """Sort remarks by decision and by their position in its text, regardless of their state."""
 
-    def place(row: Observation, written: str) -> tuple[int, int, int]:
-        points = points_of(written)
+    def sort_key(row: Observation, decision_remarks: str) -> tuple[int, int, int]:
+        points = points_of(decision_remarks)
         return row.decision_id or 0, points.index(row.text) if row.text in points else len(points), row.id
 
-    return [row for row, _written in sorted(rows, key=lambda one: place(*one))]
+    return [row for row, _decision_remarks in sorted(rows, key=lambda pair: sort_key(*pair))]
 
 
 def _carried(session: Session, units: Collection[str]) -> dict[int, list[CarryingView]]:
-    found: dict[int, list[CarryingView]] = defaultdict(list)
+    carry_overs: dict[int, list[CarryingView]] = defaultdict(list)
     for rows in _CARRYINGS.of_each(session, units).values():
         for observation_id, *carrying in rows:
-            found[observation_id].append(CarryingView(*carrying))
-    return found
+            carry_overs[observation_id].append(CarryingView(*carrying))
+    return carry_overs
 
 
 def _due_in(year: int, plans: Sequence[tuple[str, Cycle]]) -> DueIn:
-    """Return the first edition from a year on that is at work, else the next to come: in the end a new plan."""
+    """Return the first plan in progress from `year` on, or else the next plan to be written.
+
+    After the end of the plan period, the next development plan is a new plan instead of a revision.
+    """
     for state, cycle in plans:
         if cycle.fiscal_year >= year and state not in FINAL_STATES and cycle.state != CycleState.CLOSED:
             return DueIn(cycle.fiscal_year, CycleKind(cycle.kind))
     if not plans:
         return DueIn(year, CycleKind.REVISION)
-    _state, last = plans[-1]
-    coming = max(year, last.fiscal_year + 1)
-    if last.kind == CycleKind.ACTION_PLAN:
-        return DueIn(coming, CycleKind.ACTION_PLAN)
-    return DueIn(coming, CycleKind.NEW_PLAN if coming > last.plan_to else CycleKind.REVISION)
+    _state, last_cycle = plans[-1]
+    next_year = max(year, last_cycle.fiscal_year + 1)
+    if last_cycle.kind == CycleKind.ACTION_PLAN:
+        return DueIn(next_year, CycleKind.ACTION_PLAN)
+    return DueIn(next_year, CycleKind.NEW_PLAN if next_year > last_cycle.plan_to else CycleKind.REVISION)

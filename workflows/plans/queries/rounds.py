@@ -1,4 +1,4 @@
-"""The rounds of consultation on a plan as pages show them: who was invited, who came, what was said and answered."""
+"""Builds the views of a plan's consultation rounds: invitations, attendance, opinions and answers."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ class AnswerCount(NamedTuple):
 
     disposition: str | None
     opinions: int
-    spoken: int  # those of them that came from tasks
+    spoken: int  # how many of these opinions came from tasks
 
 
 ANSWER_COUNTS: Final[Register[int, AnswerCount]] = mapped_register(
@@ -55,9 +55,9 @@ ANSWER_COUNTS: Final[Register[int, AnswerCount]] = mapped_register(
 
 @dataclass(frozen=True, slots=True)
 class SectorCount:
-    """How many of a sector were invited, and how many came: `uninvited` of these without an invitation."""
+    """How many people of a sector were invited and attended. `came` includes the `uninvited`."""
 
-    sector: str  # empty for those of whom it is not known
+    sector: str  # empty if the sector is unknown
     invited: int
     came: int
     uninvited: int = 0
@@ -65,7 +65,11 @@ class SectorCount:
 
 @dataclass(frozen=True, slots=True)
 class PartyView:
-    """Somebody invited or present: `came_as` where another name was written down, `presence` once it was held."""
+    """A party that was invited to a consultation or attended it.
+
+    `came_as` is the name on the attendance list if it differs from the invitation. `presence` is empty until the
+    meeting has been held.
+    """
 
     sector: str
     name: str
@@ -86,7 +90,7 @@ class RoundView:
     opinions_until: dt.date | None  # the end that the public site shows
     letter_number: str
     closed_at: dt.datetime | None
-    paper_id: int | None  # held before adoption: attendance and opinions are in its evidence
+    paper_id: int | None  # set for a round held before adoption, whose attendance and opinions are on paper
 
 
 @dataclass(frozen=True, slots=True)
@@ -101,10 +105,10 @@ class ConsultationView(RoundView):
     opened_at: dt.datetime
     sectors: tuple[SectorCount, ...]
     parties: tuple[PartyView, ...]
-    opinions: tuple[OpinionView, ...]  # the first page of those from tasks
-    spoken: int  # how many of these there are
-    answers: Mapping[str | None, int]  # admitted and held opinions, by what became of them
-    offices: Mapping[str, str]  # the positions of the invited that have an inbox, by name
+    opinions: tuple[OpinionView, ...]  # the first page of the opinions that came from tasks
+    spoken: int  # the total number of opinions that came from tasks
+    answers: Mapping[str | None, int]  # counts of admitted and held opinions by disposition
+    offices: Mapping[str, str]  # the positions of invitees who have an inbox, by name
     is_answered: bool
     is_published: bool
     left_out: RoundLeftOut
@@ -117,7 +121,7 @@ def rounds_of(session: Session, document: Document) -> tuple[RoundView, ...]:
 
 
 def consultations_of(session: Session, document: Document) -> tuple[ConsultationView, ...]:
-    """Return the rounds of consultation on a plan with their registers."""
+    """Return a plan's consultation rounds with their participants and opinions."""
     records = ROUNDS.of(session, document.id)
     notices = notices_of(session, [document.id])
     left_out = left_out_of_rounds(session, [record.consultation for record in records])
@@ -163,10 +167,10 @@ def _consultation(
     noted: Sequence[Attendance],
     counted: Sequence[AnswerCount],
 ) -> ConsultationView:
-    invited = Counter(one.sector for one in asked)
-    came = Counter(one.sector for one in noted if one.presence != Presence.ABSENT)
-    uninvited = Counter(one.sector for one in noted if one.invitation_id is None)
-    spoken = sum(count.spoken for count in counted)
+    invited = Counter(invitation.sector for invitation in asked)
+    attended = Counter(attendee.sector for attendee in noted if attendee.presence != Presence.ABSENT)
+    uninvited = Counter(attendee.sector for attendee in noted if attendee.invitation_id is None)
+    task_opinion_count = sum(count.spoken for count in counted)
     offices = offices_among(asked)
     return ConsultationView(
         **_dates_of(row),
@@ -179,13 +183,13 @@ def _consultation(
         notice=notice,
         left_out=left_out,
         sectors=tuple(
-            SectorCount(sector, invited[sector], came[sector], uninvited[sector])
+            SectorCount(sector, invited[sector], attended[sector], uninvited[sector])
             for sector in (*Sector, "")
-            if invited[sector] or came[sector]
+            if invited[sector] or attended[sector]
         ),
         parties=_parties(asked, noted),
-        opinions=spoken_in(session, row.id, offices, FROM_TASKS) if spoken else (),
-        spoken=spoken,
+        opinions=spoken_in(session, row.id, offices, FROM_TASKS) if task_opinion_count else (),
+        spoken=task_opinion_count,
         answers={disposition: count for disposition, count, _spoken in counted},
         offices=offices,
         is_answered=bool(row.answered_at or row.closed_at),
@@ -193,15 +197,17 @@ def _consultation(
     )
 
 
-def _parties(asked: Sequence[Invitation], noted: Sequence[Attendance]) -> tuple[PartyView, ...]:
-    """Return everybody by sector and name: the invited with what became of them, and who came uninvited."""
-    by_invitation = {one.invitation_id: one for one in noted if one.invitation_id is not None}
-    found = []
-    for invitation in asked:
-        there = by_invitation.get(invitation.id)
-        other = there.name if there is not None and there.name != invitation.name else ""
-        found.append(PartyView(invitation.sector, invitation.name, other, there.presence if there else ""))
-    others = (one for one in noted if one.invitation_id is None)
-    found += [PartyView(one.sector, one.name, "", one.presence, is_invited=False) for one in others]
-    order = {str(sector): place for place, sector in enumerate(Sector)}
-    return tuple(sorted(found, key=lambda party: (order.get(party.sector, len(order)), name_order(party.name))))
+def _parties(invitations: Sequence[Invitation], attendance: Sequence[Attendance]) -> tuple[PartyView, ...]:
+    """Return the invitees with their attendance and the uninvited attendees, sorted by sector and name."""
+    by_invitation = {attendee.invitation_id: attendee for attendee in attendance if attendee.invitation_id is not None}
+    parties = []
+    for invitation in invitations:
+        record = by_invitation.get(invitation.id)
+        attended_as = record.name if record is not None and record.name != invitation.name else ""
+        parties.append(PartyView(invitation.sector, invitation.name, attended_as, record.presence if record else ""))
+    uninvited = (attendee for attendee in attendance if attendee.invitation_id is None)
+    parties += [
+        PartyView(attendee.sector, attendee.name, "", attendee.presence, is_invited=False) for attendee in uninvited
+    ]
+    order = {str(sector): index for index, sector in enumerate(Sector)}
+    return tuple(sorted(parties, key=lambda party: (order.get(party.sector, len(order)), name_order(party.name))))

@@ -1,4 +1,4 @@
-"""Where a plan has gone on without the decision of a body: by whom, why and by which rule."""
+"""Reads the decisions that were skipped on a plan: by whom, why and on what legal basis."""
 
 from __future__ import annotations
 
@@ -18,9 +18,9 @@ from workflows.plans.rules.paper_source import RECORD_LETTER
 from workflows.plans.states import NATIONAL
 
 CONSULTING: Final = "consult"  # the step of a plan that calls its consultation
-CONSULTATION: Final = "consultation"  # its stage
+CONSULTATION: Final = "consultation"  # the stage of that step
 _MEETING: Final = "hold_meeting"
-_OF_A_ROUND: Final = frozenset({"sign_invitation", _MEETING, "answer", "publish_answers"})  # what the law asks for
+_OF_A_ROUND: Final = frozenset({"sign_invitation", _MEETING, "answer", "publish_answers"})  # required by law
 _SKIPS: Final[Register[str, LeftOutStep]] = plain_register(
     select(LeftOutStep.__table__).order_by(LeftOutStep.id), LeftOutStep.business_key
 )
@@ -28,77 +28,85 @@ _SKIPS: Final[Register[str, LeftOutStep]] = plain_register(
 
 @dataclass(frozen=True, slots=True)
 class LeftOutView:
-    """One decision that was left out, to be shown where the signature would stand."""
+    """A skipped decision, which pages show in place of the signature."""
 
     task_ids: tuple[str, ...]
-    name: str  # of the step
+    name: str  # the step's name
     body: str  # role@unit
-    people: tuple[str, ...]  # who asked for it, and who approved it; one where there is one administrator
+    people: tuple[str, ...]  # the requester and the approver; one person if there is only one administrator
     reason: str
     legal_basis: str
     at: dt.datetime
+    # the id of the process instance
     run: int
     element_id: str
 
 
 @dataclass(frozen=True, slots=True)
 class RoundLeftOut:
-    """The steps that a round of consultation went without; `whole` is the one by which it was not carried out."""
+    """The skipped steps of a consultation round. `whole` is the skip that cancelled the entire round."""
 
     steps: tuple[LeftOutView, ...] = ()
     whole: LeftOutView | None = None
 
 
 def left_out_of(session: Session, document: Document) -> tuple[LeftOutView, ...]:
-    """Return what a plan has gone on without, the oldest first; also where the cycle did so for all plans."""
+    """Return a plan's skipped steps, oldest first, including those that its cycle skipped for all plans."""
     return left_out_under(session, _keys_of(session, document))
 
 
 def left_out_in(session: Session, cycle: Cycle) -> tuple[LeftOutView, ...]:
-    """Return what a cycle itself has gone on without."""
+    """Return the skipped steps of the cycle itself."""
     return left_out_under(session, [cycle.code])
 
 
 def left_out_under(session: Session, keys: Collection[str]) -> tuple[LeftOutView, ...]:
-    """Return what the plans and cycles with these keys have gone on without."""
+    """Return the skipped steps of the plans and cycles with these business keys, oldest first."""
     rows = [row for rows in _SKIPS.of_each(session, keys).values() for row in rows]
     return tuple(map(view_of, sorted(rows, key=lambda row: row.id)))
 
 
 def consultations_left_out(session: Session, plan_keys: Collection[str]) -> dict[str, tuple[LeftOutView, ...]]:
-    """Return the whole consultations that some plans have gone on without, by their keys."""
-    found = {
+    """Return by plan key the consultations that were skipped entirely."""
+    skips_by_plan = {
         key: tuple(skip for skip in skips if skip.element_id == CONSULTING)
         for key, skips in left_out_by_key(session, plan_keys).items()
     }
-    return {key: skips for key, skips in found.items() if skips}
+    return {key: skips for key, skips in skips_by_plan.items() if skips}
 
 
 def left_out_by_key(session: Session, keys: Collection[str]) -> dict[str, tuple[LeftOutView, ...]]:
-    """Return what some plans and cycles have gone on without, by their keys."""
+    """Return the skipped steps of plans and cycles by business key."""
     return {key: tuple(map(view_of, rows)) for key, rows in _SKIPS.of_each(session, keys).items() if rows}
 
 
 def left_out_by_stage(
-    session: Session, documents: Sequence[Document], left_out: Sequence[LeftOutView]
+    session: Session, documents: Sequence[Document], skips: Sequence[LeftOutView]
 ) -> dict[tuple[int, str], LeftOutView]:
-    """Return the last of these that each stage of some plans has gone without, by plan and stage."""
-    ids, of_tasks = (
+    """Return the latest skip in each stage of the plans, by plan id and stage."""
+    plan_ids, skip_by_task = (
         {one.plan_key: one.id for one in documents},
-        {task: one for one in left_out for task in one.task_ids},
+        {task: one for one in skips for task in one.task_ids},
     )
     steps = select(Step.task_id, Step.document_id, Step.stage).where(
-        Step.document_id.in_(ids.values()), Step.outcome == Outcome.SKIPPED
+        Step.document_id.in_(plan_ids.values()), Step.outcome == Outcome.SKIPPED
     )
-    found = [((plan or 0, stage), of_tasks[task]) for task, plan, stage in session.execute(steps) if task in of_tasks]
-    whole = consultations_left_out(session, ids)
-    found += [((ids[key], CONSULTATION), one) for key, own in whole.items() for one in own]
-    return dict(sorted(found, key=lambda pair: pair[1].at))
+    stage_skips = [
+        ((plan or 0, stage), skip_by_task[task]) for task, plan, stage in session.execute(steps) if task in skip_by_task
+    ]
+    consultation_skips = consultations_left_out(session, plan_ids)
+    stage_skips += [
+        ((plan_ids[key], CONSULTATION), skip) for key, plan_skips in consultation_skips.items() for skip in plan_skips
+    ]
+    return dict(sorted(stage_skips, key=lambda pair: pair[1].at))
 
 
 def consultations_without_tasks(documents: BindParameter[int]) -> Select[int, str]:
-    """Select plan and name of the step where a consultation was skipped while no task was open, and none followed."""
-    made_up = exists().where(
+    """Select the plan id and step name of consultations that were skipped while no task was open.
+
+    A skip is ignored if a later consultation was completed.
+    """
+    completed_later = exists().where(
         Consultation.document_id == Document.id,
         Consultation.opened_at > LeftOutStep.at,
         Consultation.closed_at.is_not(None),
@@ -106,28 +114,36 @@ def consultations_without_tasks(documents: BindParameter[int]) -> Select[int, st
     return (
         select(Document.id, LeftOutStep.name)
         .join(LeftOutStep, LeftOutStep.business_key == Document.plan_key)
-        .where(Document.id.in_(documents), LeftOutStep.element_id == CONSULTING, LeftOutStep.task_id == "", ~made_up)
+        .where(
+            Document.id.in_(documents),
+            LeftOutStep.element_id == CONSULTING,
+            LeftOutStep.task_id == "",
+            ~completed_later,
+        )
     )
 
 
-def instead_of(decision: Decision, left_out: tuple[LeftOutView, ...]) -> LeftOutView | None:
-    """Return what stands instead of a decision; None where a body has decided."""
-    return instead_of_body(decision.body, decision.at, left_out) if decision.outcome == Outcome.SKIPPED else None
+def instead_of(decision: Decision, skips: tuple[LeftOutView, ...]) -> LeftOutView | None:
+    """Return the skip that replaced a decision, or None if the body did decide."""
+    return instead_of_body(decision.body, decision.at, skips) if decision.outcome == Outcome.SKIPPED else None
 
 
-def instead_of_body(body: str, at: dt.datetime, left_out: Sequence[LeftOutView]) -> LeftOutView | None:
-    """Return what stands instead of the decision that a body would have taken at a moment."""
-    found = (one for one in left_out if _replaces(one, body) and one.at <= at)
-    return max(found, key=lambda one: one.at, default=None)
+def instead_of_body(body: str, at: dt.datetime, skips: Sequence[LeftOutView]) -> LeftOutView | None:
+    """Return the skip that replaced the decision that a body would have made at the time `at`."""
+    matching_skips = (skip for skip in skips if _replaces(skip, body) and skip.at <= at)
+    return max(matching_skips, key=lambda skip: skip.at, default=None)
 
 
 def _replaces(skip: LeftOutView, body: str) -> bool:
-    """Tell whether a skip replaces a body's decision. The task that records a letter covers all national bodies."""
+    """Return whether a skip replaces a body's decision.
+
+    Skipping the task that records a letter covers all national bodies.
+    """
     return body in NATIONAL if skip.element_id == RECORD_LETTER[1] else skip.body.partition("@")[0] == body
 
 
 def instead_of_one(session: Session, decision_id: int) -> LeftOutView | None:
-    """Return the same for a decision that a list shows without its plan."""
+    """Return the skip that replaced a decision, for lists that have only the decision's id."""
     decision = session.get(Decision, decision_id)
     if decision is None or decision.outcome != Outcome.SKIPPED:
         return None
@@ -137,17 +153,19 @@ def instead_of_one(session: Session, decision_id: int) -> LeftOutView | None:
 
 
 def left_out_of_rounds(session: Session, rounds: Sequence[Consultation]) -> dict[int, RoundLeftOut]:
-    """Return what each of some rounds of consultation has gone without, by its id."""
+    """Return the skipped steps of consultation rounds by round id."""
     plans = [shared_row(session, Document, plan_id) for plan_id in {round_.document_id for round_ in rounds}]
-    found = left_out_under(session, {key for plan in plans for key in _keys_of(session, plan)})
-    told = {}
-    for one in rounds:
-        own = tuple(step for step in found if str(step.run) == str(one.process_instance_id))
-        from_outside = (step for step in own if step.legal_basis and step.element_id not in _OF_A_ROUND)
-        ended_it = next(from_outside, None) if one.closed_at is None else None
-        unheld = next((step for step in own if step.element_id == _MEETING and one.held_on is None), None)
-        told[one.id] = RoundLeftOut(own, ended_it or unheld)
-    return told
+    skips = left_out_under(session, {key for plan in plans for key in _keys_of(session, plan)})
+    skips_by_round = {}
+    for consultation in rounds:
+        round_skips = tuple(step for step in skips if str(step.run) == str(consultation.process_instance_id))
+        outer_skips = (step for step in round_skips if step.legal_basis and step.element_id not in _OF_A_ROUND)
+        ending_skip = next(outer_skips, None) if consultation.closed_at is None else None
+        meeting_skip = next(
+            (step for step in round_skips if step.element_id == _MEETING and consultation.held_on is None), None
+        )
+        skips_by_round[consultation.id] = RoundLeftOut(round_skips, ending_skip or meeting_skip)
+    return skips_by_round
 
 
 def _keys_of(session: Session, document: Document) -> tuple[str, str]:
@@ -158,6 +176,13 @@ def _keys_of(session: Session, document: Document) -> tuple[str, str]:
 def view_of(row: LeftOutStep) -> LeftOutView:
     """Return a skip as pages show it."""
     return LeftOutView(
-        tuple(row.task_id.split()), row.name, row.body, tuple(dict.fromkeys([row.asked_by, row.approved_by])),
-        row.reason, row.legal_basis, row.at, row.instance_id, row.element_id,
-    )  # fmt: skip
+        tuple(row.task_id.split()),
+        row.name,
+        row.body,
+        tuple(dict.fromkeys([row.asked_by, row.approved_by])),
+        row.reason,
+        row.legal_basis,
+        row.at,
+        row.instance_id,
+        row.element_id,
+    )

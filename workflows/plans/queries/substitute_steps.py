@@ -1,4 +1,4 @@
-"""Steps that somebody has done in their own position while they did the work of a colleague there who was away."""
+"""Finds steps that a person completed while covering for an absent colleague in the same position."""
 
 from __future__ import annotations
 
@@ -12,7 +12,10 @@ from workflows.plans.models import Step
 
 
 def for_a_colleague() -> ColumnElement[bool]:
-    """Return the condition that ties a step to such an absence; the substitute needs no order, so none tells of it."""
+    """Return the SQL condition that joins a step to an absence that the step's actor was covering.
+
+    Such a substitute needs no acting order, so only the absence records the substitution.
+    """
     return and_(
         Holding.position == Step.capacity,
         covers(Holding, Step.done_at),
@@ -23,13 +26,13 @@ def for_a_colleague() -> ColumnElement[bool]:
 
 
 def away_during(session: Session, task_ids: Collection[str]) -> dict[str, list[str]]:
-    """Return, by their tasks, for which colleagues the doers of some steps were substitutes then."""
-    found: dict[str, list[str]] = {}
-    wanted = (
+    """Return by task id the absent colleagues for whom the task's actor was covering."""
+    colleagues: dict[str, list[str]] = {}
+    query = (
         select(Step.task_id, Absence.person_id)
         .where(Step.task_id.in_(task_ids), for_a_colleague())
         .order_by(Absence.id)
     )
-    for task_id, person in session.execute(wanted):
-        found.setdefault(task_id, []).append(person)
-    return found
+    for task_id, person in session.execute(query):
+        colleagues.setdefault(task_id, []).append(person)
+    return colleagues

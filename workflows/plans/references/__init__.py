@@ -1,1 +1,1 @@
-"""What stands above all plans: dated trees of codes, such as regional targets and the national master plans."""
+"""Versioned trees of codes that plans align with, such as regional targets and national master plans."""

@@ -35,7 +35,7 @@ class TreeRefused(DomainError):
 
 @dataclass(frozen=True, slots=True)
 class Node:
-    """A node as a file has it."""
+    """A tree node as it is read from a file."""
 
     code: str
     parent: str | None
@@ -46,7 +46,7 @@ class Node:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Heading:
-    """What is said of a tree beside its nodes."""
+    """The metadata of a tree."""
 
     code: str
     title: str
@@ -57,72 +57,77 @@ class Heading:
 
 @dataclass(frozen=True, slots=True)
 class Imported:
-    """What an import has come to; `dropped` are the nodes that only the version before has."""
+    """The result of an import. `dropped` lists the codes that only the previous version has."""
 
     is_new: bool
     nodes: int
     dropped: Sequence[str]
-    version_id: int | None = None  # of a new version
+    version_id: int | None = None  # set if a new version was stored
 
 
 def read_nodes(file: bytes) -> list[Node]:
     """Return the nodes of a file, parents before their children.
 
     Raises:
-        TreeRefused: It is no such tree; the message says where.
+        TreeRefused: The file is not a valid tree. The message says where the fault is.
     """
     if len(file) > LARGEST:
         raise TreeRefused(f"Expected at most {LARGEST} bytes, but the file has more.")
     try:
-        said = orjson.loads(file.removeprefix(b"\xef\xbb\xbf"))
+        parsed = orjson.loads(file.removeprefix(b"\xef\xbb\xbf"))
     except orjson.JSONDecodeError as error:
         raise TreeRefused(f"Expected JSON in UTF-8, but line {error.lineno} is none: {error.msg}.") from error
     nodes: dict[str, Node] = {}
-    tops = said if isinstance(said, list) else [said]
-    waiting: list[tuple[object, str | None]] = [(one, None) for one in reversed(tops)]
-    while waiting:
-        node, children = _node(*waiting.pop())
+    roots = parsed if isinstance(parsed, list) else [parsed]
+    stack: list[tuple[object, str | None]] = [(root, None) for root in reversed(roots)]
+    while stack:
+        node, children = _node(*stack.pop())
         if node.code in nodes:
             raise TreeRefused(f"Expected each id once, but {node.code!r} stands twice.")
         nodes[node.code] = node
-        waiting += [(child, node.code) for child in reversed(children)]
+        stack += [(child, node.code) for child in reversed(children)]
     _ensure_size(len(nodes))
     return list(nodes.values())
 
 
 def import_tree(session: Session, heading: Heading, nodes: Sequence[Node], *, now: dt.datetime) -> Imported:
-    """Keep a new version of a tree; the one that holds already is not kept twice.
+    """Store a new version of a tree, unless it is identical to the current version.
 
     Raises:
-        TreeRefused: Its code, title or source cannot stand, or its area is no region.
+        TreeRefused: The code, title or source is invalid, or the area is not a region.
         UnknownUnit: There is no such area.
     """
     check_heading(session, heading)
     _ensure_size(len(nodes))
-    last = current_version(session, heading)
-    if is_stored_as(last, heading, nodes):
+    current = current_version(session, heading)
+    if is_stored_as(current, heading, nodes):
         return Imported(is_new=False, nodes=len(nodes), dropped=())
-    dropped = sorted(nodes_of(session, last).keys() - {node.code for node in nodes})
+    dropped = sorted(nodes_of(session, current).keys() - {node.code for node in nodes})
     version = TreeVersion(**_columns(heading, nodes), imported_at=now)
     session.add(version)
     session.flush()
-    rows = [{**asdict(node), "tree_id": version.id, "position": place} for place, node in enumerate(nodes)]
+    rows = [{**asdict(node), "tree_id": version.id, "position": position} for position, node in enumerate(nodes)]
     session.connection().execute(insert(TreeNode), rows)
     return Imported(is_new=True, nodes=len(nodes), dropped=dropped, version_id=version.id)
 
 
 def withdraw_version(session: Session, version: TreeVersion, *, now: dt.datetime) -> None:
-    """Record that a version no longer applies. The record's own year is one that no plan reaches."""
-    same = {name: getattr(version, name) for name in ("code", "title", "area", "source")}
-    session.add(TreeVersion(**same, from_year=dt.MAXYEAR, sha256=f"{WITHDRAWS}{version.id}", imported_at=now))
+    """Record that a version no longer applies.
+
+    The withdrawal row starts in `MAXYEAR`, so that it never applies to a plan itself.
+    """
+    copied_columns = {name: getattr(version, name) for name in ("code", "title", "area", "source")}
+    session.add(TreeVersion(**copied_columns, from_year=dt.MAXYEAR, sha256=f"{WITHDRAWS}{version.id}", imported_at=now))
 
 
 def current_version(session: Session, heading: Heading, *, without: int | None = None) -> TreeVersion | None:
     """Return the imported or built-in version that an import with this heading replaces."""
-    built_in = [one.version for one in shipped_trees().values() if heading.from_year <= one.last_year]
-    versions = [*built_in, *(one for one in all_versions(session) if one.id != without)]
-    same = (one for one in reversed(versions) if (one.code, one.area) == (heading.code, heading.area))
-    return next((one for one in same if one.from_year <= heading.from_year), None)
+    built_in = [tree.version for tree in shipped_trees().values() if heading.from_year <= tree.last_year]
+    versions = [*built_in, *(version for version in all_versions(session) if version.id != without)]
+    same_tree = (
+        version for version in reversed(versions) if (version.code, version.area) == (heading.code, heading.area)
+    )
+    return next((version for version in same_tree if version.from_year <= heading.from_year), None)
 
 
 def nodes_of(session: Session, version: TreeVersion | None) -> dict[str, Node]:
@@ -132,12 +137,14 @@ def nodes_of(session: Session, version: TreeVersion | None) -> dict[str, Node]:
     shipped = shipped_trees().get(version.code)
     stored = select(TreeNode).filter_by(tree_id=version.id).order_by(TreeNode.position)
     rows = shipped.nodes.values() if shipped and shipped.version is version else session.scalars(stored)
-    return {one.code: Node(one.code, one.parent, one.name, one.kpi, one.selectable) for one in rows}
+    return {row.code: Node(row.code, row.parent, row.name, row.kpi, row.selectable) for row in rows}
 
 
 def is_stored_as(version: TreeVersion | None, heading: Heading, nodes: Sequence[Node]) -> bool:
-    """Tell whether a version has exactly this heading and these nodes."""
-    return version is not None and all(getattr(version, key) == one for key, one in _columns(heading, nodes).items())
+    """Return whether a version has exactly this heading and these nodes."""
+    return version is not None and all(
+        getattr(version, key) == expected for key, expected in _columns(heading, nodes).items()
+    )
 
 
 def _columns(heading: Heading, nodes: Sequence[Node]) -> dict[str, object]:
@@ -159,19 +166,21 @@ def check_heading(session: Session, heading: Heading) -> None:
         raise TreeRefused(f"Expected a region, but {heading.area} is none.")
 
 
-def _node(said: object, parent: str | None) -> tuple[Node, list[object]]:
+def _node(raw_node: object, parent: str | None) -> tuple[Node, list[object]]:
+    """Validate one JSON object and return its node with its unparsed children."""
     where = "at the top" if parent is None else f"below {parent!r}"
-    if not isinstance(said, dict):
-        raise TreeRefused(f"Expected objects {where}, but got a {type(said).__name__}.")
-    code, name = _text(said.get("id")), _text(said.get("name"))
+    if not isinstance(raw_node, dict):
+        raise TreeRefused(f"Expected objects {where}, but got a {type(raw_node).__name__}.")
+    code, name = _text(raw_node.get("id")), _text(raw_node.get("name"))
     if not code or not name or len(code) > _LONGEST_ID:
         raise TreeRefused(f"Expected an id of at most {_LONGEST_ID} signs and a name in each node {where}, but not so.")
-    children, selectable = said.get("children") or [], said.get("selectable", True)
+    children, selectable = raw_node.get("children") or [], raw_node.get("selectable", True)
     if not isinstance(children, list) or not isinstance(selectable, bool):
         raise TreeRefused(f"Expected a list of children, and true or false as selectable, but not so in {code!r}.")
-    return Node(code, parent, name, _text(said.get("kpi")), selectable), children
+    return Node(code, parent, name, _text(raw_node.get("kpi")), selectable), children
 
 
-def _text(said: object) -> str:
-    text = str(said) if isinstance(said, str | int) and not isinstance(said, bool) else ""
-    return "".join(sign for sign in " ".join(text.split()) if sign.isprintable())
+def _text(raw_value: object) -> str:
+    """Return a JSON string or integer as one line of printable text, and anything else as ""."""
+    text = str(raw_value) if isinstance(raw_value, str | int) and not isinstance(raw_value, bool) else ""
+    return "".join(character for character in " ".join(text.split()) if character.isprintable())

@@ -1,4 +1,4 @@
-"""The tables of code trees (reference_*): each import is a version of its own; append-only by trigger."""
+"""The tables of reference trees. Each import adds a version, and triggers make the tables append-only."""
 
 from __future__ import annotations
 
@@ -15,17 +15,17 @@ WITHDRAWS: Final = "withdraws:"
 
 
 class TreeVersion(Base):
-    """One tree as it holds from a fiscal year on; an installation has some dozens."""
+    """A version of a tree that applies from a fiscal year on. An installation has a few dozen."""
 
     __tablename__ = "reference_tree"
 
     id: Mapped[Key]
-    code: Mapped[Txt]  # what alignments call it, in all its versions
+    code: Mapped[Txt]  # alignments refer to the tree by this code, which all its versions share
     title: Mapped[Txt]
-    area: Mapped[Txt]  # the nation, or the region whose plans serve it
-    from_year: Mapped[int]  # of the common era
+    area: Mapped[Txt]  # the nation, or the region to whose plans the tree applies
+    from_year: Mapped[int]  # Common Era
     source: Mapped[Txt]
-    sha256: Mapped[Txt]  # of its nodes
+    sha256: Mapped[Txt]  # the hash of the version's nodes
     imported_at: Mapped[Moment]
 
 

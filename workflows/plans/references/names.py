@@ -18,7 +18,7 @@ class ReferenceNames:
 
     @classmethod
     def of(cls, trees: Trees) -> ReferenceNames:
-        """Copy the names from the trees that hold for a plan."""
+        """Copy the names from the trees that apply to a plan."""
         return cls({code: version.title for code, version in trees.versions.items()}, trees.nodes)
 
     def title(self, tree: str) -> str:

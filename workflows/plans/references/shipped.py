@@ -1,4 +1,7 @@
-"""The top level of the national trees, as dated tables that hold until an office imports a tree of the same code."""
+"""The built-in top level of the national trees.
+
+Each applies for fixed years, or until an office imports a tree with the same code.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +18,7 @@ from workflows.plans.references.models import TreeNode, TreeVersion
 
 @dataclass(frozen=True, slots=True)
 class Shipped:
-    """A tree that is in no database."""
+    """A built-in tree, which is read from CSV files and is not stored in the database."""
 
     version: TreeVersion
     last_year: int
@@ -24,14 +27,18 @@ class Shipped:
 
 @cache
 def shipped_trees() -> Mapping[str, Shipped]:
-    """Return them by their codes."""
+    """Return the built-in trees by code."""
     nodes, trees = _rows("shipped_nodes.csv"), {}
     for row in _rows("shipped_trees.csv"):
-        first, last = (to_common_year(int(row[end])) for end in ("first", "last"))
-        version = TreeVersion(code=row["tree"], title=row["title"], area=NATION, from_year=first, source=row["source"])
-        own = (one for one in nodes if one["tree"] == version.code)
-        its = {one["code"]: TreeNode(code=one["code"], name=one["name"], kpi="", selectable=True) for one in own}
-        trees[version.code] = Shipped(version, last, its)
+        first_year, last_year = (to_common_year(int(row[column])) for column in ("first", "last"))
+        version = TreeVersion(
+            code=row["tree"], title=row["title"], area=NATION, from_year=first_year, source=row["source"]
+        )
+        node_rows = (node for node in nodes if node["tree"] == version.code)
+        nodes_by_code = {
+            node["code"]: TreeNode(code=node["code"], name=node["name"], kpi="", selectable=True) for node in node_rows
+        }
+        trees[version.code] = Shipped(version, last_year, nodes_by_code)
     return trees
 
 

@@ -53,13 +53,13 @@ class TreeReader(TableReader):
         tree = read_tree(source, choices)
         nodes = [
             Node(
-                code=one.code,
-                parent=one.parent.code if one.parent else None,
-                name=one.name,
-                kpi="; ".join(dict.fromkeys(one.kpis)),
-                selectable=one.selectable,
+                code=node.code,
+                parent=node.parent.code if node.parent else None,
+                name=node.name,
+                kpi="; ".join(dict.fromkeys(node.kpis)),
+                selectable=node.selectable,
             )
-            for one in tree.lines
+            for node in tree.lines
         ]
         content = dump(StoredTree(self.heading, nodes, tree.findings))
         return Parsed(content, tree.interpretation, source, rows=len(nodes))
@@ -89,11 +89,14 @@ def apply_tree(uow: UnitOfWork, stored: StoredImport) -> Imported:
     lock_trees(uow)
     require_ready(stored)
     tree = load_tree(stored.content)
-    done = import_tree(uow.session, tree.heading, tree.nodes, now=uow.now)
-    rest, outcome = dump(StoredTree(tree.heading, (), tree.findings)), {"is_new": done.is_new, "nodes": done.nodes}
-    mark_applied(stored, outcome=outcome, rejected=rest, now=uow.now, item_keys=[tree_key(tree.heading)])
-    stored.undo = dump(TreeRecord(done.version_id))
-    return done
+    result = import_tree(uow.session, tree.heading, tree.nodes, now=uow.now)
+    without_nodes, outcome = (
+        dump(StoredTree(tree.heading, (), tree.findings)),
+        {"is_new": result.is_new, "nodes": result.nodes},
+    )
+    mark_applied(stored, outcome=outcome, rejected=without_nodes, now=uow.now, item_keys=[tree_key(tree.heading)])
+    stored.undo = dump(TreeRecord(result.version_id))
+    return result
 
 
 def tree_key(heading: Heading) -> str:

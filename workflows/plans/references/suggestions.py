@@ -30,26 +30,35 @@ def similar_nodes(
     """Return the likeliest nodes first. The name counts as much as all descriptions together."""
     shipped = shipped_trees().get(version.code)
     keywords = _keywords() if shipped and shipped.version is version else {}
-    words = [keywords.get((version.code, node.code), "").split() for node in nodes]
+    keywords_by_node = [keywords.get((version.code, node.code), "").split() for node in nodes]
     titles = [_subject(f"{node.name} {node.kpi or ''}") for node in nodes]
     matcher = Means({position: [title] for position, title in enumerate(titles)})
 
     def matches(text: str) -> list[int]:
         subject = _subject(text)
         similar = [position for position in matcher.likeliest(subject) if _share_word(titles[position], subject)]
-        return similar + [position for position, own in enumerate(words) if any(word in text for word in own)]
+        return similar + [
+            position
+            for position, node_keywords in enumerate(keywords_by_node)
+            if any(word in text for word in node_keywords)
+        ]
 
     texts = [text for text in descriptions if text.strip()][:_MAX_DESCRIPTIONS]
     votes = Counter(dict.fromkeys(matches(name), len(texts) or 1))
     for text in texts:
         votes.update(sorted(set(matches(text))))
-    least = max(votes.values(), default=0) / _MAX_LEAD
-    return [nodes[position] for position, count in votes.most_common(MAX_SUGGESTIONS) if count >= least]
+    min_votes = max(votes.values(), default=0) / _MAX_LEAD
+    return [nodes[position] for position, count in votes.most_common(MAX_SUGGESTIONS) if count >= min_votes]
 
 
 def _share_word(title: str, text: str) -> bool:
-    runs = (word[at : at + _SHORTEST_WORD] for word in title.split() for at in range(len(word) - _SHORTEST_WORD + 1))
-    return any(run in text for run in runs)
+    """Return whether the text contains `_SHORTEST_WORD` consecutive letters of a word in the title."""
+    fragments = (
+        word[start : start + _SHORTEST_WORD]
+        for word in title.split()
+        for start in range(len(word) - _SHORTEST_WORD + 1)
+    )
+    return any(fragment in text for fragment in fragments)
 
 
 def _subject(text: str) -> str:

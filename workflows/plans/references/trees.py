@@ -1,4 +1,7 @@
-"""The trees that hold for a plan, and their nodes; one that a newer version has dropped stays readable."""
+"""Finds the trees that apply to a plan, and their nodes.
+
+A node stays readable after a newer version has dropped it.
+"""
 
 from __future__ import annotations
 
@@ -21,32 +24,32 @@ _AT_ONCE: Final = 500
 
 @dataclass(frozen=True, slots=True)
 class Known:
-    """A node as the last version says that has it."""
+    """A node as it appears in the latest version that contains it."""
 
     name: str
     selectable: bool
     dropped: bool
-    first_name: str = ""  # in the oldest version that has the code
+    first_name: str = ""  # the name in the oldest version that has the code
 
-    def linked_name(self, chosen: str) -> str:
-        """Return the name that a link means. A link that stored no name means the code's first name."""
-        return chosen or self.first_name or self.name
+    def linked_name(self, stored_name: str) -> str:
+        """Return the name stored with a link, or the code's original name if the link stored none."""
+        return stored_name or self.first_name or self.name
 
-    def is_reused(self, chosen: str) -> bool:
-        """Tell whether the code now has another name than the link means, ignoring spaces."""
-        return self.linked_name(chosen).replace(" ", "") != self.name.replace(" ", "")
+    def is_reused(self, stored_name: str) -> bool:
+        """Return whether the code's current name differs from the linked name, ignoring spaces."""
+        return self.linked_name(stored_name).replace(" ", "") != self.name.replace(" ", "")
 
 
 @dataclass(frozen=True, slots=True)
 class Trees:
-    """The versions that hold, by their code, and those nodes that were asked for, by tree and node."""
+    """The applicable tree versions by code, and the requested nodes by tree code and node code."""
 
     versions: Mapping[str, TreeVersion] = field(default_factory=dict)
     nodes: Mapping[tuple[str, str], Known] = field(default_factory=dict)
 
     def of_level(self, *, national: bool) -> set[str]:
         """Return the codes of the nation's trees, or of the region's."""
-        return {code for code, one in self.versions.items() if (one.area == NATION) is national}
+        return {code for code, version in self.versions.items() if (version.area == NATION) is national}
 
 
 _NEWEST: Final = select(TreeVersion).order_by(TreeVersion.from_year.desc(), TreeVersion.id.desc()).limit(MOST_VERSIONS)
@@ -56,23 +59,33 @@ _NODES: Final = select(TreeNode.tree_id, TreeNode.code, TreeNode.name, TreeNode.
 
 
 def all_versions(session: Session, *, known_at: dt.datetime | None = None) -> Sequence[TreeVersion]:
-    """Return the versions that were imported and not withdrawn, now or by `known_at`, the older first."""
-    rows = [one for one in session.scalars(_NEWEST) if known_at is None or one.imported_at <= known_at]
-    withdrawals = {one.sha256 for one in rows if one.sha256.startswith(WITHDRAWS)}
-    return [one for one in reversed(rows) if withdrawals.isdisjoint((one.sha256, f"{WITHDRAWS}{one.id}"))]
+    """Return the versions that were imported and not withdrawn, now or by `known_at`, oldest first."""
+    rows = [version for version in session.scalars(_NEWEST) if known_at is None or version.imported_at <= known_at]
+    withdrawals = {version.sha256 for version in rows if version.sha256.startswith(WITHDRAWS)}
+    return [
+        version for version in reversed(rows) if withdrawals.isdisjoint((version.sha256, f"{WITHDRAWS}{version.id}"))
+    ]
 
 
 def trees_for(
-    session: Session, unit: str, year: int, named: Collection[tuple[str, str]], *, known_at: dt.datetime | None = None
+    session: Session,
+    unit: str,
+    year: int,
+    node_keys: Collection[tuple[str, str]],
+    *,
+    known_at: dt.datetime | None = None,
 ) -> Trees:
-    """Return the trees that hold for a unit in a fiscal year; with `known_at` only what was imported by then."""
+    """Return the trees that apply to a unit in a fiscal year, with the requested nodes.
+
+    With `known_at`, only the versions imported by that time count.
+    """
     areas = {NATION, *areas_or_nation(unit)}
-    known = all_versions(session, known_at=known_at)
-    by_id = {one.id: one for one in known if one.area in areas and one.from_year <= year}
-    imported = {one.code: one for one in by_id.values()}
-    shipped = {code: one for code, one in shipped_trees().items() if one.version.from_year <= year}
-    versions = {code: one.version for code, one in shipped.items() if year <= one.last_year} | imported
-    codes = sorted({node for tree, node in named if tree in imported})
+    stored_versions = all_versions(session, known_at=known_at)
+    by_id = {version.id: version for version in stored_versions if version.area in areas and version.from_year <= year}
+    imported = {version.code: version for version in by_id.values()}
+    shipped = {code: built_in for code, built_in in shipped_trees().items() if built_in.version.from_year <= year}
+    versions = {code: built_in.version for code, built_in in shipped.items() if year <= built_in.last_year} | imported
+    codes = sorted({node for tree, node in node_keys if tree in imported})
     rows = [
         row
         for start in range(0, len(codes), _AT_ONCE)
@@ -80,24 +93,33 @@ def trees_for(
     ]
     nodes = {
         (tree, node): Known(its.nodes[node].name, selectable=True, dropped=versions.get(tree) is not its.version)
-        for tree, node in named
+        for tree, node in node_keys
         if (its := shipped.get(tree)) is not None and node in its.nodes
     }
-    for row in sorted(rows, key=lambda one: (by_id[one.tree_id].from_year, one.tree_id)):
+    for row in sorted(rows, key=lambda node_row: (by_id[node_row.tree_id].from_year, node_row.tree_id)):
         tree = by_id[row.tree_id].code
         earlier = nodes.get((tree, row.code))
-        first = earlier.linked_name("") if earlier else ""
-        nodes[tree, row.code] = Known(row.name, row.selectable, row.tree_id != versions[tree].id, first)
+        first_name = earlier.linked_name("") if earlier else ""
+        nodes[tree, row.code] = Known(row.name, row.selectable, row.tree_id != versions[tree].id, first_name)
     return Trees(versions, nodes)
 
 
-def choices(session: Session, version: TreeVersion, words: str = "", *, limit: int = MOST_FOUND) -> Sequence[TreeNode]:
-    """Return the first nodes that can be chosen and have all words in their code or name, and one more if there is."""
-    sought = words.lower().split()[:8]
-    if (its := shipped_trees().get(version.code)) is not None and its.version is version:
-        return [one for one in its.nodes.values() if all(word in f"{one.code} {one.name}" for word in sought)]
-    wanted = select(TreeNode).where(TreeNode.tree_id == version.id, TreeNode.selectable)
-    for word in sought:
-        has = (func.lower(column).contains(word, autoescape=True) for column in (TreeNode.code, TreeNode.name))
-        wanted = wanted.where(or_(*has))
-    return session.scalars(wanted.order_by(TreeNode.position).limit(limit + 1)).all()
+def choices(
+    session: Session, version: TreeVersion, search_text: str = "", *, limit: int = MOST_FOUND
+) -> Sequence[TreeNode]:
+    """Return the selectable nodes whose code or name contains all search words.
+
+    An imported tree returns up to `limit` + 1 nodes, so the caller can see that there are more.
+    """
+    search_words = search_text.lower().split()[:8]
+    if (shipped := shipped_trees().get(version.code)) is not None and shipped.version is version:
+        return [
+            node for node in shipped.nodes.values() if all(word in f"{node.code} {node.name}" for word in search_words)
+        ]
+    query = select(TreeNode).where(TreeNode.tree_id == version.id, TreeNode.selectable)
+    for word in search_words:
+        contains_word = (
+            func.lower(column).contains(word, autoescape=True) for column in (TreeNode.code, TreeNode.name)
+        )
+        query = query.where(or_(*contains_word))
+    return session.scalars(query.order_by(TreeNode.position).limit(limit + 1)).all()

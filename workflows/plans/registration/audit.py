@@ -49,20 +49,20 @@ def attest(uow: UnitOfWork, new: Registered, superseded: Registered | None) -> N
 
 
 def matches_trail(read: UnitOfWork, plan_key: str) -> bool:
-    """Tell whether the letter, dates, people, file hashes and state on record are those of the audit trail."""
+    """Return whether the stored letter, dates, people, file hashes and state match the audit trail."""
     registered = find_registered(read.session, plan_key)
     if registered is None:
         return False
-    lines = read.history.of_instance(str(registered.registration.instance_id), kinds=(REGISTERED, SUPERSEDED))
+    entries = read.history.of_instance(str(registered.registration.instance_id), kinds=(REGISTERED, SUPERSEDED))
     expected = [REGISTERED, SUPERSEDED] if registered.document.state == DocumentState.SUPERSEDED else [REGISTERED]
-    if [line.kind for line in lines] != expected:
+    if [entry.kind for entry in entries] != expected:
         return False
-    return (lines[0].actor, lines[0].details) == (registered.request.asked_by, _details(read.session, registered))
+    return (entries[0].actor, entries[0].details) == (registered.request.asked_by, _details(read.session, registered))
 
 
 def _details(session: Session, registered: Registered) -> dict[str, object]:
     registration, document, cycle, request = registered
-    earlier = registration.supersedes_id
+    superseded_id = registration.supersedes_id
     return {
         **papers_of(session, document, get_edition(session, document, 1)),
         **_people(registered),
@@ -71,7 +71,7 @@ def _details(session: Session, registered: Registered) -> dict[str, object]:
         "approved_on": registration.approved_on.isoformat(),
         "entered": hashlib.sha256(request.payload.encode()).hexdigest(),
         "attachments": [{"name": file.name, "sha256": file.sha256} for file in files_of(session, request)],
-        "supersedes": session.get_one(Document, earlier).plan_key if earlier else "",
+        "supersedes": session.get_one(Document, superseded_id).plan_key if superseded_id else "",
     }
 
 

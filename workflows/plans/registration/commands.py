@@ -122,6 +122,7 @@ class RegisterPlan(Command):
             raise errors.ApprovalOutsidePeriod(field="approved_on")
 
     def _superseded(self, session: Session) -> Registered | None:
+        """Return the registration that this command supersedes, if it names one."""
         if not self.supersedes:
             return None
         earlier = find_registered(session, self.supersedes)
@@ -135,7 +136,7 @@ class RegisterPlan(Command):
             if is_repeated and document.plan_key != self.supersedes:
                 raise errors.LetterRepeated(field="letter", registered=document.plan_key)
         # A later revision may exist: the registered plan is then the one that it revised.
-        rival = session.scalar(
+        overlapping = session.scalar(
             select(Document)
             .join(Cycle, Cycle.id == Document.cycle_id)
             .where(Document.unit == self.unit, Document.state == DocumentState.ANNOUNCED)
@@ -144,8 +145,10 @@ class RegisterPlan(Command):
             .where((Cycle.kind == CycleKind.NEW_PLAN) | (Cycle.fiscal_year <= self.period.first))
             .limit(1)
         )
-        if rival is not None:
-            raise errors.PeriodTaken(field="period", registered=rival.plan_key if rival.is_registered else "")
+        if overlapping is not None:
+            raise errors.PeriodTaken(
+                field="period", registered=overlapping.plan_key if overlapping.is_registered else ""
+            )
 
     def _create_cycle(self, uow: UnitOfWork) -> Cycle:
         """Create the row that holds the plan's years. Its name marks the plan wherever the title appears."""
@@ -153,31 +156,47 @@ class RegisterPlan(Command):
         cycle = Cycle(
             code=f"FY{self.period.first}-REG{count + 1}",
             name=f"แผนพัฒนา พ.ศ. {self.period.text} (ลงทะเบียนจากหนังสือ {self.letter})",
-            fiscal_year=self.period.first, plan_from=self.period.first, plan_to=self.period.last,
-            kind=CycleKind.NEW_PLAN, state=CycleState.REGISTERED, cabinet_verb="", ending_body="", notice_days=0,
-            bundle=0, gathering=0, opened_at=uow.now, opened_by=uow.actor.id,
-        )  # fmt: skip
+            fiscal_year=self.period.first,
+            plan_from=self.period.first,
+            plan_to=self.period.last,
+            kind=CycleKind.NEW_PLAN,
+            state=CycleState.REGISTERED,
+            cabinet_verb="",
+            ending_body="",
+            notice_days=0,
+            bundle=0,
+            gathering=0,
+            opened_at=uow.now,
+            opened_by=uow.actor.id,
+        )
         uow.session.add(cycle)
         uow.session.flush()
         return cycle
 
     def _seal_edition(self, uow: UnitOfWork, document: Document) -> None:
         session, actor, now = uow.session, uow.actor, uow.now
-        edition, copy = add_edition(session, document, actor=actor, now=now), WorkingCopy(uow, document)
+        edition, working_copy = add_edition(session, document, actor=actor, now=now), WorkingCopy(uow, document)
         if self.book is not None:
             stored = self.book.stored
             session.add(
                 PlanFile(
-                    document_id=document.id, edition_id=edition.id, role=FileRole.PLAN, name=self.book.name,
-                    media_type=stored.media_type, size=stored.size, sha256=stored.sha256, uploaded_at=now,
-                    uploaded_by=actor.id, capacity=actor.capacity,
+                    document_id=document.id,
+                    edition_id=edition.id,
+                    role=FileRole.PLAN,
+                    name=self.book.name,
+                    media_type=stored.media_type,
+                    size=stored.size,
+                    sha256=stored.sha256,
+                    uploaded_at=now,
+                    uploaded_by=actor.id,
+                    capacity=actor.capacity,
                 )
-            )  # fmt: skip
+            )
         if self.lists.reports:
-            copy.by_list = True
-            for item in with_offices(session, read_file(self.lists.content.encode())).items.values():
-                copy.add(item)
-            copy.save()
+            working_copy.by_list = True
+            for content_object in with_offices(session, read_file(self.lists.content.encode())).items.values():
+                working_copy.add(content_object)
+            working_copy.save()
         else:
-            name_in_draft(session, edition, as_file(copy.frame, ()), actor=actor, now=now)
+            name_in_draft(session, edition, as_file(working_copy.frame, ()), actor=actor, now=now)
         seal(session, edition, EditionState.DECIDED, now=now, with_papers=False)

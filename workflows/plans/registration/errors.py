@@ -1,4 +1,4 @@
-"""Why a registration is refused. The fact `field` names the input to correct."""
+"""The errors that reject a registration. Their `field` detail names the input to correct."""
 
 from __future__ import annotations
 

@@ -44,7 +44,10 @@ class ListFile(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class ListReport:
-    """Which file was read, and what its reader noticed. The file is not kept, because it may hold personal data."""
+    """The file that was read and the findings about it.
+
+    The file itself is not stored, because it may hold personal data.
+    """
 
     kind: str
     name: str
@@ -59,7 +62,8 @@ class Lists:
     """The content that will be sealed, and its totals."""
 
     reports: tuple[ListReport, ...] = ()
-    content: str = field(default="", compare=False)  # a canonical file; its ids differ at every reading
+    # a canonical content file; its ids differ each time the lists are read
+    content: str = field(default="", compare=False)
     projects: int = 0
     indicators: int = 0
     by_year: tuple[tuple[int, int], ...] = ()  # Gregorian year and satang
@@ -67,7 +71,7 @@ class Lists:
 
     @property
     def satang(self) -> int:
-        """The money of all projects."""
+        """The total budget of all projects, in satang."""
         return self.without_year + sum(amount for _year, amount in self.by_year)
 
 
@@ -75,16 +79,17 @@ def read_lists(session: Session, unit: str, period: Period, files: Mapping[ListK
     """Read the lists as a content import does.
 
     Raises:
-        DomainError: A list cannot be read, has an open question or would lose a row. The fact `field` is its kind.
+        DomainError: A list cannot be read, has an open question or would lose a row. The error's `field` names the kind
+            of list.
     """
     first, last = to_common_year(period.first), to_common_year(period.last)
     level = get_unit(session, unit).kind
     content = Content(Frame(plan="", unit=unit, level=level, first_year=first, last_year=last, fiscal_year=first), ())
-    around, reports = Surroundings.of(session, unit), []
+    surroundings, reports = Surroundings.of(session, unit), []
     for kind, file in sorted(files.items()):  # indicators come first, because projects refer to them
         name = clean(file.name)[:_LONGEST_NAME]
         try:
-            proposal = _import(content, kind, file, around)
+            proposal = _import(content, kind, file, surroundings)
         except DomainError as error:
             error.facts |= {"field": str(kind), "file_name": name}
             raise
@@ -99,36 +104,44 @@ def read_lists(session: Session, unit: str, period: Period, files: Mapping[ListK
         projects=len(projects),
         indicators=len(content.every(Indicator)),
         by_year=tuple(content.money().items()),
-        without_year=sum(one.body.stated_total or 0 for one in projects if not content.money(one.uid)),
+        without_year=sum(project.body.stated_total or 0 for project in projects if not content.money(project.uid)),
     )
 
 
-def _import(content: Content, kind: ListKind, file: ListFile, around: Surroundings) -> Proposal:
-    listed = read_list(file.data, content.frame, kind, choices=file.choices)
-    require_answered(listed.interpretation)
-    if not listed.lines:
+def _import(content: Content, kind: ListKind, file: ListFile, surroundings: Surroundings) -> Proposal:
+    parsed_list = read_list(file.data, content.frame, kind, choices=file.choices)
+    require_answered(parsed_list.interpretation)
+    if not parsed_list.lines:
         raise no_table(str(kind), [])
     # The ids in an exported workbook belong to the plan that it was exported from.
-    proposal = propose(content, replace(listed, lines=[replace(one, uid=None) for one in listed.lines]), around)
-    if rejected := [line.at for line in proposal.lines if line.state is State.LEFT]:
+    proposal = propose(
+        content, replace(parsed_list, lines=[replace(row, uid=None) for row in parsed_list.lines]), surroundings
+    )
+    if rejected := [row.at for row in proposal.lines if row.state is State.LEFT]:
         raise RowsRejected(rows=rejected)
     if len(proposal.after.items) > MOST_OBJECTS:
         raise ContentTooLarge
-    for item in proposal.items:
-        checked(item.body)
+    for content_object in proposal.items:
+        checked(content_object.body)
     return proposal
 
 
 def _with_unlinked_issues(report: ListReport, content: Content) -> ListReport:
     lists_indicators = report.kind == ListKind.INDICATORS
-    items = (item for item in content.items.values() if isinstance(item.body, Indicator) == lists_indicators)
-    findings = (Finding(code=Code.UNREADABLE, field="issue", text=name) for name in unlinked_issue_names(items))
+    content_objects = (
+        content_object
+        for content_object in content.items.values()
+        if isinstance(content_object.body, Indicator) == lists_indicators
+    )
+    findings = (
+        Finding(code=Code.UNREADABLE, field="issue", text=name) for name in unlinked_issue_names(content_objects)
+    )
     return replace(report, findings=(*report.findings, *findings))
 
 
 def _unread_cells(proposal: Proposal) -> Iterator[Finding]:
-    for line in proposal.lines:
-        for cell in line.cells:
+    for row in proposal.lines:
+        for cell in row.cells:
             is_text = cell.doubt is Doubt.SMALL_AMOUNT and isinstance(cell.new, str)
             if is_text or cell.doubt is Doubt.UNREADABLE or cell.state is State.LEFT:
-                yield Finding(code=Code.UNREADABLE, at=line.at, field=cell.field, text=str(without_exponent(cell.new)))
+                yield Finding(code=Code.UNREADABLE, at=row.at, field=cell.field, text=str(without_exponent(cell.new)))

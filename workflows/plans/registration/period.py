@@ -28,10 +28,10 @@ class Period:
     @classmethod
     def parse(cls, text: str) -> Period:
         """Read `2566-2570` in either era, with any digits or dash, or a short last year. Raises `PeriodInvalid`."""
-        found = _WRITTEN.fullmatch("".join(text.split()))
-        if found is None:
+        match = _WRITTEN.fullmatch("".join(text.split()))
+        if match is None:
             raise PeriodInvalid(field="period")
-        first, last = found.groups()
+        first, last = match.groups()
         return cls(from_either_era(int(first)), from_either_era(int(first[: -len(last)] + last)))
 
     @property

@@ -70,7 +70,7 @@ def check_unit(read: UnitOfWork, actor: Actor, unit: str) -> None:
 
     Raises:
         UnitNotServed: The unit is unknown or external.
-        NotAuthorized: The actor is neither of its planning staff nor an administrator.
+        NotAuthorized: The actor is neither on the unit's planning staff nor an administrator.
     """
     if unit not in _planning_here(read):
         raise UnitNotServed(field="unit")
@@ -94,5 +94,5 @@ def _planning_here(read: UnitOfWork) -> set[str]:
 
 
 def _find(session: Session, *conditions: ColumnElement[bool]) -> list[Registered]:
-    found = session.execute(_REGISTERED.where(*conditions).options(defer(ApprovalRequest.payload)))
-    return [Registered(*row) for row in found]
+    rows = session.execute(_REGISTERED.where(*conditions).options(defer(ApprovalRequest.payload)))
+    return [Registered(*row) for row in rows]

@@ -1,4 +1,4 @@
-"""Plans that came to a body on different ways stand on one agenda again, and plans leave an agenda."""
+"""Merges the agendas of a national body into one task, and removes plans from an agenda."""
 
 from __future__ import annotations
 
@@ -21,19 +21,19 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 UNITED: Final = "agendas_united"
-"""The kind of the line in the history of a review."""
+"""The kind of the audit entry that records a merge of agendas."""
 WHY_UNITED: Final = "แผนของงานนี้รวมไว้ในงานเดียวกับแผนอื่นที่รออยู่ในขั้นตอนเดียวกันแล้ว"
-"""The reason of the moves by which that is done; history tells them from a recall by it."""
-REGIONAL: Final = "regional_review"  # it ends by its own condition when no plan is left
+"""The reason given for the repairs that merge agendas. It distinguishes them from recalls in the history."""
+REGIONAL: Final = "regional_review"  # this step ends by its own condition when no plan is left
 CIRCULAR: Final = "circulate"
 _WHEN_EMPTY: Final = {
     "policy_resolution": (RepairAct.REPEAT, "national_item"),
     "cabinet_resolution": (RepairAct.REPEAT, "cabinet_item"),
     CIRCULAR: (RepairAct.MOVE, "bundle_ended"),
 }
-"""Where a bundle goes on whose last plan has left it."""
+"""For each step, the repair action and target step for a batch whose last plan has been removed."""
 WITH_AGENDA: Final = (REGIONAL, *_WHEN_EMPTY)
-_MOST: Final = 200  # agendas of one body: each has a plan, and all provinces and clusters are fewer
+_MOST: Final = 200  # per body; each agenda has a plan, and there are fewer provinces and clusters
 
 
 def plans_of(task: Task) -> list[str]:
@@ -42,75 +42,85 @@ def plans_of(task: Task) -> list[str]:
 
 
 def going_on_from(read: UnitOfWork, task: Task) -> list[Task] | None:
-    """Return the open tasks of a review that go on with the plans of a finished one; None where it had no plans.
+    """Return the open review tasks that continue with a finished task's plans, or None if it had none.
 
-    A review is one run for all plans of a cycle, so what else is open in it does not follow from that task.
+    One instance reviews all plans of a cycle, so its other open tasks do not follow from the finished task.
     """
-    screened = text(mapping(task.variables.get("plan")), "plan_key")
-    own = {screened, *plans_of(task)} - {""} if task.process_id == REVIEW else set()
-    if not own:
+    screened_key = text(mapping(task.variables.get("plan")), "plan_key")
+    plan_keys = {screened_key, *plans_of(task)} - {""} if task.process_id == REVIEW else set()
+    if not plan_keys:
         return None
-    steps = (*WITH_AGENDA, "close_intake") if screened else WITH_AGENDA
-    found = (read.tasks.find(TaskFilter(instance_id=task.instance_id, element_id=step), limit=_MOST) for step in steps)
-    whole = [read.tasks.get(one.id) for same in found for one in same]
-    on_agenda = [one for one in whole if not own.isdisjoint(plans_of(one))]
-    return on_agenda or [one for one in whole if one.element_id not in WITH_AGENDA]
+    steps = (*WITH_AGENDA, "close_intake") if screened_key else WITH_AGENDA
+    tasks_per_step = (
+        read.tasks.find(TaskFilter(instance_id=task.instance_id, element_id=step), limit=_MOST) for step in steps
+    )
+    open_tasks = [read.tasks.get(open_task.id) for step_tasks in tasks_per_step for open_task in step_tasks]
+    on_agenda = [open_task for open_task in open_tasks if not plan_keys.isdisjoint(plans_of(open_task))]
+    return on_agenda or [open_task for open_task in open_tasks if open_task.element_id not in WITH_AGENDA]
 
 
 def go_their_own_way(read: UnitOfWork, task: Task) -> bool:
-    """Tell whether a plan can change its bundle in this review; in those of earlier versions all go together."""
+    """Return whether plans can change batches in this review. Earlier process versions keep all together."""
     return "none_left" in read.deployments.process(task.definition_id).elements
 
 
 def beside(read: UnitOfWork, task: Task) -> list[Task]:
-    """Return the other open tasks in which the same body has plans before it at the same step, the oldest first."""
+    """Return the same body's other open agenda tasks at the same step, oldest first."""
     if task.process_id != REVIEW or task.element_id not in WITH_AGENDA or task.ended_at is not None:
         return []
-    same = read.tasks.find(TaskFilter(instance_id=task.instance_id, element_id=task.element_id), limit=_MOST)
-    others = [one.id for one in same if one.id != task.id and one.candidate_groups == task.candidate_groups]
-    return [read.tasks.get(one) for one in sorted(others, key=int)] if others and go_their_own_way(read, task) else []
+    step_tasks = read.tasks.find(TaskFilter(instance_id=task.instance_id, element_id=task.element_id), limit=_MOST)
+    other_ids = [
+        other.id for other in step_tasks if other.id != task.id and other.candidate_groups == task.candidate_groups
+    ]
+    return (
+        [read.tasks.get(task_id) for task_id in sorted(other_ids, key=int)]
+        if other_ids and go_their_own_way(read, task)
+        else []
+    )
 
 
 def unite(uow: UnitOfWork, task_id: str, others: Collection[str]) -> tuple[Task, list[Task]]:
-    """Let the plans of several tasks of a body stand in one, which the actor has; they go on in the oldest bundle.
+    """Merge several agenda tasks of a body into one task, and claim it for the actor.
+
+    All their plans continue in the oldest batch.
 
     Returns:
-        The new task, and those that were withdrawn for it as they stood, the named one first.
+        The new task, and the replaced tasks as they were before the merge, starting with `task_id`.
 
     Raises:
-        TaskNotActive: The task is over.
-        AgendasChanged: One of the others is over, or is no agenda of this body.
-        NotAuthorized: The actor does not record for this body.
-        TaskAlreadyClaimed: A colleague has one of them.
+        TaskNotActive: The task has ended.
+        AgendasChanged: One of the other tasks has ended, or is not an agenda of this body.
+        NotAuthorized: The actor may not record this body's decisions.
+        TaskAlreadyClaimed: A colleague has claimed one of the tasks.
         RepairRefused: The review is paused.
     """
     task = uow.tasks.hold(task_id)
-    chosen = [one for one in beside(uow, task) if one.id in others]
+    chosen = [other for other in beside(uow, task) if other.id in others]
     if not chosen or len(chosen) != len(set(others)):
         raise AgendasChanged(task=task_id)
-    parts = [task, *chosen]
-    for part in parts:
-        uow.tasks.check("complete" if part.assignee == uow.actor.id else "claim", part)
+    agenda_tasks = [task, *chosen]
+    for agenda_task in agenda_tasks:
+        uow.tasks.check("complete" if agenda_task.assignee == uow.actor.id else "claim", agenda_task)
     cycle = get_cycle(uow.session, task.business_key or "")
-    holding = {key: part for part in parts for key in plans_of(part)}
-    plans = [plan for plan in documents_of(uow.session, cycle) if plan.plan_key in holding]
-    first = min(plans, key=lambda plan: plan.bundle)
+    task_by_plan = {key: agenda_task for agenda_task in agenda_tasks for key in plans_of(agenda_task)}
+    plans = [plan for plan in documents_of(uow.session, cycle) if plan.plan_key in task_by_plan]
+    oldest_plan = min(plans, key=lambda plan: plan.bundle)
     for plan in plans:
-        plan.bundle = first.bundle
+        plan.bundle = oldest_plan.bundle
     uow.session.flush()
-    uow.history.attest(task.instance_id, UNITED, {"plans": sorted(holding)}, element_id=task.element_id)
-    kept = holding[first.plan_key]
+    uow.history.attest(task.instance_id, UNITED, {"plans": sorted(task_by_plan)}, element_id=task.element_id)
+    surviving_task = task_by_plan[oldest_plan.plan_key]
     with uow.as_system():
-        for part in parts:
-            if part is not kept:
-                _leave(uow, part, [], WHY_UNITED)
-        united = _open_anew(uow, kept, parts, plans)
-    uow.tasks.claim(united.id)
-    return uow.tasks.get(united.id), parts
+        for agenda_task in agenda_tasks:
+            if agenda_task is not surviving_task:
+                _leave(uow, agenda_task, [], WHY_UNITED)
+        merged_task = _open_anew(uow, surviving_task, agenda_tasks, plans)
+    uow.tasks.claim(merged_task.id)
+    return uow.tasks.get(merged_task.id), agenda_tasks
 
 
-def take_off(uow: UnitOfWork, document: Document, why: str) -> None:
-    """Take a plan out of the task of whoever is next, if there is one yet; a task without plans ends."""
+def take_off(uow: UnitOfWork, document: Document, reason: str) -> None:
+    """Remove a plan from the next body's open task, if there is one. A task left without plans ends."""
     waiting = select(Step.task_id).where(
         Step.cycle_id == document.cycle_id,
         Step.state == StepState.OPEN,
@@ -118,40 +128,40 @@ def take_off(uow: UnitOfWork, document: Document, why: str) -> None:
         Step.element_id.in_(WITH_AGENDA),
     )
     for task in map(uow.tasks.get, uow.session.scalars(waiting).all()):
-        plans = [{"row_place": place, **row} for place, row in enumerate(rows(task.variables.get("plans")))]
-        left = [row for row in plans if text(row, "plan_key") != document.plan_key]
-        if len(left) < len(plans):
-            _leave(uow, task, left, why)
+        plans = [{"row_place": position, **row} for position, row in enumerate(rows(task.variables.get("plans")))]
+        remaining = [row for row in plans if text(row, "plan_key") != document.plan_key]
+        if len(remaining) < len(plans):
+            _leave(uow, task, remaining, reason)
 
 
-def _leave(uow: UnitOfWork, task: Task, left: Sequence[object], why: str) -> None:
-    """Leave only these plans on an agenda."""
-    (token,) = (one.id for one in uow.instances.tokens(task.instance_id) if one.task == task.id)
-    step = RepairStep(RepairAct.SET, variables={"plans": left}, scope=token)
-    if not left and task.element_id in _WHEN_EMPTY:
-        act, to = _WHEN_EMPTY[task.element_id]
-        step = RepairStep(act, (token,), to)
-    uow.repairs.carry_out(RepairPlan(task.instance_id, (step,)), reason=why)
-    if left:  # its name counts its plans, whichever variable its step takes them from
-        region = {**mapping(task.variables.get("region")), "plans": left}
-        uow.tasks.name_anew(task.id, {**task.variables, "plans": left, "settled": left, "region": region})
+def _leave(uow: UnitOfWork, task: Task, remaining: Sequence[object], reason: str) -> None:
+    """Reduce an agenda to the remaining plans."""
+    (token_id,) = (candidate.id for candidate in uow.instances.tokens(task.instance_id) if candidate.task == task.id)
+    step = RepairStep(RepairAct.SET, variables={"plans": remaining}, scope=token_id)
+    if not remaining and task.element_id in _WHEN_EMPTY:
+        action, target = _WHEN_EMPTY[task.element_id]
+        step = RepairStep(action, (token_id,), target)
+    uow.repairs.carry_out(RepairPlan(task.instance_id, (step,)), reason=reason)
+    if remaining:  # The task's name counts its plans, and each step reads them from a different variable.
+        region = {**mapping(task.variables.get("region")), "plans": remaining}
+        uow.tasks.name_anew(task.id, {**task.variables, "plans": remaining, "settled": remaining, "region": region})
 
 
-def _open_anew(uow: UnitOfWork, task: Task, parts: Sequence[Task], plans: Sequence[Document]) -> Task:
-    """Let a task begin again with all these plans, so that its name tells of them; it gains no time by that."""
+def _open_anew(uow: UnitOfWork, task: Task, agenda_tasks: Sequence[Task], plans: Sequence[Document]) -> Task:
+    """Restart a task with all these plans, so that its name reflects them. Its deadline is unchanged."""
     tokens = uow.instances.tokens(task.instance_id)
-    place = next(place for place, token in enumerate(tokens) if token.task == task.id)
-    around = {token.element_id: token.id for token in tokens[:place]}  # a scope is listed before what is in it
+    position = next(position for position, token in enumerate(tokens) if token.task == task.id)
+    scope_ids = {token.element_id: token.id for token in tokens[:position]}  # a scope is listed before what is in it
     if task.element_id == REGIONAL:
         (region,) = batches.by_region(uow.session, get_cycle(uow.session, task.business_key or ""), plans)
-        before = [RepairStep(RepairAct.SET, variables={"region": region}, scope=around["by_region"])]
+        setup_steps = [RepairStep(RepairAct.SET, variables={"region": region}, scope=scope_ids["by_region"])]
     elif task.element_id == CIRCULAR:
-        settled = [row for part in parts for row in rows(part.variables.get("plans"))]
-        before = [RepairStep(RepairAct.SET, variables={"settled": settled}, scope=around["meetings"])]
+        settled = [row for agenda_task in agenda_tasks for row in rows(agenda_task.variables.get("plans"))]
+        setup_steps = [RepairStep(RepairAct.SET, variables={"settled": settled}, scope=scope_ids["meetings"])]
     else:
-        before = []  # the step before it reads the agenda from the bundle
-    to = task.element_id if before else _WHEN_EMPTY[task.element_id][1]
-    steps = (*before, RepairStep(RepairAct.REPEAT, (tokens[place].id,), to))
+        setup_steps = []  # the preceding step reads the agenda from the batch
+    target = task.element_id if setup_steps else _WHEN_EMPTY[task.element_id][1]
+    steps = (*setup_steps, RepairStep(RepairAct.REPEAT, (tokens[position].id,), target))
     repair = RepairPlan(task.instance_id, steps, {task.element_id: TimeChoice.KEEP})
-    done = uow.repairs.carry_out(repair, reason=WHY_UNITED)
-    return next(one.task for one in done.opened if one.task is not None)
+    result = uow.repairs.carry_out(repair, reason=WHY_UNITED)
+    return next(opened.task for opened in result.opened if opened.task is not None)

@@ -1,6 +1,9 @@
-"""Which editions of a plan can answer a remark: those written after it that were not sent back, and can still count.
+"""Finds the editions of a plan that can answer a remark.
 
-A postponed edition comes to the next meeting as it is, so it answers the remarks of its postponement by an explanation.
+Such an edition was written after the remark, was not sent back, and can still be approved.
+
+A postponed edition goes to the next meeting unchanged, so it can answer the remarks of its own postponement with an
+explanation.
 """
 
 from __future__ import annotations
@@ -21,15 +24,15 @@ from workflows.plans.states import FINAL_STATES, DocumentState
 
 @dataclass(frozen=True, slots=True)
 class Answerers:
-    """The editions of one plan that may stand in a proof, newest first."""
+    """The editions of one plan that may be cited as the answer to a remark, newest first."""
 
     document_id: int
     numbers: tuple[int, ...]
-    later_plans: frozenset[int]  # of the same unit
-    of_postponements: frozenset[int]  # the remarks on this plan that came with one
+    later_plans: frozenset[int]  # the ids of the same unit's later plans
+    of_postponements: frozenset[int]  # the ids of this plan's remarks that came with a postponement
 
     def of(self, remark: Observation | ObservationView) -> tuple[int, ...]:
-        """Return those that can answer a remark that was made on an edition of some plan."""
+        """Return the numbers of the editions that can answer a remark made on this plan or another."""
         if remark.document_id in self.later_plans:
             return ()
         raised_on = (remark.raised_on or 0) if remark.document_id == self.document_id else 0
@@ -38,15 +41,19 @@ class Answerers:
 
 
 def answerers_in(session: Session, document: Document) -> Answerers:
-    """Return the editions of a plan that can answer; a draft does not once the plan has left its writers."""
+    """Return the editions that can answer remarks. Drafts do not count once the plan is submitted."""
     editions = EDITIONS.of(session, document.id)
-    unfit = {Verdict.RETURNED, Verdict.REJECTED}
+    excluded_verdicts = {Verdict.RETURNED, Verdict.REJECTED}
     if document.state in {DocumentState.SUBMITTED, DocumentState.APPROVED, *FINAL_STATES}:
-        unfit.add(Verdict.DRAFT)
-    fit = [number for number, verdict in verdicts_on(session, document, editions).items() if verdict not in unfit]
+        excluded_verdicts.add(Verdict.DRAFT)
+    numbers = [
+        number
+        for number, verdict in verdicts_on(session, document, editions).items()
+        if verdict not in excluded_verdicts
+    ]
     year = shared_row(session, Cycle, document.cycle_id).fiscal_year
     later = (plan.id for plan, cycle in UNIT_PLANS.of(session, document.unit) if cycle.fiscal_year > year)
     deferrals = [decision.id for decision in DECISIONS.of(session, document.id) if decision.outcome == Outcome.DEFER]
-    made = select(Observation.id).where(Observation.document_id == document.id, Observation.decision_id.in_(deferrals))
-    postponed = session.scalars(made) if deferrals else ()
-    return Answerers(document.id, tuple(sorted(fit, reverse=True)), frozenset(later), frozenset(postponed))
+    query = select(Observation.id).where(Observation.document_id == document.id, Observation.decision_id.in_(deferrals))
+    postponed = session.scalars(query) if deferrals else ()
+    return Answerers(document.id, tuple(sorted(numbers, reverse=True)), frozenset(later), frozenset(postponed))

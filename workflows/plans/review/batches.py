@@ -1,7 +1,7 @@
-"""Bundles of the national review: what goes to which body together, and what goes its own way.
+"""Groups the plans in national review into batches, which the stored data calls bundles.
 
-Plans that come for the first time are gathered until all are there or the desk closes the intake; what comes later
-opens the next bundle. What a body has sent back or postponed is a bundle of its own for the next meeting of that body.
+Plans that arrive for the first time are collected until all have arrived or the intake is closed. A later plan opens
+the next batch. Plans that a body returned or postponed form their own batch for that body's next meeting.
 """
 
 from __future__ import annotations
@@ -26,22 +26,22 @@ from workflows.plans.states import ReviewStage, StepState
 from workflows.plans.tracking.decision_notifications import tell_intake_closed, withdraw_intake_closed
 
 NEXT: Final = "next"
-"""The end of the key by which the desk hears that the next bundle is open."""
+"""The suffix of the message key that notifies the intake that the next batch is open."""
 _COMING: Final = (ReviewStage.AWAITED, ReviewStage.ARRIVED)
 WAITS_FOR: Final = {
     Body.REGIONAL_SUBCOMMITTEE: ReviewStage.SCREENED,
     Body.POLICY_COMMITTEE: ReviewStage.REGIONAL,
     Body.CABINET: ReviewStage.POLICY,
 }
-"""The stage at which a plan stands before a body."""
+"""The stage that a plan has while it waits for each body."""
 
 
 def place(session: Session, cycle: Cycle, document: Document) -> dict[str, object]:
-    """Tell where a plan goes that needs no more screening: its own way, or into the bundle that is gathered.
+    """Assign a plan that needs no more screening to its own batch, or to the batch being collected.
 
     Returns:
-        `formed`, a bundle that goes to a body now, and `turn`, what the desk has to hear: that all plans are there, or
-        that the next bundle is open. None where there is neither.
+        `formed` is a batch that goes to a body now. `turn` is a message to the intake, saying that all plans have
+            arrived or that the next batch is open. Each is None if it does not apply.
     """
     if document.bundle and document.review_stage != ReviewStage.FINAL:
         return {"formed": form(session, cycle, [document], _returned_by(session, document)), "turn": None}
@@ -55,7 +55,7 @@ def place(session: Session, cycle: Cycle, document: Document) -> dict[str, objec
 
 
 def open_next(session: Session, cycle: Cycle) -> dict[str, object]:
-    """Open the next bundle for plans that come for the first time; returns what the desk hears."""
+    """Open the next batch for first-time plans, and return the message for the intake."""
     cycle.bundle += 1
     cycle.gathering = cycle.bundle
     session.flush()
@@ -63,23 +63,26 @@ def open_next(session: Session, cycle: Cycle) -> dict[str, object]:
 
 
 def form_bundle(session: Session, cycle: Cycle) -> dict[str, object]:
-    """Close the intake: what is screened goes to the regions together; `more` tells whether others are to come."""
+    """Close the intake and form a batch of the screened plans for the regional subcommittees.
+
+    In the result, `more` is true if further plans are expected.
+    """
     cycle.gathering = 0
-    found = _gathered(session, cycle, ReviewStage.SCREENED)
-    formed = form(session, cycle, found, Body.REGIONAL_SUBCOMMITTEE) if found else None
+    screened = _gathered(session, cycle, ReviewStage.SCREENED)
+    formed = form(session, cycle, screened, Body.REGIONAL_SUBCOMMITTEE) if screened else None
     session.flush()
     return {"formed": formed, "more": are_missing(session, cycle)}
 
 
 def close_intake(session: Session, cycle: Cycle, *, now: dt.datetime) -> dict[str, object]:
-    """Form the bundle, and tell the drafters of each plan that it goes without."""
+    """Form the batch, and notify the drafters of each plan that missed it."""
     for document in _gathered(session, cycle, *_COMING):
         tell_intake_closed(session, document, cycle.gathering, now=now)
     return form_bundle(session, cycle)
 
 
 def gather_again(session: Session, cycle: Cycle, formed: int | None, opened: int, *, now: dt.datetime) -> None:
-    """Let an intake be open as before it was closed; the bundle that was formed by that never was."""
+    """Reopen intake number `opened`, and dissolve the batch `formed` that closing it created."""
     for document in documents_of(session, cycle):
         if formed is not None and document.bundle == formed:
             document.bundle = 0
@@ -92,39 +95,40 @@ def gather_again(session: Session, cycle: Cycle, formed: int | None, opened: int
 
 
 def form(session: Session, cycle: Cycle, documents: Iterable[Document], body: Body) -> dict[str, object]:
-    """Let plans stand before a body together; those that their region still misses are named there."""
+    """Put plans into a new batch for a body. Regional agendas also name the plans still missing."""
     cycle.bundle += 1
-    chosen = list(documents)
-    for document in chosen:
+    batch_plans = list(documents)
+    for document in batch_plans:
         document.bundle = cycle.bundle
         document.review_stage = WAITS_FOR[body]
     session.flush()
-    parts = by_region(session, cycle, chosen) if body is Body.REGIONAL_SUBCOMMITTEE else []
-    return {"number": cycle.bundle, "body": body, "regions": parts}
+    regional_agendas = by_region(session, cycle, batch_plans) if body is Body.REGIONAL_SUBCOMMITTEE else []
+    return {"number": cycle.bundle, "body": body, "regions": regional_agendas}
 
 
 def agenda(session: Session, cycle: Cycle, formed: object, body: Body) -> dict[str, object]:
-    """Return the plans of a bundle that stand before a body, and whether this body may end one.
+    """Return the plans of a batch that wait for a body, and whether that body may end a plan.
 
-    A plan is `objected` where a rejection is the last word on it: one that was revised has been screened since.
+    A plan is `objected` if its latest decision is a rejection. A plan that was revised instead would have a later
+    screening decision.
     """
-    bundle = number(mapping(formed), "number")
+    batch_number = number(mapping(formed), "number")
     waiting = [
         document
         for document in documents_of(session, cycle)
-        if document.bundle == bundle and document.review_stage == WAITS_FOR[body]
+        if document.bundle == batch_number and document.review_stage == WAITS_FOR[body]
     ]
-    usual = code(Outcome, cycle.cabinet_verb) if body is Body.CABINET else Outcome.APPROVE_WITH_OBSERVATIONS
-    last = last_outcomes(session, waiting, besides=(Outcome.DEFER,))
+    default_outcome = code(Outcome, cycle.cabinet_verb) if body is Body.CABINET else Outcome.APPROVE_WITH_OBSERVATIONS
+    latest_outcomes = last_outcomes(session, waiting, besides=(Outcome.DEFER,))
     plans = [
-        item | {"objected": last.get(document.id) == Outcome.REJECT}
-        for document, item in zip(waiting, agenda_items(session, waiting, usual), strict=True)
+        agenda_item | {"objected": latest_outcomes.get(document.id) == Outcome.REJECT}
+        for document, agenda_item in zip(waiting, agenda_items(session, waiting, default_outcome), strict=True)
     ]
     return {"plans": plans, "ends": body == cycle.ending_body}
 
 
 def are_missing(session: Session, cycle: Cycle) -> bool:
-    """Tell whether plans that were in no bundle yet are still to come."""
+    """Return whether any plans that have never been in a batch are still expected."""
     return bool(_gathered(session, cycle, *_COMING))
 
 
@@ -134,70 +138,76 @@ def record_meeting(
     """Record what a body decided on each plan of its agenda.
 
     Returns:
-        `told`, what units hear at once; `settled`, the same of plans that cabinet is done with, which hear it by
-        circular; and `again`, the bundle of those that were postponed, if any: for the next meeting of the same body.
+        `told` holds the results that units receive at once. `settled` holds the Cabinet's final results, which units
+            receive by circular. `again` holds the batch of postponed plans, if any, for the body's next meeting.
     """
-    said = rows(record_outcomes(session, cycle, body, decision, answers=answers, actor=actor, now=now)["told"])
+    results = rows(record_outcomes(session, cycle, body, decision, answers=answers, actor=actor, now=now)["told"])
     documents = {document.plan_key: document for document in documents_of(session, cycle)}
-    asked = _asked_to_answer(session, cycle)
-    told, settled, postponed = [], [], []
-    for row in said:
+    awaiting_answer = _asked_to_answer(session, cycle)
+    immediate, settled, postponed = [], [], []
+    for row in results:
         document, review = documents[text(row, "plan_key")], mapping(row.get("review"))
         if body is not Body.CABINET or document.review_stage != ReviewStage.FINAL:
-            told.append(row)
+            immediate.append(row)
         else:
             settled.append(row)
-            if document.id in asked:  # its task ends with the meeting, not with the circular
-                told.append({**row, "review": {**review, "final": False}})
+            if document.id in awaiting_answer:  # The unit's task ends with the meeting, not with the circular.
+                immediate.append({**row, "review": {**review, "final": False}})
         if review.get("outcome") == Outcome.DEFER:
             postponed.append(document)
-    return {"told": told, "settled": settled, "again": [form(session, cycle, postponed, body)] if postponed else []}
+    return {
+        "told": immediate,
+        "settled": settled,
+        "again": [form(session, cycle, postponed, body)] if postponed else [],
+    }
 
 
 def _asked_to_answer(session: Session, cycle: Cycle) -> set[int | None]:
     """Return the plans whose units have not yet answered a postponement."""
-    asked = (Step.cycle_id == cycle.id, Step.state == StepState.OPEN, Step.element_id == ANSWERS_POSTPONEMENT)
-    return set(session.scalars(select(Step.document_id).where(*asked)))
+    conditions = (Step.cycle_id == cycle.id, Step.state == StepState.OPEN, Step.element_id == ANSWERS_POSTPONEMENT)
+    return set(session.scalars(select(Step.document_id).where(*conditions)))
 
 
 def _gathered(session: Session, cycle: Cycle, *stages: ReviewStage) -> list[Document]:
-    """Return the plans at these stages that were in no bundle yet."""
-    return [one for one in documents_of(session, cycle) if not one.bundle and one.review_stage in stages]
+    """Return the plans at these stages that have never been in a batch."""
+    return [plan for plan in documents_of(session, cycle) if not plan.bundle and plan.review_stage in stages]
 
 
 def _returned_by(session: Session, document: Document) -> Body:
-    """Return who sent a plan back last: that body gets it again."""
-    found = session.scalar(
+    """Return the body that last sent a plan back, which is the body that reviews it again."""
+    body = session.scalar(
         select(Decision.body)
         .where(Decision.document_id == document.id, Decision.body.in_(tuple(WAITS_FOR)))
         .where(Decision.outcome.in_((Outcome.RETURN, Outcome.REJECT)), STANDS)
         .order_by(Decision.id.desc())
         .limit(1)
     )
-    return Body(found) if found is not None else Body.REGIONAL_SUBCOMMITTEE
+    return Body(body) if body is not None else Body.REGIONAL_SUBCOMMITTEE
 
 
-def by_region(session: Session, cycle: Cycle, chosen: Sequence[Document]) -> list[dict[str, object]]:
-    """Return plans as the agendas of their regions."""
-    homes = {unit.unit: unit.region for unit in units_of(session, cycle)}
+def by_region(session: Session, cycle: Cycle, batch_plans: Sequence[Document]) -> list[dict[str, object]]:
+    """Group plans into one agenda for each region."""
+    region_by_unit = {unit.unit: unit.region for unit in units_of(session, cycle)}
     return [
         {
             "unit": region,
             "name": regions()[region].name_th,
             "plans": agenda_items(
-                session, [one for one in chosen if homes[one.unit] == region], Outcome.APPROVE_WITH_OBSERVATIONS
+                session,
+                [plan for plan in batch_plans if region_by_unit[plan.unit] == region],
+                Outcome.APPROVE_WITH_OBSERVATIONS,
             ),
             "missing": missing_in(session, cycle, region),
         }
-        for region in sorted({homes[one.unit] for one in chosen})
+        for region in sorted({region_by_unit[plan.unit] for plan in batch_plans})
     ]
 
 
 def missing_in(session: Session, cycle: Cycle, region: str) -> list[str]:
-    """Return the titles of the plans of a region that are still to come for the first time."""
-    own = {unit.unit for unit in units_of(session, cycle) if unit.region == region}
-    return [one.title for one in _gathered(session, cycle, *_COMING) if one.unit in own]
+    """Return the titles of a region's plans that are still expected for their first batch."""
+    region_units = {unit.unit for unit in units_of(session, cycle) if unit.region == region}
+    return [plan.title for plan in _gathered(session, cycle, *_COMING) if plan.unit in region_units]
 
 
-def _turn(cycle: Cycle, end: str) -> dict[str, object]:
-    return {"bundle": cycle.gathering, "key": f"{cycle.code}/{end}"}
+def _turn(cycle: Cycle, suffix: str) -> dict[str, object]:
+    return {"bundle": cycle.gathering, "key": f"{cycle.code}/{suffix}"}

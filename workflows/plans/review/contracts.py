@@ -74,7 +74,7 @@ _SETTLES: Final = Reason(
     "This step ends the review of an approved plan. Without it, the cycle never ends.",
     "ขั้นตอนนี้ปิดการพิจารณาแผนที่ได้รับความเห็นชอบแล้ว หากไม่มี รอบการจัดทำแผนจะไม่สิ้นสุด",
 )
-_BUNDLES: Final = "bundle"  # the sub-process in which bundles go to the bodies side by side
+_BUNDLES: Final = "bundle"  # the sub-process in which batches go to the bodies in parallel
 _LETTERS: Final = "desk_here"  # the gateway that asks whether the review comes by letter
 _ARRIVED_BY_LETTER: Final = {"arrival.recorders": "the planning office"}
 _FOR_REGIONS: Final = {"formed.body": "regional_subcommittee"}

@@ -1,6 +1,7 @@
-"""A body corrects what it has recorded, until somebody has gone on from it: a new version, and the old one stays.
+"""Corrects a recorded decision by adding a new version, as long as nobody has acted on it.
 
-What leaves the plan on its way is corrected here; what would send it another way is recalled (`recalls`).
+The old version is kept. A change that would send the plan along a different path needs a recall instead (see
+`recalls`).
 """
 
 from __future__ import annotations
@@ -32,28 +33,41 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 _SAME: Final = (
-    "cycle_id", "document_id", "body", "subject", "outcome", "word", "edition_number", "edition_hash", "comment",
-    "remarks", "meeting_no", "meeting_date", "task_id",
-)  # fmt: skip
+    "cycle_id",
+    "document_id",
+    "body",
+    "subject",
+    "outcome",
+    "word",
+    "edition_number",
+    "edition_hash",
+    "comment",
+    "remarks",
+    "meeting_no",
+    "meeting_date",
+    "task_id",
+)
 
 
 def goes_the_same_way(recorded: str, other: str) -> bool:
-    """Tell whether an outcome can stand for another without that the plan goes elsewhere."""
+    """Return whether `other` can replace the recorded outcome without changing the plan's path."""
     return other == recorded or (recorded in FORWARD and other in FORWARD and other != Outcome.SKIPPED)
 
 
 def correct(uow: UnitOfWork, task: Task, decision_id: int, said: Mapping[str, object], *, why: str) -> bool:
-    """Record another version of a decision; another meeting or date holds for all of the task that can be corrected.
+    """Record a new version of a decision.
+
+    A changed meeting number or date also applies to the task's other correctable decisions.
 
     Returns:
-        Whether anything differs from what stood there.
+        Whether anything changed.
 
     Raises:
-        NotAuthorized: The actor does not record for this body.
-        NotCorrectable: Somebody has gone on from it, or another version stands.
-        ValueRefused: The outcome would send the plan another way.
-        ReasonRequired: It does not say why, or the outcome lacks its reason.
-        ObservationRequired: It is "with observations" and there is none.
+        NotAuthorized: The actor may not record this body's decisions.
+        NotCorrectable: Somebody has acted on the decision, or a newer version exists.
+        ValueRefused: The outcome would send the plan along a different path.
+        ReasonRequired: The correction has no reason, or the outcome lacks a required reason.
+        ObservationRequired: The outcome is "with observations", but there are none.
     """
     recorded, others = hold_open(uow, task, decision_id, why=why)
     outcome = code(Outcome, said.get("outcome"))
@@ -61,9 +75,9 @@ def correct(uow: UnitOfWork, task: Task, decision_id: int, said: Mapping[str, ob
         raise ValueRefused(f"Expected an outcome that goes the way of {recorded.standing.outcome}, but got {outcome}.")
     ensure_complete(outcome, said)
     meeting = {"meeting_no": meeting_number(text(said, "meeting_no")), "meeting_date": day(said, "meeting_date")}
-    words = {"outcome": outcome, "word": text(said, "word"), "comment": text(said, "comment")}
-    changed = meeting | words | {"remarks": as_one_text(lines(said.get("observations")))}
-    if outcome is Outcome.DEFER and "fix_by" in said:  # that of a return is the due date of a task by now
+    outcome_fields = {"outcome": outcome, "word": text(said, "word"), "comment": text(said, "comment")}
+    changed = meeting | outcome_fields | {"remarks": as_one_text(lines(said.get("observations")))}
+    if outcome is Outcome.DEFER and "fix_by" in said:  # A return's `fix_by` is already a task's due date.
         changed |= {"fix_by": day(said, "fix_by")}
     if not _differs(recorded, changed):
         return False
@@ -75,36 +89,38 @@ def correct(uow: UnitOfWork, task: Task, decision_id: int, said: Mapping[str, ob
 
 
 def hold_open(uow: UnitOfWork, task: Task, decision_id: int, *, why: str) -> tuple[Recorded, list[Recorded]]:
-    """Return a decision that the actor may correct, and the other such of its task; nobody goes on from them now.
+    """Return a decision that the actor may correct, and the task's other correctable decisions.
+
+    The following tasks are locked, so that nobody acts on the decisions in the meantime.
 
     Raises:
-        NotAuthorized: The actor does not record for this body.
-        NotCorrectable: Somebody has gone on from it, or another version stands.
-        ReasonRequired: It does not say why.
+        NotAuthorized: The actor may not record this body's decisions.
+        NotCorrectable: Somebody has acted on the decision, or a newer version exists.
+        ReasonRequired: `why` is blank.
     """
     uow.tasks.check(CORRECTS, task)
     if not why.strip():
         raise ReasonRequired("Expected to be told why a decision is corrected, but nothing is said.")
     decision = uow.session.get(Decision, decision_id)
     if decision is not None and decision.task_id == task.id:
-        beside = [one.id for one in uow.tasks.open_in(task.instance_id, limit=1)]
-        for following in (*beside, *(step.task_id for step in open_after(uow.session, decision))):
-            with suppress(TaskNotActive):  # whoever was faster is found below
-                uow.tasks.hold(following)
-    found = [one for one in recorded_in(uow.session, task.id) if one.is_open]
-    wanted = next((one for one in found if one.standing.id == decision_id), None)
-    if wanted is None:
+        open_task_ids = [open_task.id for open_task in uow.tasks.open_in(task.instance_id, limit=1)]
+        for task_id in (*open_task_ids, *(step.task_id for step in open_after(uow.session, decision))):
+            with suppress(TaskNotActive):  # A task that was completed in the meantime is detected below.
+                uow.tasks.hold(task_id)
+    correctable = [recorded for recorded in recorded_in(uow.session, task.id) if recorded.is_open]
+    target = next((recorded for recorded in correctable if recorded.standing.id == decision_id), None)
+    if target is None:
         raise NotCorrectable(decision=decision_id)
-    return wanted, [one for one in found if one is not wanted]
+    return target, [recorded for recorded in correctable if recorded is not target]
 
 
 def open_after(session: Session, decision: Decision) -> Sequence[Step]:
-    """Return the open steps of a plan, or of the cycle, that have come of a decision."""
+    """Return the open steps of the plan or the cycle that follow from a decision."""
     return session.scalars(steps_after(decision.task_id or "", [decision], StepState.OPEN).order_by(Step.id)).all()
 
 
 def add_version(uow: UnitOfWork, task: Task, recorded: Recorded, changes: Mapping[str, object], *, why: str) -> None:
-    """Let a version that differs so stand for the last one, on the same edition and hash."""
+    """Add a version of a decision with these changes, on the same edition and hash."""
     old = recorded.standing
     fix_by = old.fix_by if changes.get("outcome", old.outcome) == old.outcome else None
     new = Decision(
@@ -121,8 +137,8 @@ def add_version(uow: UnitOfWork, task: Task, recorded: Recorded, changes: Mappin
         number = new.edition_number
         edition = find_edition(uow.session, recorded.document, number) if number is not None else None
         if edition is not None:
-            said = decided_on(uow.session, recorded.document, edition, new)
-            uow.history.attest(task.instance_id, DECIDED, said, element_id=task.element_id)
+            details = decided_on(uow.session, recorded.document, edition, new)
+            uow.history.attest(task.instance_id, DECIDED, details, element_id=task.element_id)
         _follow_remarks(uow, recorded, new, edition)
         tell_decided(uow.session, recorded.document, new)
         if new.outcome == Outcome.DEFER:
@@ -134,15 +150,15 @@ def _differs(recorded: Recorded, changes: Mapping[str, object]) -> bool:
 
 
 def _follow_remarks(uow: UnitOfWork, recorded: Recorded, new: Decision, edition: Edition | None) -> None:
-    """Let the register hold the observations of the version that stands; what was answered or carried on stays."""
+    """Update the stored remarks to match the new version, keeping any answered or carried-over ones."""
     session, document = uow.session, recorded.document
     assert document is not None
-    wanted = points_of(new.remarks)
-    made = (Observation.document_id == document.id, Observation.decision_id == recorded.standing.id)
-    carried = set(session.scalars(select(Carrying.observation_id).join(Observation).where(*made)))
-    for observation in session.scalars(select(Observation).where(*made).with_for_update()).all():
-        if observation.text in wanted:
-            wanted.remove(observation.text)
+    remarks_to_add = points_of(new.remarks)
+    conditions = (Observation.document_id == document.id, Observation.decision_id == recorded.standing.id)
+    carried = set(session.scalars(select(Carrying.observation_id).join(Observation).where(*conditions)))
+    for observation in session.scalars(select(Observation).where(*conditions).with_for_update()).all():
+        if observation.text in remarks_to_add:
+            remarks_to_add.remove(observation.text)
             observation.decision_id = new.id
         elif observation.state == ObservationState.OPEN and observation.id not in carried:
             session.delete(observation)
@@ -153,6 +169,6 @@ def _follow_remarks(uow: UnitOfWork, recorded: Recorded, new: Decision, edition:
         document=document,
         edition=edition,
     )
-    for remark in wanted:
+    for remark in remarks_to_add:
         observe(session, about, remark, decision=new, now=uow.now)
     session.flush()

@@ -1,4 +1,7 @@
-"""Where the word of a body comes from: a task that was done or left out, once, on the edition that lay before it."""
+"""Verifies that a decision comes from a completed or lawfully skipped task.
+
+The task must concern the same edition, and its decision is recorded only once.
+"""
 
 from __future__ import annotations
 
@@ -20,53 +23,59 @@ from workflows.plans.signing.decision_authority import has_authority, position_o
 from workflows.plans.states import FORWARD, StepState, Subject
 from workflows.processes.decision_tasks import SAYS, tasks_deciding
 
-_MOST_STEPS: Final = 1_000  # of one kind in a cycle
+_MOST_STEPS: Final = 1_000  # per kind of step in a cycle
 _MEETING: Final = "hold_meeting"  # follows every invitation
-_LETTERS: Final = frozenset({"signature", "invitation"})  # whoever returns one has not signed it
+# decision variables for letters, where a refusal means "not signed"
+_LETTERS: Final = frozenset({"signature", "invitation"})
 _REFUSALS: Final = frozenset({Outcome.RETURN, Outcome.REJECT, Outcome.DEFER, Outcome.DISAGREE})
 
 IsKept = Callable[[Step], bool]
-"""Tells whether what a task has said was carried out already."""
+"""A function that returns whether a task's decision has already been carried out."""
 
 
-def ensure_decided(context: HandlerContext, about: About, is_kept: IsKept | None = None) -> Actor:
-    """Return who has taken the decision that a work is about to keep, also where that work is tried again.
+def ensure_decided(context: HandlerContext, about: About, is_recorded: IsKept | None = None) -> Actor:
+    """Return who made the decision that a service task is about to record, including on a retry.
 
-    A word of which no record of decisions is made comes with `is_kept`.
+    Callers pass `is_recorded` for a decision that creates no `Decision` row.
 
     Raises:
-        DecidedByOthers: Nobody with that authority has decided so on this edition, or it is on record already.
+        DecidedByOthers: Nobody with the authority made this decision on this edition, or it is already recorded.
     """
     process, session = context.process, context.session
     work = process.elements[context.element_id].work if process is not None else None
-    if process is None or work is None or (word := SAYS.get(work.type.text)) is None:
+    if process is None or work is None or (variable := SAYS.get(work.type.text)) is None:
         raise _undecided(context, about)
-    deciding = tasks_deciding(process, context.element_id)
-    position = None if word == "announcement" else position_of(session, about.body, about.document)
-    outcome = text(mapping(context.variables.get(word)), "outcome")
+    deciding_elements = tasks_deciding(process, context.element_id)
+    position = None if variable == "announcement" else position_of(session, about.body, about.document)
+    outcome = text(mapping(context.variables.get(variable)), "outcome")
     document_id = about.document.id if about.document is not None else None
-    wanted = select(Step).where(Step.cycle_id == about.cycle.id, Step.process_id == context.process_id)
-    wanted = wanted.where(Step.element_id.in_(deciding)).order_by(Step.id.desc())
-    wanted = wanted.where(Step.document_id.is_(None) | (Step.document_id == document_id))
-    if context.after is not None and (step := session.scalar(wanted.where(Step.task_id == context.after.id))):
+    query = select(Step).where(Step.cycle_id == about.cycle.id, Step.process_id == context.process_id)
+    query = query.where(Step.element_id.in_(deciding_elements)).order_by(Step.id.desc())
+    query = query.where(Step.document_id.is_(None) | (Step.document_id == document_id))
+    if context.after is not None and (step := session.scalar(query.where(Step.task_id == context.after.id))):
         chosen = context.after.outcome
-        is_reversed = chosen in _REFUSALS and (word in _LETTERS or (outcome != chosen and outcome in FORWARD))
+        is_reversed = chosen in _REFUSALS and (variable in _LETTERS or (outcome != chosen and outcome in FORWARD))
         if not is_reversed and has_authority(session, step, position, context.actor, context.now):
             return context.actor
-    elif about.document is not None and about.document.plan_key != context.business_key:  # a national body has many
-        steps = session.scalars(wanted.limit(_MOST_STEPS)).all()
-        if unkept := [one for one in steps if _is_unkept(session, one, about) and _counts(context, one, position)]:
-            return _who_of(context, unkept, about.document)
-    elif step := session.scalar(wanted.where(Step.document_id == document_id).limit(1)):
-        is_void = (word in _LETTERS and step.outcome in _REFUSALS) or (is_kept and is_kept(step))
-        is_said = not is_void and _has_said(session, step, about, outcome) and _is_unkept(session, step, about)
-        if is_said and _counts(context, step, position):
+    # National review has many plans.
+    elif about.document is not None and about.document.plan_key != context.business_key:
+        steps = session.scalars(query.limit(_MOST_STEPS)).all()
+        if unrecorded := [
+            candidate
+            for candidate in steps
+            if _is_unkept(session, candidate, about) and _counts(context, candidate, position)
+        ]:
+            return _who_of(context, unrecorded, about.document)
+    elif step := session.scalar(query.where(Step.document_id == document_id).limit(1)):
+        is_void = (variable in _LETTERS and step.outcome in _REFUSALS) or (is_recorded and is_recorded(step))
+        is_source = not is_void and _has_said(session, step, about, outcome) and _is_unkept(session, step, about)
+        if is_source and _counts(context, step, position):
             return Actor(step.actor, step.capacity or "") if step.actor else context.actor
     raise _undecided(context, about)
 
 
 def _counts(context: HandlerContext, step: Step, position: str | None) -> bool:
-    """Tell whether an earlier task was completed with authority. One that was lawfully skipped needs none."""
+    """Return whether an earlier task was completed with authority. A lawfully skipped task needs none."""
     if step.state != StepState.DONE or step.actor is None:
         return step.outcome == Outcome.SKIPPED
     actor = Actor(step.actor, step.capacity or "")
@@ -82,59 +91,68 @@ def _undecided(context: HandlerContext, about: About) -> DecidedByOthers:
 
 
 def ensure_said_by(context: HandlerContext, body: Body, document: Document) -> Actor:
-    """Return who has said the word of a body on a plan, where the work itself names no edition.
+    """Return who made a body's decision on a plan, for service tasks that name no edition.
 
     Raises:
-        DecidedByOthers: No task has decided so, or its decision is kept already.
+        DecidedByOthers: No task made this decision, or it is already recorded.
     """
     cycle = context.session.get_one(Cycle, document.cycle_id)
     return ensure_decided(context, About(cycle=cycle, body=body, document=document))
 
 
-def ensure_once(context: HandlerContext, document: Document, is_kept: IsKept) -> None:
-    """Refuse a letter or an announcement of a unit that no task has said, or that was carried out already.
+def ensure_once(context: HandlerContext, document: Document, is_recorded: IsKept) -> None:
+    """Check that a task authorised a unit's letter or announcement, and that it is not repeated.
 
     Raises:
-        DecidedByOthers: It is so.
+        DecidedByOthers: No task authorised it, or it has already been carried out.
     """
     cycle = context.session.get_one(Cycle, document.cycle_id)
     about = About(cycle=cycle, body=signer_of(document), subject=Subject.REVIEW, document=document)
-    ensure_decided(context, about, is_kept)
+    ensure_decided(context, about, is_recorded)
 
 
 def has_invited(session: Session, signed: Step) -> bool:
-    """Tell whether a signed invitation has gone out: the meeting has been somebody's task since."""
+    """Return whether a signed invitation was sent, which a later meeting task proves."""
     later = select(Step.id).where(Step.document_id == signed.document_id, Step.id > signed.id)
     return session.scalar(later.where(Step.element_id == _MEETING).limit(1)) is not None
 
 
 def as_decided(context: HandlerContext) -> Mapping[str, object]:
-    """Return what a body has decided, with the task in which it did, and the words that it chose there."""
+    """Return the `decision` variable, with the id and the outcome labels of the deciding task."""
     task = context.after
     source = {"task_id": task.id if task else None, "words": task.words if task else None}
     return {**mapping(context.variables.get("decision")), **source}
 
 
-def _who_of(context: HandlerContext, unkept: Sequence[Step], document: Document) -> Actor:
-    """Return who has done the one of some national tasks that was about a plan; nobody is named who may not have."""
-    home = select(CycleUnit.region).where(CycleUnit.cycle_id == document.cycle_id, CycleUnit.unit == document.unit)
-    seats, outcome = {NATION, context.session.scalar(home)}, text(mapping(context.variables.get("decision")), "outcome")
+def _who_of(context: HandlerContext, unrecorded: Sequence[Step], document: Document) -> Actor:
+    """Return who completed the national task that concerned this plan.
+
+    If the steps do not identify exactly one person, return the context's actor instead of guessing.
+    """
+    region_query = select(CycleUnit.region).where(
+        CycleUnit.cycle_id == document.cycle_id, CycleUnit.unit == document.unit
+    )
+    units, outcome = (
+        {NATION, context.session.scalar(region_query)},
+        text(mapping(context.variables.get("decision")), "outcome"),
+    )
     fitting = [
         step
-        for step in unkept
+        for step in unrecorded
         if step.actor
-        and step.groups.rpartition("@")[2] in seats
+        and step.groups.rpartition("@")[2] in units
         and (not outcome or step.outcome in (None, outcome))
         and (step.done_at is None or document.submitted_at is None or step.done_at >= document.submitted_at)
     ]
-    named = [step for step in fitting if document.title in step.name]  # a task for one plan is called after it
+    named = [step for step in fitting if document.title in step.name]  # A task for one plan is named after it.
     people = {Actor(step.actor or "", step.capacity or "") for step in named or fitting}
     return people.pop() if len(people) == 1 else context.actor
 
 
 def _has_said(session: Session, step: Step, about: About, outcome: str) -> bool:
-    """Tell whether a task has ended with this outcome, on this edition."""
-    is_only_letter = about.edition is None and outcome == Outcome.SIGN  # its step says so also when it is left out
+    """Return whether a task ended with this outcome, on this edition."""
+    # A letter's step also reports SIGN when it is skipped.
+    is_only_letter = about.edition is None and outcome == Outcome.SIGN
     if step.outcome and outcome and step.outcome not in (outcome, Outcome.SKIPPED if is_only_letter else outcome):
         return False
     if about.document is None or about.edition is None or step.done_at is None:
@@ -143,25 +161,30 @@ def _has_said(session: Session, step: Step, about: About, outcome: str) -> bool:
 
 
 def _has_a_basis(session: Session, step: Step, about: About) -> bool:
-    """Tell whether a task was left out by a law or rule, and not only moved away from."""
+    """Return whether a task was skipped on a legal basis, as opposed to bypassed by a move."""
     keys = [about.cycle.code, *([about.document.plan_key] if about.document is not None else [])]
     lawful = select(LeftOutStep.task_id).where(LeftOutStep.business_key.in_(keys), LeftOutStep.legal_basis != "")
     return any(step.task_id in tasks.split() for tasks in session.scalars(lawful.limit(_MOST_STEPS)))
 
 
 def _is_unkept(session: Session, step: Step, about: About) -> bool:
-    """Tell whether a task was done or left out, and nothing of it is on record; not every decision names its task."""
-    is_left_out = step.outcome == Outcome.SKIPPED and _has_a_basis(session, step, about)
+    """Return whether a task was completed or skipped, and its decision is not recorded yet.
+
+    Decisions that do not name their task are matched by plan, body, subject and time.
+    """
+    is_skipped = step.outcome == Outcome.SKIPPED and _has_a_basis(session, step, about)
     if step.state == StepState.OPEN:
-        return is_left_out  # just now
-    if step.state != StepState.DONE and not is_left_out:
+        return is_skipped  # The task is being skipped right now.
+    if step.state != StepState.DONE and not is_skipped:
         return False
-    since = (
+    matches_without_task = (
         Decision.task_id.is_(None)
         & (Decision.document_id == (about.document.id if about.document is not None else None))
         & (Decision.body == about.body)
         & (Decision.subject == about.subject)
         & (Decision.at >= (step.done_at or step.opened_at))
     )
-    kept = select(Decision.id).where(Decision.cycle_id == about.cycle.id, (Decision.task_id == step.task_id) | since)
-    return session.scalar(kept.limit(1)) is None
+    recorded = select(Decision.id).where(
+        Decision.cycle_id == about.cycle.id, (Decision.task_id == step.task_id) | matches_without_task
+    )
+    return session.scalar(recorded.limit(1)) is None

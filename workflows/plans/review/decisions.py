@@ -1,4 +1,4 @@
-"""Decisions of the bodies, each on an edition and its hash, and the register of their observations."""
+"""Records the decisions of bodies, each tied to an edition and its hash, and their remarks."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ from workflows.plans.tracking.decision_notifications import tell_decided
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class About:
-    """What a decision is about: a plan with one of its editions, or (without a document) the cycle's criteria."""
+    """The subject of a decision, which is an edition of a plan or, without a document, the cycle's criteria."""
 
     cycle: Cycle
     body: Body
@@ -46,24 +46,26 @@ class About:
     paper: PaperRecord | None = None  # the letter that reports the decision of an external body
 
 
-def ensure_complete(outcome: str, said: Mapping[str, object]) -> None:
-    """Refuse an outcome that lacks what it asks for; where no observations are asked, the comment stands for them.
+def ensure_complete(outcome: str, answers: Mapping[str, object]) -> None:
+    """Check that an outcome has the reason or remarks that it requires.
+
+    If the form has no field for remarks, the comment counts as the remark.
 
     Raises:
         ReasonRequired: The outcome asks for a reason and there is none.
-        ObservationRequired: It is "with observations" and there is none.
+        ObservationRequired: The outcome is "with observations", but there are none.
     """
-    if outcome in NEEDS_REASON and not text(said, "comment"):
+    if outcome in NEEDS_REASON and not text(answers, "comment"):
         raise ReasonRequired(f"Expected a reason for {outcome}, but there is none.", outcome=outcome)
-    if outcome == Outcome.APPROVE_WITH_OBSERVATIONS and not lines(said.get("observations", said.get("comment"))):
+    if outcome == Outcome.APPROVE_WITH_OBSERVATIONS and not lines(answers.get("observations", answers.get("comment"))):
         raise ObservationRequired
 
 
 def ensure_may_end(cycle: Cycle, body: str) -> None:
-    """Refuse that a national body ends a plan, unless the cycle names it for that.
+    """Check that a national body is the one that the cycle allows to end plans.
 
     Raises:
-        NotTheEndingBody: The cycle names another.
+        NotTheEndingBody: The cycle names another body.
     """
     if body in NATIONAL and body != cycle.ending_body:
         raise NotTheEndingBody(
@@ -75,12 +77,13 @@ def ensure_may_end(cycle: Cycle, body: str) -> None:
 def record(
     session: Session, about: About, decision: object, *, actor: Actor, now: dt.datetime, of_agenda: bool = False
 ) -> Decision:
-    """Record a decision; the edition it was taken on is decided from now on, and its observations are open.
+    """Record a decision, mark its edition as decided, and open its remarks.
 
-    Of one `of_agenda` those beside the plan hear with the others of its meeting (`tell_meeting`).
+    With `of_agenda`, the plan's cluster or member provinces are not notified here. `tell_meeting` notifies them once
+    for the whole meeting.
 
     Raises:
-        NotTheEndingBody: A national body would end a plan, and the cycle names another for that.
+        NotTheEndingBody: A national body would end a plan, but the cycle reserves that for another body.
         ReasonRequired: The outcome asks for a reason and there is none.
         ValueRefused: The outcome is unknown.
     """
@@ -93,14 +96,14 @@ def record(
         raise ReasonRequired(f"Expected a reason for {outcome}, but there is none.", outcome=outcome)
     remarks = lines(values.get("observations"))
     pins = _pins(session, about) if outcome not in {Outcome.SKIPPED, Outcome.RECALLED} else ()
-    objects = {as_remark(pin): pin.uid for pin in pins}
-    remarks += objects
+    uid_by_remark = {as_remark(pin): pin.uid for pin in pins}
+    remarks += uid_by_remark
     if outcome is Outcome.APPROVE_WITH_OBSERVATIONS and not remarks and comment:
         remarks = [comment]
     edition = about.edition
     if edition is not None:
         hold(session, edition)
-    kept = Decision(
+    recorded = Decision(
         cycle_id=about.cycle.id,
         document_id=about.document.id if about.document is not None else None,
         body=about.body,
@@ -120,23 +123,24 @@ def record(
         fix_by=day(values, "fix_by") if outcome in {Outcome.RETURN, Outcome.DEFER} else None,
         paper_id=paper.id if (paper := _paper(session, about)) else None,
     )
-    session.add(kept)
+    session.add(recorded)
     if edition is not None:
         seal(session, edition, EditionState.DECIDED, now=now)
     session.flush()
     if about.document is not None:
         if edition is not None:
-            attest(session, DECIDED, decided_on(session, about.document, edition, kept), by=actor)
-        open_again(session, kept)
+            attest(session, DECIDED, decided_on(session, about.document, edition, recorded), by=actor)
+        open_again(session, recorded)
         for remark in remarks:
-            observe(session, about, remark, decision=kept, now=now).about = objects.get(remark)
+            observe(session, about, remark, decision=recorded, now=now).about = uid_by_remark.get(remark)
         for pin in pins:
-            pin.decision_id = kept.id
-        tell_decided(session, about.document, kept, beside=not of_agenda, letter=text(values, "document_number"))
-    return kept
+            pin.decision_id = recorded.id
+        tell_decided(session, about.document, recorded, beside=not of_agenda, letter=text(values, "document_number"))
+    return recorded
 
 
 def _paper(session: Session, about: About) -> PaperRecord | None:
+    """Return the paper record from which a decision is being entered, if any."""
     if about.body in NATIONAL or about.document is None:
         return about.paper
     step = "decide_review" if about.subject is Subject.REVIEW else SIGNING if about.body in SIGNERS else COMMITTEE
@@ -150,7 +154,7 @@ def _pins(session: Session, about: About) -> Sequence[Pin]:
 
 
 def observe(session: Session, about: About, remark: str, *, decision: Decision | None, now: dt.datetime) -> Observation:
-    """Open an observation: owned by the drafters of the unit, due as `due_year` says."""
+    """Open a remark for the unit's drafters, due in the year that `due_year` calculates."""
     document = about.document
     assert document is not None
     observation = Observation(
@@ -199,7 +203,7 @@ def close_observation(
 
 
 def open_observations(session: Session, unit: str) -> Sequence[Observation]:
-    """Return what the drafter of a unit's next edition still has to answer, oldest first."""
+    """Return the remarks that a unit still has to answer, earliest due first."""
     return session.scalars(
         select(Observation)
         .where(Observation.unit == unit, Observation.state == ObservationState.OPEN)
@@ -208,7 +212,7 @@ def open_observations(session: Session, unit: str) -> Sequence[Observation]:
 
 
 def latest(session: Session, document: Document, body: Body) -> Decision | None:
-    """Return a body's last decision on a plan, None where it has not decided."""
+    """Return a body's last decision on a plan, or None if it has not decided."""
     return session.scalar(
         select(Decision)
         .where(Decision.document_id == document.id, Decision.body == body, Decision.subject == Subject.PLAN)
@@ -218,7 +222,10 @@ def latest(session: Session, document: Document, body: Body) -> Decision | None:
 
 
 def note_outcome(session: Session, document: Document, review: object, *, answered: bool) -> None:
-    """Take the state of a plan from what a national body let it know; a rejection may still be answered by the unit."""
+    """Set a plan's state from a national body's result.
+
+    With `answered`, a rejection only returns the plan, because the unit may still respond to it.
+    """
     values = mapping(review)
     outcome = code(Outcome, values.get("outcome"))
     if outcome is Outcome.RETURN:

@@ -1,6 +1,6 @@
-"""The national review: plans go from the central team to the regions, to ก.น.บ. and to cabinet.
+"""Moves plans through national review: central team, regions, policy committee and Cabinet.
 
-`make_bundle`, `national_item` and `count_rest` serve reviews that began before bundles went side by side.
+`make_bundle`, `national_item` and `count_rest` serve earlier process versions, which handle one batch at a time.
 """
 
 from __future__ import annotations
@@ -29,7 +29,10 @@ from workflows.plans.tracking.plan_status import DEFERRED, REFUSED, WITH_SKIPS, 
 from workflows.plans.tracking.skipped_reviews import skipped_decisions
 
 Answers = Callable[[Document], bool]
-"""Tells whether the diagram of a plan lets its unit answer a rejection; on earlier versions a plan ends with it."""
+"""A function that returns whether a plan's diagram lets its unit answer a rejection.
+
+In earlier process versions, a rejection ends the plan.
+"""
 
 _STATUS_NAMES = {
     ReviewStage.AWAITED: "ยังไม่ส่ง",
@@ -55,22 +58,22 @@ _AFTER = {
 _WAITS_AT = {
     Body.REGIONAL_SUBCOMMITTEE: ReviewStage.SCREENED,
     Body.POLICY_COMMITTEE: ReviewStage.REGIONAL,
-    Body.CABINET: ReviewStage.REGIONAL,  # what cabinet defers, ก.น.บ. presents again
+    Body.CABINET: ReviewStage.REGIONAL,  # the policy committee presents a postponed plan again
 }
 
 
 def open_bundle(session: Session, cycle: Cycle) -> dict[str, object]:
-    """Open the next bundle: which plans are still on their way, and which need no screening any more."""
+    """Open the next batch, and list the unfinished plans with whether each has been screened."""
     cycle.bundle += 1
     by_letter = served(session) != NATION
     cycle.gathering = 0 if by_letter else cycle.bundle
-    awaited = [awaited_plan(one) for one in documents_of(session, cycle) if one.review_stage != ReviewStage.FINAL]
+    awaited = [awaited_plan(plan) for plan in documents_of(session, cycle) if plan.review_stage != ReviewStage.FINAL]
     session.flush()
     return {"bundle": cycle.bundle, "awaited": awaited, "by_letter": by_letter}
 
 
 def awaited_plan(document: Document) -> dict[str, object]:
-    """Return a plan as the review waits for it."""
+    """Describe a plan for the review's list of awaited plans."""
     return {
         "plan_key": document.plan_key,
         "unit": document.unit,
@@ -81,20 +84,20 @@ def awaited_plan(document: Document) -> dict[str, object]:
 
 
 def drop_bundle(session: Session, cycle: Cycle) -> None:
-    """Let the bundle that was opened last never have been: what had closed the one before is taken back."""
+    """Discard the most recently opened batch, because closing the previous one was undone."""
     cycle.bundle -= 1
     session.flush()
 
 
 def intake_now(session: Session, cycle: Cycle) -> list[dict[str, object]]:
-    """Return every plan of a cycle with how far it has come by now, for whoever closes the intake."""
+    """Return every plan of a cycle with its current status, for the person who closes the intake."""
     documents = documents_of(session, cycle)
-    standings = standings_of(session, documents)
-    submitted = {one.id: one.submitted_at for one in documents if standings[one.id] == DocumentState.SUBMITTED}
+    statuses = standings_of(session, documents)
+    submitted = {plan.id: plan.submitted_at for plan in documents if statuses[plan.id] == DocumentState.SUBMITTED}
     for skip in skipped_decisions(session, list(submitted)):
         if skip.document_id and skip.body in NATIONAL and skip.at >= (submitted[skip.document_id] or skip.at):
-            standings[skip.document_id] = Outcome.SKIPPED
-    return [{**awaited_plan(one), "status": _status(one, standings[one.id])} for one in documents]
+            statuses[skip.document_id] = Outcome.SKIPPED
+    return [{**awaited_plan(plan), "status": _status(plan, statuses[plan.id])} for plan in documents]
 
 
 def _came_unsigned(session: Session, document: Document, edition: int | None) -> bool:
@@ -105,7 +108,10 @@ def _came_unsigned(session: Session, document: Document, edition: int | None) ->
 def log_arrival(
     session: Session, cycle: Cycle, document: Document, submission: object, *, actor: Actor, now: dt.datetime
 ) -> dict[str, object]:
-    """Log a plan that came in; one that stays unchanged is noted. It needs no further review, as one that ended."""
+    """Record a plan's arrival. A plan that is unchanged or has ended needs no further review.
+
+    The receipt of an unchanged plan is recorded as noted by the central team.
+    """
     values = mapping(submission)
     unchanged, ended = values.get("unchanged") is True, values.get("ended") is True
     document.review_stage = ReviewStage.FINAL if unchanged or ended else ReviewStage.ARRIVED
@@ -117,25 +123,36 @@ def log_arrival(
         about = About(cycle=cycle, body=Body.CENTRAL_TEAM, subject=Subject.REVIEW, document=document)
         record(session, about, {"outcome": Outcome.NOTE}, actor=actor, now=now)
     session.flush()
-    named, edition = values.get("missing"), number(values, "edition")
-    missing = list(named) if isinstance(named, Sequence) and not isinstance(named, str) else []
+    reported_missing, edition = values.get("missing"), number(values, "edition")
+    missing = (
+        list(reported_missing)
+        if isinstance(reported_missing, Sequence) and not isinstance(reported_missing, str)
+        else []
+    )
     if SIGNED_LETTER not in missing and _came_unsigned(session, document, edition):
         missing.insert(0, SIGNED_LETTER)
     return {
         "edition": edition,
         "missing": missing,
-        "unchanged": unchanged or ended,  # reviews of earlier versions screen whatever is not
+        "unchanged": unchanged or ended,  # earlier process versions screen every plan that is not "unchanged"
         "settled": unchanged or ended,
         "objection": values.get("objection") is True,
-        "recorders": drafters_of(document) if is_external and not (unchanged or ended) else None,  # of the letters
+        # who records the letters
+        "recorders": drafters_of(document) if is_external and not (unchanged or ended) else None,
     }
 
 
 def record_screening(
-    session: Session, cycle: Cycle, document: Document, arrival: object, decision: object, *, actor: Actor,
+    session: Session,
+    cycle: Cycle,
+    document: Document,
+    arrival: object,
+    decision: object,
+    *,
+    actor: Actor,
     now: dt.datetime,
-) -> dict[str, object]:  # fmt: skip
-    """Record the central team's result on one plan; what is returned to the plan's process is its message."""
+) -> dict[str, object]:
+    """Record the central team's result on one plan, and return the message for the plan's process."""
     if text(mapping(decision), "outcome") in CONSENTING:
         ensure_intact(session, document, number(mapping(arrival), "edition"))
     about = About(
@@ -144,37 +161,41 @@ def record_screening(
         document=document,
         edition=_edition(session, document, number(mapping(arrival), "edition")),
     )
-    kept = record(session, about, decision, actor=actor, now=now)
-    document.review_stage = ReviewStage.AWAITED if kept.outcome == Outcome.RETURN else ReviewStage.SCREENED
+    recorded = record(session, about, decision, actor=actor, now=now)
+    document.review_stage = ReviewStage.AWAITED if recorded.outcome == Outcome.RETURN else ReviewStage.SCREENED
     session.flush()
-    return message_of(kept, final=False)
+    return message_of(recorded, final=False)
 
 
 def make_bundle(session: Session, cycle: Cycle) -> dict[str, object]:
-    """Sort the screened plans by region; plans that are missing in a region are named there."""
-    homes = {unit.unit: unit.region for unit in units_of(session, cycle)}
+    """Group the screened plans by region, and name each region's missing plans."""
+    region_by_unit = {unit.unit: unit.region for unit in units_of(session, cycle)}
     regions: dict[str, dict[str, list[object]]] = {}
     for document in documents_of(session, cycle):
-        region = regions.setdefault(homes[document.unit], {"plans": [], "missing": []})
+        region = regions.setdefault(region_by_unit[document.unit], {"plans": [], "missing": []})
         if document.review_stage == ReviewStage.SCREENED:
             region["plans"].append(_item(session, document, Outcome.APPROVE_WITH_OBSERVATIONS))
         elif document.review_stage in (ReviewStage.AWAITED, ReviewStage.ARRIVED):
             region["missing"].append(document.title)
-    found = [{"unit": region, **parts} for region, parts in sorted(regions.items()) if parts["plans"]]
-    return {"regions": found, "more": True}
+    agendas = [{"unit": region, **agenda} for region, agenda in sorted(regions.items()) if agenda["plans"]]
+    return {"regions": agendas, "more": True}
 
 
 def national_item(session: Session, cycle: Cycle) -> dict[str, object]:
-    """Return all plans that passed their region, as the one item of ก.น.บ."""
+    """Return all plans that passed their region, as the policy committee's single agenda item."""
     return {"plans": _items(session, cycle, ReviewStage.REGIONAL, Outcome.APPROVE_WITH_OBSERVATIONS)}
 
 
 def record_outcomes(
     session: Session, cycle: Cycle, body: Body, decision: object, *, answers: Answers, actor: Actor, now: dt.datetime
 ) -> dict[str, object]:
-    """Record an outcome for each plan; returns what each plan is told, and what goes on to cabinet."""
+    """Record an outcome for each plan.
+
+    The result has the message for each plan in `told`. For the policy committee, it also has the plans that go to the
+    Cabinet in `forwarded`.
+    """
     values = mapping(decision)
-    told: list[dict[str, object]] = []
+    messages: list[dict[str, object]] = []
     decided: list[tuple[Document, Decision]] = []
     documents = {document.plan_key: document for document in documents_of(session, cycle)}
     for row in rows(values.get("plans")):
@@ -182,21 +203,21 @@ def record_outcomes(
         about = About(cycle=cycle, body=body, document=document, edition=screened_edition(session, document))
         if row.get("decision") == Outcome.REJECT and not answers(document):
             document.state = DocumentState.REJECTED
-        kept = _record_one(session, about, row, values, actor=actor, now=now)
-        decided.append((document, kept))
-        final = body is Body.CABINET and kept.outcome in FORWARD
+        recorded = _record_one(session, about, row, values, actor=actor, now=now)
+        decided.append((document, recorded))
+        final = body is Body.CABINET and recorded.outcome in FORWARD
         plan = {"plan_key": document.plan_key, "unit": document.unit, "name": document.title}
-        told.append({**plan, "review": message_of(kept, final=final)})
+        messages.append({**plan, "review": message_of(recorded, final=final)})
     session.flush()
     tell_meeting(session, cycle, decided)
-    answer: dict[str, object] = {"told": told}
+    result: dict[str, object] = {"told": messages}
     if body is Body.POLICY_COMMITTEE:
-        answer["forwarded"] = _items(session, cycle, ReviewStage.POLICY, code(Outcome, cycle.cabinet_verb))
-    return answer
+        result["forwarded"] = _items(session, cycle, ReviewStage.POLICY, code(Outcome, cycle.cabinet_verb))
+    return result
 
 
 def count_rest(session: Session, cycle: Cycle) -> dict[str, object]:
-    """Tell whether a further bundle is needed: whoever closed the intake, plans that are left are taken later."""
+    """Return in `more` whether another batch is needed for plans whose review is unfinished."""
     return {"more": any(document.review_stage != ReviewStage.FINAL for document in documents_of(session, cycle))}
 
 
@@ -214,57 +235,63 @@ def _record_one(
     actor: Actor,
     now: dt.datetime,
 ) -> Decision:
+    """Record the decision on one plan of an agenda, and update the plan's review stage."""
     decision = {
         "outcome": row.get("decision"),
         "comment": row.get("comment"),
         "observations": row.get("observations"),
         **{name: meeting.get(name) for name in ("meeting_no", "meeting_date", "fix_by", "task_id", "words")},
     }
-    kept = record(session, about, decision, actor=actor, now=now, of_agenda=True)
+    recorded = record(session, about, decision, actor=actor, now=now, of_agenda=True)
     document = about.document
     assert document is not None
-    if kept.outcome in FORWARD:
+    if recorded.outcome in FORWARD:
         document.review_stage = _AFTER[about.body]
     elif document.state == DocumentState.REJECTED:
         document.review_stage = ReviewStage.FINAL
-    elif kept.outcome in {Outcome.RETURN, Outcome.REJECT}:  # the unit corrects it, objects, or lets it end
+    elif recorded.outcome in {Outcome.RETURN, Outcome.REJECT}:  # the unit corrects it, objects, or lets it end
         document.review_stage = ReviewStage.AWAITED
     else:
         document.review_stage = _WAITS_AT[about.body]
-    return kept
+    return recorded
 
 
-def _status(document: Document, standing: str) -> str:
-    """Return how far a plan has come, in the words of the desk: only one that was never handed in is not sent."""
-    is_on_its_way = standing == DocumentState.SUBMITTED and document.review_stage == ReviewStage.AWAITED
-    stage = ReviewStage.ARRIVED if is_on_its_way else ReviewStage(document.review_stage)
-    return _STANDING_NAMES.get(standing, _STATUS_NAMES[stage])
+def _status(document: Document, status: str) -> str:
+    """Return a plan's status label for the intake. Only a plan never submitted shows as "not sent"."""
+    is_in_transit = status == DocumentState.SUBMITTED and document.review_stage == ReviewStage.AWAITED
+    stage = ReviewStage.ARRIVED if is_in_transit else ReviewStage(document.review_stage)
+    return _STANDING_NAMES.get(status, _STATUS_NAMES[stage])
 
 
 def message_of(decision: Decision, *, final: bool) -> dict[str, object]:
-    """Return a decision as the process of its plan hears it; a postponement `asks` with remarks, or with a date."""
-    said = {"body": decision.body, "outcome": decision.outcome, "comment": decision.comment or None}
+    """Return the message that reports a decision to the plan's process.
+
+    `asks` is true for a postponement with remarks or a deadline, which the unit must answer.
+    """
+    message = {"body": decision.body, "outcome": decision.outcome, "comment": decision.comment or None}
     asks = decision.outcome == Outcome.DEFER and bool(decision.remarks or decision.fix_by)
-    return {**said, "final": final, "fix_by": decision.fix_by, "asks": asks}
+    return {**message, "final": final, "fix_by": decision.fix_by, "asks": asks}
 
 
-def agenda_items(session: Session, documents: Iterable[Document], usual: Outcome) -> list[dict[str, object]]:
+def agenda_items(session: Session, documents: Iterable[Document], default_outcome: Outcome) -> list[dict[str, object]]:
     """Return plans as the agenda of a body shows them."""
-    return [_item(session, document, usual) for document in documents]
+    return [_item(session, document, default_outcome) for document in documents]
 
 
-def _items(session: Session, cycle: Cycle, stage: ReviewStage, usual: Outcome) -> list[dict[str, object]]:
-    return agenda_items(session, (one for one in documents_of(session, cycle) if one.review_stage == stage), usual)
+def _items(session: Session, cycle: Cycle, stage: ReviewStage, default_outcome: Outcome) -> list[dict[str, object]]:
+    return agenda_items(
+        session, (plan for plan in documents_of(session, cycle) if plan.review_stage == stage), default_outcome
+    )
 
 
-def _item(session: Session, document: Document, usual: Outcome) -> dict[str, object]:
+def _item(session: Session, document: Document, default_outcome: Outcome) -> dict[str, object]:
     edition = screened_edition(session, document)
     return {
         "plan_key": document.plan_key,
         "unit": document.unit,
         "name": document.title,
         "edition": edition.number if edition is not None else None,
-        "usual": usual,
+        "usual": default_outcome,
     }
 
 
@@ -273,7 +300,7 @@ def _edition(session: Session, document: Document, edition: int | None) -> Editi
 
 
 def screened_edition(session: Session, document: Document) -> Edition | None:
-    """Return the edition that the central team screened last: the one the higher bodies decide on."""
+    """Return the edition that the central team screened last, on which the higher bodies decide."""
     screened = session.scalar(
         select(Decision.edition_number)
         .where(Decision.document_id == document.id, Decision.body.in_(NATIONAL))

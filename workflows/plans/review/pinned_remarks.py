@@ -1,4 +1,7 @@
-"""Remarks that a reviewing body pins to objects of an edition; with its decision they become observations."""
+"""Remarks that a reviewing body pins to content objects of an edition.
+
+They become `Observation` rows when the body records its decision.
+"""
 
 from __future__ import annotations
 
@@ -27,29 +30,29 @@ class TooManyPins(DomainError):
 
 
 def pending(session: Session, document: Document, edition: int, body: str) -> Sequence[Pin]:
-    """Return what a body has pinned, and no standing decision has taken up yet."""
+    """Return a body's pins on an edition that are not yet part of a current decision."""
     return pending_in(session, {document.id: edition}, body)[document.id]
 
 
 def pending_in(session: Session, editions: Mapping[int, int], body: str) -> dict[int, list[Pin]]:
     """Return `pending` for one edition each of several plans, by the ID of the plan."""
-    taken = select(Decision.id).where(Decision.id == Pin.decision_id, STANDS).exists()
-    wanted = select(Pin).where(Pin.document_id.in_(editions), Pin.edition.in_(set(editions.values())), Pin.body == body)
-    found: dict[int, list[Pin]] = {plan_id: [] for plan_id in editions}
-    for pin in session.scalars(wanted.where(or_(Pin.decision_id.is_(None), ~taken)).order_by(Pin.id)):
+    in_current_decision = select(Decision.id).where(Decision.id == Pin.decision_id, STANDS).exists()
+    query = select(Pin).where(Pin.document_id.in_(editions), Pin.edition.in_(set(editions.values())), Pin.body == body)
+    pins_by_plan: dict[int, list[Pin]] = {plan_id: [] for plan_id in editions}
+    for pin in session.scalars(query.where(or_(Pin.decision_id.is_(None), ~in_current_decision)).order_by(Pin.id)):
         if pin.edition == editions[pin.document_id]:
-            found[pin.document_id].append(pin)
-    return found
+            pins_by_plan[pin.document_id].append(pin)
+    return pins_by_plan
 
 
 def add_pin(session: Session, document: Document, pin: Pin) -> None:
-    """Keep a remark until its body decides; one that is sent twice is kept once.
+    """Store a pinned remark until its body decides. A duplicate is ignored.
 
     Raises:
-        TooManyPins: The edition has as many as it may have.
+        TooManyPins: The edition already has the maximum number of pins.
     """
     others = pending(session, document, pin.edition, pin.body)
-    if any((one.uid, one.text) == (pin.uid, pin.text) for one in others):
+    if any((other.uid, other.text) == (pin.uid, pin.text) for other in others):
         return
     if len(others) >= MOST_PINS:
         raise TooManyPins
@@ -64,5 +67,5 @@ def pinned_in(session: Session, task_id: str) -> list[str]:
 
 
 def as_remark(pin: Pin) -> str:
-    """Return it as registers and letters have it, which show no object beside it."""
+    """Return a pin's text with its object's name, for lists and letters that do not show the object."""
     return f"“{pin.name}”: {pin.text}"

@@ -1,4 +1,4 @@
-"""The task by which a unit answers a postponement follows the record of the body, and the register of remarks."""
+"""Keeps a unit's task of answering a postponement consistent with the decision and its remarks."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 
 def ask_anew(uow: UnitOfWork, document: Document, old: Decision, new: Decision) -> None:
-    """Let a plan hear a corrected postponement again where it changes whether, or by when, its unit answers."""
+    """Resend a corrected postponement to the plan if it changes whether or by when the unit must answer."""
     before, after = message_of(old, final=False), message_of(new, final=False)
     if new.body in NATIONAL and any(before[name] != after[name] for name in ("asks", "fix_by")):
         with uow.as_system():
@@ -29,13 +29,16 @@ def ask_anew(uow: UnitOfWork, document: Document, old: Decision, new: Decision) 
 
 @contextmanager
 def ending_with_last_answer(uow: UnitOfWork, plan_key: str) -> Iterator[None]:
-    """Finish the task where its last remark is settled in the register; one that a colleague has taken stays."""
-    asked = select(Step.task_id).join(Document, Document.id == Step.document_id).where(Document.plan_key == plan_key)
-    asked = asked.where(Step.cycle_id == Document.cycle_id, Step.state == StepState.OPEN)
-    task_id, task = uow.session.scalar(asked.where(Step.element_id == ANSWERS_POSTPONEMENT)), None
+    """Complete the task of answering a postponement if the `with` block settles its last remark.
+
+    A task that a colleague has claimed stays open.
+    """
+    query = select(Step.task_id).join(Document, Document.id == Step.document_id).where(Document.plan_key == plan_key)
+    query = query.where(Step.cycle_id == Document.cycle_id, Step.state == StepState.OPEN)
+    task_id, task = uow.session.scalar(query.where(Step.element_id == ANSWERS_POSTPONEMENT)), None
     if task_id is not None and remarks_to_answer(uow.session, plan_key, before_meeting=True):
         with suppress(TaskNotActive, InstanceNotActive):
-            task = uow.tasks.hold(task_id)  # before the remark, as whoever sends its form does
+            task = uow.tasks.hold(task_id)  # Lock the task before the remark, as submitting its form does.
     yield
     if task is None or remarks_to_answer(uow.session, plan_key, before_meeting=True):
         return

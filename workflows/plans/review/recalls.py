@@ -1,6 +1,7 @@
-"""A body takes back what it has recorded on a plan, to decide otherwise: the plan stands before it again.
+"""Withdraws a body's recorded decision, so that the body can decide on the plan again.
 
-What had come of the decision is withdrawn: the task of the unit, or the plan's place on the agenda of the next body.
+The decision's consequence is withdrawn too. That is either the unit's task or the plan's place on the next body's
+agenda.
 """
 
 from __future__ import annotations
@@ -21,13 +22,14 @@ from workflows.plans.tracking.waiting_for import REVIEW
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-_AWAITS: Final = "await_outcome"  # where the process of a plan stands while the national review has it
+_AWAITS: Final = "await_outcome"  # where a plan's process waits during national review
 
 
 def can_recall(read: UnitOfWork, task: Task, decision: Decision) -> bool:
-    """Tell whether a decision that is open to corrections can be taken back.
+    """Return whether a correctable decision can also be withdrawn.
 
-    What is postponed stands before the body anyway. Reviews of earlier versions cannot let one plan go its own way.
+    A postponed plan returns to the body anyway. Earlier versions of the review process cannot separate one plan from
+    its batch.
     """
     if decision.outcome == Outcome.DEFER:
         return False
@@ -37,13 +39,13 @@ def can_recall(read: UnitOfWork, task: Task, decision: Decision) -> bool:
 
 
 def recall(uow: UnitOfWork, task: Task, decision_id: int, *, why: str) -> None:
-    """Take a decision back; it stays on record, and the body gets a task to decide again.
+    """Withdraw a decision. It stays on record, and the body gets a task to decide again.
 
     Raises:
-        NotAuthorized: The actor does not record for this body.
-        NotCorrectable: Somebody has gone on from it, another version stands, or it cannot be taken back.
-        ReasonRequired: It does not say why.
-        RepairRefused: The plan is paused, or its process has no way back.
+        NotAuthorized: The actor may not record this body's decisions.
+        NotCorrectable: Somebody has acted on the decision, a newer version exists, or it cannot be withdrawn.
+        ReasonRequired: `why` is blank.
+        RepairRefused: The plan is paused, or its process cannot be moved back.
     """
     recorded, _others = hold_open(uow, task, decision_id, why=why)
     decision = recorded.standing
@@ -65,17 +67,20 @@ def recall(uow: UnitOfWork, task: Task, decision_id: int, *, why: str) -> None:
             document.state = DocumentState.SUBMITTED
 
 
-def _go_back(uow: UnitOfWork, decision: Decision, instance_id: str, to: str, why: str) -> None:
-    """End the tasks that have come of a decision, and let their run stand where it stood before."""
-    opened = {step.task_id for step in open_after(uow.session, decision)}
-    tokens = tuple(token.id for token in uow.instances.tokens(instance_id) if token.task in opened)
-    if not tokens:  # the unit has not heard of it yet, and would after the recall
+def _go_back(uow: UnitOfWork, decision: Decision, instance_id: str, target: str, reason: str) -> None:
+    """End the tasks that followed from a decision, and move their instance back to the step `target`."""
+    task_ids = {step.task_id for step in open_after(uow.session, decision)}
+    tokens = tuple(token.id for token in uow.instances.tokens(instance_id) if token.task in task_ids)
+    if not tokens:  # The unit has not received the decision yet, and would receive it after the recall.
         raise NotCorrectable(decision=decision.id)
-    times = {to: TimeChoice.KEEP} if to != _AWAITS else {}  # a recall gains the body no time
-    uow.repairs.carry_out(RepairPlan(instance_id, (RepairStep(RepairAct.REPEAT, tokens, to),), times), reason=why)
+    times = {target: TimeChoice.KEEP} if target != _AWAITS else {}  # A recall keeps the body's deadline.
+    uow.repairs.carry_out(
+        RepairPlan(instance_id, (RepairStep(RepairAct.REPEAT, tokens, target),), times), reason=reason
+    )
 
 
 def _bring_again(uow: UnitOfWork, task: Task, decision: Decision, document: Document) -> None:
+    """Send a plan to the body that withdrew its decision, in a new batch or for a new screening."""
     cycle = uow.session.get_one(Cycle, document.cycle_id)
     if decision.body != Body.CENTRAL_TEAM:
         formed = batches.form(uow.session, cycle, [document], Body(decision.body))

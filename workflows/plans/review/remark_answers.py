@@ -1,4 +1,4 @@
-"""Remarks are answered, or carried on, in the form by which an edition is sent on or a postponement is answered."""
+"""Stores the answers to remarks from the forms that submit an edition or answer a postponement."""
 
 from __future__ import annotations
 
@@ -21,7 +21,10 @@ from workflows.plans.tracking.carried_remarks import carry_on
 
 
 def remarks_to_answer(session: Session, plan_key: str, *, before_meeting: bool = False) -> list[dict[str, object]]:
-    """Return the remarks that are due in a plan and have no answer, as rows of a form; or those of a postponement."""
+    """Return a plan's due, unanswered remarks as form rows.
+
+    With `before_meeting`, return only the remarks of a postponement.
+    """
     return [
         {"id": remark.id, "row_place": remark.id, "text": remark.text}
         for plan in remarks_in(session, [plan_key])
@@ -31,33 +34,35 @@ def remarks_to_answer(session: Session, plan_key: str, *, before_meeting: bool =
 
 
 def keep_answers(session: Session, event: object, now: dt.datetime) -> None:
-    """Keep what a finished task says of remarks, with the edition that it sends on (a listener of the engine).
+    """Store a completed task's answers to remarks, citing the submitted edition (an engine listener).
 
     Raises:
-        EditionCannotAnswer: One is answered by an edition that is not later than it, or was sent back.
-        ProofRequired: One is answered, and it does not say where.
-        ReasonRequired: One is carried on, and it does not say why.
+        EditionCannotAnswer: The edition is not later than the remark, or was sent back.
+        ProofRequired: An answer does not say where the edition addresses the remark.
+        ReasonRequired: A remark is carried over without a reason.
     """
     if not isinstance(event, engine.events.TaskCompleted):
         return
-    said = [row for row in rows(event.variables.get("remark_answers")) if text(row, "how")]
-    document = find_document(session, event.business_key or "") if said else None
+    answers = [row for row in rows(event.variables.get("remark_answers")) if text(row, "how")]
+    document = find_document(session, event.business_key or "") if answers else None
     if document is None:
         return
-    stays = event.element_id == ANSWERS_POSTPONEMENT
-    edition = sent_last(session, document) if stays else number(event.variables, "edition")
+    keeps_edition = event.element_id == ANSWERS_POSTPONEMENT
+    edition = sent_last(session, document) if keeps_edition else number(event.variables, "edition")
     if edition is None:
         return
-    by, due = engine.Actor(event.actor, event.capacity), remarks_to_answer(session, document.plan_key)
-    answerers = answerers_in(session, document)
-    for row in (row for row in said if number(row, "id") in {one["id"] for one in due}):
+    actor, due_remarks = engine.Actor(event.actor, event.capacity), remarks_to_answer(session, document.plan_key)
+    answering_editions = answerers_in(session, document)
+    for row in (row for row in answers if number(row, "id") in {due_remark["id"] for due_remark in due_remarks}):
         remark = session.get_one(Observation, number(row, "id"), with_for_update=True, populate_existing=True)
-        if remark.state != ObservationState.OPEN:  # a colleague was faster: the first proof stands
+        if remark.state != ObservationState.OPEN:  # A colleague answered first, and that answer is kept.
             continue
-        words = text(row, "proof")
+        explanation = text(row, "proof")
         if text(row, "how") == RemarkStanding.CARRIED:
-            carry_on(session, remark, document, reason=words, actor=by, now=now)
-        elif edition not in answerers.of(remark):
+            carry_on(session, remark, document, reason=explanation, actor=actor, now=now)
+        elif edition not in answering_editions.of(remark):
             raise EditionCannotAnswer
         else:
-            close_observation(session, remark, proof=words, document=document, edition=edition, actor=by, now=now)
+            close_observation(
+                session, remark, proof=explanation, document=document, edition=edition, actor=actor, now=now
+            )

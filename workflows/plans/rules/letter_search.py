@@ -11,6 +11,6 @@ from workflows.core.form_values import text
 
 
 def keep_letter_number(session: Session, event: object, now: dt.datetime) -> None:  # noqa: ARG001
-    """Give the number to the search (a listener of the engine)."""
+    """Add a completed task's letter number to the search index (an engine listener)."""
     if isinstance(event, engine.events.TaskCompleted) and (number := text(event.variables, "document_number")):
         engine.find_task_by(session, event.task_id, number)

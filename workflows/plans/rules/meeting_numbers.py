@@ -1,4 +1,4 @@
-"""The number of a meeting has one spelling, however it was typed."""
+"""Normalises meeting numbers to one spelling."""
 
 from __future__ import annotations
 
@@ -11,6 +11,6 @@ _NUMBER: Final = re.compile(r"(พิเศษ)? ?([0-9]{1,3})/([0-9]{4})")
 
 
 def meeting_number(typed: str) -> str:
-    """Return 1/2570 for ๑/๒๕๗๐ and 01/2570; what earlier forms took, and is no such number, stays as it is."""
-    found = _NUMBER.fullmatch(canonical(typed))
-    return f"{found[1] or ''} {int(found[2])}/{found[3]}".strip() if found else typed
+    """Return 1/2570 for ๑/๒๕๗๐ or 01/2570. Other text, which earlier forms accepted, is unchanged."""
+    match = _NUMBER.fullmatch(canonical(typed))
+    return f"{match[1] or ''} {int(match[2])}/{match[3]}".strip() if match else typed

@@ -1,4 +1,4 @@
-"""Finds the paper record that a task or decision comes from, and gives its form in the audit trail."""
+"""Finds the paper record that a task or decision comes from, and formats it for the audit trail."""
 
 from __future__ import annotations
 
@@ -26,12 +26,12 @@ def paper_of_task(session: Session, task_id: str) -> PaperRecord | None:
 
 
 def is_from_paper(session: Session, task_id: str) -> bool:
-    """Tell whether a task has a paper record."""
+    """Return whether a task has a paper record."""
     return paper_of_task(session, task_id) is not None
 
 
 def is_before_adoption(session: Session, task_id: str) -> bool:
-    """Tell whether a task is on record as done before its unit adopted the installation."""
+    """Return whether a task is recorded as done before its unit adopted the installation."""
     paper = paper_of_task(session, task_id)
     return paper is not None and paper.kind == PaperKind.BEFORE_ADOPTION
 

@@ -1,4 +1,4 @@
-"""Tells the two families of plans apart: development plans with their revisions, and annual action plans.
+"""Distinguishes two families of plans: development plans with their revisions, and annual action plans.
 
 A unit has one of each in the same year, and they share projects. A query that picks an earlier, later or current plan,
 or that adds up projects over plans, must therefore stay within one family.
@@ -25,12 +25,12 @@ def in_family(kind: str) -> ColumnElement[bool]:
 
 
 def plans_in_family(kind: str) -> ColumnElement[bool]:
-    """Return the same condition for a `Document`."""
+    """Return the condition that a `Document` belongs to the same family as cycles of a kind."""
     return Document.cycle_id.in_(select(Cycle.id).where(in_family(kind)).correlate(None))
 
 
 def remarks_in_family(kind: str) -> ColumnElement[bool]:
-    """Return the same condition for an `Observation`, by the plan on which it was made."""
+    """Return the condition that an `Observation` was made on a plan of that family."""
     plan = select(Document.id).where(Document.id == Observation.document_id, plans_in_family(kind))
     return plan.correlate(Observation).exists()
 
@@ -55,7 +55,7 @@ def kind_of(session: Session, document: Document) -> str:
 
 
 def concerns(session: Session, remark: Observation, document: Document) -> bool:
-    """Tell whether a remark was made on a plan of the same unit and family."""
+    """Return whether a remark was made on a plan of the same unit and family."""
     origin = session.get_one(Document, remark.document_id)
     return remark.unit == document.unit and origin.is_action_plan == document.is_action_plan
 

@@ -20,7 +20,7 @@ class Stage:
 
     code: str
     name: str
-    due_step: str  # of the calendar; empty where the stage has no date of its own
+    due_step: str  # the calendar step; empty if the stage has no date of its own
 
 
 _PROVINCE: Final = (
@@ -66,12 +66,15 @@ ANSWERS_REJECTION: Final = "answer_rejection"
 CORRECTING: Final = "correct"
 """The task in which a unit corrects a plan that a national body has returned."""
 ANSWERS_POSTPONEMENT: Final = "answer_postponement"
-"""The task in which a unit answers what a body has asked with a postponement; its next meeting does not wait."""
+"""The task in which a unit answers a body's postponement. The next meeting does not wait for it."""
 STAGE_NAMES: Final[Mapping[str, str]] = {stage.code: stage.name for stage in (*BOARD_STAGES, *_REQUEST)}
 
 
 def shown_in(stage: str, element_id: str) -> str:
-    """Return the stage in which a task is shown: until a unit has answered a rejection, nothing is drafted again."""
+    """Return the stage in which a task is shown.
+
+    Answering a rejection belongs to the review stage, because redrafting starts only afterwards.
+    """
     return "review" if element_id == ANSWERS_REJECTION else stage
 
 
@@ -81,13 +84,13 @@ def board_stages(kind: str) -> tuple[Stage, ...]:
 
 
 def stages_of(level: Level, kind: str, *, feeds_cluster: bool) -> tuple[Stage, ...]:
-    """Return the stages of a plan in a kind of cycle; `feeds_cluster` when its cluster is in the cycle."""
+    """Return a plan's stages in a kind of cycle. `feeds_cluster` means that its cluster is in the cycle."""
     if kind == CycleKind.ACTION_PLAN:
         return (*_REQUEST, *STAGES[level][-4:])
-    left_out = set() if kind == CycleKind.REVISION else {"review_decision"}
+    omitted = set() if kind == CycleKind.REVISION else {"review_decision"}
     if level is Level.PROVINCE and not feeds_cluster:
-        left_out.add("cluster_inputs")
-    return tuple(stage for stage in STAGES[level] if stage.code not in left_out)
+        omitted.add("cluster_inputs")
+    return tuple(stage for stage in STAGES[level] if stage.code not in omitted)
 
 
 def steps_of(kind: str) -> tuple[CalendarStep, ...]:
@@ -100,11 +103,11 @@ def steps_of(kind: str) -> tuple[CalendarStep, ...]:
 def usual_calendar(
     start: dt.date, days_off: DaysOff = _WEEKENDS, *, kind: str = CycleKind.REVISION
 ) -> list[dict[str, object]]:
-    """Return the rows of a calendar that starts on a day, on working days, to be changed by whoever issues it."""
+    """Return a default calendar from a start date, with due dates on working days, for the issuer to edit."""
     dues = {step: days_off.next_working(start + dt.timedelta(days=step.days)) for step in steps_of(kind)}
     return [calendar_row(step, due) for step, due in dues.items()]
 
 
 def calendar_row(step: CalendarStep, due: dt.date) -> dict[str, object]:
-    """Return a row of a calendar as forms show it: the step, the one that comes before it in any case, and the date."""
+    """Return a calendar row for forms, with the step, its required predecessor and its due date."""
     return {"step": step.code, "label": step.name, "after": CALENDAR_NAMES.get(step.after), "due": due}

@@ -1,4 +1,4 @@
-"""Who opens and manages a cycle, and which units may take part in it."""
+"""Checks who may open and manage a cycle, and which units may take part in it."""
 
 from __future__ import annotations
 
@@ -21,19 +21,22 @@ if TYPE_CHECKING:
 
 
 def may_open_cycle(session: Session, groups: Collection[str]) -> bool:
-    """Tell whether these positions may open a cycle."""
+    """Return whether these positions may open a cycle."""
     return may("start", groups) or is_own_planner(session, groups)
 
 
 def is_own_cycle(session: Session, groups: Collection[str], cycle: Cycle) -> bool:
-    """Tell whether these positions plan for the served unit, and the cycle has no unit outside it."""
+    """Return whether these positions plan for the served unit, and the cycle has no unit outside it."""
     if not is_own_planner(session, groups):
         return False
-    return {one.unit for one in units_of(session, cycle)} <= (staffed_units(session) or frozenset())
+    return {member.unit for member in units_of(session, cycle)} <= (staffed_units(session) or frozenset())
 
 
 def managing(uow: UnitOfWork, cycle: Cycle) -> AbstractContextManager[None]:
-    """Let the engine move tasks and send messages for the planner of this cycle. It checks all others as usual."""
+    """Return a context in which the cycle's own planner moves tasks and sends messages as the system.
+
+    For every other user, the engine checks permissions as usual.
+    """
     groups = Directory().groups_of(uow.session, uow.actor, uow.now)
     return uow.as_system() if is_own_cycle(uow.session, groups, cycle) else nullcontext()
 
@@ -41,6 +44,6 @@ def managing(uow: UnitOfWork, cycle: Cycle) -> AbstractContextManager[None]:
 def ensure_served(session: Session, units: Iterable[UnitOfCycle], at: dt.datetime) -> None:
     """Raise `CycleRefused` if one of these units is external."""
     served = served_units(session, at)
-    external = ", ".join(one.unit for one in units if served is not None and one.unit not in served)
+    external = ", ".join(member.unit for member in units if served is not None and member.unit not in served)
     if external:
         raise CycleRefused(f"Expected units that this installation serves, but got {external}.", unit=external)

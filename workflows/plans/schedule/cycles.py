@@ -1,4 +1,4 @@
-"""Cycles: open one, give it its calendar, issue it to its units, re-issue a due date with its reason, close it."""
+"""Creates, issues and closes planning cycles, and sets and reschedules their due dates."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ _CODES = {CycleKind.NEW_PLAN: "NEW", CycleKind.REVISION: "REV", CycleKind.ACTION
 
 @dataclass(frozen=True, slots=True)
 class UnitOfCycle:
-    """A province or cluster chosen for a cycle, with what must stay as it was when the cycle was opened."""
+    """A province or cluster chosen for a cycle, with its details as they were when the cycle was opened."""
 
     unit: str
     level: Level
@@ -43,7 +43,7 @@ class UnitOfCycle:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class NewCycle:
-    """What somebody who opens a cycle says."""
+    """The settings with which a cycle is opened."""
 
     fiscal_year: int
     kind: CycleKind
@@ -54,18 +54,18 @@ class NewCycle:
     notice_days: int = USUAL_NOTICE_DAYS
     ending_body: Body = Body.CABINET
     announced: bool = False
-    """Its criteria are known by circular already: they are recorded, not drafted and resolved here."""
+    """Whether a circular already announced the criteria, so they are only recorded here and not decided."""
     first_step: str = ""
     """The calendar step with which a unit starts mid-cycle in its own installation; earlier steps get no date."""
 
     @property
     def code(self) -> str:
-        """The cycle's code, by which its process is known."""
+        """The cycle's code, which is the business key of its process."""
         return f"FY{self.fiscal_year}-{_CODES[self.kind]}"
 
     @property
     def name(self) -> str:
-        """The cycle's name as it is written."""
+        """The cycle's Thai display name."""
         if self.kind is CycleKind.ACTION_PLAN:
             return f"แผนปฏิบัติราชการประจำปีงบประมาณ พ.ศ. {self.fiscal_year}"
         plan = f"แผนพัฒนา พ.ศ. {self.plan_from}–{self.plan_to}"
@@ -87,7 +87,7 @@ def unit_of_cycle(session: Session, code: str, at: dt.datetime) -> UnitOfCycle:
 
 @once_per_reading
 def find_cycle(session: Session, code: str) -> Cycle | None:
-    """Return a cycle by its code, None where there is none."""
+    """Return a cycle by its code, or None if there is none."""
     return session.scalar(select(Cycle).where(Cycle.code == code))
 
 
@@ -104,10 +104,10 @@ def get_cycle(session: Session, code: str) -> Cycle:
 
 
 def create_cycle(session: Session, new: NewCycle, *, actor: Actor, now: dt.datetime) -> Cycle:
-    """Write a cycle with its units; its process is started by the caller in the same unit of work.
+    """Store a cycle with its units. The caller starts its process in the same unit of work.
 
     Raises:
-        CycleRefused: It exists, has no units, or its settings do not fit.
+        CycleRefused: The cycle already exists, has no units, or has invalid settings.
     """
     if find_cycle(session, new.code) is not None:
         raise CycleRefused(f"Expected a new cycle, but {new.code} exists.", cycle=new.code)
@@ -143,43 +143,50 @@ def create_cycle(session: Session, new: NewCycle, *, actor: Actor, now: dt.datet
 
 
 def add_units(session: Session, cycle: Cycle, units: Iterable[UnitOfCycle], *, joining: int) -> list[CycleUnit]:
-    """Write down that units are in a cycle."""
+    """Add units to a cycle."""
     added = [
         CycleUnit(
-            cycle_id=cycle.id, unit=unit.unit, level=unit.level, name=unit.name, region=unit.region,
-            cluster=unit.cluster, joining=joining,
+            cycle_id=cycle.id,
+            unit=unit.unit,
+            level=unit.level,
+            name=unit.name,
+            region=unit.region,
+            cluster=unit.cluster,
+            joining=joining,
         )
         for unit in units
-    ]  # fmt: skip
+    ]
     session.add_all(added)
     session.flush()
     return added
 
 
 def set_calendar(session: Session, cycle: Cycle, calendar: object) -> None:
-    """Take the due date of every step from the rows of the criteria form; none is a day off in any unit of the cycle.
+    """Store the due dates from the criteria form, moving them off the holidays of the cycle's units.
 
-    What somebody must do by a day on which offices are closed is due on the next working day: Administrative
-    Procedure Act 2539, s. 64.
+    Under section 64 of the Administrative Procedure Act, B.E. 2539, a deadline on a day when offices are closed moves
+    to the next working day.
 
     Raises:
         CalendarRefused: A step is unknown or has no date.
     """
-    given = {text(row, "step"): day(row, "due") for row in rows(calendar)}
-    unknown = given.keys() - CALENDAR_NAMES.keys()
-    missing = [step.name for step in required_steps(session, cycle, given) if given.get(step.code) is None]
+    dates_by_step = {text(row, "step"): day(row, "due") for row in rows(calendar)}
+    unknown = dates_by_step.keys() - CALENDAR_NAMES.keys()
+    missing = [
+        step.name for step in required_steps(session, cycle, dates_by_step) if dates_by_step.get(step.code) is None
+    ]
     if unknown or missing:
         wrong = ", ".join([*sorted(unknown), *missing])
         raise CalendarRefused(f"Expected a date for every step, but not so for: {wrong}.", steps=wrong)
     days_off = days_off_of(session, cycle)
-    known = {due.step: due for due in session.scalars(select(CycleDue).where(CycleDue.cycle_id == cycle.id))}
-    for step in (each.code for each in steps_of(cycle.kind) if given.get(each.code)):
-        when = given[step]
-        assert when is not None
-        moment = end_of(days_off.next_working(when))
-        if step in known:
-            # Before the circular nothing was promised yet: the draft calendar simply changes.
-            known[step].original_due = known[step].due = moment
+    stored_dues = {due.step: due for due in session.scalars(select(CycleDue).where(CycleDue.cycle_id == cycle.id))}
+    for step in (calendar_step.code for calendar_step in steps_of(cycle.kind) if dates_by_step.get(calendar_step.code)):
+        due_date = dates_by_step[step]
+        assert due_date is not None
+        moment = end_of(days_off.next_working(due_date))
+        if step in stored_dues:
+            # Dates are not binding before the circular, so the original date changes too.
+            stored_dues[step].original_due = stored_dues[step].due = moment
         else:
             session.add(CycleDue(cycle_id=cycle.id, step=step, unit="", original_due=moment, due=moment))
     session.flush()
@@ -192,7 +199,7 @@ def days_off_of(session: Session, cycle: Cycle) -> DaysOff:
 
 
 def issue(session: Session, cycle: Cycle, circular: object) -> list[Document]:
-    """Issue the circular and open a file for the plan of every unit."""
+    """Record the circular and create the plan of every unit."""
     values = mapping(circular)
     cycle.state = CycleState.ISSUED
     cycle.circular_number = text(values, "number") or None
@@ -201,7 +208,7 @@ def issue(session: Session, cycle: Cycle, circular: object) -> list[Document]:
 
 
 def open_plans(session: Session, cycle: Cycle, units: Iterable[CycleUnit]) -> list[Document]:
-    """Open a file for the plan of each of these units."""
+    """Create a plan for each of these units."""
     documents = []
     for unit in units:
         document = Document(
@@ -222,19 +229,19 @@ def open_plans(session: Session, cycle: Cycle, units: Iterable[CycleUnit]) -> li
 
 
 def close(session: Session, cycle: Cycle) -> None:
-    """Close a cycle whose plans are all at their end."""
+    """Close a cycle whose plans have all ended."""
     cycle.state = CycleState.CLOSED
     session.flush()
 
 
 def due_row(session: Session, cycle: Cycle, step: str, unit: str) -> CycleDue | None:
-    """Return the due date of a step: the unit's own, else that of all."""
-    found = session.scalars(
+    """Return a unit's own due date for a step, or else the date that applies to all units."""
+    dues = session.scalars(
         select(CycleDue)
         .where(CycleDue.cycle_id == cycle.id, CycleDue.step == step, CycleDue.unit.in_(["", unit]))
         .order_by(CycleDue.unit.desc())
     )
-    return found.first()
+    return dues.first()
 
 
 def reissue(
@@ -250,7 +257,7 @@ def reissue(
     unit: str = "",
     withdraws: int | None = None,
 ) -> CycleReissue:
-    """Give a step another due date, for all units or for one; it may have passed already. Nothing is forgotten.
+    """Reschedule a step for all units or for one, and record the change. The date may have passed.
 
     Raises:
         ReasonRequired: There is no reason or no order.
@@ -261,12 +268,12 @@ def reissue(
     row = due_row(session, cycle, step, unit)
     if row is None:
         raise CalendarRefused(f"Expected a step of the calendar, but {step!r} is none.", steps=step)
-    session.refresh(row, with_for_update=True)  # whoever gives it anew at the same moment comes after
+    session.refresh(row, with_for_update=True)  # The lock serialises concurrent reschedulings.
     if row.unit != unit:
         row = CycleDue(cycle_id=cycle.id, step=step, unit=unit, original_due=row.original_due, due=row.due)
         session.add(row)
         session.flush()
-    kept = CycleReissue(
+    change = CycleReissue(
         due_id=row.id,
         old_due=row.due,
         new_due=end_of(as_day(due)),
@@ -277,17 +284,17 @@ def reissue(
         at=now,
         withdraws=withdraws,
     )
-    session.add(kept)
-    row.due, row.follows = kept.new_due, False
+    session.add(change)
+    row.due, row.follows = change.new_due, False
     if not unit:
-        same = (CycleDue.cycle_id == cycle.id, CycleDue.step == step, CycleDue.follows)
-        session.execute(update(CycleDue).where(*same).values(due=kept.new_due))
+        followers = (CycleDue.cycle_id == cycle.id, CycleDue.step == step, CycleDue.follows)
+        session.execute(update(CycleDue).where(*followers).values(due=change.new_due))
     session.flush()
-    return kept
+    return change
 
 
 def calendar_rows(session: Session, cycle: Cycle) -> list[dict[str, object]]:
-    """Return the calendar as it stands, for the process and its forms."""
+    """Return the current calendar as rows for the process and its forms."""
     dues = session.scalars(select(CycleDue).where(CycleDue.cycle_id == cycle.id, CycleDue.unit == ""))
     by_step = {due.step: as_day(due.due) for due in dues}
     return [calendar_row(step, by_step[step.code]) for step in steps_of(cycle.kind) if step.code in by_step]
@@ -304,18 +311,18 @@ def plan_key(cycle: str, unit: str) -> str:
 
 
 def plans_to_start(session: Session, cycle: Cycle, documents: Iterable[Document]) -> dict[str, list[dict[str, object]]]:
-    """Return what the cycle's process needs to start the plans: provinces and clusters."""
+    """Return the lists of provinces and clusters from which the cycle's process starts the plans."""
     units = {unit.unit: unit for unit in units_of(session, cycle)}
     provinces: list[dict[str, object]] = []
-    groups: list[dict[str, object]] = []
+    clusters: list[dict[str, object]] = []
     for document in documents:
         row: dict[str, object] = {"unit": document.unit, "plan_key": document.plan_key, "name": document.title}
         if document.level == Level.CLUSTER:
-            groups.append(row)
+            clusters.append(row)
             continue
-        home = units[document.unit].cluster or ""
-        provinces.append(row | {"cluster_key": plan_key(cycle.code, home) if home in units else None})
-    return {"provinces": provinces, "clusters": groups}
+        cluster = units[document.unit].cluster or ""
+        provinces.append(row | {"cluster_key": plan_key(cycle.code, cluster) if cluster in units else None})
+    return {"provinces": provinces, "clusters": clusters}
 
 
 def _title(cycle: Cycle, unit: CycleUnit) -> str:

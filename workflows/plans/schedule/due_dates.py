@@ -1,4 +1,4 @@
-"""Due dates as diagrams write them: a step of the cycle's calendar, or what the working-day calendar understands."""
+"""Resolves the due dates in diagrams, using the cycle's calendar or the working-day calendar."""
 
 from __future__ import annotations
 
@@ -18,18 +18,21 @@ from workflows.plans.schedule.imposed_dates import date_to_be_back, last_day_of_
 from workflows.processes.cycle_dates import CycleDate, read_cycle_date
 
 WITHOUT_DATE: Final = Period(10, Unit.WORKING)
-"""Before the calendar is issued nothing is promised; a task without any date would never be looked at."""
+"""The period for a task whose calendar step has no date yet. A task without a due date would be overlooked."""
 
 NOTICE_OF: Final = "gives_notice_of"
-"""A variable of a task: the day of a meeting of which it gives notice. It is due in time for that."""
+"""The task variable with the date of a meeting that the task announces. The task is due in time to give notice."""
 
 PREPARES: Final = "prepares"
-"""A variable of a task: the date of the calendar (`cycle:consultation`) that it works for. It is not due later."""
+"""The task variable naming the calendar date that the task prepares for, such as `cycle:consultation`.
+
+The task is due on that date at the latest.
+"""
 
 UNAFFECTED_BY_RETURN: Final = frozenset({"cluster_inputs", "announcement"})
 _DAY_BEFORE: Final = str(Period(-1, Unit.WORKING))
 
-# The unit's own date of a step, else that of all.
+# Selects the unit's own date for a step, or else the date that applies to all units.
 _DUE: Final = Prepared(
     select(CycleDue.due, CycleDue.original_due)
     .join(Cycle, Cycle.id == CycleDue.cycle_id)
@@ -41,66 +44,69 @@ _DUE: Final = Prepared(
 
 
 class _Spelled(str):
-    """A due date as `spell` has left it: no other day holds in its place."""
+    """A due date that `spell` has already checked, so no imposed date overrides it."""
 
     __slots__ = ()
 
 
 class CycleDueDates:
-    """Answers `cycle:<step>`, and days before or after it, from the cycle's calendar as it stands; else another one."""
+    """Resolves `cycle:<step>` dates, with optional offsets, and passes other dates to another calendar."""
 
     def __init__(self, otherwise: DueDateCalendar) -> None:
         self._otherwise = otherwise
 
     def resolve(self, session: Session, value: object, *, now: dt.datetime, variables: Variables) -> dt.datetime:
-        """Return the due moment in UTC: when the day of the step is over in the unit.
+        """Return the due time in UTC, which is the end of the due day in the unit.
 
-        What was read for a date that was spelled is not read again.
+        For a value that `spell` returned, the imposed dates are not read again.
         """
-        bound = None if isinstance(value, CountedDate | _Spelled) else self._bound(session, value, now, variables)
-        return self._resolve(session, bound or value, now, variables)
+        imposed = None if isinstance(value, CountedDate | _Spelled) else self._bound(session, value, now, variables)
+        return self._resolve(session, imposed or value, now, variables)
 
     def _bound(self, session: Session, value: object, now: dt.datetime, variables: Variables) -> str | None:
-        """Return the day that holds in the place of a due date, where one does.
+        """Return the ISO date that overrides a due date, or None if there is none.
 
-        The date that a body has set replaces those of the calendar until the plan is handed in again. A period ends
-        on that date at the latest, else on that of the step that it prepares, and in time for the notice of a meeting.
+        A resubmission date set by a body replaces the calendar's dates until the plan is submitted again. A period ends
+        no later than that date or, without one, than the date of the step that it prepares. It also ends in time to
+        give notice of a meeting.
         """
-        named, plan = read_cycle_date(value), text(variables, "plan_key")
-        is_on_the_way = named.step not in UNAFFECTED_BY_RETURN if named else read_period(value) is not None
-        if not plan or not is_on_the_way:
+        cycle_date, plan = read_cycle_date(value), text(variables, "plan_key")
+        can_be_overridden = (
+            cycle_date.step not in UNAFFECTED_BY_RETURN if cycle_date else read_period(value) is not None
+        )
+        if not plan or not can_be_overridden:
             return None
-        back = self._return_day(session, plan)
-        ends = (back or self._prepared(session, now, variables), self._notice(session, now, variables))
-        last = min(filter(None, ends), default=None)
-        if last is None:
+        resubmit_by = self._return_day(session, plan)
+        limits = (resubmit_by or self._prepared(session, now, variables), self._notice(session, now, variables))
+        earliest_limit = min(filter(None, limits), default=None)
+        if earliest_limit is None:
             return None
-        if (named and back) or last < day_of(self._resolve(session, value, now, variables)):
-            return last.isoformat()
+        if (cycle_date and resubmit_by) or earliest_limit < day_of(self._resolve(session, value, now, variables)):
+            return earliest_limit.isoformat()
         return None
 
     def _prepared(self, session: Session, now: dt.datetime, variables: Variables) -> dt.date | None:
-        """Return the day of the step that a task prepares; one that has passed leaves the task its own period."""
+        """Return the date of the step that a task prepares, or None if there is none or it has passed."""
         step = text(variables, PREPARES)
         day = day_of(self._resolve(session, step, now, variables)) if read_cycle_date(step) else None
         return day if day is not None and day >= day_of(now) else None
 
     def _notice(self, session: Session, now: dt.datetime, variables: Variables) -> dt.date | None:
-        """Return the last working day that gives notice of a meeting; today, where only days off are left for it."""
+        """Return the last working day to give notice of a meeting, or today if only holidays remain."""
         meeting = day_in(variables, NOTICE_OF)
-        last = last_day_of_notice(session, text(variables, "cycle"), meeting) if meeting else None
-        if last is None:
+        last_day = last_day_of_notice(session, text(variables, "cycle"), meeting) if meeting else None
+        if last_day is None:
             return None
-        after = end_of(last + dt.timedelta(days=1))
-        working = day_of(self._otherwise.resolve(session, _DAY_BEFORE, now=after, variables=variables))
-        return max(working, min(day_of(now), last))
+        day_after = end_of(last_day + dt.timedelta(days=1))
+        last_working_day = day_of(self._otherwise.resolve(session, _DAY_BEFORE, now=day_after, variables=variables))
+        return max(last_working_day, min(day_of(now), last_day))
 
     def _resolve(self, session: Session, value: object, now: dt.datetime, variables: Variables) -> dt.datetime:
         if isinstance(value, CountedDate):
             now = end_of(value.since)
             value = str(value.period)
-        elif (named := read_cycle_date(value)) is not None:
-            day, period = self._read(session, named, now, variables)
+        elif (cycle_date := read_cycle_date(value)) is not None:
+            day, period = self._read(session, cycle_date, now, variables)
             if period is None:
                 value = day
             else:
@@ -108,12 +114,12 @@ class CycleDueDates:
         return self._otherwise.resolve(session, value, now=now, variables=variables)
 
     def spell(self, session: Session, value: object, *, now: dt.datetime, variables: Variables) -> object:
-        """Return a due date with what it was counted by, where the calendars tell that."""
-        if (bound := self._bound(session, value, now, variables)) is not None:
-            return bound
-        named = read_cycle_date(value)
-        if named is not None:
-            day, period = self._read(session, named, now, variables)
+        """Return a due date together with how it was calculated, if the calendars provide that."""
+        if (imposed := self._bound(session, value, now, variables)) is not None:
+            return imposed
+        cycle_date = read_cycle_date(value)
+        if cycle_date is not None:
+            day, period = self._read(session, cycle_date, now, variables)
             if period is None:
                 return _Spelled(value)
             return CountedDate(str(value), replace(period, whose=period.whose or text(variables, "unit")), day)
@@ -122,21 +128,21 @@ class CycleDueDates:
         return _Spelled(value) if isinstance(value, str) else value
 
     def _read(
-        self, session: Session, named: CycleDate, now: dt.datetime, variables: Variables
+        self, session: Session, cycle_date: CycleDate, now: dt.datetime, variables: Variables
     ) -> tuple[dt.date, Period | None]:
-        """Return the day of a step, and what is counted from it: nothing where an order says the very day."""
-        found = self._calendar_day(session, named.step, variables)
-        if found is None:
+        """Return a step's date and the period to count from it. The period is None if an order set the exact day."""
+        calendar_day = self._calendar_day(session, cycle_date.step, variables)
+        if calendar_day is None:
             return day_of(now), WITHOUT_DATE
-        day, by_order = found
-        return day, named.distance or (None if by_order else THAT_DAY)
+        day, by_order = calendar_day
+        return day, cycle_date.distance or (None if by_order else THAT_DAY)
 
     def _calendar_day(self, session: Session, step: str, variables: Variables) -> tuple[dt.date, bool] | None:
         """Return the date of a step in the cycle's calendar, and whether an order has changed it."""
         session.flush()  # the calendar may have been set in this very transaction
-        asked = {"cycle": text(variables, "cycle"), "step": step, "unit": text(variables, "unit")}
-        found = _DUE.row(session.connection(), asked)
-        return None if found is None else (day_of(found["due"]), found["due"] != found["original_due"])
+        parameters = {"cycle": text(variables, "cycle"), "step": step, "unit": text(variables, "unit")}
+        row = _DUE.row(session.connection(), parameters)
+        return None if row is None else (day_of(row["due"]), row["due"] != row["original_due"])
 
     def _return_day(self, session: Session, plan_key: str) -> dt.date | None:
         return date_to_be_back(session, plan_key)

@@ -1,4 +1,4 @@
-"""Dates that bind a task more than its diagram: that of a body which returned the plan, the notice of a meeting."""
+"""Reads the dates that override a diagram's due dates: resubmission deadlines and meeting notice."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ _RETURN_DATES: Final = (
 
 
 def date_to_be_back(session: Session, plan_key: str) -> dt.date | None:
-    """Return by when a body wants a plan back; None where it has set no date, or has the plan again."""
+    """Return the date by which a plan must be resubmitted, or None if none is set or it was resubmitted."""
     return dates_to_be_back(session, [plan_key]).get(plan_key)
 
 

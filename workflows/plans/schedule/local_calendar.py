@@ -32,8 +32,8 @@ def own_steps(unit: str, kind: str, first_step: str = "") -> list[CalendarStep]:
     """Return the steps that need a date: the unit's own from `first_step` on, and its exchanges with other bodies."""
     steps = [step for step in steps_of(kind) if step.code not in _EXTERNAL]
     steps = [step for step in steps if step.code != "cluster_draft" or unit in clusters()]
-    start = next((place for place, step in enumerate(steps) if step.code == first_step), 0)
-    return [step for place, step in enumerate(steps) if place >= start or step.code in _ALWAYS]
+    start = next((position for position, step in enumerate(steps) if step.code == first_step), 0)
+    return [step for position, step in enumerate(steps) if position >= start or step.code in _ALWAYS]
 
 
 def proposed_calendar(
@@ -43,14 +43,14 @@ def proposed_calendar(
 
     An interval that is too short for the shipped consultation is extended, and the later dates move with it.
     """
-    steps, passed = list(steps_of(kind)), 0
+    steps, elapsed_days = list(steps_of(kind)), 0
     if unit != NATION:
         steps = [replace(step, after=_AFTER.get(step.code, step.after)) for step in own_steps(unit, kind, first_step)]
-        passed = max(_USUAL_DAYS.get(first_step, 0) - _FIRST_DAYS, 0)
+        elapsed_days = max(_USUAL_DAYS.get(first_step, 0) - _FIRST_DAYS, 0)
     dates: dict[str, dt.date] = {}
     delay = dt.timedelta()
     for step in steps:
-        usual = today + delay + dt.timedelta(days=max(step.days - passed, min(step.days, _FIRST_DAYS)))
+        usual = today + delay + dt.timedelta(days=max(step.days - elapsed_days, min(step.days, _FIRST_DAYS)))
         needed = usual
         if step.code == "consultation":
             drafted = dates.get("cluster_draft") or dates.get("draft") or today
@@ -63,7 +63,7 @@ def proposed_calendar(
     return [calendar_row(step, dates[step.code]) for step in steps]
 
 
-def required_steps(session: Session, cycle: Cycle, given: Mapping[str, object]) -> tuple[CalendarStep, ...]:
+def required_steps(session: Session, cycle: Cycle, dates_by_step: Mapping[str, object]) -> tuple[CalendarStep, ...]:
     """Return the steps that a submitted calendar must date. A unit's own calendar may start late, but has no gaps.
 
     The scope at the opening of the cycle counts, so that a later change does not invalidate an open task.
@@ -71,5 +71,9 @@ def required_steps(session: Session, cycle: Cycle, given: Mapping[str, object]) 
     unit = served_at(session, cycle.opened_at)
     if unit == NATION:
         return steps_of(cycle.kind)
-    dated = (step.code for step in own_steps(unit, cycle.kind) if step.code in given and step.code != "cluster_inputs")
+    dated = (
+        step.code
+        for step in own_steps(unit, cycle.kind)
+        if step.code in dates_by_step and step.code != "cluster_inputs"
+    )
     return tuple(own_steps(unit, cycle.kind, next(dated, "")))

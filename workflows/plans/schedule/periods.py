@@ -11,9 +11,9 @@ from workflows.plans.states import DocumentState
 
 
 def nearest_period(session: Session, unit: str, year: int) -> tuple[int, int] | None:
-    """Return the first and last year of the unit's plan that covers a fiscal year, else those of its latest plan."""
+    """Return the first and last year of the unit's plan that covers a fiscal year, or of its latest plan."""
     covers = (Cycle.plan_from <= year) & (Cycle.plan_to >= year)
-    found = session.execute(
+    period = session.execute(
         select(Cycle.plan_from, Cycle.plan_to)
         .join(Document, Document.cycle_id == Cycle.id)
         .where(Document.unit == unit, Document.state.not_in((DocumentState.SUPERSEDED, DocumentState.REJECTED)))
@@ -21,4 +21,4 @@ def nearest_period(session: Session, unit: str, year: int) -> tuple[int, int] | 
         .order_by(covers.desc(), Cycle.fiscal_year.desc(), Cycle.id.desc())
         .limit(1)
     ).first()
-    return (found.plan_from, found.plan_to) if found else None
+    return (period.plan_from, period.plan_to) if period else None

@@ -1,4 +1,4 @@
-"""The days of a plan's path and of its cycle, from which the dates of a task's form take their limits."""
+"""Reads the milestone dates of a plan and its cycle, which limit the dates allowed in a task's form."""
 
 from __future__ import annotations
 
@@ -21,17 +21,17 @@ from workflows.plans.schedule.cycles import due_row, find_cycle
 from workflows.plans.states import Subject
 
 PLAN_DAY: Final = "plan:"
-"""Start of the name of a day on a plan's path."""
+"""The prefix of the names that refer to a plan's milestone dates."""
 
 
 class PlanDay(StrEnum):
-    """What has a day on the path; of several plans the latest counts."""
+    """The milestones of a plan that have a date. For several plans, the latest date counts."""
 
     CIRCULAR = "circular"
     NOTICE = "notice"  # the first day for which a consultative meeting can be called today
     INVITED = "invited"
     CONSULTED = "consulted"
-    EDITION = "edition"  # when the files of the edition that the task is about became what they are
+    EDITION = "edition"  # when the files of the task's edition were last changed
     COMMITTEE = "committee"
     SUBMITTED = "submitted"
     REGIONAL = "regional"
@@ -52,7 +52,7 @@ DAYS_BEFORE: Final[Mapping[str, tuple[PlanDay, ...]]] = {
     Body.POLICY_COMMITTEE: (PlanDay.SUBMITTED, PlanDay.REGIONAL),
     Body.CABINET: (PlanDay.SUBMITTED, PlanDay.REGIONAL, PlanDay.NATIONAL),
 }
-"""What has happened by the day on which a body resolves."""
+"""The milestones that must precede each body's resolution."""
 ON_PAPER: Final = 60
 """How many days before its edition reached the system a committee may have resolved."""
 
@@ -63,10 +63,10 @@ def first_meeting_day(cycle: Cycle, today: dt.date) -> dt.date:
 
 
 class TaskDays:
-    """The days of what a task is about: its plan, the plans before a body, or else the criteria of its cycle."""
+    """The milestone dates of a task's plan, of the plans on its agenda, or else of its cycle's criteria."""
 
     def __init__(self, session: Session, task: Task, *, today: dt.date, plans: Collection[str] = ()) -> None:
-        """`plans` are named where the task does not know them any more."""
+        """Find the task's plans and cycle. Pass `plans` if the task's variables no longer list them."""
         self._session, self._today = session, today
         key = task.business_key or ""
         self._edition = text(task.variables, "edition")
@@ -76,45 +76,51 @@ class TaskDays:
         self._plans = {key} if self._own else {*plans, *(text(row, "plan_key") for row in listed)} - {""}
 
     def due(self, step: str) -> dt.date | None:
-        """Return until when a step of the cycle's calendar is due."""
+        """Return the due date of a step in the cycle's calendar."""
         row = due_row(self._session, self.cycle, step, self._own.unit if self._own else "") if self.cycle else None
         return as_day(row.due) if row is not None else None
 
-    def of(self, what: PlanDay) -> dt.date | None:
-        """Return the day of something; one that is on record as still to come is a slip, and counts as none."""
+    def of(self, milestone: PlanDay) -> dt.date | None:
+        """Return a milestone's date. A recorded date in the future is a mistake, and yields None."""
         if self.cycle is None:
             return None
-        if what is PlanDay.NOTICE:
+        if milestone is PlanDay.NOTICE:
             return first_meeting_day(self.cycle, self._today)
-        day = self._recorded(self.cycle, what)
+        day = self._recorded(self.cycle, milestone)
         return day if day is not None and day <= self._today else None
 
-    def _recorded(self, cycle: Cycle, what: PlanDay) -> dt.date | None:
-        if what is PlanDay.CIRCULAR:
+    def _recorded(self, cycle: Cycle, milestone: PlanDay) -> dt.date | None:
+        if milestone is PlanDay.CIRCULAR:
             return cycle.circular_date
-        named = Document.plan_key.in_(self._plans)
-        if what is PlanDay.SUBMITTED and self._own and (paper := paper_of_latest(self._session, self._own, [SIGNING])):
+        is_task_plan = Document.plan_key.in_(self._plans)
+        if (
+            milestone is PlanDay.SUBMITTED
+            and self._own
+            and (paper := paper_of_latest(self._session, self._own, [SIGNING]))
+        ):
             return paper.dated
-        if what in {PlanDay.SUBMITTED, PlanDay.INVITED, PlanDay.EDITION}:
-            moment = self._moment(what, named)
+        if milestone in {PlanDay.SUBMITTED, PlanDay.INVITED, PlanDay.EDITION}:
+            moment = self._moment(milestone, is_task_plan)
             return as_day(moment) if moment is not None else None
-        documents = select(Document.id).where(named)
-        if what is PlanDay.CONSULTED:
-            held = select(func.max(Consultation.held_on)).where(Consultation.document_id.in_(documents))
-            return self._session.scalar(held)
-        about: ColumnElement[bool] = Decision.document_id.in_(documents)
+        documents = select(Document.id).where(is_task_plan)
+        if milestone is PlanDay.CONSULTED:
+            last_meeting = select(func.max(Consultation.held_on)).where(Consultation.document_id.in_(documents))
+            return self._session.scalar(last_meeting)
+        same_subject: ColumnElement[bool] = Decision.document_id.in_(documents)
         if not self._plans:
-            about = (Decision.cycle_id == cycle.id) & (Decision.subject == Subject.CRITERIA)
-        counts = (STANDS, Decision.body.in_(_BODIES[what]), Decision.outcome != Outcome.RECALLED)
-        last_of_each = select(func.max(Decision.id)).where(about, *counts).group_by(Decision.document_id)
-        return self._session.scalar(select(func.max(Decision.meeting_date)).where(Decision.id.in_(last_of_each)))
+            same_subject = (Decision.cycle_id == cycle.id) & (Decision.subject == Subject.CRITERIA)
+        conditions = (STANDS, Decision.body.in_(_BODIES[milestone]), Decision.outcome != Outcome.RECALLED)
+        latest_per_plan = select(func.max(Decision.id)).where(same_subject, *conditions).group_by(Decision.document_id)
+        return self._session.scalar(select(func.max(Decision.meeting_date)).where(Decision.id.in_(latest_per_plan)))
 
-    def _moment(self, what: PlanDay, named: ColumnElement[bool]) -> dt.datetime | None:
-        """Return when something was done here; on paper it may have been earlier."""
-        if what is PlanDay.SUBMITTED:
-            return self._session.scalar(select(func.max(Document.submitted_at)).where(named))
-        if what is PlanDay.INVITED:
-            rounds = select(Consultation.id).where(Consultation.document_id.in_(select(Document.id).where(named)))
+    def _moment(self, milestone: PlanDay, is_task_plan: ColumnElement[bool]) -> dt.datetime | None:
+        """Return when a milestone was entered in the system. On paper, it may have happened earlier."""
+        if milestone is PlanDay.SUBMITTED:
+            return self._session.scalar(select(func.max(Document.submitted_at)).where(is_task_plan))
+        if milestone is PlanDay.INVITED:
+            rounds = select(Consultation.id).where(
+                Consultation.document_id.in_(select(Document.id).where(is_task_plan))
+            )
             invited = select(func.max(Invitation.invited_at)).where(Invitation.consultation_id.in_(rounds))
             return self._session.scalar(invited)
         if self._own is None or not self._edition.isdecimal():

@@ -1,4 +1,4 @@
-"""Which open tasks follow a date of the calendar, and what giving it another date would do to them."""
+"""Finds the open tasks that depend on a calendar date, and previews the effect of rescheduling it."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from workflows.processes.cycle_dates import CYCLE_DUE, read_cycle_date
 
 @dataclass(frozen=True, slots=True)
 class FollowingTask:
-    """An open task whose date goes with a step of the calendar; `unit` is empty for a task of the nation."""
+    """An open task whose due date depends on a calendar step. `unit` is empty for a national task."""
 
     task_id: str
     name: str
@@ -33,12 +33,12 @@ class FollowingTask:
     level: str
     groups: tuple[str, ...]
     due: dt.datetime | None
-    distance: Period | None = None  # from the date of that step
+    distance: Period | None = None  # the offset from that step's date
 
 
 @dataclass(frozen=True, slots=True)
 class Preview:
-    """What a re-issue would do, told before it is done."""
+    """The effects that rescheduling a step would have."""
 
     step: str
     name: str
@@ -47,12 +47,13 @@ class Preview:
     moved: tuple[FollowingTask, ...]
     own_dates: tuple[str, ...]  # names of the units that keep a date of their own
     expired: bool  # the old date has passed
-    in_the_past: bool  # so has the new one
-    late_before: int  # of the moved tasks
+    in_the_past: bool  # the new date has passed
+    late_before: int  # how many of the moved tasks are overdue now
     late_after: int
-    stay_closed: tuple[str, ...]  # titles of the plans whose collection is over: no date opens it again
-    overtaken: tuple[tuple[str, dt.datetime], ...]  # later steps that would be due before it: name and date
-    undercut: tuple[tuple[str, dt.datetime], ...]  # earlier steps that would be due after it
+    stay_closed: tuple[str, ...]  # titles of the plans whose collection has closed and will not reopen
+    # name and date of later steps that would be due before this one
+    overtaken: tuple[tuple[str, dt.datetime], ...]
+    undercut: tuple[tuple[str, dt.datetime], ...]  # earlier steps that would be due after this one
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,8 +71,8 @@ DATE_REISSUED: Final = Hook[Callable[[Session, ReissuedDate, dt.datetime], None]
 
 
 def following(session: Session, cycle: Cycle, step: str, unit: str = "") -> list[FollowingTask]:
-    """Return the open tasks that follow a step's date: those of a unit, or of all without a date of their own."""
-    found = (
+    """Return the open tasks that follow a step's date, in one unit or in all units without their own date."""
+    query = (
         select(
             Step.task_id,
             Step.name,
@@ -89,47 +90,53 @@ def following(session: Session, cycle: Cycle, step: str, unit: str = "") -> list
         .order_by(Step.id)
     )
     if unit:
-        found = found.where(Document.unit == unit)
+        query = query.where(Document.unit == unit)
     else:
-        found = found.where(or_(Document.unit.is_(None), Document.unit.not_in(_with_own_date(cycle, step))))
+        query = query.where(or_(Document.unit.is_(None), Document.unit.not_in(_with_own_date(cycle, step))))
     return [
         FollowingTask(
-            task_id, name, owner or "", title or "", level or "", tuple(filter(None, groups.split(","))), due,
+            task_id,
+            name,
+            owner or "",
+            title or "",
+            level or "",
+            tuple(filter(None, groups.split(","))),
+            due,
             _distance(due_step, owner or ""),
         )
-        for task_id, name, owner, title, level, groups, due, due_step in session.execute(found)
-    ]  # fmt: skip
+        for task_id, name, owner, title, level, groups, due, due_step in session.execute(query)
+    ]
 
 
 def moves(
     session: Session, cycle: Cycle, step: str, due: dt.date, unit: str = ""
 ) -> list[tuple[FollowingTask, dt.datetime]]:
-    """Return the open tasks that another date of a step moves, each with when that day is over in its unit."""
-    found = [(task, _moment(session, task, due)) for task in following(session, cycle, step, unit)]
-    return [(task, moment) for task, moment in found if task.due != moment]
+    """Return the open tasks whose due time a step's new date would change, each with its new due time."""
+    new_due_times = [(task, _moment(session, task, due)) for task in following(session, cycle, step, unit)]
+    return [(task, moment) for task, moment in new_due_times if task.due != moment]
 
 
 def _distance(due_step: str, unit: str) -> Period | None:
-    """Return how far a due date lies from that of a step, with the unit whose days off count."""
-    named = read_cycle_date(f"{CYCLE_DUE}{due_step}")
-    if named is None or named.distance is None:
+    """Return a due date's offset from its calendar step, with the unit whose holidays apply."""
+    cycle_date = read_cycle_date(f"{CYCLE_DUE}{due_step}")
+    if cycle_date is None or cycle_date.distance is None:
         return None
-    return replace(named.distance, whose=named.distance.whose or unit)
+    return replace(cycle_date.distance, whose=cycle_date.distance.whose or unit)
 
 
 def _moment(session: Session, task: FollowingTask, day: dt.date) -> dt.datetime:
-    """Return until when a task is due that follows this day of the calendar."""
-    whose = task.unit if task.distance is None else task.distance.whose
-    calendar = read_calendar(session, areas_of(session, whose))
+    """Return a task's due time if its calendar step is due on `day`."""
+    calendar_unit = task.unit if task.distance is None else task.distance.whose
+    calendar = read_calendar(session, areas_of(session, calendar_unit))
     return calendar.due_moment(day) if task.distance is None else due_of(task.distance, day, calendar)
 
 
 def dates_on(session: Session, days: Collection[dt.date], *, limit: int = 50) -> list[tuple[str, str, dt.datetime]]:
-    """Return the dates of cycles under way that fall on these days: code of the cycle, name of the step, the date.
+    """Return the cycle code, step name and due time of running cycles' dates that fall on these days.
 
-    What is due then runs to the next working day; somebody may want to re-issue them.
+    If the days become holidays, the tasks move to the next working day, so a user may want to reschedule the steps.
     """
-    found = (
+    query = (
         select(Cycle.code, CycleDue.step, CycleDue.due)
         .join(Cycle, Cycle.id == CycleDue.cycle_id)
         .where(Cycle.state == CycleState.ISSUED, CycleDue.due.in_([end_of(day) for day in days]))
@@ -137,11 +144,11 @@ def dates_on(session: Session, days: Collection[dt.date], *, limit: int = 50) ->
         .distinct()
         .limit(limit)
     )
-    return [(row.code, CALENDAR_NAMES.get(row.step, row.step), row.due) for row in session.execute(found)]
+    return [(row.code, CALENDAR_NAMES.get(row.step, row.step), row.due) for row in session.execute(query)]
 
 
 def preview(session: Session, cycle: Cycle, *, step: str, due: dt.date, now: dt.datetime, unit: str = "") -> Preview:
-    """Return what a re-issue would do.
+    """Return the effects that rescheduling a step would have.
 
     Raises:
         CalendarRefused: The cycle has no such step.
@@ -149,52 +156,55 @@ def preview(session: Session, cycle: Cycle, *, step: str, due: dt.date, now: dt.
     row = due_row(session, cycle, step, unit)
     if row is None:
         raise CalendarRefused(f"Expected a step of the calendar, but {step!r} is none.", steps=step)
-    new = end_of(due)
+    new_due = end_of(due)
     moved = moves(session, cycle, step, due, unit)
     earlier, later = _other_dates(session, cycle, step, unit)
     return Preview(
         step=step,
         name=CALENDAR_NAMES.get(step, step),
         old_due=row.due,
-        new_due=new,
+        new_due=new_due,
         moved=tuple(task for task, _moment in moved),
         own_dates=() if unit else tuple(_names_with_own_date(session, cycle, step)),
         expired=row.due < now,
-        in_the_past=new < now,
+        in_the_past=new_due < now,
         late_before=sum(task.due is not None and task.due < now for task, _moment in moved),
         late_after=sum(moment < now for _task, moment in moved),
         stay_closed=tuple(_closed_collections(session, cycle, step, unit)),
-        overtaken=tuple((name, date) for name, date in later if date < new),
-        undercut=tuple((name, date) for name, date in earlier if date > new),
+        overtaken=tuple((name, date) for name, date in later if date < new_due),
+        undercut=tuple((name, date) for name, date in earlier if date > new_due),
     )
 
 
 def _other_dates(
     session: Session, cycle: Cycle, step: str, unit: str
 ) -> tuple[list[tuple[str, dt.datetime]], list[tuple[str, dt.datetime]]]:
-    """Return the steps above and below one in the calendar, by name, with their dates for a unit or for all."""
+    """Return the names and dates of the steps before and after a step, for one unit or for all."""
     rows = select(CycleDue).where(CycleDue.cycle_id == cycle.id, CycleDue.unit.in_(["", unit]))
-    dates = {row.step: row.due for row in session.scalars(rows.order_by(CycleDue.unit))}  # its own comes last
-    codes = [one.code for one in steps_of(cycle.kind) if one.code in dates]
+    # The unit's own date sorts last and wins.
+    dates = {row.step: row.due for row in session.scalars(rows.order_by(CycleDue.unit))}
+    codes = [calendar_step.code for calendar_step in steps_of(cycle.kind) if calendar_step.code in dates]
     if step not in codes:
         return [], []
-    named, place = [(CALENDAR_NAMES[code], dates[code]) for code in codes], codes.index(step)
-    return named[:place], named[place + 1 :]
+    named_dates, position = [(CALENDAR_NAMES[code], dates[code]) for code in codes], codes.index(step)
+    return named_dates[:position], named_dates[position + 1 :]
 
 
 def _closed_collections(session: Session, cycle: Cycle, step: str, unit: str) -> Sequence[str]:
-    """Return the plans that have stopped collecting what is due at a step, of those whom its new date concerns."""
+    """Return the titles of the affected plans that have stopped collecting the input due at a step."""
     concerned = select(CycleUnit).where(CycleUnit.cycle_id == cycle.id)
     concerned = concerned.where(CycleUnit.unit == unit if unit else CycleUnit.unit.not_in(_with_own_date(cycle, step)))
     plans = select(Document.title).where(Document.cycle_id == cycle.id).order_by(Document.unit)
-    own = Document.unit.in_(concerned.with_only_columns(CycleUnit.unit))
+    is_affected = Document.unit.in_(concerned.with_only_columns(CycleUnit.unit))
     if step == "cluster_inputs":
-        fed = Document.unit.in_(concerned.with_only_columns(CycleUnit.cluster))
-        return session.scalars(plans.where(own | fed, Document.inputs_closed_at.is_not(None))).all()
+        has_affected_member = Document.unit.in_(concerned.with_only_columns(CycleUnit.cluster))
+        return session.scalars(
+            plans.where(is_affected | has_affected_member, Document.inputs_closed_at.is_not(None))
+        ).all()
     if step == "data_returns":
         collecting = select(Step.id).where(Step.document_id == Document.id, Step.stage == step)
-        over = collecting.exists() & ~collecting.where(Step.state == StepState.OPEN).exists()
-        return session.scalars(plans.where(own, over)).all()
+        has_ended = collecting.exists() & ~collecting.where(Step.state == StepState.OPEN).exists()
+        return session.scalars(plans.where(is_affected, has_ended)).all()
     return ()
 
 

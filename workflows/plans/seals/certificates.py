@@ -55,7 +55,7 @@ def certificate_row(certificate: x509.Certificate, now: dt.datetime) -> SealCert
 
 
 def can_seal(certificate: x509.Certificate) -> bool:
-    """Tell whether a certificate permits signatures, and has a strong key of a kind that PDF readers know."""
+    """Return whether a certificate permits signatures and has a strong key that PDF readers support."""
     for extension in certificate.extensions:
         usage = extension.value
         if isinstance(usage, x509.KeyUsage) and not (usage.digital_signature or usage.content_commitment):

@@ -67,8 +67,10 @@ def embedded_data(reader: PdfReader) -> EmbeddedData | None:
     catalog: Any = reader.root_object
     if "/AF" not in catalog:
         return None
-    listed = catalog["/Names"]["/EmbeddedFiles"]
-    is_only_file = len(catalog["/AF"]) == 1 and "/Kids" not in listed and listed["/Names"][1:] == catalog["/AF"]
+    embedded_files = catalog["/Names"]["/EmbeddedFiles"]
+    is_only_file = (
+        len(catalog["/AF"]) == 1 and "/Kids" not in embedded_files and embedded_files["/Names"][1:] == catalog["/AF"]
+    )
     annotations = (entry.get_object() for page in reader.pages for entry in page.annotations or ())
     if not is_only_file or any("/FS" in annotation for annotation in annotations):
         raise DocumentUnreadable

@@ -14,7 +14,7 @@ _TIMEOUT_SECONDS: Final = 40
 
 
 class LaterChanges(StrEnum):
-    """What follows the sealed revision."""
+    """The kinds of change that can follow the sealed revision."""
 
     NONE = "none"
     SIGNATURE = "signature"  # only intact, invisible signatures, whose signers are not verified

@@ -28,7 +28,7 @@ from workflows.plans.seals.errors import KeyRefused
 
 LIFETIME: Final = dt.timedelta(days=3653)
 _CLOCK_DIFFERENCE: Final = dt.timedelta(days=1)  # A recipient's clock may be behind ours.
-_LONGEST_NAME: Final = 64  # bytes of a common name
+_LONGEST_NAME: Final = 64  # the limit of an X.509 common name
 _SIGNING_ONLY: Final = x509.KeyUsage(
     digital_signature=True,
     content_commitment=True,
@@ -76,16 +76,16 @@ class OfficeKey:
         try:
             private_key, certificates = _contents(body, password)
             public_key = private_key.public_key() if private_key else None
-            own = next((entry for entry in certificates if entry.public_key() == public_key), None)
+            certificate = next((entry for entry in certificates if entry.public_key() == public_key), None)
         except (ValueError, TypeError, UnsupportedAlgorithm) as error:
             raise KeyRefused(
                 "Expected a private key and its certificate as PEM or PKCS #12. Check the file and its password."
             ) from error
-        if private_key is None or own is None:
+        if private_key is None or certificate is None:
             raise KeyRefused("Expected the certificate that belongs to the private key. Include both.")
-        if not can_seal(own):
+        if not can_seal(certificate):
             raise KeyRefused("Expected a certificate for signatures, with at least a 2048-bit RSA or 256-bit EC key.")
-        return cls(private_key, own, [entry for entry in certificates if entry != own])
+        return cls(private_key, certificate, [entry for entry in certificates if entry != certificate])
 
     @classmethod
     def read(cls, path: Path) -> OfficeKey:

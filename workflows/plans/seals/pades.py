@@ -27,7 +27,7 @@ from workflows.plans.seals.office_key import OfficeKey
 from workflows.plans.seals.statement import CATALOG_KEY, Statement
 
 TIMESTAMP_ERRORS: Final = (OSError, ValueError, TypeError, KeyError, SigningError)
-"""What `sign` raises if the timestamp service is unreachable or its answer is unusable."""
+"""The errors that `sign` raises if the timestamp service is unreachable or its answer is unusable."""
 _BYTE_RANGE: Final = re.compile(rb"/ByteRange\s{0,9}\[\s{0,9}0" + rb"\s{1,20}(\d{1,10})" * 3)
 _CONTENTS: Final = re.compile(rb"<([0-9A-Fa-f]{2,400000})>")
 _DIGESTS: Final = {"sha256": hashlib.sha256, "sha384": hashlib.sha384, "sha512": hashlib.sha512}
@@ -109,6 +109,7 @@ def signatures_in(pdf: bytes) -> Iterator[Signature]:
 
 
 def _checked(pdf: bytes, signature: Signature) -> Signature:
+    """Fill in a signature's fingerprint and integrity. An unreadable signature is returned unchanged."""
     gap_start, gap_end = signature.byte_range[1:3]
     contents = _CONTENTS.fullmatch(pdf, gap_start, gap_end)
     if contents is None or signature.end > len(pdf):

@@ -114,7 +114,7 @@ def record_key_change(uow: UnitOfWork, fingerprint: str, state: KeyState, operat
 
 
 def has_newer_key(session: Session, printed_at: dt.datetime, now: dt.datetime) -> bool:
-    """Tell whether the office got its present key after a document was printed."""
+    """Return whether the office got its current key after a document was printed."""
     certificate = own_certificate(session, now)
     return certificate is not None and certificate.registered_at > printed_at
 

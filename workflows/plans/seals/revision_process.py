@@ -45,14 +45,14 @@ def classify(pdf: bytes, sealed_length: int, intact_ranges: list[list[int]]) -> 
 
 
 def _is_countersignature(reference: Any, sealed_length: int) -> bool:
-    """Tell whether a field or widget has no actions, and belongs to a signature that follows the seal."""
+    """Return whether a field or widget has no actions and belongs to a signature added after the seal."""
     widget = _resolved(reference)
     field = widget if "/V" in widget else widget["/Parent"]
     return "/A" not in widget and "/AA" not in widget and int(field["/V"]["/ByteRange"][1]) > sealed_length
 
 
 def _is_invisible(reference: Any) -> bool:
-    """Tell whether a field and its widgets have no size and no actions, like the seal's own."""
+    """Return whether a field and its widgets have no size and no actions, like the seal's field."""
     field = _resolved(reference)
     if "/A" in field or "/AA" in field or ("/AP" in field and "/Rect" not in field):
         return False

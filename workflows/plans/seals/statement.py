@@ -1,4 +1,4 @@
-"""What a seal certifies, and the data that a sealed PDF can carry."""
+"""The statement that a seal certifies, and the data that a sealed PDF can carry."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ class EmbeddedData:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Statement:
-    """Who signed or issued which document, as the office recorded it."""
+    """The office's record of who signed or issued a document."""
 
     unit: str  # the code of the sending province or cluster
     title: str

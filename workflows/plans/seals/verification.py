@@ -43,14 +43,17 @@ class SealedDocument:
 
     @property
     def refusal(self) -> errors.SealRefused | None:
-        """Why the file is not valid. A key that has since expired or been replaced is no reason."""
+        """The error that makes the file invalid, if any. A key that later expired or was replaced is accepted."""
         if self.later_changes is LaterChanges.VISIBLE_SIGNATURE:
             return self.import_refusal or errors.LaterAddition()
         return self.import_refusal
 
     @property
     def import_refusal(self) -> errors.SealRefused | None:
-        """Why not even `sealed_bytes` may be used. A visible countersignature hides nothing in them."""
+        """The error that makes even `sealed_bytes` unusable, if any.
+
+        A visible countersignature is accepted, because it hides nothing in those bytes.
+        """
         if self.later_changes is LaterChanges.ATTACHMENT:
             return errors.AttachmentSwapped()
         if self.later_changes is LaterChanges.OTHER:
@@ -67,7 +70,7 @@ class SealedDocument:
 def check_file(
     session: Session, pdf: bytes, now: dt.datetime
 ) -> tuple[SealedDocument | None, errors.SealRefused | None]:
-    """Return what a known office sealed in a file, if anything, and why the file is not valid, if it is not."""
+    """Return the document that a known office sealed and the validation error. Either may be None."""
     try:
         document = read_seal(session, pdf, now)
     except errors.SealRefused as refusal:
@@ -96,7 +99,7 @@ def ensure_key_accepted(session: Session, fingerprint: str, unit: str, now: dt.d
 
 
 def read_seal(session: Session, pdf: bytes, now: dt.datetime, *, limit: int = LARGEST_PDF) -> SealedDocument:
-    """Return what a known office sealed. The caller must still look at its `refusal`.
+    """Return the document that a known office sealed. The caller must still check its `refusal`.
 
     Raises:
         SealRefused: No part of the file can be trusted.

@@ -49,13 +49,13 @@ class ReadableContent:
 
     @classmethod
     def of(cls, read: UnitOfWork, plans: Collection[VisiblePlan], groups: Collection[str], *, drafts: bool) -> Self:
-        """Work it out for a user's positions. `drafts` is false for a head who may not read working copies."""
+        """Find the content that a user may search. `drafts` is false for a head who may not read working copies."""
         files = readable_files(read.session, plans)
-        own = (plan for plan in plans if drafts and plan.reader is Reader.OWN)
-        working = [plan.id for plan in own if plan.state not in FINAL_STATES or plan.id not in files]
-        others = (plan for plan in plans if plan.reader is Reader.PARTNER and plan.state not in FINAL_STATES)
-        assigned = {plan.id: uids for plan in others if (uids := _assigned_objects(read, plan.id, groups))}
-        return cls(working, [file_id for plan_id, file_id in files.items() if plan_id not in working], assigned)
+        own_unit_plans = (plan for plan in plans if drafts and plan.reader is Reader.OWN)
+        draft_ids = [plan.id for plan in own_unit_plans if plan.state not in FINAL_STATES or plan.id not in files]
+        partner_plans = (plan for plan in plans if plan.reader is Reader.PARTNER and plan.state not in FINAL_STATES)
+        assigned = {plan.id: uids for plan in partner_plans if (uids := _assigned_objects(read, plan.id, groups))}
+        return cls(draft_ids, [file_id for plan_id, file_id in files.items() if plan_id not in draft_ids], assigned)
 
     def find(self, session: Session, terms: Terms, category: str, *, limit: int) -> list[Hit]:
         """Return the matching objects, drafts first."""
@@ -90,8 +90,10 @@ def _assigned_objects(read: UnitOfWork, plan_id: int, groups: Collection[str]) -
 def _draft_entries(read: UnitOfWork, changes: Changes) -> Iterator[Entry]:
     for document in read.session.scalars(select(Document).where(Document.id.in_(changes))).all():
         objects = select(ContentObject).filter_by(document_id=document.id)
-        for item in map(item_of, read.session.scalars(objects.where(ContentObject.uid.in_(changes[document.id])))):
-            if entry := _entry(document, item.uid, item.body):
+        for content_object in map(
+            item_of, read.session.scalars(objects.where(ContentObject.uid.in_(changes[document.id])))
+        ):
+            if entry := _entry(document, content_object.uid, content_object.body):
                 yield replace(entry, category=f"draft_{entry.category}")
 
 
@@ -102,14 +104,14 @@ def _edition_entries(read: UnitOfWork, changes: Changes) -> Iterator[Entry]:
         erased = erased_names(session, plan_id)
         for file_id, _readers in files:
             content = read_file(sealed_bytes(session, session.get_one(PlanFile, file_id).sha256))
-            for item in content.items.values():
-                if entry := _entry(document, item.uid, item.body):
-                    title = _without(label_of(content, item), erased)
+            for content_object in content.items.values():
+                if entry := _entry(document, content_object.uid, content_object.body):
+                    title = _without(label_of(content, content_object), erased)
                     yield replace(entry, scope=file_id, title=title, text=_without(entry.text, erased))
 
 
 def _without(text: str, names: Collection[str]) -> str:
-    """Leave out anonymised names. A sealed edition must keep them, but they must not lead to it."""
+    """Remove anonymised names. A sealed edition must keep them, but a search for them must not find it."""
     for name in names:
         text = corrected(text).replace(corrected(name), "…")
     return text

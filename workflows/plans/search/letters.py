@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 def find_letters(
     session: Session, terms: Terms, plans: Collection[VisiblePlan], *conditions: ColumnElement[bool], limit: int
 ) -> list[Hit]:
-    """Return the matching letters that the user reads."""
+    """Return the matching letters that the user may read."""
     by_reader: dict[Reader, list[int]] = {}
     for plan in plans:
         by_reader.setdefault(plan.reader, []).append(plan.id)

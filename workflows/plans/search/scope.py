@@ -1,4 +1,4 @@
-"""Which plans, and which version of each, a user searches."""
+"""Determines which plans, and which version of each, a user searches."""
 
 from __future__ import annotations
 
@@ -37,14 +37,14 @@ class _SealedEdition(NamedTuple):
 
 
 @once_per_reading
-def visible_plans(session: Session, sight: Sight, capacity: str) -> dict[int, VisiblePlan]:
-    """Return the plans by ID, those of the user's own unit and the newest first."""
+def visible_plans(session: Session, visibility: Sight, capacity: str) -> dict[int, VisiblePlan]:
+    """Return the visible plans by ID, with the user's own unit first and then the newest first."""
     plans = (
         select(Document.id, Document.unit, Document.plan_key, Document.title, Document.state, Document.cycle_id)
         .join(CycleUnit, (CycleUnit.cycle_id == Document.cycle_id) & (CycleUnit.unit == Document.unit))
         .join(Cycle, Cycle.id == Document.cycle_id)
-        .where(sight.of_units(), Document.state != DocumentState.SUPERSEDED)
-        .order_by(Document.unit != sight.home, Cycle.fiscal_year.desc(), Document.id)
+        .where(visibility.of_units(), Document.state != DocumentState.SUPERSEDED)
+        .order_by(Document.unit != visibility.home, Cycle.fiscal_year.desc(), Document.id)
     )
     rows = session.connection().execute(plans).all()
     readers = {unit: reader_of(capacity, row) for unit, row in {row[1]: row for row in rows}.items()}
@@ -63,19 +63,19 @@ def newest_files(session: Session, *conditions: ColumnElement[bool]) -> dict[int
         .where(PlanFile.role == FileRole.CONTENT, Edition.state != EditionState.DRAFT, *conditions)
         .order_by(Edition.number.desc())
     )
-    found: dict[int, list[tuple[int, frozenset[Reader]]]] = {}
+    files_by_plan: dict[int, list[tuple[int, frozenset[Reader]]]] = {}
     for plan_id, file_id, first_consulted, submitted_at, *edition in session.connection().execute(files).all():
-        newer = found.setdefault(plan_id, [])
+        newer = files_by_plan.setdefault(plan_id, [])
         readers = READS[Reached(first_consulted, submitted_at).stage_of(_SealedEdition._make(edition))]
         for _file_id, served in newer:
             readers -= served
         if readers:
             newer.append((file_id, readers))
-    return found
+    return files_by_plan
 
 
 def readable_files(session: Session, plans: Iterable[VisiblePlan]) -> dict[int, int]:
-    """Return by plan the newest sealed content file that the user reads."""
+    """Return by plan the newest sealed content file that the user may read."""
     readers = {plan.id: plan.reader for plan in plans}
     # Reading the files of all plans is faster than sending a long list of IDs.
     files = newest_files(session, Document.id.in_(readers) if len(readers) <= _MAX_LISTED else true())

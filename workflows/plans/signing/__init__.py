@@ -1,1 +1,1 @@
-"""Who may decide on or sign an edition, and the evidence that is recorded."""
+"""Checks who may decide on or sign an edition, and records the evidence."""

@@ -1,4 +1,4 @@
-"""When the way into somebody's account was set through something that another person held or could redirect."""
+"""Finds the occasions when an account's sign-in was set up through something that another person controlled."""
 
 from __future__ import annotations
 
@@ -19,7 +19,10 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Opening:
-    """One such act, of a kind that the host names; `approved_by` is empty where one did it alone."""
+    """An action through which another person could have gained access to an account.
+
+    The host application defines the kinds. `approved_by` is empty if one person acted alone.
+    """
 
     kind: str
     asked_by: str
@@ -27,7 +30,7 @@ class Opening:
     at: dt.datetime
 
     def written(self) -> dict[str, object]:
-        """Return it as a line of the history keeps it."""
+        """Serialise the event for an audit entry."""
         return {
             "kind": self.kind,
             "asked_by": self.asked_by,
@@ -36,23 +39,31 @@ class Opening:
         }
 
 
-def read_opening(kept: Mapping[str, object]) -> Opening:
-    """Return what a line of the history keeps."""
-    at = dt.datetime.fromisoformat(text(kept, "at"))
-    return Opening(text(kept, "kind"), text(kept, "asked_by"), text(kept, "approved_by"), at)
+def read_opening(details: Mapping[str, object]) -> Opening:
+    """Read an event from the details of an audit entry."""
+    at = dt.datetime.fromisoformat(text(details, "at"))
+    return Opening(text(details, "kind"), text(details, "asked_by"), text(details, "approved_by"), at)
 
 
-def know_openings(engine: ProcessEngine, question: Select[str, str, str, str, dt.datetime]) -> None:
-    """From now on ask this question for such acts: whose account, the kind, who asked, who approved, and when."""
-    OPENINGS.know(engine, question)
+def know_openings(engine: ProcessEngine, query: Select[str, str, str, str, dt.datetime]) -> None:
+    """Register the query that selects access events as account owner, kind, requester, approver and time."""
+    OPENINGS.know(engine, query)
 
 
 def openings_of(session: Session, person: str, until: dt.datetime) -> tuple[Opening, ...]:
-    """Return the last one of each kind by each pair of people, the latest first: a harmless one hides no other."""
-    question = OPENINGS.of(session)
-    if question is None:
+    """Return the latest event for each combination of kind, requester and approver, newest first.
+
+    This grouping prevents a harmless event from hiding a suspicious one.
+    """
+    query = OPENINGS.of(session)
+    if query is None:
         return ()
-    whose, kind, asker, approver, at = question.selected_columns
-    last = question.with_only_columns(kind, asker, approver, func.max(at)).where(whose == person, at <= until)
-    found = session.execute(last.group_by(kind, asker, approver).order_by(func.max(at).desc(), kind, asker, approver))
-    return tuple(Opening(what, by, "" if second == by else second, when) for what, by, second, when in found)
+    owner, kind, requester, approver, at = query.selected_columns
+    latest = query.with_only_columns(kind, requester, approver, func.max(at)).where(owner == person, at <= until)
+    rows = session.execute(
+        latest.group_by(kind, requester, approver).order_by(func.max(at).desc(), kind, requester, approver)
+    )
+    return tuple(
+        Opening(event_kind, asked_by, "" if approved_by == asked_by else approved_by, occurred_at)
+        for event_kind, asked_by, approved_by, occurred_at in rows
+    )

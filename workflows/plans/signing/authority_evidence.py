@@ -1,4 +1,4 @@
-"""By what right somebody has decided or signed: who gave them the position, and whether they were an administrator."""
+"""Collects evidence of a signer's authority: who appointed them, and whether they were an administrator."""
 
 from __future__ import annotations
 
@@ -21,19 +21,23 @@ from workflows.plans.signing.account_access import Opening, openings_of, read_op
 
 
 class Given(StrEnum):
-    """How somebody came by a position or an order."""
+    """How a person obtained a position or an acting order."""
 
-    BY_TWO = "by_two"  # others
-    BY_ONE = "by_one"  # another, alone
-    BY_SELF = "by_self"  # alone
-    BY_SELF_AND_ONE = "by_self_and_one"  # they asked for it, or approved it
-    BY_SYSTEM = "by_system"  # also by a command of the operator
+    BY_TWO = "by_two"  # two other people granted it
+    BY_ONE = "by_one"  # one other person granted it alone
+    BY_SELF = "by_self"  # the holder granted it alone
+    BY_SELF_AND_ONE = "by_self_and_one"  # the holder requested or approved it, with one other person
+    BY_SYSTEM = "by_system"  # includes the operator's commands
     UNKNOWN = "unknown"
 
 
 @dataclass(frozen=True, slots=True)
 class Warrant:
-    """What the register said of somebody at the moment of an act; `approved_by` is never who asked."""
+    """The staff register's data on a person at the time of an action.
+
+    `approved_by` is never the requester. `ways_in` lists the events through which others could have accessed the
+    account.
+    """
 
     administrator: bool
     given: Given
@@ -43,79 +47,84 @@ class Warrant:
     ways_in: tuple[Opening, ...] = ()
 
     def written(self) -> dict[str, object]:
-        """Return it as a line of the history keeps it."""
+        """Serialise the evidence for an audit entry."""
         return {
             "administrator": self.administrator,
             "given": str(self.given),
             "asked_by": self.asked_by,
             "approved_by": self.approved_by,
             "entered": self.entered.isoformat() if self.entered else "",
-            "ways_in": [one.written() for one in self.ways_in],
+            "ways_in": [event.written() for event in self.ways_in],
         }
 
 
-def read_warrant(kept: Mapping[str, object]) -> Warrant:
-    """Return what a line of the history keeps."""
-    given, entered = text(kept, "given"), text(kept, "entered")
+def read_warrant(details: Mapping[str, object]) -> Warrant:
+    """Read the evidence from the details of an audit entry."""
+    origin_code, entered = text(details, "given"), text(details, "entered")
     return Warrant(
-        kept.get("administrator") is True,
-        next((one for one in Given if one == given), Given.UNKNOWN),
-        text(kept, "asked_by"),
-        text(kept, "approved_by"),
+        details.get("administrator") is True,
+        next((origin for origin in Given if origin == origin_code), Given.UNKNOWN),
+        text(details, "asked_by"),
+        text(details, "approved_by"),
         dt.datetime.fromisoformat(entered) if entered else None,
-        tuple(map(read_opening, rows(kept.get("ways_in")))),
+        tuple(map(read_opening, rows(details.get("ways_in")))),
     )
 
 
-def second_of(asker: str, approver: str) -> str:
-    """Return who has approved what another asked for; empty where one has acted alone."""
-    return "" if approver == asker else approver
+def second_of(requester: str, approver: str) -> str:
+    """Return the approver, or "" if the requester acted alone."""
+    return "" if approver == requester else approver
 
 
-def how_given(person: str, asker: str, approver: str) -> Given:
-    """Return what it comes to that these have asked for and approved the term of a person."""
-    if asker == SYSTEM.id:
+def how_given(person: str, requester: str, approver: str) -> Given:
+    """Classify a person's appointment or acting order by who requested and approved it."""
+    if requester == SYSTEM.id:
         return Given.BY_SYSTEM
-    if second_of(asker, approver):
-        return Given.BY_SELF_AND_ONE if person in {asker, approver} else Given.BY_TWO
-    return Given.BY_SELF if asker == person else Given.BY_ONE
+    if second_of(requester, approver):
+        return Given.BY_SELF_AND_ONE if person in {requester, approver} else Given.BY_TWO
+    return Given.BY_SELF if requester == person else Given.BY_ONE
 
 
 def warrant_of(session: Session, actor: Actor, at: dt.datetime) -> Warrant:
-    """Return what the register says of somebody who acted in a capacity at a moment."""
-    held = session.scalars(select(Holding).where(*_in_force(Holding, actor.id, at)).order_by(Holding.id)).all()
+    """Return the staff register's evidence for a person who acted in a capacity at a given time."""
+    appointments = session.scalars(select(Holding).where(*_in_force(Holding, actor.id, at)).order_by(Holding.id)).all()
     orders = session.scalars(select(ActingOrder).where(*_in_force(ActingOrder, actor.id, at))).all()
-    terms: list[Holding | ActingOrder] = [*held, *orders]
-    administrator = any(one.position == ADMIN for one in terms)
-    position, order = split_capacity(actor.capacity)
-    term: Holding | ActingOrder | None = next((one for one in orders if one.id == order), None)
-    if order is None:
-        term = next((one for one in reversed(held) if one.position == position), None)
-    ways_in = openings_of(session, actor.id, at)
+    terms: list[Holding | ActingOrder] = [*appointments, *orders]
+    administrator = any(grant.position == ADMIN for grant in terms)
+    position, order_id = split_capacity(actor.capacity)
+    term: Holding | ActingOrder | None = next(
+        (acting_order for acting_order in orders if acting_order.id == order_id), None
+    )
+    if order_id is None:
+        term = next((appointment for appointment in reversed(appointments) if appointment.position == position), None)
+    access_events = openings_of(session, actor.id, at)
     if term is None:
-        return Warrant(administrator, Given.UNKNOWN, ways_in=ways_in)
+        return Warrant(administrator, Given.UNKNOWN, ways_in=access_events)
     change = _stretched_to(session, term, at)
-    ((asker, approver),) = changers_of(session, [change]) if change else authors_of(session, [term])
+    ((requester, approver),) = changers_of(session, [change]) if change else authors_of(session, [term])
     entered = change.recorded_at if change else term.recorded_at
-    given = how_given(actor.id, asker, approver)
-    return Warrant(administrator, given, asker, second_of(asker, approver), entered, ways_in)
+    origin = how_given(actor.id, requester, approver)
+    return Warrant(administrator, origin, requester, second_of(requester, approver), entered, access_events)
 
 
 def _in_force(kind: type[Holding | ActingOrder], person: str, at: dt.datetime) -> list[ColumnElement[bool]]:
-    """What was dated back, a beginning or an end, changes nothing of what somebody could do before it was written."""
+    """Return the conditions for the appointments or orders under which a person could act at a time.
+
+    A backdated start or end does not change what the person could do before it was recorded.
+    """
     could_act = or_(covers(kind, at), (kind.valid_from <= at) & (kind.acted_until > at))
     return [kind.person_id == person, kind.recorded_at <= at, could_act]
 
 
 def _stretched_to(session: Session, term: Holding | ActingOrder, at: dt.datetime) -> Correction | None:
-    """Return the change without which a term would not have held at a moment: whoever made it has given those days."""
-    theirs = select(Correction).where(Correction.person_id == term.person_id, Correction.recorded_at <= at, is_change())
-    records = session.scalars(theirs.order_by(Correction.id.desc())).all()
+    """Return the correction that extended a term to cover `at`. Its author counts as the grantor."""
+    query = select(Correction).where(Correction.person_id == term.person_id, Correction.recorded_at <= at, is_change())
+    records = session.scalars(query.order_by(Correction.id.desc())).all()
     if not records:
         return None
-    for one in map(TermHistory(session, {term.person_id}).change, records):
-        if one.term is term and one.cause is None and _holds(one.after, at) and not _holds(one.before, at):
-            return one.record
+    for change in map(TermHistory(session, {term.person_id}).change, records):
+        if change.term is term and change.cause is None and _holds(change.after, at) and not _holds(change.before, at):
+            return change.record
     return None
 
 

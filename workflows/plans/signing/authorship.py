@@ -1,4 +1,4 @@
-"""Nobody signs what they wrote: who has written what a head or the secretary of a committee decides on."""
+"""Finds a plan's authors, so that no head or committee secretary signs what they wrote themselves."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from workflows.plans.tracking.progress import PLAN_OF_TASK
 ChangedBy = Callable[[ColumnElement[str]], ColumnElement[bool]]
 
 WRITING: Final = ("draft", "consolidate", "consultation", "ranking")
-"""The stages in which the office that drafts writes what is signed next."""
+"""The stages in which the drafting office writes the text that is signed next."""
 
 _PLAN: Final = bindparam("plan", type_=Document.id.type)
 _LAST_WRITER: Final = (
@@ -40,10 +40,10 @@ def as_author(capacity: SQLColumnExpression[str]) -> ColumnElement[bool]:
 
 
 def wrote(session: Session, task: Task, person: str, *, changed_by: ChangedBy) -> bool:
-    """Tell whether somebody has written what they would sign with a task, in whatever position they did.
+    """Return whether a person, in any position, wrote the plan that they would sign in a task.
 
-    That is whoever began the newest edition or the one that was sent last, or added a file or content to either
-    (`changed_by`), and whoever finished the last step of writing.
+    An author is anyone who created the newest or the last submitted edition, added a file or content (`changed_by`) to
+    either, or completed the last writing step.
     """
     if not signs(task.candidate_groups):
         return False
@@ -52,10 +52,12 @@ def wrote(session: Session, task: Task, person: str, *, changed_by: ChangedBy) -
 
 
 def authors_among(session: Session, unit: str, people: Collection[str], *, changed_by: ChangedBy) -> dict[str, str]:
-    """Return those of some people who have written a running plan of a unit, each with its title."""
+    """Map each of these people who wrote one of the unit's running plans to that plan's title."""
     running = (plan for plan, _cycle in UNIT_PLANS.of(session, unit) if plan.state not in FINAL_STATES)
     plans = sorted(running, key=lambda plan: plan.id)
-    return {one: plan.title for plan in plans for one in people if _has_written(session, plan, one, changed_by)}
+    return {
+        person: plan.title for plan in plans for person in people if _has_written(session, plan, person, changed_by)
+    }
 
 
 @once_per_reading
@@ -69,9 +71,9 @@ def _is_author(changed_by: ChangedBy) -> Select[bool]:
     plan, person = _PLAN, bindparam("person", type_=Text())
     newest = select(func.max(Edition.number)).where(Edition.document_id == plan)
     sent = select(Sending.edition_number).where(Sending.document_id == plan).order_by(Sending.id.desc()).limit(1)
-    meant = Edition.number.in_([newest.correlate(None).scalar_subquery(), sent.scalar_subquery()])
+    is_relevant = Edition.number.in_([newest.correlate(None).scalar_subquery(), sent.scalar_subquery()])
     added = select(PlanFile.id).where(PlanFile.edition_id == Edition.id, PlanFile.uploaded_by == person)
     began = (Edition.created_by == person) & as_author(Edition.capacity)
     written = began | added.where(as_author(PlanFile.capacity)).exists() | changed_by(person)
-    wrote_edition = select(Edition.id).where(Edition.document_id == plan, meant, written).exists()
+    wrote_edition = select(Edition.id).where(Edition.document_id == plan, is_relevant, written).exists()
     return select((_LAST_WRITER.scalar_subquery() == person) | wrote_edition)

@@ -42,13 +42,13 @@ def one_plan_per_position(session: Session, body: Body, plan_keys: Sequence[str]
     """Return the plans of an agenda that are enough to check authority for all: a subcommittee has only one region."""
     if body is not Body.REGIONAL_SUBCOMMITTEE:
         return plan_keys[:1]
-    of_unit = (CycleUnit.cycle_id == Document.cycle_id) & (CycleUnit.unit == Document.unit)
-    wanted = select(func.min(Document.plan_key)).join(CycleUnit, of_unit).where(Document.plan_key.in_(plan_keys))
-    return session.scalars(wanted.group_by(CycleUnit.region)).all()
+    join_condition = (CycleUnit.cycle_id == Document.cycle_id) & (CycleUnit.unit == Document.unit)
+    query = select(func.min(Document.plan_key)).join(CycleUnit, join_condition).where(Document.plan_key.in_(plan_keys))
+    return session.scalars(query.group_by(CycleUnit.region)).all()
 
 
 def has_authority(session: Session, step: Step, position: str | None, actor: Actor, at: dt.datetime) -> bool:
-    """Tell whether the actor's completion of a task counts for a position. With None, any person counts."""
+    """Return whether the actor may complete a task for a position. If that is None, any person may."""
     if actor.id == SYSTEM.id:
         return False
     if position is None:

@@ -1,6 +1,7 @@
-"""The steps in which a body decides: nobody else writes what comes of them, and whatever is left out stands on record.
+"""Protects the steps in which a body decides, and records when such a step is skipped.
 
-They are known by what the work of the product takes as the word of a body (`SAYS`), in every version of every diagram.
+Only these steps may write the decision variables. They are identified in every diagram version by the variables that
+service tasks read as a body's decision (`SAYS`).
 """
 
 from __future__ import annotations
@@ -35,7 +36,7 @@ from workflows.plans.subjects import messages_of, subjects_of
 from workflows.processes.decision_tasks import IDENTIFIER, decision_variables, last_steps_before
 
 MESSAGES: Final = frozenset({"plan-submitted", "review-outcome", "bundle-formed"})
-"""The messages between processes that hand on such a word, or lay plans before a body."""
+"""The messages between processes that carry a decision or present plans to a body."""
 
 _ISSUES: Final = "cycle.issue"
 _HANDS_IN: Final = "plan-submitted"
@@ -46,7 +47,7 @@ _BODIES: Final = tuple(f'"{body}@' for body in Body)
 
 
 class BodiesDecide:
-    """Tells the engine what only a body says (engine.Reserved)."""
+    """Declares to the engine the steps and variables that are reserved for bodies (`engine.Reserved`)."""
 
     messages = MESSAGES
 
@@ -55,51 +56,63 @@ class BodiesDecide:
 
     def steps(self, process: Process) -> Mapping[str, Collection[str]]:
         """Return the steps of a version in which a body decides, each with the variables that only it writes."""
-        said = {name for names in decision_variables(process).values() for name in names}
-        found, required = {}, self._required(process)
+        decision_names = {name for names in decision_variables(process).values() for name in names}
+        variables_by_step, required = {}, self._required(process)
         for element in process.elements.values():
             groups = element.user_task.candidate_groups if element.user_task is not None else None
-            written = said & {one.target.partition(".")[0] for one in element.outputs}
+            written = decision_names & {output.target.partition(".")[0] for output in element.outputs}
             if written and element.work is None:
-                found[element.id] = written
-            elif said and not element.outputs and groups is not None and any(body in groups.text for body in _BODIES):
-                found[element.id] = said  # what its form asks becomes variables by the same names
+                variables_by_step[element.id] = written
+            elif (
+                decision_names
+                and not element.outputs
+                and groups is not None
+                and any(body in groups.text for body in _BODIES)
+            ):
+                # Form fields become variables of the same names.
+                variables_by_step[element.id] = decision_names
             elif (
                 element.id in required and groups is not None and not _ROLES.isdisjoint(IDENTIFIER.findall(groups.text))
             ):
-                found[element.id] = set()
-        return found
+                variables_by_step[element.id] = set()
+        return variables_by_step
 
     def records(self, process: Process) -> Mapping[str, Collection[str]]:
-        """Return what in a version keeps the word of a body or sends it out, each with the steps that say it."""
+        """Map each element that records or sends a decision to the steps in which that decision is made."""
         steps = self.steps(process)
-        found = {
+        sources = {
             work: last_steps_before(
                 process, work, [step for step, written in steps.items() if not names.isdisjoint(written)]
             )
             for work, names in decision_variables(process).items()
         }
-        found = _sent_out(process, steps) | found
-        return {work: deciding for work, deciding in found.items() if deciding}
+        sources = _sent_out(process, steps) | sources
+        return {work: deciding for work, deciding in sources.items() if deciding}
 
     def subjects(self, process: Process) -> Collection[str]:
-        """Return the variables that say which body decides on what; none in a version in which no body decides."""
-        if not (keeping := decision_variables(process)):
+        """Return the variables that determine which body decides on what, if any body decides in this version."""
+        if not (recording_steps := decision_variables(process)):
             return ()
-        telling = (one.id for one in process.elements.values() if messages_of(one) & MESSAGES)
-        return subjects_of(process, self.steps(process), [*keeping, *telling])
+        messaging_steps = (element.id for element in process.elements.values() if messages_of(element) & MESSAGES)
+        return subjects_of(process, self.steps(process), [*recording_steps, *messaging_steps])
 
     def required(self, process: Process) -> Collection[str]:
-        """Return the steps of a version that the law asks for, and that which says that criteria were announced."""
+        """Return the steps that the law requires, and the step that records already announced criteria."""
         return [*self._required(process), *_adopting(process)]
 
     def tasks(self, process: Process) -> frozenset[str]:
-        """Return the steps that are left out only by a law or rule: those of people, and those that call a process."""
-        found = (process.elements[one] for one in (*self.steps(process), *self.required(process)))
-        return frozenset(one.id for one in found if one.user_task is not None or one.call is not None)
+        """Return the user tasks and call activities that may be skipped only on a legal basis."""
+        elements = (process.elements[element_id] for element_id in (*self.steps(process), *self.required(process)))
+        return frozenset(
+            element.id for element in elements if element.user_task is not None or element.call is not None
+        )
 
     def awaits_word(self, session: Session, run_id: int, at: Collection[str], old: Process, new: Process) -> str:
-        """Return where a plan waits for the circular of a rejection that has ended it: no review hears an answer."""
+        """Return the step at which a finally rejected plan waits for the circular, or "" if there is none.
+
+        This applies when migrating to a version that lets units answer a rejection, because no review would receive the
+        answer.
+        """
         if ANSWERS_REJECTION in old.elements or ANSWERS_REJECTION not in new.elements:
             return ""
         if (
@@ -107,58 +120,67 @@ class BodiesDecide:
             != DocumentState.REJECTED
         ):
             return ""
-        return next((one for one in at if _TELLS in messages_of(old.elements[one])), "")
+        return next((element_id for element_id in at if _TELLS in messages_of(old.elements[element_id])), "")
 
     def note_skipped(self, session: Session, left_out: LeftOut, now: dt.datetime) -> None:
-        """Keep that tasks of a plan were not done, and who let it go on without them."""
-        of_a_plan = select(Step.id).where(_steps_of(left_out), Step.document_id.is_not(None))
-        if session.scalar(of_a_plan.limit(1)) is not None:
+        """Record that tasks of a plan were skipped, and by whom."""
+        plan_steps = select(Step.id).where(_steps_of(left_out), Step.document_id.is_not(None))
+        if session.scalar(plan_steps.limit(1)) is not None:
             _keep(session, left_out, now)
 
     def leave_out(self, session: Session, left_out: LeftOut, now: dt.datetime) -> Variables:
-        """Keep that a body's decision was left out and by whom, tell the body, and return what stands instead of it."""
+        """Record that a decision was skipped, notify the body, and return the variables that replace it."""
         _ensure_plan_gets_result(left_out)
-        known = _known(left_out)
+        variables = _known(left_out)
         groups = {group for task in left_out.tasks for group in task.candidate_groups}
-        convener = text(known, "convener") or text(left_out.instance.variables, "convener")
+        convener = text(variables, "convener") or text(left_out.instance.variables, "convener")
         _tell(session, _keep(session, left_out, now), sorted({*groups, convener} - {""}), now)
         if not left_out.tasks:
             return {}
-        said = {"decision": str(Outcome.SKIPPED), "comment": left_out.reason, "observations": None}
+        skipped_result = {"decision": str(Outcome.SKIPPED), "comment": left_out.reason, "observations": None}
         return {
             "outcome": str(Outcome.SKIPPED),
             "comment": left_out.reason,
-            "outcomes": [{**plan, **said} for plan in rows(known.get("plans"))],
+            "outcomes": [{**plan, **skipped_result} for plan in rows(variables.get("plans"))],
         }
 
 
 def _ensure_plan_gets_result(left_out: LeftOut) -> None:
     """Refuse to skip the call of a review by letter, because only the called process tells the plan to continue."""
-    run = left_out.instance
-    if run.process_id == RECORD_LETTER[0] and run.parent_id and left_out.element_id == run.parent_element_id:
-        raise RepairRefused(RepairVerdict(run.parent_id, 0, (Obstacle(ObstacleCode.SKIP_INSIDE, left_out.element_id),)))
+    instance = left_out.instance
+    if (
+        instance.process_id == RECORD_LETTER[0]
+        and instance.parent_id
+        and left_out.element_id == instance.parent_element_id
+    ):
+        raise RepairRefused(
+            RepairVerdict(instance.parent_id, 0, (Obstacle(ObstacleCode.SKIP_INSIDE, left_out.element_id),))
+        )
 
 
 def _sent_out(process: Process, deciding: Collection[str]) -> dict[str, list[str]]:
-    """Return what issues the criteria or hands a plan in, each with the tasks that come last before it."""
+    """Map each element that issues the criteria or submits a plan to the last tasks before it."""
     elements = process.elements.values()
-    tasks = [*deciding, *(one.id for one in elements if one.user_task is not None and one.id not in deciding)]
-    issuing = (one for one in elements if one.work is not None and one.work.type.text == _ISSUES)
-    handing_in = (one for one in elements if one.kind in _THROWS and _HANDS_IN in messages_of(one))
-    return {one.id: last_steps_before(process, one.id, tasks) for one in (*issuing, *handing_in)}
+    tasks = [
+        *deciding,
+        *(element.id for element in elements if element.user_task is not None and element.id not in deciding),
+    ]
+    issuing = (element for element in elements if element.work is not None and element.work.type.text == _ISSUES)
+    submitting = (element for element in elements if element.kind in _THROWS and _HANDS_IN in messages_of(element))
+    return {element.id: last_steps_before(process, element.id, tasks) for element in (*issuing, *submitting)}
 
 
 def _adopting(process: Process) -> list[str]:
-    """Return the tasks that write criteria together with their circular: no body decides on them afterwards."""
-    tasks = (one for one in process.elements.values() if one.user_task is not None)
-    adopting = [one.id for one in tasks if {"criteria", "circular"} <= {output.target for output in one.outputs}]
+    """Return the tasks that record criteria with their circular, after which no body decides on them."""
+    tasks = (element for element in process.elements.values() if element.user_task is not None)
+    adopting = [task.id for task in tasks if {"criteria", "circular"} <= {output.target for output in task.outputs}]
     return adopting if adopting and decision_variables(process) else []
 
 
 def _known(left_out: LeftOut) -> Mapping[str, object]:
-    """Return what is known at the step itself; tasks of a process that it calls may be about single plans."""
-    own = (task.variables or {} for task in left_out.tasks if task.element_id == left_out.element_id)
-    return next(own, left_out.instance.variables)
+    """Return the variables at the skipped step itself, since a called process's tasks may concern single plans."""
+    task_variables = (task.variables or {} for task in left_out.tasks if task.element_id == left_out.element_id)
+    return next(task_variables, left_out.instance.variables)
 
 
 def _steps_of(left_out: LeftOut) -> ColumnElement[bool]:
@@ -166,10 +188,10 @@ def _steps_of(left_out: LeftOut) -> ColumnElement[bool]:
 
 
 def _keep(session: Session, left_out: LeftOut, now: dt.datetime) -> LeftOutStep:
-    known, actor = _known(left_out), left_out.actor
-    about = text(known, "plan_key") or text(mapping(known.get("plan")), "plan_key")
+    variables, actor = _known(left_out), left_out.actor
+    plan_key = text(variables, "plan_key") or text(mapping(variables.get("plan")), "plan_key")
     row = LeftOutStep(
-        business_key=about or left_out.instance.business_key or "",
+        business_key=plan_key or left_out.instance.business_key or "",
         instance_id=int(left_out.instance.id),
         task_id=" ".join(task.id for task in left_out.tasks),
         element_id=left_out.element_id,
@@ -190,7 +212,7 @@ def _keep(session: Session, left_out: LeftOut, now: dt.datetime) -> LeftOutStep:
 
 
 def _tell(session: Session, row: LeftOutStep, groups: Collection[str], now: dt.datetime) -> None:
-    """Tell at once all who could have decided."""
+    """Send an urgent notification to everyone who could have made the decision."""
     facts = {
         "name": row.name,
         "business_key": row.business_key,
@@ -204,7 +226,7 @@ def _tell(session: Session, row: LeftOutStep, groups: Collection[str], now: dt.d
     }
     people = {holder.person for holder in holders_of_any(session, groups, now)}
     notices = [
-        Notice(person_id=one, kind=MessageKind.LEFT_OUT, key=f"left-out:{row.id}", facts=facts, urgent=True)
-        for one in sorted(people)
+        Notice(person_id=person, kind=MessageKind.LEFT_OUT, key=f"left-out:{row.id}", facts=facts, urgent=True)
+        for person in sorted(people)
     ]
     notify(session, notices, now=now)

@@ -1,4 +1,4 @@
-"""What the audit trail says of the papers that were sent on or decided on: enough to prove them (docs/audit.md)."""
+"""Builds the audit details that prove which files were submitted or decided on (see docs/audit.md)."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ SUPERSEDED_BY: Final = "superseded_by"
 
 
 def papers_of(session: Session, document: Document, edition: Edition) -> dict[str, object]:
-    """Return an edition with its hash, files and printed papers, and what is with the plan as a whole just now."""
+    """Describe an edition's hash, files and generated documents, and the current plan-level files."""
     files = files_of(session, edition)
     printed = printed_from(session, files)
     return {
@@ -41,32 +41,32 @@ def papers_of(session: Session, document: Document, edition: Edition) -> dict[st
         "edition": edition.number,
         "hash": hash_of(files),
         "files": [_listed(file) for file in files],
-        "kept": [_listed(file, others) for file, others in with_successors(kept_with(session, document))],
+        "kept": [_listed(file, successors) for file, successors in with_successors(kept_with(session, document))],
         **({PRINTED: printed} if printed else {}),
     }
 
 
 def decided_on(session: Session, document: Document, edition: Edition, decision: Decision) -> dict[str, object]:
-    """Return who has decided what, and on which papers."""
-    said: dict[str, object] = {"body": str(decision.body), "outcome": str(decision.outcome), "decision": decision.id}
-    said["word"] = decision.word
+    """Return the audit details of a decision, including the files on which it was made."""
+    details: dict[str, object] = {"body": str(decision.body), "outcome": str(decision.outcome), "decision": decision.id}
+    details["word"] = decision.word
     if decision.corrects is not None:
-        said["corrects"] = decision.corrects
+        details["corrects"] = decision.corrects
     if decision.paper_id is not None:
-        said["paper"] = audited(session, session.get_one(PaperRecord, decision.paper_id))
+        details["paper"] = audited(session, session.get_one(PaperRecord, decision.paper_id))
     if decision.outcome != Outcome.SKIPPED:
-        said |= by_what_right(session, Actor(decision.actor, decision.capacity), decision.at)
-    return papers_of(session, document, edition) | said
+        details |= by_what_right(session, Actor(decision.actor, decision.capacity), decision.at)
+    return papers_of(session, document, edition) | details
 
 
 def by_what_right(session: Session, actor: Actor, now: dt.datetime) -> dict[str, object]:
-    """Return what the register, which no hash covers, says just now of whoever decides."""
+    """Return a snapshot of the actor's authority, because no hash protects the staff register itself."""
     return {AUTHORITY: warrant_of(session, actor, now).written()}
 
 
 @contextmanager
 def attesting_kept(uow: UnitOfWork, document: Document) -> Iterator[None]:
-    """Write a line where the files of the plan as a whole change in here, after an edition was decided on."""
+    """Write an audit entry if the `with` block changes the plan-level files after a decision on an edition."""
     session = uow.session
     if document.process_instance_id is not None:
         uow.instances.hold(str(document.process_instance_id))
@@ -74,28 +74,28 @@ def attesting_kept(uow: UnitOfWork, document: Document) -> Iterator[None]:
     before = [_listed(file) for file in kept_with(session, document)]
     yield
     decided = select(Decision).where(Decision.document_id == document.id, Decision.edition_number.is_not(None))
-    last = session.scalar(decided.order_by(Decision.id.desc()).limit(1))
-    kept = kept_with(session, document)
-    after = [_listed(file) for file in kept]
-    if last is None or document.process_instance_id is None or before == after:
+    last_decision = session.scalar(decided.order_by(Decision.id.desc()).limit(1))
+    plan_files = kept_with(session, document)
+    after = [_listed(file) for file in plan_files]
+    if last_decision is None or document.process_instance_id is None or before == after:
         return
-    said = {
+    details = {
         "plan": document.plan_key,
         "after": {
-            "decision": last.id,
-            "body": str(last.body),
-            "outcome": str(last.outcome),
-            "edition": last.edition_number,
+            "decision": last_decision.id,
+            "body": str(last_decision.body),
+            "outcome": str(last_decision.outcome),
+            "edition": last_decision.edition_number,
         },
-        "added": [one for one in after if after.count(one) > before.count(one)],
-        "removed": [one for one in before if before.count(one) > after.count(one)],
-        "kept": [_listed(file, others) for file, others in with_successors(kept)],
+        "added": [entry for entry in after if after.count(entry) > before.count(entry)],
+        "removed": [entry for entry in before if before.count(entry) > after.count(entry)],
+        "kept": [_listed(file, successors) for file, successors in with_successors(plan_files)],
     }
-    uow.history.attest(str(document.process_instance_id), KEPT_CHANGED, said, element_id=None)
+    uow.history.attest(str(document.process_instance_id), KEPT_CHANGED, details, element_id=None)
 
 
 def _listed(file: PlanFile, successors: tuple[Upload, ...] = ()) -> dict[str, object]:
-    said: dict[str, object] = {"role": str(file.role), "name": file.name, "sha256": file.sha256}
+    details: dict[str, object] = {"role": str(file.role), "name": file.name, "sha256": file.sha256}
     if successors:
-        said[SUPERSEDED_BY] = [one.sha256 for one in successors]
-    return said
+        details[SUPERSEDED_BY] = [successor.sha256 for successor in successors]
+    return details

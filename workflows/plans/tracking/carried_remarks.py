@@ -1,4 +1,4 @@
-"""No remark lapses: in which edition one is due, and how it goes on where that edition does not answer it."""
+"""Sets the year in which a remark is due and carries unanswered remarks over, so that none lapses."""
 
 from __future__ import annotations
 
@@ -22,18 +22,18 @@ _SENDS_BACK: Final = frozenset({Outcome.RETURN, Outcome.REJECT})
 
 
 def due_year(cycle: Cycle, decision: Decision | None) -> int:
-    """Return the year of the edition in which a remark is due: this one where the plan comes to the body again."""
+    """Return a remark's due year, which is the cycle's if the plan returns to the body and otherwise the next."""
     return cycle.fiscal_year if decision is not None and decision.outcome in _COMES_AGAIN else cycle.fiscal_year + 1
 
 
 def carry_on(
     session: Session, remark: Observation, document: Document, *, reason: str, actor: Actor, now: dt.datetime
 ) -> None:
-    """Leave a remark that is due in a plan to the next edition, with the reason that those who decide will read.
+    """Carry a due remark over to the next year's plan, with a reason that the reviewers will see.
 
     Raises:
-        ObservationClosed: It is answered.
-        ObservationNotDue: It is due in a later edition, or the plan has come to its end.
+        ObservationClosed: The remark is already answered.
+        ObservationNotDue: The remark is due in a later year, or the plan has ended.
         ReasonRequired: There is no reason.
     """
     if remark.state != ObservationState.OPEN:
@@ -48,51 +48,70 @@ def carry_on(
 def carry_the_rest(
     session: Session, document: Document, why: CarriedBy, *, reason: str, actor: Actor, now: dt.datetime
 ) -> None:
-    """Carry on what is due in a plan that has ended. An announcement also names the reviewers' new remarks."""
-    left = Observation.due_fiscal_year <= _year_of(session, document)
+    """Carry over the remarks due in a plan that has ended. An announcement also includes new reviewer remarks."""
+    is_outstanding = Observation.due_fiscal_year <= _year_of(session, document)
     if why is CarriedBy.ANNOUNCEMENT:
         carried = select(Carrying.observation_id).where(Carrying.document_id == document.id)
-        of_reviewers = (Observation.document_id == document.id) & (Observation.body != PROMISED_IN)
-        left = or_(left, of_reviewers, Observation.id.in_(carried))
-    wanted = select(Observation).where(Observation.unit == document.unit, Observation.state == ObservationState.OPEN)
-    wanted = wanted.where(remarks_in_family(kind_of(session, document)))
-    for remark in session.scalars(wanted.where(left).order_by(Observation.id).with_for_update()).all():
+        from_reviewers = (Observation.document_id == document.id) & (Observation.body != PROMISED_IN)
+        is_outstanding = or_(is_outstanding, from_reviewers, Observation.id.in_(carried))
+    query = select(Observation).where(Observation.unit == document.unit, Observation.state == ObservationState.OPEN)
+    query = query.where(remarks_in_family(kind_of(session, document)))
+    for remark in session.scalars(query.where(is_outstanding).order_by(Observation.id).with_for_update()).all():
         _carry(session, remark, document, why, reason=reason, actor=actor, now=now)
 
 
 def open_again(session: Session, decision: Decision) -> None:
-    """Open those of a body's remarks that an edition had answered, where it sends that back; the answer is kept."""
+    """Reopen a body's remarks when it sends back the edition that answered them. The answers stay stored."""
     _set_answered(session, decision, ObservationState.OPEN)
 
 
 def close_again(session: Session, decision: Decision) -> None:
-    """Let the answers of an edition stand again when its return is taken back; what was carried on since stays so."""
+    """Close the remarks again when a return is withdrawn, except any that were carried over since."""
     carried = exists().where(Carrying.observation_id == Observation.id, Carrying.at > Observation.closed_at)
     _set_answered(session, decision, ObservationState.CLOSED, ~carried)
 
 
-def _set_answered(session: Session, decision: Decision, state: ObservationState, *which: ColumnElement[bool]) -> None:
+def _set_answered(
+    session: Session, decision: Decision, state: ObservationState, *conditions: ColumnElement[bool]
+) -> None:
+    """If a decision sends an edition back, set the state of that body's remarks that the edition answered."""
     if decision.outcome not in _SENDS_BACK or decision.edition_number is None:
         return
     unit = session.get_one(Document, decision.document_id).unit
-    in_it = (Observation.closed_document_id == decision.document_id, Observation.closed_in == decision.edition_number)
-    wanted = select(Observation).where(Observation.unit == unit, Observation.body == decision.body, *in_it, *which)
-    for remark in session.scalars(wanted.order_by(Observation.id).with_for_update()).all():
+    answered_in_edition = (
+        Observation.closed_document_id == decision.document_id,
+        Observation.closed_in == decision.edition_number,
+    )
+    query = select(Observation).where(
+        Observation.unit == unit, Observation.body == decision.body, *answered_in_edition, *conditions
+    )
+    for remark in session.scalars(query.order_by(Observation.id).with_for_update()).all():
         remark.state = state
     session.flush()
 
 
 def _carry(
-    session: Session, remark: Observation, document: Document, why: CarriedBy, *, reason: str, actor: Actor,
+    session: Session,
+    remark: Observation,
+    document: Document,
+    why: CarriedBy,
+    *,
+    reason: str,
+    actor: Actor,
     now: dt.datetime,
-) -> None:  # fmt: skip
+) -> None:
     remark.due_fiscal_year = max(remark.due_fiscal_year, _year_of(session, document) + 1)
     session.add(
         Carrying(
-            observation_id=remark.id, document_id=document.id, why=why, reason=reason, actor=actor.id,
-            capacity=actor.capacity, at=now,
+            observation_id=remark.id,
+            document_id=document.id,
+            why=why,
+            reason=reason,
+            actor=actor.id,
+            capacity=actor.capacity,
+            at=now,
         )
-    )  # fmt: skip
+    )
     session.flush()
 
 

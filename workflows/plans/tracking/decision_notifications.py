@@ -1,4 +1,4 @@
-"""Tells units and offices of each result: what was decided on a plan, why, and what they have to do."""
+"""Notifies units and offices of each decision on a plan, its reason, and their next action."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ from workflows.plans.tracking.skipped_reviews import finished_with_skips
 
 
 class Next(StrEnum):
-    """What follows from a result for those who are told."""
+    """The action that a result requires of the people who are notified."""
 
     REVISE = "revise"
     SIGN_UNCHANGED = "sign_unchanged"
@@ -49,9 +49,9 @@ class Next(StrEnum):
     CIRCULATE = "circulate"
     ANNOUNCE = "announce"
     ANNOUNCE_NOW = "announce_now"  # the recorded letter is the circular
-    FOLLOW = "follow"  # the announced plan
-    KEEP = "keep"  # the plan in force
-    WATCH_REMARKS = "watch_remarks"  # those that an announcement has left open
+    FOLLOW = "follow"  # follow the announced plan
+    KEEP = "keep"  # keep using the plan in force
+    WATCH_REMARKS = "watch_remarks"  # follow up the remarks that an announcement left open
     SEND_ADDENDUM = "send_addendum"
     OFFERS_ANSWERED = "offers_answered"
     NEXT_BUNDLE = "next_bundle"
@@ -59,20 +59,20 @@ class Next(StrEnum):
 
 
 class Beside(StrEnum):
-    """What those have to do who write the plan of its cluster, or of its members."""
+    """The action required of the planners of related plans: a province's cluster, or a cluster's members."""
 
-    CHECK_SHARED = "check_shared"  # the plan may change, or may not come
+    CHECK_SHARED = "check_shared"  # the plan may change or may never be approved
     GO_ON = "go_on"
 
 
 class Closed(StrEnum):
-    """What was closed without those who are told."""
+    """A collection that closed without the recipients' contribution."""
 
     INPUTS = "inputs_closed"
     INTAKE = "intake_closed"
 
 
-_NAMED: Final = 3  # remarks in one message
+_NAMED: Final = 3  # per message
 _DESK: Final = group("nesdc", "TH")
 _OF_A_UNIT: Final = {
     Level.PROVINCE: ("province_strategy", "province_office_head", "province_committee", "governor"),
@@ -96,39 +96,47 @@ _BY_BODY: Final[Mapping[str, Next]] = {
 def tell_decided(
     session: Session, document: Document, decision: Decision, *, beside: bool = True, letter: str = ""
 ) -> None:
-    """Tell a unit what a body has decided on its plan; of a national body the desk too, and those `beside` the plan."""
-    said, then, key = _facts(session, document, decision), _then(document, decision), f"decision:{decision.id}"
+    """Notify a unit of a body's decision on its plan.
+
+    A national body's decision also goes to NESDC and, with `notify_related`, to the planners of related plans.
+    """
+    facts, next_action, key = _facts(session, document, decision), _then(document, decision), f"decision:{decision.id}"
     if decision.paper_id and session.get_one(PaperRecord, decision.paper_id).kind == PaperKind.BEFORE_ADOPTION:
-        said["next"] = then = Next.NOTHING  # what followed may be long done; an open task has its own notification
+        # Later steps may be long done, and an open task has its own notification.
+        facts["next"] = next_action = Next.NOTHING
     if decision.outcome == Outcome.SIGN and decision.subject != Subject.REVIEW:
-        said["letter"] = letter
+        facts["letter"] = letter
     _tell(
         session,
         document.plan_key,
         _of_unit(document.level, document.unit),
-        said,
+        facts,
         key=key,
         by=decision.actor,
         now=decision.at,
-        with_task=_gets_a_task(document, then) if decision.corrects is None else "",
-        at_once=drafters_of(document) if then is Next.NEXT_MEETING and said["remarks"] else "",
+        with_task=_gets_a_task(document, next_action) if decision.corrects is None else "",
+        at_once=drafters_of(document) if next_action is Next.NEXT_MEETING and facts["remarks"] else "",
     )
     if decision.body in NATIONAL and decision.subject == Subject.PLAN:
-        _tell(session, document.plan_key, [_DESK], _for_others(said), key=key, by=decision.actor, now=decision.at)
+        _tell(session, document.plan_key, [_DESK], _for_others(facts), key=key, by=decision.actor, now=decision.at)
         if beside:
             _tell_beside(session, document, decision, _beside(session, document))
 
 
 def tell_meeting(session: Session, cycle: Cycle, decided: Sequence[tuple[Document, Decision]]) -> None:
-    """Tell a cluster in one message what a meeting has decided on its provinces, and these of their cluster."""
-    of_group: dict[str, list[tuple[Document, Decision]]] = defaultdict(list)
+    """Send the planners of related plans one message with a meeting's results.
+
+    A cluster is notified about its provinces, and provinces about their cluster.
+    """
+    decisions_by_position: dict[str, list[tuple[Document, Decision]]] = defaultdict(list)
     for document, decision in decided:
         for position in _beside(session, document):
-            of_group[position].append((document, decision))
-    for position, some in of_group.items():
-        first = some[0][1]
-        if len(some) == 1 or first.outcome == Outcome.SKIPPED:  # then no meeting has decided
-            for document, decision in some:
+            decisions_by_position[position].append((document, decision))
+    for position, plan_decisions in decisions_by_position.items():
+        first = plan_decisions[0][1]
+        # A skip is not the result of a meeting.
+        if len(plan_decisions) == 1 or first.outcome == Outcome.SKIPPED:
+            for document, decision in plan_decisions:
                 _tell_beside(session, document, decision, [position])
             continue
         results = [
@@ -138,31 +146,31 @@ def tell_meeting(session: Session, cycle: Cycle, decided: Sequence[tuple[Documen
                 "word": decision.word,
                 "reason": decision.comment,
             }
-            for document, decision in some
+            for document, decision in plan_decisions
         ]
-        said: dict[str, object] = {
+        facts: dict[str, object] = {
             "body": first.body,
             "results": results,
-            "beside": _theirs(one.outcome for _plan, one in some),
+            "beside": _theirs(plan_decision.outcome for _plan, plan_decision in plan_decisions),
         }
-        said |= _by_whom(first)
-        _tell(session, cycle.code, [position], said, key=f"meeting:{first.id}", by=first.actor, now=first.at)
+        facts |= _by_whom(first)
+        _tell(session, cycle.code, [position], facts, key=f"meeting:{first.id}", by=first.actor, now=first.at)
 
 
 def _facts(session: Session, document: Document, decision: Decision) -> dict[str, object]:
-    then = _then(document, decision)
+    next_action = _then(document, decision)
     raised = select(Observation).where(Observation.document_id == document.id, Observation.decision_id == decision.id)
     remarks = session.scalars(raised.order_by(Observation.id)).all()
     return {
         "body": decision.body,
         "outcome": decision.outcome,
         "word": decision.word,
-        "reason": decision.correction if then is Next.DECIDES_AGAIN else decision.comment,
+        "reason": decision.correction if next_action is Next.DECIDES_AGAIN else decision.comment,
         "corrected": decision.corrects is not None,
         "remarks": len(remarks),
-        "named": [one.text for one in remarks[:_NAMED]],
+        "named": [remark.text for remark in remarks[:_NAMED]],
         "due_year": remarks[0].due_fiscal_year if remarks else None,
-        "next": then,
+        "next": next_action,
         "edition": decision.edition_number,
         "fix_by": decision.fix_by.isoformat() if decision.fix_by else None,
         **_by_whom(decision),
@@ -170,7 +178,7 @@ def _facts(session: Session, document: Document, decision: Decision) -> dict[str
 
 
 def _by_whom(decision: Decision) -> dict[str, object]:
-    """Return by what it is found who has decided, where that was not the body itself."""
+    """Return the facts that identify who acted, for a skip, a paper record or a substitute's decision."""
     if decision.outcome == Outcome.SKIPPED:
         return {"decision": decision.id}
     if decision.paper_id is not None:
@@ -184,84 +192,86 @@ def _then(document: Document, decision: Decision) -> Next:
     return Next.KEEP if has_ended else _next(decision)
 
 
-def _for_others(said: Mapping[str, object]) -> Mapping[str, object]:
-    return {**said, "next": Next.CIRCULATE} if said["next"] is Next.ANNOUNCE else said
+def _for_others(facts: Mapping[str, object]) -> Mapping[str, object]:
+    return {**facts, "next": Next.CIRCULATE} if facts["next"] is Next.ANNOUNCE else facts
 
 
 def tell_checked(
-    session: Session, document: Document, task_id: str, said: Mapping[str, object], *, by: str, now: dt.datetime
+    session: Session, document: Document, task_id: str, facts: Mapping[str, object], *, by: str, now: dt.datetime
 ) -> None:
-    """Tell a unit that the task of an added step has sent its plan back."""
-    unit, writers = _of_unit(document.level, document.unit), drafters_of(document)
-    _tell(session, document.plan_key, unit, said, key=f"check:{task_id}", by=by, now=now, with_task=writers)
+    """Notify a unit that a custom step has returned its plan."""
+    unit_positions, drafters = _of_unit(document.level, document.unit), drafters_of(document)
+    _tell(session, document.plan_key, unit_positions, facts, key=f"check:{task_id}", by=by, now=now, with_task=drafters)
 
 
 def withdraw_checked(session: Session, document: Document, task_id: str, *, now: dt.datetime) -> None:
-    """Withdraw what was told of such a task before it was taken back."""
+    """Withdraw the notifications of a custom step's return, after its task was reopened."""
     people = {holder.person for holder in holders_of_any(session, _of_unit(document.level, document.unit), now)}
     withdraw(session, people, f"result:check:{task_id}", now=now)
 
 
 def tell_objected(session: Session, document: Document, reason: str, *, now: dt.datetime) -> None:
-    """Tell those who heard of a rejection that the writers of the plan ask for it to be looked at again, and why."""
+    """Notify everyone who was informed of a rejection that the plan's drafters object to it, and why."""
     if (rejection := last_rejection(session, document)) is not None:
-        others = [one for one in _of_unit(document.level, document.unit) if one != drafters_of(document)]
-        said = {"outcome": Outcome.OBJECT, "reason": reason, "next": Next.NEXT_MEETING}
+        others = [position for position in _of_unit(document.level, document.unit) if position != drafters_of(document)]
+        facts = {"outcome": Outcome.OBJECT, "reason": reason, "next": Next.NEXT_MEETING}
         key = f"objection:{rejection.id}"
-        for groups, told in (
-            (others, said),
-            ([_DESK], said),
-            (_beside(session, document), said | {"beside": Beside.GO_ON}),
+        for groups, group_facts in (
+            (others, facts),
+            ([_DESK], facts),
+            (_beside(session, document), facts | {"beside": Beside.GO_ON}),
         ):
-            _tell(session, document.plan_key, groups, told, key=key, by="", now=now)
+            _tell(session, document.plan_key, groups, group_facts, key=key, by="", now=now)
 
 
 def tell_ended(
     session: Session, document: Document, offices: Collection[str], *, reason: str, actor: Actor, now: dt.datetime
 ) -> None:
-    """Tell a unit, its offices, its cluster or members, and the national desk, which plan holds from now on."""
-    then = Next.FOLLOW if document.state == DocumentState.ANNOUNCED else Next.KEEP
+    """Notify a unit, its offices, its cluster or members, and NESDC of which plan now applies."""
+    next_action = Next.FOLLOW if document.state == DocumentState.ANNOUNCED else Next.KEEP
     groups = [*_of_unit(document.level, document.unit), *_beside(session, document), *offices]
-    left = select(Observation.text).join(Carrying).order_by(Observation.id)
-    named = session.scalars(
-        left.where(Carrying.document_id == document.id, Carrying.why == CarriedBy.ANNOUNCEMENT)
+    carried_remarks = select(Observation.text).join(Carrying).order_by(Observation.id)
+    open_remarks = session.scalars(
+        carried_remarks.where(Carrying.document_id == document.id, Carrying.why == CarriedBy.ANNOUNCEMENT)
     ).all()
-    said = {
+    facts = {
         "outcome": document.state,
         "reason": reason,
-        "next": then,
-        "stay_open": len(named),
+        "next": next_action,
+        "stay_open": len(open_remarks),
         "review_skipped": bool(finished_with_skips(session, [document])),
-        "named": list(named[:_NAMED]),
+        "named": list(open_remarks[:_NAMED]),
     }
-    _tell(session, document.plan_key, groups, said, key=f"ended:{document.id}", by=actor.id, now=now)
-    said["next"] = Next.WATCH_REMARKS if named else Next.NOTHING
-    _tell(session, document.plan_key, [_DESK], said, key=f"ended:{document.id}", by=actor.id, now=now)
+    _tell(session, document.plan_key, groups, facts, key=f"ended:{document.id}", by=actor.id, now=now)
+    facts["next"] = Next.WATCH_REMARKS if open_remarks else Next.NOTHING
+    _tell(session, document.plan_key, [_DESK], facts, key=f"ended:{document.id}", by=actor.id, now=now)
 
 
-def tell_input(session: Session, cluster: Document, sent: ClusterInput, *, now: dt.datetime) -> None:
-    """Tell a province whether its input is in this edition of its cluster's plan."""
-    then = Next.OFFERS_ANSWERED if sent.state == InputState.ACCEPTED else Next.NOTHING
-    said = {"outcome": sent.state, "reason": sent.comment, "next": then}
-    groups = [group("province_strategy", sent.province)]
-    _tell(session, cluster.plan_key, groups, said, key=f"input:{sent.id}:{sent.state}", by="", now=now)
+def tell_input(session: Session, cluster: Document, cluster_input: ClusterInput, *, now: dt.datetime) -> None:
+    """Notify a province of whether its input is included in this edition of its cluster's plan."""
+    next_action = Next.OFFERS_ANSWERED if cluster_input.state == InputState.ACCEPTED else Next.NOTHING
+    facts = {"outcome": cluster_input.state, "reason": cluster_input.comment, "next": next_action}
+    groups = [group("province_strategy", cluster_input.province)]
+    _tell(
+        session, cluster.plan_key, groups, facts, key=f"input:{cluster_input.id}:{cluster_input.state}", by="", now=now
+    )
 
 
 def tell_inputs_closed(session: Session, cluster: Document, missing: Collection[str], *, now: dt.datetime) -> None:
-    """Tell provinces that their cluster goes on without their input."""
-    said = {"outcome": Closed.INPUTS, "next": Next.SEND_ADDENDUM}
+    """Notify provinces that their cluster is continuing without their input."""
+    facts = {"outcome": Closed.INPUTS, "next": Next.SEND_ADDENDUM}
     groups = [group("province_strategy", province) for province in missing]
-    _tell(session, cluster.plan_key, groups, said, key=f"inputs:{cluster.id}", by="", now=now)
+    _tell(session, cluster.plan_key, groups, facts, key=f"inputs:{cluster.id}", by="", now=now)
 
 
 def tell_intake_closed(session: Session, document: Document, bundle: int, *, now: dt.datetime) -> None:
-    """Tell those who write a plan that a bundle goes to the regions without it."""
-    said = {"outcome": Closed.INTAKE, "next": Next.NEXT_BUNDLE}
-    _tell(session, document.plan_key, [drafters_of(document)], said, key=_intake_key(document, bundle), by="", now=now)
+    """Notify a plan's drafters that a batch is going to the regions without their plan."""
+    facts = {"outcome": Closed.INTAKE, "next": Next.NEXT_BUNDLE}
+    _tell(session, document.plan_key, [drafters_of(document)], facts, key=_intake_key(document, bundle), by="", now=now)
 
 
 def withdraw_intake_closed(session: Session, document: Document, bundle: int, *, now: dt.datetime) -> None:
-    """Withdraw what was told of a closing that is taken back."""
+    """Withdraw the notifications that an intake was closed, after the closing was undone."""
     people = {holder.person for holder in holders_of_any(session, [drafters_of(document)], now)}
     withdraw(session, people, f"result:{_intake_key(document, bundle)}", now=now)
 
@@ -273,19 +283,22 @@ def _intake_key(document: Document, bundle: int) -> str:
 def _next(decision: Decision) -> Next:
     if decision.outcome in _BY_OUTCOME:
         return _BY_OUTCOME[decision.outcome]
-    if decision.subject == Subject.REVIEW:  # noted by the nation, or left out: then the plan is revised
+    # Either the central team noted "no revision", or a skip leads to revision.
+    if decision.subject == Subject.REVIEW:
         return Next.NOTHING if decision.body == Body.CENTRAL_TEAM else Next.REVISE
     if decision.body == Body.CABINET and decision.paper_id is not None:
         return Next.ANNOUNCE_NOW
     return _BY_BODY.get(decision.body, Next.NEXT_BODY)
 
 
-def _gets_a_task(document: Document, then: Next) -> str:
-    """Return who gets a task by a result: the news of that task is their one message of it."""
-    if then in {Next.SIGN, Next.SIGN_UNCHANGED}:
+def _gets_a_task(document: Document, next_action: Next) -> str:
+    """Return the position that gets a task from a result. The task's notification is its only message."""
+    if next_action in {Next.SIGN, Next.SIGN_UNCHANGED}:
         return group(signer_of(document), document.unit)
-    revises_now = then is Next.REVISE and document.level == Level.PROVINCE  # a cluster waits for its members first
-    return drafters_of(document) if revises_now or then in {Next.CORRECT, Next.ANSWER_REJECTION} else ""
+    revises_now = (
+        next_action is Next.REVISE and document.level == Level.PROVINCE
+    )  # a cluster waits for its members first
+    return drafters_of(document) if revises_now or next_action in {Next.CORRECT, Next.ANSWER_REJECTION} else ""
 
 
 def _of_unit(level: str, unit: str) -> list[str]:
@@ -293,7 +306,7 @@ def _of_unit(level: str, unit: str) -> list[str]:
 
 
 def _beside(session: Session, document: Document) -> list[str]:
-    """Return those who write the plans beside one: of the members of a cluster, of the cluster of a province."""
+    """Return the planning positions of a province's cluster, or of a cluster's members."""
     if document.level == Level.PROVINCE:
         cluster = session.get_one(CycleUnit, (document.cycle_id, document.unit)).cluster
         return [group("cluster_office", cluster)] if cluster else []
@@ -302,9 +315,9 @@ def _beside(session: Session, document: Document) -> list[str]:
 
 
 def _tell_beside(session: Session, document: Document, decision: Decision, groups: Collection[str]) -> None:
-    """Tell those who write the plans beside one of a result, with what is theirs to do."""
-    said = {**_for_others(_facts(session, document, decision)), "beside": _theirs([decision.outcome])}
-    _tell(session, document.plan_key, groups, said, key=f"decision:{decision.id}", by=decision.actor, now=decision.at)
+    """Notify the planners of related plans of a result and of the action that it requires of them."""
+    facts = {**_for_others(_facts(session, document, decision)), "beside": _theirs([decision.outcome])}
+    _tell(session, document.plan_key, groups, facts, key=f"decision:{decision.id}", by=decision.actor, now=decision.at)
 
 
 def _theirs(outcomes: Iterable[str]) -> Beside:
@@ -323,13 +336,18 @@ def _tell(
     with_task: str = "",
     at_once: str = "",
 ) -> None:
-    """Tell each who acts in one of these positions once; nobody of their own act."""
+    """Notify each holder of these positions once, except the person `by` who caused the result.
+
+    Holders of `with_task` get the result together with their new task. For holders of `at_once`, it is urgent.
+    """
     holders = holders_of_any(session, groups, now)
     positions = {holder.person: holder.position for holder in holders}
-    get_a_task = {holder.person for holder in holders if holder.position == with_task}
+    task_recipients = {holder.person for holder in holders if holder.position == with_task}
     must_answer = {holder.person for holder in holders if holder.position == at_once}
     acted_in = split_capacity(str(said.get("capacity", "")))[0]
-    acted_for = {one.person: {"for_you": True} for one in holders if one.position == acted_in and one.order is None}
+    acted_for = {
+        holder.person: {"for_you": True} for holder in holders if holder.position == acted_in and holder.order is None
+    }
     notices = [
         Notice(
             person_id=person,
@@ -343,7 +361,7 @@ def _tell(
                 "as": "concerned",
             },
             urgent=person in must_answer,
-            with_task=person in get_a_task,
+            with_task=person in task_recipients,
         )
         for person, position in sorted(positions.items())
         if person != by

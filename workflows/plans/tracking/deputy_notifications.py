@@ -1,4 +1,4 @@
-"""Tells a governor or the head of a cluster of each task of a plan that somebody has done or recorded in their name."""
+"""Notifies a governor or cluster head of each plan task that was done or recorded in their name."""
 
 from __future__ import annotations
 
@@ -22,10 +22,13 @@ from workflows.plans.tracking.decision_notifications import Next
 
 
 def tell_of_signing(session: Session, event: object, now: dt.datetime) -> None:
-    """A listener of the engine. `decision_notifications.py` reports a submission as a decision, with its signer."""
+    """Notify a signer of a task completed on their behalf (an engine listener).
+
+    Submissions are omitted, because `decision_notifications.py` reports them as decisions, with their signer.
+    """
     if not isinstance(event, engine.events.TaskCompleted | engine.events.TaskReopened) or event.element_id == SIGNING:
         return
-    positions = [one for one in event.candidate_groups if split_group(one)[0] in SIGNERS]
+    positions = [candidate for candidate in event.candidate_groups if split_group(candidate)[0] in SIGNERS]
     key = f"result:signed-for:{event.task_id}"
     if isinstance(event, engine.events.TaskReopened):
         if positions:
@@ -36,13 +39,15 @@ def tell_of_signing(session: Session, event: object, now: dt.datetime) -> None:
     source: dict[str, object]
     if paper is not None and paper.kind == PaperKind.WET_SIGNATURE:
         position, source = positions[0], {"paper": paper.id}
-        people = {one.person for one in holders_of_any(session, positions, now)}
+        people = {holder.person for holder in holders_of_any(session, positions, now)}
     elif order is not None and position in positions:
         source, people = {"by": event.actor, "capacity": event.capacity}, _holders(session, [position], now)
     else:
         return
-    of_task = select(Document.plan_key).join(Step, Step.document_id == Document.id).where(Step.task_id == event.task_id)
-    if (plan := session.scalar(of_task)) is None:
+    plan_query = (
+        select(Document.plan_key).join(Step, Step.document_id == Document.id).where(Step.task_id == event.task_id)
+    )
+    if (plan := session.scalar(plan_query)) is None:
         return
     facts: dict[str, object] = {**source, "signed": event.name, "outcome": event.outcome, "reason": event.comment}
     _send(session, people - {event.actor}, key, {**facts, "business_key": plan, "group": position}, now)
@@ -51,7 +56,7 @@ def tell_of_signing(session: Session, event: object, now: dt.datetime) -> None:
 def tell_of_paper_order(session: Session, document: Document, paper: PaperRecord, *, title: str, reason: str) -> None:
     """Notify the signer that an order which belongs to no task was recorded in their name."""
     position, now = group(signer_of(document), document.unit), paper.entered_at
-    people = {one.person for one in holders_of_any(session, [position], now)} - {paper.recorded_by}
+    people = {holder.person for holder in holders_of_any(session, [position], now)} - {paper.recorded_by}
     facts: dict[str, object] = {"paper": paper.id, "signed": title, "outcome": Outcome.SIGN, "reason": reason}
     facts |= {"business_key": document.plan_key, "group": position}
     _send(session, people, f"result:paper-order:{paper.id}", facts, now)
@@ -59,9 +64,12 @@ def tell_of_paper_order(session: Session, document: Document, paper: PaperRecord
 
 def _send(session: Session, people: set[str], key: str, facts: dict[str, object], now: dt.datetime) -> None:
     facts = {**facts, "next": Next.NOTHING, "as": "concerned"}
-    notices = [Notice(person_id=one, kind=MessageKind.PLAN_RESULT, key=key, facts=facts) for one in sorted(people)]
+    notices = [
+        Notice(person_id=person, kind=MessageKind.PLAN_RESULT, key=key, facts=facts) for person in sorted(people)
+    ]
     notify(session, notices, now=now)
 
 
 def _holders(session: Session, positions: list[str], now: dt.datetime) -> set[str]:
-    return {one.person for one in holders_of_any(session, positions, now) if one.order is None}
+    """Return the appointed holders of the positions, without substitutes under acting orders."""
+    return {holder.person for holder in holders_of_any(session, positions, now) if holder.order is None}

@@ -1,4 +1,4 @@
-"""Tells whether a plan's process, or a process that it called, has stopped and needs an administrator."""
+"""Detects whether a plan's process, or a process that it called, has stopped and needs an administrator."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ _WAITS: Final = frozenset({"user_task", "timer", "job", "message", "signal", "ch
 
 @dataclass(frozen=True, slots=True)
 class StuckRun:
-    """Where a plan is stuck. There is no incident if an administrator closed it without fixing the cause."""
+    """The step at which a plan is stuck. `incident` is None if it was closed without fixing the cause."""
 
     instance: Instance
     element_id: str
@@ -21,13 +21,13 @@ class StuckRun:
 
 def stuck_run(read: UnitOfWork, plan_key: str, *, has_tasks: bool) -> StuckRun | None:
     """Return where a plan is stuck, or None. For a plan with open tasks, only an open incident counts."""
-    runs = read.instances.find(business_key=plan_key, state=InstanceState.ACTIVE, with_incident=has_tasks)
-    for run in (one for one in runs if one.has_incident):
-        for incident in read.incidents.find(instance_id=run.id, limit=1):
-            return StuckRun(run, incident.element_id or "", incident)
-    for run in runs:
-        if any(job.state is JobState.FAILED for job in read.jobs.find(instance_id=run.id, troubled=True)):
-            tokens = read.instances.tokens(run.id)
+    instances = read.instances.find(business_key=plan_key, state=InstanceState.ACTIVE, with_incident=has_tasks)
+    for instance in (candidate for candidate in instances if candidate.has_incident):
+        for incident in read.incidents.find(instance_id=instance.id, limit=1):
+            return StuckRun(instance, incident.element_id or "", incident)
+    for instance in instances:
+        if any(job.state is JobState.FAILED for job in read.jobs.find(instance_id=instance.id, troubled=True)):
+            tokens = read.instances.tokens(instance.id)
             if tokens and _WAITS.isdisjoint(token.kind for token in tokens):
-                return StuckRun(run, tokens[-1].element_id)
+                return StuckRun(instance, tokens[-1].element_id)
     return None

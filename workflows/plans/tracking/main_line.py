@@ -1,4 +1,4 @@
-"""Tells the tasks that lead a plan to its end from its side tasks, using the diagram version that the plan runs on."""
+"""Separates the tasks that lead a plan to its end from its side tasks, using the plan's diagram version."""
 
 from __future__ import annotations
 
@@ -14,16 +14,16 @@ from workflows.processes.deploy_rules.paths import Ways
 _PLAN_PROCESSES: Final = frozenset({"provincial-plan", "cluster-plan", "action-plan"})
 _FINAL_ACTIONS: Final = frozenset({"plan.announce", "plan.keep_unchanged", "plan.end"})
 _side_elements: Final = Cache[int, tuple[Process, set[str]]](64)
-"""By the identity of a process model. Each entry holds its model, so that no other object can get that identity."""
+"""Side elements by the `id()` of a process model. Each entry holds its model, so the id cannot be reused."""
 
 
 def side_elements(process: Process) -> set[str]:
     """Return the elements that lead to no end of the plan, and the branches that a sub-process does not wait for."""
-    ways = Ways(process)
-    side = set(_optional_branches(ways))
-    endings = [element.id for element in ways.elements if element.work and element.work.type.text in _FINAL_ACTIONS]
+    paths = Ways(process)
+    side = set(_optional_branches(paths))
+    endings = [element.id for element in paths.elements if element.work and element.work.type.text in _FINAL_ACTIONS]
     if endings:
-        side |= set(process.children[process.id]) - ways.leading_to(endings, ())
+        side |= set(process.children[process.id]) - paths.leading_to(endings, ())
     return set(walk_from(side, lambda element_id: process.children.get(element_id, ())))
 
 
@@ -47,23 +47,23 @@ def side_task_ids(read: UnitOfWork, tasks: Collection[Task]) -> set[str]:
 
 
 def is_side_task(read: UnitOfWork, task: Task) -> bool:
-    """Return whether any task is a side task of a plan."""
+    """Return whether a task, which may belong to any process, is a side task of a plan."""
     key = task.business_key or ""
     has_plan = task.process_id in _PLAN_PROCESSES or ("/" in key and find_document(read.session, key) is not None)
     return has_plan and bool(side_task_ids(read, [task]))
 
 
-def _optional_branches(ways: Ways) -> Iterator[str]:
+def _optional_branches(paths: Ways) -> Iterator[str]:
     """Yield the elements of parallel branches that another branch cancels by ending their sub-process."""
-    process = ways.process
+    process = paths.process
 
     def following(element_id: str) -> list[str]:
         return [process.flows[flow].target for flow in process.elements[element_id].outgoing]
 
     terminating = {
-        element.id for element in ways.elements if any(event.kind is EventKind.TERMINATE for event in element.events)
+        element.id for element in paths.elements if any(event.kind is EventKind.TERMINATE for event in element.events)
     }
-    for gateway in ways.elements:
+    for gateway in paths.elements:
         if gateway.kind is ElementKind.PARALLEL_GATEWAY and gateway.scope != process.id:
             branches = [set(walk_from([start], following)) for start in following(gateway.id)]
             deciding = {element_id for branch in branches if branch & terminating for element_id in branch}

@@ -1,4 +1,4 @@
-"""Where plans stand, worked out once: in one word, and what each waits for. Pages, boards, lists and forms read it."""
+"""Calculates each plan's status and what it is waiting for, for all pages, boards, lists and forms."""
 
 from __future__ import annotations
 
@@ -33,20 +33,20 @@ from workflows.plans.rules.steps import ANSWERS_REJECTION, shown_in
 from workflows.plans.states import FINAL_STATES, NATIONAL, DocumentState, Level, ReviewStage, StepState
 from workflows.plans.tracking.skipped_reviews import finished_with_skips
 
-RESOLVED: Final = "resolved"  # it has passed cabinet, of which its unit hears by circular
-REFUSED: Final = "refused"  # it was not approved, and is with its unit
-DEFERRED: Final = "deferred"  # a body has postponed it to its next meeting
+RESOLVED: Final = "resolved"  # the plan has passed the Cabinet, and its unit awaits the circular
+REFUSED: Final = "refused"  # the plan was rejected and is back with its unit
+DEFERRED: Final = "deferred"  # a body has postponed the plan to its next meeting
 SET_BACK: Final = (DocumentState.RETURNED.value, REFUSED, DEFERRED)
-"""The standings that are said wherever a plan is listed: the step at which it waits does not tell them."""
+"""The statuses that every list of plans shows, because the current step does not reveal them."""
 WITH_SKIPS: Final[Mapping[str, str]] = {
     DocumentState.SUBMITTED: "skipped_awaiting_circular",
     DocumentState.APPROVED: "skipped_to_publish",
     DocumentState.ANNOUNCED: "skipped_published",
 }
-"""By state, the standing of a plan that is past the national review although a review step was skipped."""
+"""The status, by state, of a plan that is past the national review although a review step was skipped."""
 REVIEW: Final = "review"
 INTAKE: Final = "cluster_inputs"
-WINDOW: Final = "window_closes"  # the meeting is over, and the public was promised a later day
+WINDOW: Final = "window_closes"  # the meeting is over, but the public comment period is still open
 
 _REVIEWS: Final[Mapping[str, tuple[str, str]]] = {
     ReviewStage.AWAITED: ("central_team@TH", "central_screening"),
@@ -56,16 +56,19 @@ _REVIEWS: Final[Mapping[str, tuple[str, str]]] = {
     ReviewStage.POLICY: ("cabinet@TH", "cabinet"),
     ReviewStage.FINAL: ("nesdc@TH", "notification"),
 }
-"""Whom a plan that was handed in waits for, and until which step of the calendar; the tasks are the cycle's."""
+"""By review stage, the position that a submitted plan waits for and the calendar step of its deadline.
+
+These tasks belong to the cycle, not to the plan.
+"""
 _OPEN_INTAKE: Final = and_(
     Step.state == StepState.OPEN,
     Step.document_id.is_(None),
     Step.process_id == "national-review",
     Step.element_id == "close_intake",
 )
-"""The desk's task of closing the intake: until then no region has a plan that was screened and is in no bundle."""
+"""Matches an open task of closing the intake. Screened plans without a batch wait for it, not for a region."""
 _AWAITS_LETTER: Final = and_(Step.state == StepState.OPEN, Step.process_id == RECORD_LETTER[0])
-"""While a plan waits for a letter, nobody here knows which external body has it, or whether that body is late."""
+"""Matches a wait for a letter, during which it is unknown which external body has the plan or if it is late."""
 _BY_THE_NATION: Final = and_(Decision.body.in_(sorted(NATIONAL)), STANDS)
 _OBJECTION: Final = and_(
     Step.process_id.in_(("provincial-plan", "cluster-plan", "action-plan")),
@@ -73,19 +76,19 @@ _OBJECTION: Final = and_(
     Step.state == StepState.DONE,
     Step.outcome == Outcome.OBJECT,
 )
-"""The step by which a plan that was not approved came before its body again."""
+"""Matches the objection with which a rejected plan went back to the body."""
 _TAKES_INPUTS: Final = and_(
     Document.level == Level.CLUSTER,
     Document.opened_at.is_not(None),
     Document.state.not_in(sorted(FINAL_STATES)),
     Document.inputs_closed_at.is_(None),
 )
-"""What `_takes_inputs` tells of one plan, for the database."""
+"""The SQL equivalent of `_takes_inputs`."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Pending:
-    """What presses most in one stage of a plan: a task of its own, or a `step` of the calendar that others owe it."""
+    """The most urgent wait in one stage of a plan: its own task, or a calendar `step` that others must complete."""
 
     stage: str
     since: dt.datetime
@@ -94,57 +97,60 @@ class Pending:
     name: str = ""
     step: str = ""
     groups: tuple[str, ...] = ()
-    count: int = 1  # how much is open in the stage
+    count: int = 1  # the number of open tasks in the stage
     element_id: str = ""
 
     @property
     def came_late(self) -> bool:
-        """Tell whether its date had passed before it came."""
+        """Whether the due date had already passed when the wait began."""
         return came_late(self.due, self.since)
 
     @property
     def counted_from(self) -> dt.datetime | None:
-        """The moment to which days are left, and after which they are late."""
+        """The moment from which remaining days and overdue days are counted."""
         return late_from(self.due, self.since)
 
 
 def standings_of(session: Session, documents: Sequence[Document]) -> dict[int, str]:
-    """Return where plans stand in one word: their state, `RESOLVED`, `REFUSED`, `DEFERRED` or one of `WITH_SKIPS`."""
-    last, skipped = last_outcomes(session, documents), finished_with_skips(session, documents)
-    found = {}
-    for one in documents:
-        found[one.id] = one.state
-        if one.id in skipped:
-            found[one.id] = WITH_SKIPS[one.state]
-        elif one.state == DocumentState.SUBMITTED and one.review_stage == ReviewStage.FINAL:
-            found[one.id] = RESOLVED
-        elif one.state == DocumentState.RETURNED and last.get(one.id) == Outcome.REJECT:
-            found[one.id] = REFUSED
-        elif one.state == DocumentState.SUBMITTED and last.get(one.id) == Outcome.DEFER:
-            found[one.id] = DEFERRED
-    return found
+    """Return each plan's status, which is its state, `RESOLVED`, `REFUSED`, `DEFERRED` or one of `WITH_SKIPS`."""
+    latest_outcomes, skipped = last_outcomes(session, documents), finished_with_skips(session, documents)
+    statuses = {}
+    for plan in documents:
+        statuses[plan.id] = plan.state
+        if plan.id in skipped:
+            statuses[plan.id] = WITH_SKIPS[plan.state]
+        elif plan.state == DocumentState.SUBMITTED and plan.review_stage == ReviewStage.FINAL:
+            statuses[plan.id] = RESOLVED
+        elif plan.state == DocumentState.RETURNED and latest_outcomes.get(plan.id) == Outcome.REJECT:
+            statuses[plan.id] = REFUSED
+        elif plan.state == DocumentState.SUBMITTED and latest_outcomes.get(plan.id) == Outcome.DEFER:
+            statuses[plan.id] = DEFERRED
+    return statuses
 
 
 def pending_of(
     session: Session, documents: Sequence[Document], now: dt.datetime, *, by_step: bool = False
 ) -> dict[int, list[Pending]]:
     """Return what plans wait for in order of urgency, with one entry for each stage or, if asked, for each step."""
-    found: dict[int, list[Pending]] = {one.id: [] for one in documents}
+    waits_by_plan: dict[int, list[Pending]] = {plan.id: [] for plan in documents}
     tasks = list(_tasks(session, documents, now, by_step=by_step))
-    by_letter = _awaiting_letters(session, [document for document, pending in tasks if pending.stage == REVIEW])
-    for document, pending in (*tasks, *_owed(session, [one for one in documents if one.id not in by_letter])):
-        found[document].append(pending)
-    at_home = (one for one in documents if one.state in {DocumentState.DRAFTING, DocumentState.RETURNED})
-    if idle := [one.id for one in at_home if all(wait.stage == INTAKE for wait in found[one.id])]:
-        for document, pending in _windows(session, idle, now):
-            found[document].append(pending)
-    for waits in found.values():
-        waits.sort(key=lambda one: how_pressing(one.due, one.since, now))
-    return found
+    by_letter = _awaiting_letters(session, [plan_id for plan_id, pending in tasks if pending.stage == REVIEW])
+    for plan_id, pending in (*tasks, *_owed(session, [plan for plan in documents if plan.id not in by_letter])):
+        waits_by_plan[plan_id].append(pending)
+    with_drafters = (plan for plan in documents if plan.state in {DocumentState.DRAFTING, DocumentState.RETURNED})
+    if idle := [plan.id for plan in with_drafters if all(wait.stage == INTAKE for wait in waits_by_plan[plan.id])]:
+        for plan_id, pending in _windows(session, idle, now):
+            waits_by_plan[plan_id].append(pending)
+    for waits in waits_by_plan.values():
+        waits.sort(key=lambda wait: how_pressing(wait.due, wait.since, now))
+    return waits_by_plan
 
 
 def is_overdue(now: dt.datetime, *, by_own_fault: bool = False) -> ColumnElement[bool]:
-    """Return the condition of `Document` that something of `pending_of` is past its date, if asked by own fault."""
+    """Return the SQL condition that a `Document` has an overdue wait, as listed by `pending_of`.
+
+    With `by_own_fault`, a wait counts only if it began by its due date.
+    """
     task = select(Step.id).where(
         Step.cycle_id == Document.cycle_id,
         Step.state == StepState.OPEN,
@@ -154,23 +160,25 @@ def is_overdue(now: dt.datetime, *, by_own_fault: bool = False) -> ColumnElement
     step = case({stage: step for stage, (_group, step) in _REVIEWS.items()}, value=Document.review_stage)
     closing = select(func.min(Step.due)).where(Step.cycle_id == Document.cycle_id, _OPEN_INTAKE).scalar_subquery()
     is_gathered = and_(Document.review_stage == ReviewStage.SCREENED, Document.bundle == 0)
-    owed = func.coalesce(case((is_gathered, closing)), _due_of(step))
+    review_due = func.coalesce(case((is_gathered, closing)), _due_of(step))
     by_letter = select(Step.id).where(Step.document_id == Document.id, _AWAITS_LETTER).exists()
-    review = and_(Document.state == DocumentState.SUBMITTED, owed < now, ~by_letter)
+    review = and_(Document.state == DocumentState.SUBMITTED, review_due < now, ~by_letter)
     intake = and_(_TAKES_INPUTS, _due_of(INTAKE) < now)
     if by_own_fault:
         decided = select(func.max(Decision.at)).where(Decision.document_id == Document.id, _BY_THE_NATION)
         objected = select(func.max(Step.done_at)).where(Step.document_id == Document.id, _OBJECTION)
-        sent = func.coalesce(Document.submitted_at, Document.opened_at)
+        submitted_at = func.coalesce(Document.submitted_at, Document.opened_at)
         task = task.where(Step.opened_at <= Step.due)
-        came = (func.coalesce(one.scalar_subquery(), sent) <= owed for one in (decided, objected))
-        review = and_(review, sent <= owed, *came)
+        arrived_in_time = (
+            func.coalesce(query.scalar_subquery(), submitted_at) <= review_due for query in (decided, objected)
+        )
+        review = and_(review, submitted_at <= review_due, *arrived_in_time)
         intake = and_(intake, Document.opened_at <= _due_of(INTAKE))
-    return func.coalesce(or_(task.exists(), review, intake), false())  # what has no date is not late
+    return func.coalesce(or_(task.exists(), review, intake), false())  # A wait without a date is not late.
 
 
 def _due_of(step: ColumnElement[str] | str) -> ScalarSelect[dt.datetime]:
-    """Return the date of a step for a `Document`: its unit's own, else that of all."""
+    """Select a step's due date for a `Document`, preferring its unit's own date to the general one."""
     return (
         select(CycleDue.due)
         .where(CycleDue.cycle_id == Document.cycle_id, CycleDue.step == step)
@@ -183,7 +191,7 @@ def _due_of(step: ColumnElement[str] | str) -> ScalarSelect[dt.datetime]:
 
 @cache
 def _most_pressing(*, by_step: bool) -> Executable:
-    """Select of each plan and stage the open task that presses most (`how_pressing`), picked in the index of steps."""
+    """Select the most urgent open task (see `how_pressing`) of each plan and stage, using the step index."""
     is_open = (Step.cycle_id.in_(bindparam("cycles")), Step.state == StepState.OPEN)
     by_own_fault = case(((Step.due < bindparam("now")) & (Step.opened_at <= Step.due), Step.due))
     keys = ["cycle_id", "document_id", "stage", *(["element_id"] if by_step else [])]
@@ -199,14 +207,14 @@ def _most_pressing(*, by_step: bool) -> Executable:
         .group_by(*columns)
         .subquery()
     )
-    same = aliased(Step)
+    stage_step = aliased(Step)
     earliest = (
-        select(same.id)
-        .order_by(same.opened_at, same.id)
+        select(stage_step.id)
+        .order_by(stage_step.opened_at, stage_step.id)
         .limit(1)
         .where(
-            same.state == StepState.OPEN,
-            *(getattr(same, name) == stages.c[name] for name in (*keys, "due")),
+            stage_step.state == StepState.OPEN,
+            *(getattr(stage_step, name) == stages.c[name] for name in (*keys, "due")),
         )
     )
     return (
@@ -220,7 +228,10 @@ def _most_pressing(*, by_step: bool) -> Executable:
 def _tasks(
     session: Session, documents: Sequence[Document], now: dt.datetime, *, by_step: bool
 ) -> Iterator[tuple[int, Pending]]:
-    plans = {"cycles": sorted({one.cycle_id for one in documents}), "documents": [one.id for one in documents]}
+    plans = {
+        "cycles": sorted({document.cycle_id for document in documents}),
+        "documents": [document.id for document in documents],
+    }
     for row in session.execute(_most_pressing(by_step=by_step), {**plans, "now": now}):
         task = {"task_id": row.task_id, "name": row.name, "element_id": row.element_id}
         task["groups"] = tuple(filter(None, row.groups.split(",")))
@@ -234,10 +245,10 @@ def _awaiting_letters(session: Session, documents: Sequence[int]) -> set[int | N
 
 
 def _owed(session: Session, documents: Sequence[Document]) -> Iterator[tuple[int, Pending]]:
-    """Yield what plans wait for by tasks that are not theirs: the next national body, the input of members."""
-    sent = [one for one in documents if one.state == DocumentState.SUBMITTED]
-    taking = [one for one in documents if _takes_inputs(one)]
-    cycles = {one.cycle_id for one in (*sent, *taking)}
+    """Yield the plans' waits for other offices, namely the next national body or the members' input."""
+    submitted = [document for document in documents if document.state == DocumentState.SUBMITTED]
+    collecting = [document for document in documents if _takes_inputs(document)]
+    cycles = {document.cycle_id for document in (*submitted, *collecting)}
     if not cycles:
         return
     dates = (row for rows in CYCLE_DUES.of_each(session, cycles).values() for row in rows)
@@ -246,37 +257,41 @@ def _owed(session: Session, documents: Sequence[Document]) -> Iterator[tuple[int
     def due_of(plan: Document, step: str) -> dt.datetime | None:
         return dues.get((plan.cycle_id, step, plan.unit)) or dues.get((plan.cycle_id, step, ""))
 
-    for one in taking:
-        assert one.opened_at is not None
-        yield one.id, Pending(stage=INTAKE, since=one.opened_at, due=due_of(one, INTAKE), step=INTAKE)
-    if not sent:
+    for document in collecting:
+        assert document.opened_at is not None
+        yield document.id, Pending(stage=INTAKE, since=document.opened_at, due=due_of(document, INTAKE), step=INTAKE)
+    if not submitted:
         return
-    homes = select(CycleUnit.cycle_id, CycleUnit.unit, CycleUnit.region).where(CycleUnit.cycle_id.in_(cycles))
-    regions = {(cycle, unit): region for cycle, unit, region in session.execute(homes)}
-    last = _last_moved(session, sent)
-    intakes = _open_intakes(session, sent)
-    for one in sent:
-        group, step = _REVIEWS[one.review_stage]
-        groups = (group.format(region=regions[one.cycle_id, one.unit]),)
-        since = max(filter(None, (one.opened_at, one.submitted_at, last.get(one.id))), default=None)
+    region_query = select(CycleUnit.cycle_id, CycleUnit.unit, CycleUnit.region).where(CycleUnit.cycle_id.in_(cycles))
+    regions = {(cycle, unit): region for cycle, unit, region in session.execute(region_query)}
+    last_activity = _last_moved(session, submitted)
+    intakes = _open_intakes(session, submitted)
+    for document in submitted:
+        group, step = _REVIEWS[document.review_stage]
+        groups = (group.format(region=regions[document.cycle_id, document.unit]),)
+        since = max(
+            filter(None, (document.opened_at, document.submitted_at, last_activity.get(document.id))), default=None
+        )
         if since is None:
             continue
-        owed = Pending(stage=REVIEW, since=since, due=due_of(one, step), step=step, groups=groups)
-        if _is_gathered(one) and (intake := intakes.get(one.cycle_id)):
-            desk = tuple(intake.groups.split(","))
-            owed = replace(owed, name=intake.name, due=intake.due or owed.due, step="central_screening", groups=desk)
-        yield one.id, owed
+        pending = Pending(stage=REVIEW, since=since, due=due_of(document, step), step=step, groups=groups)
+        if _is_gathered(document) and (intake := intakes.get(document.cycle_id)):
+            intake_groups = tuple(intake.groups.split(","))
+            pending = replace(
+                pending, name=intake.name, due=intake.due or pending.due, step="central_screening", groups=intake_groups
+            )
+        yield document.id, pending
 
 
 def _windows(session: Session, documents: Sequence[int], now: dt.datetime) -> Iterator[tuple[int, Pending]]:
     still_open = select(Consultation).where(
         Consultation.document_id.in_(documents), Consultation.window_closes_at > now
     )
-    for one in session.scalars(still_open):
-        since, name = one.window_opens_at or one.opened_at, "ครบกำหนดรับความเห็นจากประชาชน"
+    for consultation in session.scalars(still_open):
+        since, name = consultation.window_opens_at or consultation.opened_at, "ครบกำหนดรับความเห็นจากประชาชน"
         yield (
-            one.document_id,
-            Pending(stage="consultation", since=since, due=one.window_closes_at, step=WINDOW, name=name),
+            consultation.document_id,
+            Pending(stage="consultation", since=since, due=consultation.window_closes_at, step=WINDOW, name=name),
         )
 
 
@@ -286,9 +301,9 @@ def _is_gathered(document: Document) -> bool:
 
 def _open_intakes(session: Session, documents: Sequence[Document]) -> dict[int, Step]:
     """Return by cycle the open intake in which some of these plans wait."""
-    cycles = {one.cycle_id for one in documents if _is_gathered(one)}
-    found = session.scalars(select(Step).where(Step.cycle_id.in_(cycles), _OPEN_INTAKE)) if cycles else ()
-    return {step.cycle_id: step for step in found}
+    cycles = {document.cycle_id for document in documents if _is_gathered(document)}
+    steps = session.scalars(select(Step).where(Step.cycle_id.in_(cycles), _OPEN_INTAKE)) if cycles else ()
+    return {step.cycle_id: step for step in steps}
 
 
 def _takes_inputs(document: Document) -> bool:
@@ -297,9 +312,9 @@ def _takes_inputs(document: Document) -> bool:
 
 
 def _last_moved(session: Session, documents: Sequence[Document]) -> dict[int | None, dt.datetime]:
-    """Return when a national body decided last on each plan, or its unit objected to that."""
-    ids = [one.id for one in documents]
-    said = select(Decision.document_id, Decision.at).where(Decision.document_id.in_(ids), _BY_THE_NATION)
+    """Return the time of each plan's latest national decision or objection."""
+    ids = [document.id for document in documents]
+    decided = select(Decision.document_id, Decision.at).where(Decision.document_id.in_(ids), _BY_THE_NATION)
     objected = select(Step.document_id, Step.done_at).where(Step.document_id.in_(ids), _OBJECTION)
-    moves = union_all(said, objected).subquery()
+    moves = union_all(decided, objected).subquery()
     return {row.document_id: row.at for row in session.execute(select(moves).order_by(moves.c.at))}

@@ -1,4 +1,4 @@
-"""Follows the engine's events and keeps the path of each plan: one row a task, in the same transaction."""
+"""Records each plan's progress from the engine's events, as one row per task in the same transaction."""
 
 from __future__ import annotations
 
@@ -17,10 +17,10 @@ from workflows.plans.states import StepState
 from workflows.processes.cycle_dates import CYCLE_DUE
 
 WorkingDays = Callable[[Session, dt.datetime, dt.datetime, str], int]
-"""Counts the working days of a unit after the day of one moment up to that of a later one; 0 when it is not later."""
+"""Counts a unit's working days after the first moment's day up to the second's, or 0 if that is not later."""
 
 StageOf = Callable[[str, str], str]
-"""Names the stage of an element: process key, element id."""
+"""Returns the stage for a process key and an element id."""
 
 
 _S: Final = Step.__table__.c
@@ -32,7 +32,8 @@ _DUE: Final = CycleDue.__table__.c
 _KEY: Final[BindParameter[Any]] = bindparam("key")
 _INSTANCE: Final[BindParameter[Any]] = bindparam("instance")
 _OF_CONSULTATION: Final = select(_C.document_id).where(_C.process_instance_id == _INSTANCE)
-# For what a run works: the plan of its key, the plan whose process or consultation it is, the cycle of its key.
+# Finds what an instance belongs to, in order of preference: the plan with its business key, the plan whose process or
+# consultation it is, or the cycle with its business key.
 _PLACE: Final = union_all(
     select(
         literal(1).label("rank"), _D.cycle_id.label("cycle_id"), _D.id.label("document_id"), _D.unit.label("unit")
@@ -41,7 +42,7 @@ _PLACE: Final = union_all(
     select(literal(3), _D.cycle_id, _D.id, _D.unit).where(_D.id.in_(_OF_CONSULTATION)),
     select(literal(4), _Y.id, null(), literal("")).where(_Y.code == _KEY),
 ).subquery("place")
-# The unit's own due date of the cycle's step, else that of all.
+# The unit's own due date for the calendar step, or else the date that applies to all units.
 _ORIGINAL_DUE: Final = (
     select(_DUE.original_due)
     .where(_DUE.cycle_id == _PLACE.c.cycle_id, _DUE.step == bindparam("due_step"))
@@ -51,9 +52,18 @@ _ORIGINAL_DUE: Final = (
     .scalar_subquery()
 )
 _GIVEN: Final = (
-    "process_id", "element_id", "stage", "task_id", "name", "groups", "due_step", "state", "opened_at", "due",
-)  # fmt: skip
-# One statement for every task that opens, and no row for those of processes of other kinds.
+    "process_id",
+    "element_id",
+    "stage",
+    "task_id",
+    "name",
+    "groups",
+    "due_step",
+    "state",
+    "opened_at",
+    "due",
+)
+# One statement per new task. It inserts nothing if the task belongs to neither a plan nor a cycle.
 _ADD: Final = Prepared(
     insert(Step).from_select(
         ["cycle_id", "document_id", "original_due", *_GIVEN],
@@ -94,7 +104,7 @@ _MOVE: Final = Prepared(update(Step).where(_OF_TASK).values(due=bindparam("new_d
 
 
 class Progress:
-    """A listener of the engine: opens, moves and closes the steps of plans."""
+    """An engine listener that creates, updates and closes the `Step` rows of plans."""
 
     def __init__(self, *, working_days: WorkingDays, stage_of: StageOf) -> None:
         self._working_days = working_days
@@ -123,9 +133,10 @@ class Progress:
 
     def _open(self, session: Session, event: engine.events.TaskCreated, now: dt.datetime) -> None:
         session.flush()  # a plan may have been opened in this very transaction
-        came = now
-        if event.resumes is not None and came_late(event.due_at, now):  # to begin again makes nobody less late
-            came = _OPENED.scalar(session.connection(), {"task": event.resumes}) or now
+        opened_at = now
+        # Restarting a task does not reset its delay.
+        if event.resumes is not None and came_late(event.due_at, now):
+            opened_at = _OPENED.scalar(session.connection(), {"task": event.resumes}) or now
         _ADD.put(
             session.connection(),
             {
@@ -139,13 +150,13 @@ class Progress:
                 "groups": ",".join(event.candidate_groups),
                 "due_step": _due_step(event.due_date),
                 "state": str(StepState.OPEN),
-                "opened_at": came,
+                "opened_at": opened_at,
                 "due": event.due_at,
             },
         )
 
     def _follow(self, session: Session, event: engine.events.TaskMigrated) -> None:
-        """Let the step be the one that its task is in another version of the process."""
+        """Update a step after its task was migrated to another process version."""
         values = {
             "element_id": event.element_id,
             "stage": self._stage_of(event.process_id, event.element_id),
@@ -159,10 +170,10 @@ class Progress:
     def _done(self, session: Session, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
         due = event.due_at
         unit = event.candidate_groups[0].rpartition("@")[2] if event.candidate_groups else ""
-        late = 0
+        days_late = 0
         if due is not None and due < now:
-            came = _OPENED.scalar(session.connection(), {"task": event.task_id})
-            late = self._working_days(session, late_from(due, came), now, unit)
+            opened_at = _OPENED.scalar(session.connection(), {"task": event.task_id})
+            days_late = self._working_days(session, late_from(due, opened_at), now, unit)
         _DONE.put(
             session.connection(),
             {
@@ -171,12 +182,12 @@ class Progress:
                 "new_actor": event.actor,
                 "new_capacity": event.capacity,
                 "new_outcome": event.outcome,
-                "new_working_days_late": late,
+                "new_working_days_late": days_late,
             },
         )
 
 
 def _due_step(due_date: object) -> str:
-    """Return what a due date says of the cycle's calendar, a step or days before or after it; empty where nothing."""
-    named = isinstance(due_date, str) and due_date.startswith(CYCLE_DUE)
-    return str(due_date).removeprefix(CYCLE_DUE) if named else ""
+    """Return the calendar step and any offset that a due date refers to, or "" if it refers to none."""
+    is_cycle_date = isinstance(due_date, str) and due_date.startswith(CYCLE_DUE)
+    return str(due_date).removeprefix(CYCLE_DUE) if is_cycle_date else ""

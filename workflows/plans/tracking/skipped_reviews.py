@@ -1,6 +1,6 @@
 """Finds the plans that went on without a body's decision, their signature or their consultation.
 
-`Document.state` says only how far the process has come. Readers ask here before they call a plan approved.
+`Document.state` says only how far the process has come. Check this module before showing a plan as approved.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Who or what moves each running plan on: a person with a task, a date that comes, a message that somebody owes."""
+"""Finds what each running plan is waiting for: a task, a timer or a message."""
 
 from __future__ import annotations
 
@@ -21,20 +21,20 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 REVIEW: Final = "national-review"
-_INPUTS: Final = "cluster_inputs"  # goes beside a province's own plan, and does not move it
+_INPUTS: Final = "cluster_inputs"  # this stage runs in parallel to a province's plan and does not advance it
 
 Filled = Callable[[Session, Collection[str], dt.datetime], Collection[str]]
-"""Tells which of several positions somebody is in."""
+"""A function that returns which of the given positions have a holder."""
 
 
 class By(StrEnum):
-    """What moves a plan on."""
+    """The kind of event that a plan waits for, or the reason why it is stuck."""
 
     TASK = "task"
     DATE = "date"
     MESSAGE = "message"
-    VACANT = "vacant"  # there is a task, and nobody is in a position that may do it
-    NOBODY = "nobody"  # it was handed in, and no body has it before it
+    VACANT = "vacant"  # there is a task, but nobody holds a position that may do it
+    NOBODY = "nobody"  # the plan was submitted, but no body has a task for it
     INCIDENT = "incident"  # its process has stopped, and an open incident reports that
     STOPPED = "stopped"  # its process has stopped, and no incident is open
 
@@ -44,7 +44,7 @@ STUCK: Final = frozenset({By.VACANT, By.NOBODY, By.INCIDENT, By.STOPPED})
 
 @dataclass(frozen=True, slots=True)
 class Mover:
-    """What a plan waits for; `groups` are the positions that have the task, or should."""
+    """The step that a plan waits for. `groups` are the candidate positions of its task."""
 
     plan_key: str
     title: str
@@ -58,7 +58,7 @@ class Mover:
 
     @property
     def is_stuck(self) -> bool:
-        """Whether nobody can move the plan on before something is mended."""
+        """Whether the plan cannot advance until something is fixed."""
         return self.by in STUCK
 
     @property
@@ -68,30 +68,44 @@ class Mover:
 
 
 def movers(read: UnitOfWork, filled: Filled, *, cycle: str | None = None) -> list[Mover]:
-    """Return for each running plan, of one cycle or of all, what moves it on."""
-    of_cycles = select(Cycle).where(Cycle.state == CycleState.ISSUED, Cycle.code == cycle if cycle else true())
-    found = [ways for one in read.session.scalars(of_cycles).all() for ways in _of_cycle(read, one)]
-    asked = {group for ways in found for mover in ways for group in mover.groups}
-    there = set(filled(read.session, asked, read.now)) if asked else set()
-    return [_first_that_can(read, ways, there) for ways in found]
+    """Return the pending step of each running plan, in one cycle or in all."""
+    cycles = select(Cycle).where(Cycle.state == CycleState.ISSUED, Cycle.code == cycle if cycle else true())
+    candidates_per_plan = [
+        candidates
+        for running_cycle in read.session.scalars(cycles).all()
+        for candidates in _of_cycle(read, running_cycle)
+    ]
+    positions = {
+        group for candidates in candidates_per_plan for pending_step in candidates for group in pending_step.groups
+    }
+    filled_positions = set(filled(read.session, positions, read.now)) if positions else set()
+    return [_first_that_can(read, candidates, filled_positions) for candidates in candidates_per_plan]
 
 
 def _of_cycle(read: UnitOfWork, cycle: Cycle) -> Iterator[Sequence[Mover]]:
-    """Yield for each running plan all that could move it on."""
+    """Yield, for each running plan, all the pending steps that could advance it."""
     running = (Document.cycle_id == cycle.id, Document.state.not_in(FINAL_STATES))
     documents = read.session.scalars(select(Document).where(*running).order_by(Document.unit)).all()
-    own: dict[int | None, list[Step]] = {}
+    steps_by_plan: dict[int | None, list[Step]] = {}
     for step in _open_steps(read.session, cycle, Step.document_id.is_not(None)):
-        own.setdefault(step.document_id, []).append(step)
-    handed_in = [one for one in documents if one.state == DocumentState.SUBMITTED]
-    bodies = _of_bodies(read, cycle, handed_in) if handed_in else {}
+        steps_by_plan.setdefault(step.document_id, []).append(step)
+    submitted = [plan for plan in documents if plan.state == DocumentState.SUBMITTED]
+    review_steps = _of_bodies(read, cycle, submitted) if submitted else {}
     for document in documents:
         if document.state == DocumentState.SUBMITTED:
-            letters = (one for one in own.get(document.id, ()) if one.process_id == RECORD_LETTER[0])
-            awaited = next(letters, bodies.get(document.plan_key))
+            letters = (
+                open_step
+                for open_step in steps_by_plan.get(document.id, ())
+                if open_step.process_id == RECORD_LETTER[0]
+            )
+            awaited = next(letters, review_steps.get(document.plan_key))
             yield [_told(cycle, document, awaited, By.TASK if awaited else _stopped(read, document) or By.NOBODY)]
             continue
-        steps = [one for one in own.get(document.id, ()) if document.level == Level.CLUSTER or one.stage != _INPUTS]
+        steps = [
+            open_step
+            for open_step in steps_by_plan.get(document.id, ())
+            if document.level == Level.CLUSTER or open_step.stage != _INPUTS
+        ]
         yield [_told(cycle, document, step, By.TASK) for step in steps] or [
             _told(cycle, document, None, _by_itself(read, document))
         ]
@@ -99,25 +113,33 @@ def _of_cycle(read: UnitOfWork, cycle: Cycle) -> Iterator[Sequence[Mover]]:
 
 def _of_bodies(read: UnitOfWork, cycle: Cycle, documents: Sequence[Document]) -> Mapping[str, Step]:
     """Return the task of a national body that each of these plans waits for."""
-    found: dict[str, Step] = {}
-    steps = [one for one in _open_steps(read.session, cycle, Step.document_id.is_(None)) if one.process_id == REVIEW]
+    step_by_plan: dict[str, Step] = {}
+    steps = [
+        open_step
+        for open_step in _open_steps(read.session, cycle, Step.document_id.is_(None))
+        if open_step.process_id == REVIEW
+    ]
     for step in steps:
         variables = read.tasks.get(step.task_id).variables
-        named = [mapping(variables.get("plan")), *rows(variables.get("plans"))]
-        found |= {text(row, "plan_key"): step for row in named}
-    of_bundles = {one.bundle: found[one.plan_key] for one in documents if one.bundle and one.plan_key in found}
+        plan_rows = [mapping(variables.get("plan")), *rows(variables.get("plans"))]
+        step_by_plan |= {text(row, "plan_key"): step for row in plan_rows}
+    step_by_batch = {
+        plan.bundle: step_by_plan[plan.plan_key] for plan in documents if plan.bundle and plan.plan_key in step_by_plan
+    }
     for document in documents:
-        if document.review_stage == ReviewStage.REGIONAL and document.bundle in of_bundles:
-            found.setdefault(document.plan_key, of_bundles[document.bundle])  # another region has still to meet
+        if document.review_stage == ReviewStage.REGIONAL and document.bundle in step_by_batch:
+            step_by_plan.setdefault(
+                document.plan_key, step_by_batch[document.bundle]
+            )  # another region has still to meet
         waits = document.review_stage == ReviewStage.AWAITED or (not document.bundle and cycle.gathering)
-        if waits and steps:  # it is in the bundle that is gathered, or in the next one when this one is over
-            found.setdefault(document.plan_key, steps[-1])
-    return found
+        if waits and steps:  # The plan is in the batch being collected, or will be in the next one.
+            step_by_plan.setdefault(document.plan_key, steps[-1])
+    return step_by_plan
 
 
-def _open_steps(session: Session, cycle: Cycle, which: ColumnElement[bool]) -> Sequence[Step]:
-    wanted = select(Step).where(Step.cycle_id == cycle.id, Step.state == StepState.OPEN, which)
-    return session.scalars(wanted.order_by(Step.id)).all()
+def _open_steps(session: Session, cycle: Cycle, condition: ColumnElement[bool]) -> Sequence[Step]:
+    query = select(Step).where(Step.cycle_id == cycle.id, Step.state == StepState.OPEN, condition)
+    return session.scalars(query.order_by(Step.id)).all()
 
 
 def _stopped(read: UnitOfWork, document: Document) -> By | None:
@@ -126,7 +148,7 @@ def _stopped(read: UnitOfWork, document: Document) -> By | None:
 
 
 def _by_itself(read: UnitOfWork, document: Document) -> By:
-    """Tell what a plan without a task waits for where its process stands."""
+    """Return what a plan without an open task waits for, judging by its instance's tokens."""
     if document.process_instance_id is None:
         return By.NOBODY
     kinds = {token.kind for token in read.instances.tokens(str(document.process_instance_id))}
@@ -137,19 +159,26 @@ def _by_itself(read: UnitOfWork, document: Document) -> By:
     return _stopped(read, document) or (By.MESSAGE if "child" in kinds else By.STOPPED)
 
 
-def _told(cycle: Cycle, document: Document, step: Step | None, otherwise: By) -> Mover:
-    whose = (document.plan_key, document.title, document.unit, cycle.code)
+def _told(cycle: Cycle, document: Document, step: Step | None, fallback_kind: By) -> Mover:
+    plan_fields = (document.plan_key, document.title, document.unit, cycle.code)
     if step is None:
-        return Mover(*whose, otherwise, since=document.submitted_at)
+        return Mover(*plan_fields, fallback_kind, since=document.submitted_at)
     groups = tuple(filter(None, step.groups.split(",")))
-    return Mover(*whose, By.TASK, step.name, step.task_id, groups, step.opened_at)
+    return Mover(*plan_fields, By.TASK, step.name, step.task_id, groups, step.opened_at)
 
 
-def _first_that_can(read: UnitOfWork, ways: Sequence[Mover], there: Collection[str]) -> Mover:
-    """Return the first for whose task somebody is there: in one of its positions, or named for it."""
-    for mover in ways:
-        if mover.by is not By.TASK or any(group in there for group in mover.groups):
-            return mover
-    tasks = read.tasks.named([mover.task_id for mover in ways])
-    named = (mover for mover in ways if tasks[mover.task_id].assignee or tasks[mover.task_id].candidate_users)
-    return next(named, replace(ways[0], by=By.VACANT))
+def _first_that_can(read: UnitOfWork, candidates: Sequence[Mover], filled_positions: Collection[str]) -> Mover:
+    """Return the first pending step that can proceed, or else the first one marked as vacant.
+
+    A task can proceed if one of its positions is filled or a user is named for it.
+    """
+    for pending_step in candidates:
+        if pending_step.by is not By.TASK or any(group in filled_positions for group in pending_step.groups):
+            return pending_step
+    tasks = read.tasks.named([pending_step.task_id for pending_step in candidates])
+    with_named_users = (
+        pending_step
+        for pending_step in candidates
+        if tasks[pending_step.task_id].assignee or tasks[pending_step.task_id].candidate_users
+    )
+    return next(with_named_users, replace(candidates[0], by=By.VACANT))

@@ -1,4 +1,4 @@
-"""What has happened to a plan since bodies have looked at it: files of the plan as a whole, and the unit's answers."""
+"""Finds the plan-level files and submission notes that were added after bodies reviewed a plan."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from workflows.plans.queries.registers import DecisionView
 
 @dataclass(frozen=True, slots=True)
 class LaterFile:
-    """A file of the plan as a whole that some bodies had not before them; `seen` is the one in whose place it is."""
+    """A plan-level file that some bodies have not seen. `seen` is the version that they saw, if any."""
 
     role: str
     new: Upload
@@ -25,7 +25,10 @@ class LaterFile:
 
 @dataclass(frozen=True, slots=True)
 class Answer:
-    """What the unit wrote when it sent an edition on; the first after a return names that."""
+    """The note that a unit wrote when it submitted an edition.
+
+    In the first note after a return, `to` is the decision that returned the plan.
+    """
 
     edition: int
     text: str
@@ -34,46 +37,70 @@ class Answer:
 
 
 def later_files(
-    kept: Sequence[PlanFile], standing: Sequence[DecisionView], versions: Sequence[Decision], reader: str
+    plan_files: Sequence[PlanFile], valid_decisions: Sequence[DecisionView], versions: Sequence[Decision], reader: str
 ) -> tuple[LaterFile, ...]:
-    """Return the files that count now and came after the last decision of a body, however it was corrected since.
+    """Return the current files that were uploaded after a body's latest decision.
 
-    The body that reads is not told again of a file with which it has decided already.
+    The time of the original decision counts, even if the decision was corrected later.
+
+    A file is omitted if the body `reader` already had it when it last decided.
     """
-    by_id, decided = {file.id: file for file in kept}, {row.id: row for row in versions}
-    superseded = {file.supersedes for file in kept}
-    looked = {one.body: _taken_at(decided[one.id], decided) for one in standing if _has_looked(one)}
-    found: list[LaterFile] = []
-    for file in kept:
+    files_by_id, decisions_by_id = {file.id: file for file in plan_files}, {row.id: row for row in versions}
+    superseded = {file.supersedes for file in plan_files}
+    reviewed_at_by_body = {
+        decision.body: _taken_at(decisions_by_id[decision.id], decisions_by_id)
+        for decision in valid_decisions
+        if _has_looked(decision)
+    }
+    unseen_files: list[LaterFile] = []
+    for file in plan_files:
         if file.id in superseded:
             continue
-        bodies: dict[Upload | None, list[str]] = defaultdict(list)
-        for body, at in looked.items():
+        bodies_by_version: dict[Upload | None, list[str]] = defaultdict(list)
+        for body, reviewed_at in reviewed_at_by_body.items():
             seen: PlanFile | None = file
-            while seen is not None and seen.uploaded_at > at:
-                seen = by_id.get(seen.supersedes or 0)
+            while seen is not None and seen.uploaded_at > reviewed_at:
+                seen = files_by_id.get(seen.supersedes or 0)
             if seen is None or seen.sha256 != file.sha256:
-                bodies[upload_of(seen) if seen is not None else None].append(body)
-        if reader in looked and not any(reader in who for who in bodies.values()):
+                bodies_by_version[upload_of(seen) if seen is not None else None].append(body)
+        if reader in reviewed_at_by_body and not any(reader in body_codes for body_codes in bodies_by_version.values()):
             continue
-        found += [LaterFile(file.role, upload_of(file), tuple(who), old) for old, who in bodies.items()]
-    return tuple(found)
+        unseen_files += [
+            LaterFile(file.role, upload_of(file), tuple(body_codes), seen_version)
+            for seen_version, body_codes in bodies_by_version.items()
+        ]
+    return tuple(unseen_files)
 
 
 def answers_since(
-    sendings: Sequence[Sending], standing: Sequence[DecisionView], edition: int, body: str
+    sendings: Sequence[Sending], valid_decisions: Sequence[DecisionView], edition: int, body: str
 ) -> tuple[Answer, ...]:
-    """Return what was written with an edition, and with every other since this body has last decided."""
-    own = next((one for one in reversed(standing) if one.body == body and _has_looked(one)), None)
-    returns = {one.id: one for one in standing}
-    told = {(one.edition, one.comment) for one in standing}  # as a signer's words
-    found = []
-    for one in sendings:
-        is_new = own is not None and (one.at > own.at or (one.answers or 0) >= own.id)
-        if (is_new or one.edition_number == edition) and (one.edition_number, one.reason) not in told:
-            told.add((one.edition_number, one.reason))
-            found.append(Answer(one.edition_number, one.reason, returns.pop(one.answers or 0, None), one.at))
-    return tuple(found)
+    """Return the notes submitted with this edition, and all others since the body's latest decision."""
+    last_decision = next(
+        (decision for decision in reversed(valid_decisions) if decision.body == body and _has_looked(decision)), None
+    )
+    returns = {decision.id: decision for decision in valid_decisions}
+    # A signer's note is already shown as the decision's comment.
+    shown_texts = {(decision.edition, decision.comment) for decision in valid_decisions}
+    notes = []
+    for submission in sendings:
+        is_new = last_decision is not None and (
+            submission.at > last_decision.at or (submission.answers or 0) >= last_decision.id
+        )
+        if (is_new or submission.edition_number == edition) and (
+            submission.edition_number,
+            submission.reason,
+        ) not in shown_texts:
+            shown_texts.add((submission.edition_number, submission.reason))
+            notes.append(
+                Answer(
+                    submission.edition_number,
+                    submission.reason,
+                    returns.pop(submission.answers or 0, None),
+                    submission.at,
+                )
+            )
+    return tuple(notes)
 
 
 def _has_looked(decision: DecisionView) -> bool:

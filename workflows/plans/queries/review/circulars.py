@@ -1,4 +1,4 @@
-"""The circulars by which a plan was told of cabinet's resolutions; the audit trail of its process knows them."""
+"""Reads from the audit log the circulars that notified a plan of the Cabinet's resolutions."""
 
 from __future__ import annotations
 
@@ -20,31 +20,32 @@ _MOST_MESSAGES: Final = 200
 
 @dataclass(frozen=True, slots=True)
 class Circular:
-    """One circular, and when the plan got it."""
+    """A circular and the time at which the plan received it."""
 
     at: dt.datetime
     number: str
-    outcome: str  # of which it told
-    actor: str = ""  # who has recorded it, where that was asked for
+    outcome: str  # the outcome that the circular reported
+    actor: str = ""  # who recorded the circular; filled in only on request
     capacity: str = ""
 
 
 def circulars_to(read: UnitOfWork, instance_id: str | None) -> tuple[Circular, ...]:
-    """Return the circulars that the process of a plan has got, oldest first."""
-    lines = read.history.latest(instance_id, limit=_MOST_MESSAGES, kinds=("message_received",)) if instance_id else ()
-    told = ((line.at, mapping(mapping(line.details.get("variables")).get("review"))) for line in reversed(lines))
+    """Return the circulars that a plan's instance has received, oldest first."""
+    entries = read.history.latest(instance_id, limit=_MOST_MESSAGES, kinds=("message_received",)) if instance_id else ()
+    told = ((line.at, mapping(mapping(line.details.get("variables")).get("review"))) for line in reversed(entries))
     return tuple(
         Circular(at, number, text(review, "outcome")) for at, review in told if (number := text(review, "circular"))
     )
 
 
 def circular_of(decision: DecisionView, circulars: Sequence[Circular]) -> str:
-    """Return the number of the circular that told of a resolution of cabinet; empty where none has.
+    """Return the number of the circular that reported a Cabinet resolution, or "" if there is none.
 
-    What holds a plan back is told without one, except in reviews of earlier versions.
+    A resolution that holds a plan back has no circular, except in earlier versions of the review process.
     """
-    following = next((one for one in circulars if one.at >= decision.at), None)
-    if following is None or decision.body != Body.CABINET or not decision.stands:
+    next_circular = next((circular for circular in circulars if circular.at >= decision.at), None)
+    if next_circular is None or decision.body != Body.CABINET or not decision.stands:
         return ""
-    outcomes = {following.outcome, decision.outcome}  # a corrected record may have another word for the same way
-    return following.number if len(outcomes) == 1 or outcomes <= FORWARD else ""
+    # A correction may have swapped one favourable outcome for another.
+    outcomes = {next_circular.outcome, decision.outcome}
+    return next_circular.number if len(outcomes) == 1 or outcomes <= FORWARD else ""

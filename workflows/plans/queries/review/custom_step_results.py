@@ -1,4 +1,7 @@
-"""What steps that administrators have added said on a plan: only the history of their runs keeps word and reason."""
+"""Reads the results of the custom steps that administrators added to a plan's process.
+
+The outcome's label and the comment are stored only in the audit log of the step's instance.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +23,7 @@ from workflows.plans.states import StepState
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-_MOST: Final = 1000  # lines of a run
+_MOST: Final = 1000  # per instance
 _DONE_STEPS: Final = (
     select(Document.id, Step.process_id, Step.element_id)
     .join(Step, Step.document_id == Document.id)
@@ -31,22 +34,22 @@ _DONE_STEPS: Final = (
 
 @dataclass(frozen=True, slots=True)
 class Check:
-    """An added step that was done with an outcome or a comment, and the edition that had been sent on then."""
+    """A custom step completed with an outcome or a comment, and the edition last submitted before it."""
 
     task_id: str
     name: str
     at: dt.datetime
     outcome: str
-    word: str  # what its form called the outcome
+    word: str  # the outcome's label on the step's form
     comment: str
     edition: int | None
     hash: str
     is_return: bool
-    answered_at: dt.datetime | None  # of a return: when an edition was sent on again
+    answered_at: dt.datetime | None  # for a return, the time of the next submission
 
 
 def checks_of(read: UnitOfWork, plan_keys: Collection[str]) -> Mapping[str, list[Check]]:
-    """Return the checks by plan, the oldest first."""
+    """Return the results of custom steps by plan key, oldest first."""
     documents = {document.id: document for document in find_documents(read.session, plan_keys).values()}
     if len(documents) == 1:  # The page of one plan has read its steps anyway. An agenda would read thousands.
         (plan_id,) = documents
@@ -54,44 +57,58 @@ def checks_of(read: UnitOfWork, plan_keys: Collection[str]) -> Mapping[str, list
         steps = [(plan_id, step.process_id, step.element_id) for step in done]
     else:
         steps = list(read.session.execute(_DONE_STEPS, {"keys": list(plan_keys)}))
-    checked = sorted({plan_id for plan_id, process, element in steps if is_added(process, element)})
-    paths, sendings = STEPS.of_each(read.session, checked), SENDINGS.of_each(read.session, checked)
-    added = [step.task_id for path in paths.values() for step in path if is_added(step.process_id, step.element_id)]
-    said = _said_in(read, added)
-    found = {documents[plan_id].plan_key: _of_plan(paths[plan_id], sendings[plan_id], said) for plan_id in checked}
-    return defaultdict(list, found)
+    plan_ids = sorted({plan_id for plan_id, process, element in steps if is_added(process, element)})
+    steps_by_plan, sendings = STEPS.of_each(read.session, plan_ids), SENDINGS.of_each(read.session, plan_ids)
+    custom_task_ids = [
+        step.task_id
+        for plan_steps in steps_by_plan.values()
+        for step in plan_steps
+        if is_added(step.process_id, step.element_id)
+    ]
+    details_by_task = _said_in(read, custom_task_ids)
+    results = {
+        documents[plan_id].plan_key: _of_plan(steps_by_plan[plan_id], sendings[plan_id], details_by_task)
+        for plan_id in plan_ids
+    }
+    return defaultdict(list, results)
 
 
 def _of_plan(
-    steps: Sequence[Step], sendings: Sequence[Sending], said: Mapping[str, Mapping[str, object]]
+    steps: Sequence[Step], sendings: Sequence[Sending], details_by_task: Mapping[str, Mapping[str, object]]
 ) -> list[Check]:
-    done = [pair for pair in zip_longest(steps, steps[1:]) if is_added(pair[0].process_id, pair[0].element_id)]
-    found = []
-    for step, following in done:
-        details = said.get(step.task_id, {})
+    custom_steps = [pair for pair in zip_longest(steps, steps[1:]) if is_added(pair[0].process_id, pair[0].element_id)]
+    results = []
+    for step, next_step in custom_steps:
+        details = details_by_task.get(step.task_id, {})
         if step.state != StepState.DONE or step.done_at is None or not (step.outcome or details.get("comment")):
             continue
-        seen = next((one for one in reversed(sendings) if one.at <= step.done_at), None)
-        is_return, words = has_returned(step, following, was_sent=seen is not None), details.get("words")
-        found.append(
+        last_submission = next((submission for submission in reversed(sendings) if submission.at <= step.done_at), None)
+        is_return, labels = has_returned(step, next_step, was_sent=last_submission is not None), details.get("words")
+        results.append(
             Check(
                 task_id=step.task_id,
                 name=step.name,
                 at=step.done_at,
                 outcome=step.outcome or "",
-                word=str(words.get(step.outcome) or "") if isinstance(words, Mapping) else "",
+                word=str(labels.get(step.outcome) or "") if isinstance(labels, Mapping) else "",
                 comment=str(details.get("comment") or ""),
-                edition=seen.edition_number if seen is not None else None,
-                hash=seen.edition_hash if seen is not None else "",
+                edition=last_submission.edition_number if last_submission is not None else None,
+                hash=last_submission.edition_hash if last_submission is not None else "",
                 is_return=is_return,
-                answered_at=next((one.at for one in sendings if is_return and one.at > step.done_at), None),
+                answered_at=next(
+                    (submission.at for submission in sendings if is_return and submission.at > step.done_at), None
+                ),
             )
         )
-    return sorted(found, key=lambda one: one.at)
+    return sorted(results, key=lambda result: result.at)
 
 
 def _said_in(read: UnitOfWork, task_ids: Collection[str]) -> dict[str, Mapping[str, object]]:
-    """Return by task what it was finished with; the last time counts where one was taken back."""
-    runs = {task.instance_id for task in read.tasks.named(task_ids).values()}
-    lines = (one for run in runs for one in reversed(read.history.latest(run, limit=_MOST, kinds=("task_completed",))))
-    return {str(one.details.get("task")): one.details for one in lines}
+    """Return the completion details by task id. If a completion was undone, the latest one counts."""
+    instance_ids = {task.instance_id for task in read.tasks.named(task_ids).values()}
+    entries = (
+        entry
+        for instance_id in instance_ids
+        for entry in reversed(read.history.latest(instance_id, limit=_MOST, kinds=("task_completed",)))
+    )
+    return {str(entry.details.get("task")): entry.details for entry in entries}

@@ -1,4 +1,7 @@
-"""What a body has before it of each plan that it decides on; the same few questions for one plan as for all."""
+"""Builds the dossiers of the plans on which a body decides.
+
+The same few queries serve one plan or many.
+"""
 
 from __future__ import annotations
 
@@ -50,12 +53,12 @@ from workflows.plans.states import DocumentState, FileRole, Subject
 MOST_OF_A_PLAN: Final = 500
 """At most this many decisions on the criteria of a cycle are read."""
 _ONE_OF_A_KIND: Final = (FileRole.PLAN, FileRole.FORMS, FileRole.MINUTES, FileRole.SURVEY)
-"""Where one file of such a kind went and one came, it was replaced, whatever they are called."""
+"""If one file of such a role was removed and one added, that is a replacement even if the names differ."""
 
 
 @dataclass(frozen=True, slots=True)
 class NamedFile:
-    """A file by its name."""
+    """A file as a dossier lists it."""
 
     id: int
     role: str
@@ -68,7 +71,7 @@ class NamedFile:
 
 @dataclass(frozen=True, slots=True)
 class Changes:
-    """In what an edition differs from that on which a body has decided before; files by their names."""
+    """The names of the files that differ between an edition and one that was reviewed earlier."""
 
     body: str
     edition: int
@@ -76,13 +79,13 @@ class Changes:
     exchanged: tuple[str, ...]
     removed: tuple[str, ...]
     replaced: tuple[tuple[str, str], ...] = ()  # the old name and the new one
-    by_invitation: bool = False  # it was seen when the invitation to its consultation was signed
-    step: str = ""  # the added step that has seen it, in the place of a body
-    skipped: DecisionView | None = None  # nobody has looked at it: this stands instead
+    by_invitation: bool = False  # the earlier edition is the one for which a consultation invitation was signed
+    step: str = ""  # the name of the custom step, if a step instead of a body reviewed the earlier edition
+    skipped: DecisionView | None = None  # the skipped decision, if nobody reviewed the earlier edition
 
 
 class _Look(NamedTuple):
-    """One time that a body had an edition before it."""
+    """An occasion on which an edition was presented to a body or a custom step."""
 
     at: dt.datetime
     body: str
@@ -94,7 +97,7 @@ class _Look(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Heard:
-    """What came of one round of consultation; `answers` counts its opinions by what became of them."""
+    """The result of one consultation round. `answers` counts the round's opinions by disposition."""
 
     round: int
     held_on: dt.date | None
@@ -109,7 +112,7 @@ class Heard:
 
 @dataclass(frozen=True, slots=True)
 class Dossier:
-    """One plan as it stands before a body."""
+    """The information that a body needs to decide on one plan."""
 
     plan_key: str
     title: str
@@ -117,48 +120,54 @@ class Dossier:
     instance_id: int | None
     edition: int
     files: tuple[NamedFile, ...]
-    decisions: tuple[DecisionView, ...]  # those that stand, the oldest first
-    checks: tuple[Check, ...]  # of added steps, the oldest first
-    changes: Changes | None  # None: all before have decided on this edition
-    later: tuple[LaterFile, ...]  # of the plan as a whole
-    said: tuple[Answer, ...]  # with this edition, and with others since this body has last decided
+    decisions: tuple[DecisionView, ...]  # neither corrected nor withdrawn, oldest first
+    checks: tuple[Check, ...]  # results of custom steps, oldest first
+    changes: Changes | None  # None if all earlier decisions were on this edition
+    later: tuple[LaterFile, ...]  # plan-level files that some bodies have not seen
+    said: tuple[Answer, ...]  # notes on this edition and on others since the body last decided
     heard: tuple[Heard, ...]
     unheard: tuple[LeftOutView, ...]  # consultations that were skipped before any round had begun
-    rival_books: tuple[str, ...]  # the names of its plan books, where one may have been meant to replace another
+    rival_books: tuple[str, ...]  # names of plan books of which one may have been meant to replace another
     find_missing: Callable[[], tuple[FileRole, ...]] = field(compare=False)
-    unconsulted: Unconsulted  # says something only where there is no round
+    unconsulted: Unconsulted  # meaningful only if the plan has no consultation round
 
     @property
     def missing(self) -> tuple[FileRole, ...]:
-        """The members of the package that the edition lacks. They are looked up at the first use."""
+        """The required files that the edition lacks. They are looked up on first use."""
         return self.find_missing()
 
     @property
     def course(self) -> list[DecisionView | Check]:
-        """What bodies and added steps have said, in its order."""
+        """The decisions and the results of custom steps in chronological order."""
         checks = list(self.checks)
-        found: list[DecisionView | Check] = []
+        timeline: list[DecisionView | Check] = []
         for decision in self.decisions:
             while checks and checks[0].at <= decision.at:
-                found.append(checks.pop(0))
-            found.append(decision)
-        return [*found, *checks]
+                timeline.append(checks.pop(0))
+            timeline.append(decision)
+        return [*timeline, *checks]
 
     @property
     def skipped(self) -> tuple[DecisionView, ...]:
         """The skips that no later decision of the same body has made up for."""
-        last = {one.body: one for one in self.decisions}
-        return tuple(one for one in self.decisions if one.outcome == Outcome.SKIPPED and last[one.body] is one)
+        latest_by_body = {decision.body: decision for decision in self.decisions}
+        return tuple(
+            decision
+            for decision in self.decisions
+            if decision.outcome == Outcome.SKIPPED and latest_by_body[decision.body] is decision
+        )
 
     @property
     def is_objected(self) -> bool:
-        """Whether the edition that was not approved is here again."""
-        return any(one.outcome == Outcome.REJECT and one.edition == self.edition for one in self.decisions)
+        """Whether this edition was rejected and has been submitted again."""
+        return any(
+            decision.outcome == Outcome.REJECT and decision.edition == self.edition for decision in self.decisions
+        )
 
 
 @dataclass(frozen=True, slots=True)
 class Resolved:
-    """A plan with the last word of cabinet on it."""
+    """A plan with the Cabinet's latest decision on it."""
 
     plan_key: str
     title: str
@@ -166,11 +175,12 @@ class Resolved:
 
 
 def resolutions_on(session: Session, plan_keys: Collection[str]) -> list[Resolved]:
-    """Return plans with what cabinet has decided on each."""
+    """Return the plans with the Cabinet's latest decision on each."""
     documents = session.scalars(select(Document).where(Document.plan_key.in_(plan_keys)).order_by(Document.unit)).all()
     decisions = _decisions(session, [document.id for document in documents])
     return [
-        Resolved(one.plan_key, one.title, last_word(_standing(decisions[one.id]), {Body.CABINET})) for one in documents
+        Resolved(document.plan_key, document.title, last_word(_standing(decisions[document.id]), {Body.CABINET}))
+        for document in documents
     ]
 
 
@@ -181,33 +191,54 @@ def dossiers_of(
     checks: Mapping[str, Sequence[Check]],
     capacity: str | None = None,
 ) -> list[Dossier]:
-    """Return the plans of which these editions stand before a body, with the files that are read in its capacity."""
+    """Return a body's dossiers for the editions, with only the files that `capacity` may read.
+
+    `editions` maps plan keys to edition numbers.
+    """
     documents = sorted(find_documents(session, editions).values(), key=lambda document: document.id)
     ids = [document.id for document in documents]
-    files, versions, heard = _files(session, ids), _decisions(session, ids), _heard(session, ids)
+    files, versions, consultations = _files(session, ids), _decisions(session, ids), _heard(session, ids)
     sendings = SENDINGS.of_each(session, ids)
-    unheard = consultations_left_out(session, [one.plan_key for one in documents if not heard[one.id]])
-    without_rounds = [document for document in documents if not heard[document.id]]
+    skipped_consultations = consultations_left_out(
+        session, [document.plan_key for document in documents if not consultations[document.id]]
+    )
+    without_rounds = [document for document in documents if not consultations[document.id]]
     unconsulted = why_unconsulted(session, without_rounds) if without_rounds else {}
-    left_out = _left_out(session, documents, versions)
-    from_invitation = [one for one in documents if _begins_at_invitation(one, body, versions[one.id])]
-    invited = _invited(session, from_invitation, body) if from_invitation else {}
+    skips = _left_out(session, documents, versions)
+    from_invitation = [
+        document for document in documents if _begins_at_invitation(document, body, versions[document.id])
+    ]
+    invitation_reviews = _invited(session, from_invitation, body) if from_invitation else {}
     decided_files = [file for document in documents for file in files[document.id][editions[document.plan_key]]]
-    also, minutes = cache(partial(stand_ins, session, decided_files)), generated_minutes(session, *ids)
+    find_substitutes, minutes = cache(partial(stand_ins, session, decided_files)), generated_minutes(session, *ids)
 
     def missing_in(document: Document) -> tuple[FileRole, ...]:
-        number, own = editions[document.plan_key], files[document.id]
-        absent = missing_of(asked_in_package(session, document), [*own[number], *own[None]], also())
+        number, files_by_edition = editions[document.plan_key], files[document.id]
+        absent = missing_of(
+            asked_in_package(session, document),
+            [*files_by_edition[number], *files_by_edition[None]],
+            find_substitutes(),
+        )
         return minutes.still_missing(absent, document.id, number)
 
-    found = []
+    dossiers = []
     for document in documents:
-        number, own = editions[document.plan_key], files[document.id]
-        read = defaultdict(list, {place: read_by(capacity, document, there) for place, there in own.items()})
-        decisions = _standing(versions[document.id], left_out.get(document.id, ()))
-        checked = tuple(checks.get(document.plan_key, ()))
-        looks = [_Look(one.at, "", one.edition, by_invitation=False, step=one.name) for one in checked if one.edition]
-        found.append(
+        number, files_by_edition = editions[document.plan_key], files[document.id]
+        readable_files = defaultdict(
+            list,
+            {
+                edition_number: read_by(capacity, document, edition_files)
+                for edition_number, edition_files in files_by_edition.items()
+            },
+        )
+        decisions = _standing(versions[document.id], skips.get(document.id, ()))
+        step_results = tuple(checks.get(document.plan_key, ()))
+        step_reviews = [
+            _Look(result.at, "", result.edition, by_invitation=False, step=result.name)
+            for result in step_results
+            if result.edition
+        ]
+        dossiers.append(
             Dossier(
                 plan_key=document.plan_key,
                 title=document.title,
@@ -215,36 +246,39 @@ def dossiers_of(
                 instance_id=document.process_instance_id,
                 edition=number,
                 files=tuple(
-                    _named(file, document, others) for file, others in with_successors([*read[number], *read[None]])
+                    _named(file, document, successors)
+                    for file, successors in with_successors([*readable_files[number], *readable_files[None]])
                 ),
                 decisions=decisions,
-                checks=checked,
-                changes=_changes(read, number, decisions, [*invited.get(document.id, ()), *looks], body),
-                later=later_files(read[None], decisions, versions[document.id], body),
+                checks=step_results,
+                changes=_changes(
+                    readable_files, number, decisions, [*invitation_reviews.get(document.id, ()), *step_reviews], body
+                ),
+                later=later_files(readable_files[None], decisions, versions[document.id], body),
                 said=answers_since(list(filter(_has_note, sendings[document.id])), decisions, number, body),
-                heard=tuple(heard[document.id]),
-                unheard=unheard.get(document.plan_key, ()),
-                rival_books=rival_books(own[number]),
+                heard=tuple(consultations[document.id]),
+                unheard=skipped_consultations.get(document.plan_key, ()),
+                rival_books=rival_books(files_by_edition[number]),
                 find_missing=cache(partial(missing_in, document)),
                 unconsulted=unconsulted.get(document.id, Unconsulted.NOT_YET),
             )
         )
         if capacity is not None and reader_of(capacity, document) not in KNOWS_SPEAKERS:
-            found[-1] = veil_of(session, document.id).through(found[-1])
-    return found
+            dossiers[-1] = veil_of(session, document.id).through(dossiers[-1])
+    return dossiers
 
 
 def criteria_decisions(session: Session, cycle_id: int) -> tuple[DecisionView, ...]:
-    """Return what has been decided on the criteria of a cycle and stands, the oldest first."""
-    wanted = select(Decision).where(Decision.cycle_id == cycle_id, Decision.subject == Subject.CRITERIA)
-    return _standing(session.scalars(wanted.order_by(Decision.id).limit(MOST_OF_A_PLAN)).all())
+    """Return the valid decisions on a cycle's criteria, oldest first."""
+    query = select(Decision).where(Decision.cycle_id == cycle_id, Decision.subject == Subject.CRITERIA)
+    return _standing(session.scalars(query.order_by(Decision.id).limit(MOST_OF_A_PLAN)).all())
 
 
 def plan_in_force(session: Session, document: Document) -> Document | None:
-    """Return the last development plan of the same unit that was announced; None where none was here."""
-    earlier = (Document.unit == document.unit, Document.state == DocumentState.ANNOUNCED, Document.id != document.id)
-    found = select(Document).join(Cycle, Cycle.id == Document.cycle_id).where(*earlier, DEVELOPMENT_CYCLE)
-    return session.scalar(found.order_by(Cycle.fiscal_year.desc(), Document.id.desc()).limit(1))
+    """Return the unit's latest other announced development plan, or None if this installation has none."""
+    conditions = (Document.unit == document.unit, Document.state == DocumentState.ANNOUNCED, Document.id != document.id)
+    query = select(Document).join(Cycle, Cycle.id == Document.cycle_id).where(*conditions, DEVELOPMENT_CYCLE)
+    return session.scalar(query.order_by(Cycle.fiscal_year.desc(), Document.id.desc()).limit(1))
 
 
 def _named(file: PlanFile, document: Document, superseded_by: tuple[Upload, ...]) -> NamedFile:
@@ -261,18 +295,22 @@ def _named(file: PlanFile, document: Document, superseded_by: tuple[Upload, ...]
 
 
 def _has_note(sending: Sending) -> bool:
-    """Tell whether a sending has a note. The committee's reason for missing files is shown with those files."""
+    """Return whether a submission has a note.
+
+    The committee's reason for missing files does not count, because it is shown with those files.
+    """
     return bool(sending.reason) and not (sending.element_id == COMMITTEE and sending.missing)
 
 
 def _files(session: Session, ids: Sequence[int]) -> dict[int, dict[int | None, list[PlanFile]]]:
-    found: dict[int, dict[int | None, list[PlanFile]]] = defaultdict(lambda: defaultdict(list))
+    """Return files by plan id and edition number. Plan-level files have the number None."""
+    files_by_plan: dict[int, dict[int | None, list[PlanFile]]] = defaultdict(lambda: defaultdict(list))
     editions = EDITIONS.of_each(session, ids)
     for plan_id, files in FILES.of_each(session, ids).items():
         numbers: dict[int | None, int] = {edition.id: edition.number for edition in editions[plan_id]}
         for file in files:
-            found[plan_id][numbers.get(file.edition_id)].append(file)
-    return found
+            files_by_plan[plan_id][numbers.get(file.edition_id)].append(file)
+    return files_by_plan
 
 
 def _decisions(session: Session, ids: Sequence[int]) -> dict[int | None, list[Decision]]:
@@ -282,29 +320,34 @@ def _decisions(session: Session, ids: Sequence[int]) -> dict[int | None, list[De
     }
 
 
-def _standing(found: Sequence[Decision], left_out: tuple[LeftOutView, ...] = ()) -> tuple[DecisionView, ...]:
-    return tuple(one for one in decision_views(found, left_out) if one.stands)
+def _standing(decisions: Sequence[Decision], left_out: tuple[LeftOutView, ...] = ()) -> tuple[DecisionView, ...]:
+    return tuple(decision for decision in decision_views(decisions, left_out) if decision.stands)
 
 
 def _left_out(
     session: Session, documents: Sequence[Document], decisions: Mapping[int | None, Sequence[Decision]]
 ) -> dict[int, tuple[LeftOutView, ...]]:
-    """Return by plan what it and its cycle have gone on without, where one of its decisions was skipped."""
-    skipped = [one for one in documents if any(row.outcome == Outcome.SKIPPED for row in decisions[one.id])]
-    cycles = {cycle: session.get_one(Cycle, cycle).code for cycle in {one.cycle_id for one in skipped}}
-    found = left_out_by_key(session, [*cycles.values(), *(one.plan_key for one in skipped)])
-    return {one.id: (*found.get(one.plan_key, ()), *found.get(cycles[one.cycle_id], ())) for one in skipped}
+    """Return the skipped steps of the plan and of its cycle, for each plan with a skipped decision."""
+    plans_with_skips = [plan for plan in documents if any(row.outcome == Outcome.SKIPPED for row in decisions[plan.id])]
+    cycle_codes = {
+        cycle_id: session.get_one(Cycle, cycle_id).code for cycle_id in {plan.cycle_id for plan in plans_with_skips}
+    }
+    skips = left_out_by_key(session, [*cycle_codes.values(), *(plan.plan_key for plan in plans_with_skips)])
+    return {
+        plan.id: (*skips.get(plan.plan_key, ()), *skips.get(cycle_codes[plan.cycle_id], ()))
+        for plan in plans_with_skips
+    }
 
 
 def _heard(session: Session, ids: Sequence[int]) -> dict[int, list[Heard]]:
     records = [record for records in ROUNDS.of_each(session, ids).values() for record in records]
     counts = ANSWER_COUNTS.of_each(session, [record.consultation.id for record in records if record.has_opinions])
     notices = notices_of(session, ids)
-    found: dict[int, list[Heard]] = defaultdict(list)
+    results: dict[int, list[Heard]] = defaultdict(list)
     left_out = left_out_of_rounds(session, [record.consultation for record in records])
     for record in records:
         row = record.consultation
-        heard = Heard(
+        result = Heard(
             row.round,
             row.held_on,
             STAFF.mask(row.summary),
@@ -315,61 +358,81 @@ def _heard(session: Session, ids: Sequence[int]) -> dict[int, list[Heard]]:
             row.opened_at,
             row.paper_id,
         )
-        found[row.document_id].append(heard)
-    return found
+        results[row.document_id].append(result)
+    return results
 
 
 def _begins_at_invitation(document: Document, body: str, decisions: Sequence[Decision]) -> bool:
-    """Tell who compares with what went to the consultation: its signer, and a committee that has seen no edition."""
+    """Return whether the body compares the plan with the edition that went to consultation.
+
+    This applies to the plan's signer, and to a committee that has not yet seen any edition.
+    """
     if body in {Body.PROVINCE_COMMITTEE, Body.CLUSTER_COMMITTEE}:
-        return all(one.body != body or one.outcome == Outcome.SKIPPED for one in decisions)
+        return all(decision.body != body or decision.outcome == Outcome.SKIPPED for decision in decisions)
     return body == signer_of(document)
 
 
 def _invited(session: Session, documents: Sequence[Document], body: str) -> dict[int, list[_Look]]:
-    """Return by plan the editions on which invitations were signed: that is no decision, but they were seen."""
-    found: dict[int, list[_Look]] = defaultdict(list)
+    """Return by plan id the editions for which consultation invitations were signed.
+
+    Signing an invitation is not a decision, but the edition counts as seen.
+    """
+    reviews: dict[int, list[_Look]] = defaultdict(list)
     for plan_id, records in ROUNDS.of_each(session, [document.id for document in documents]).items():
         left_out = left_out_of_rounds(session, [record.consultation for record in records])
         for round_, invited_at, *_figures in records:
             is_signed = all(skip.element_id != INVITING for skip in left_out[round_.id].steps)
             if is_signed and invited_at is not None and round_.edition_number is not None:
-                found[plan_id].append(_Look(invited_at, body, round_.edition_number, by_invitation=True))
-    return found
+                reviews[plan_id].append(_Look(invited_at, body, round_.edition_number, by_invitation=True))
+    return reviews
 
 
 def _changes(
     files: Mapping[int | None, Sequence[PlanFile]],
     number: int,
     decisions: Sequence[DecisionView],
-    looks: Sequence[_Look],
+    reviews: Sequence[_Look],
     body: str,
 ) -> Changes | None:
-    """Compare with the other edition that this body saw last; where it saw none, with the last that any decided on."""
-    decided = [
+    """Compare an edition's files with those of the last other edition that this body saw.
+
+    If the body saw none, use the last one that anyone reviewed, or else the last one whose review was skipped.
+    """
+    decision_reviews = [
         _Look(
-            one.at, one.body, one.edition, by_invitation=False, skipped=one if one.outcome == Outcome.SKIPPED else None
+            decision.at,
+            decision.body,
+            decision.edition,
+            by_invitation=False,
+            skipped=decision if decision.outcome == Outcome.SKIPPED else None,
         )
-        for one in decisions
-        if one.edition is not None
+        for decision in decisions
+        if decision.edition is not None
     ]
-    others = sorted((one for one in (*looks, *decided) if one.edition != number), key=lambda one: one.at)
-    seen = [one for one in others if one.skipped is None]
-    before = next(reversed([one for one in seen if one.body == body] or seen or others), None)
-    if before is None:
+    other_reviews = sorted(
+        (review for review in (*reviews, *decision_reviews) if review.edition != number), key=lambda review: review.at
+    )
+    seen = [review for review in other_reviews if review.skipped is None]
+    baseline = next(reversed([review for review in seen if review.body == body] or seen or other_reviews), None)
+    if baseline is None:
         return None
-    was, now = ({(file.role, file.name): file.sha256 for file in files[one]} for one in (before.edition, number))
-    came, went = [key for key in now if key not in was], [key for key in was if key not in now]
-    pairs = [[key for key in (*went, *came) if key[0] == role] for role in _ONE_OF_A_KIND]
-    replaced = {pair[0]: pair[1] for pair in pairs if [key in was for key in pair] == [True, False]}
+    old_hashes, new_hashes = (
+        {(file.role, file.name): file.sha256 for file in files[one]} for one in (baseline.edition, number)
+    )
+    added_keys, removed_keys = (
+        [key for key in new_hashes if key not in old_hashes],
+        [key for key in old_hashes if key not in new_hashes],
+    )
+    pairs = [[key for key in (*removed_keys, *added_keys) if key[0] == role] for role in _ONE_OF_A_KIND]
+    replaced = {pair[0]: pair[1] for pair in pairs if [key in old_hashes for key in pair] == [True, False]}
     return Changes(
-        before.body,
-        before.edition,
-        added=tuple(key[1] for key in came if key not in replaced.values()),
-        exchanged=tuple(key[1] for key in now if key in was and was[key] != now[key]),
-        removed=tuple(key[1] for key in went if key not in replaced),
+        baseline.body,
+        baseline.edition,
+        added=tuple(key[1] for key in added_keys if key not in replaced.values()),
+        exchanged=tuple(key[1] for key in new_hashes if key in old_hashes and old_hashes[key] != new_hashes[key]),
+        removed=tuple(key[1] for key in removed_keys if key not in replaced),
         replaced=tuple((old[1], new[1]) for old, new in replaced.items()),
-        by_invitation=before.by_invitation,
-        step=before.step,
-        skipped=before.skipped,
+        by_invitation=baseline.by_invitation,
+        step=baseline.step,
+        skipped=baseline.skipped,
     )

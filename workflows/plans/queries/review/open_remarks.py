@@ -1,4 +1,4 @@
-"""The remarks of a whole cycle: which plans have open ones, and what became of those of some decisions."""
+"""Finds the plans of a cycle that have open remarks, and the status of the remarks of decisions."""
 
 from __future__ import annotations
 
@@ -15,35 +15,37 @@ from workflows.plans.rules.plan_types import remarks_in_family
 from workflows.plans.states import CarriedBy, ObservationState
 
 
-def with_open_remarks(session: Session, cycle: Cycle, sight: Sight, *, after: str, limit: int) -> list[Document]:
-    """Return a page of the plans that somebody sees with an open remark that was made on them or is due in them."""
-    here = or_(
+def with_open_remarks(session: Session, cycle: Cycle, visibility: Sight, *, after: str, limit: int) -> list[Document]:
+    """Return a page of the visible plans with an open remark that was made on them or is due in them."""
+    concerns_plan = or_(
         Observation.document_id == Document.id,
         Observation.due_fiscal_year <= cycle.fiscal_year,
         exists()
         .where(Carrying.observation_id == Observation.id, Carrying.document_id == Document.id)
         .correlate_except(Carrying),
     )
-    is_left = exists().where(Observation.unit == Document.unit, Observation.state == ObservationState.OPEN, here)
-    is_left = is_left.where(remarks_in_family(cycle.kind))
-    wanted = (
+    has_open_remark = exists().where(
+        Observation.unit == Document.unit, Observation.state == ObservationState.OPEN, concerns_plan
+    )
+    has_open_remark = has_open_remark.where(remarks_in_family(cycle.kind))
+    query = (
         select(Document)
         .join(CycleUnit, (CycleUnit.cycle_id == Document.cycle_id) & (CycleUnit.unit == Document.unit))
-        .where(Document.cycle_id == cycle.id, Document.unit > after, sight.of_units(), is_left)
+        .where(Document.cycle_id == cycle.id, Document.unit > after, visibility.of_units(), has_open_remark)
     )
-    return list(session.scalars(wanted.order_by(Document.unit).limit(limit)))
+    return list(session.scalars(query.order_by(Document.unit).limit(limit)))
 
 
 def standings_by_decision(
     session: Session, units: Collection[str], decisions: Collection[int]
 ) -> dict[int | None, dict[str, RemarkStanding]]:
-    """Return how the remarks of some decisions stand by now, by decision and text."""
+    """Return the current status of the decisions' remarks, by decision id and remark text."""
     carried = exists().where(Carrying.observation_id == Observation.id, Carrying.why != CarriedBy.ANNOUNCEMENT)
-    wanted = select(Observation.decision_id, Observation.text, Observation.state, carried)
-    found: dict[int | None, dict[str, RemarkStanding]] = defaultdict(dict)
+    query = select(Observation.decision_id, Observation.text, Observation.state, carried)
+    statuses: dict[int | None, dict[str, RemarkStanding]] = defaultdict(dict)
     for decision, text, state, is_carried in session.execute(
-        wanted.where(Observation.unit.in_(units), Observation.decision_id.in_(decisions))
+        query.where(Observation.unit.in_(units), Observation.decision_id.in_(decisions))
     ):
         unanswered = RemarkStanding.CARRIED if is_carried else RemarkStanding.OPEN
-        found[decision][text] = unanswered if state == ObservationState.OPEN else RemarkStanding.ANSWERED
-    return found
+        statuses[decision][text] = unanswered if state == ObservationState.OPEN else RemarkStanding.ANSWERED
+    return statuses
