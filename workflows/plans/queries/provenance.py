@@ -94,10 +94,8 @@ def paper_ids_in(session: Session, entries: Sequence[HistoryEntry]) -> list[int 
     tasks = [text(entry.details, "task") if entry.kind == "task_completed" else "" for entry in entries]
     papers = (mapping(entry.details.get("paper")) for entry in entries)
     cited = [(number(paper, "request"), text(paper, "stage")) for paper in papers]
-    paper_ids_by_task, requests = (
-        paper_ids_of(session, set(tasks) - {""}),
-        {request for request, _stage in cited if request},
-    )
+    paper_ids_by_task = paper_ids_of(session, set(tasks) - {""})
+    requests = {request for request, _stage in cited if request}
     records = _read(session, PaperRecord.request_id.in_(requests)).values() if requests else ()
     ids: dict[tuple[int | None, str], int] = {(paper.request_id, paper.stage): paper.id for paper in records}
     return [paper_ids_by_task.get(task) or ids.get(key) for task, key in zip(tasks, cited, strict=True)]
@@ -131,19 +129,19 @@ def _read(session: Session, condition: ColumnElement[bool]) -> dict[int, Provena
     )
     return {
         row.id: Provenance(
-            row.id,
-            row.document_id,
-            row.request_id,
-            row.kind,
-            row.stage,
-            row.reference,
-            row.dated,
-            row.recorded_by,
-            row.confirmed_by,
-            row.entered_at,
-            unit,
-            level,
-            sha256,
+            id=row.id,
+            document_id=row.document_id,
+            request_id=row.request_id,
+            kind=row.kind,
+            stage=row.stage,
+            reference=row.reference,
+            dated=row.dated,
+            recorded_by=row.recorded_by,
+            confirmed_by=row.confirmed_by,
+            entered_at=row.entered_at,
+            unit=unit,
+            level=level,
+            scan_sha256=sha256,
         )
         for row, unit, level, sha256 in rows
     }

@@ -69,9 +69,13 @@ class _ReaderView:
         *,
         hides_drafts: bool,
     ) -> None:
-        self._session, self._document, self._whole = session, document, page
-        self._in_hand, self._hides_drafts = in_hand, hides_drafts
-        self._reader, self._position = reader_of(capacity, document), split_capacity(capacity)[0]
+        self._session = session
+        self._document = document
+        self._whole = page
+        self._in_hand = in_hand
+        self._hides_drafts = hides_drafts
+        self._reader = reader_of(capacity, document)
+        self._position = split_capacity(capacity)[0]
 
     def __getattr__(self, name: str) -> Any:
         attribute = self._filtered(name, getattr(self._whole, name))
@@ -140,7 +144,12 @@ def _files(files: Sequence[FileView], reader: Reader) -> tuple[FileView, ...]:
 
 def _marked(files: Sequence[FileView], stage: Stage, *, is_passed: bool = False) -> tuple[FileView, ...]:
     """Mark each file with when partners can read it, for display to the plan's own unit."""
-    readable_from = "now" if Reader.PARTNER in READS[stage] else "submitted" if is_passed else "later"
+    if Reader.PARTNER in READS[stage]:
+        readable_from = "now"
+    elif is_passed:
+        readable_from = "submitted"
+    else:
+        readable_from = "later"
     return tuple(
         replace(
             file, partners=readable_from if reads_file(Reader.PARTNER, file.role, withheld=file.withheld) else "never"

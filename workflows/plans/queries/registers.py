@@ -205,7 +205,8 @@ def last_word(decisions: Sequence[DecisionView], bodies: Collection[str]) -> Dec
 
 def editions_of(session: Session, document: Document) -> tuple[EditionView, ...]:
     """Return the editions, newest first."""
-    editions, files = EDITIONS.of(session, document.id)[::-1], FILES.of(session, document.id)
+    editions = EDITIONS.of(session, document.id)[::-1]
+    files = FILES.of(session, document.id)
     numbers = {edition.id: edition.number for edition in editions}
     verdicts = verdicts_on(session, document, editions)
 
@@ -258,26 +259,26 @@ def decision_views(decisions: Sequence[Decision], left_out: tuple[LeftOutView, .
     replaced_ids = {row.corrects for row in decisions}
     return tuple(
         DecisionView(
-            row.body,
-            row.subject,
-            row.outcome,
-            row.edition_number,
-            row.edition_hash,
-            row.comment,
-            row.meeting_no,
-            row.meeting_date,
-            row.actor,
-            row.capacity,
-            row.at,
-            instead_of(row, left_out),
-            row.id,
-            row.word,
-            tuple(points_of(row.remarks)),
-            row.correction,
-            row.id in replaced_ids,
-            row.fix_by,
-            row.task_id,
-            row.paper_id,
+            body=row.body,
+            subject=row.subject,
+            outcome=row.outcome,
+            edition=row.edition_number,
+            hash=row.edition_hash,
+            comment=row.comment,
+            meeting_no=row.meeting_no,
+            meeting_date=row.meeting_date,
+            actor=row.actor,
+            capacity=row.capacity,
+            at=row.at,
+            left_out=instead_of(row, left_out),
+            id=row.id,
+            word=row.word,
+            remarks=tuple(points_of(row.remarks)),
+            correction=row.correction,
+            is_replaced=row.id in replaced_ids,
+            fix_by=row.fix_by,
+            task_id=row.task_id,
+            paper_id=row.paper_id,
         )
         for row in decisions
     )
@@ -288,14 +289,14 @@ def sendings_of(session: Session, document: Document) -> tuple[SendingView, ...]
     submissions = SENDINGS.of(session, document.id)
     return tuple(
         SendingView(
-            row.edition_number,
-            row.edition_hash,
-            row.element_id,
-            tuple(filter(None, row.missing.split(","))),
-            row.reason,
-            row.actor,
-            row.capacity,
-            row.at,
+            edition=row.edition_number,
+            hash=row.edition_hash,
+            element_id=row.element_id,
+            missing=tuple(filter(None, row.missing.split(","))),
+            reason=row.reason,
+            actor=row.actor,
+            capacity=row.capacity,
+            at=row.at,
         )
         for row in submissions
     )
@@ -308,16 +309,16 @@ def returned_to(session: Session, document: Document) -> ReturnView | None:
         return None
     remarks = tuple(remarks_of(session, decision))
     return ReturnView(
-        decision.body,
-        decision.comment,
-        decision.edition_number,
-        decision.actor,
-        decision.capacity,
-        decision.at,
-        remarks,
-        decision.outcome == Outcome.REJECT,
-        decision.paper_id,
-        decision.meeting_date if decision.paper_id else None,
+        body=decision.body,
+        comment=decision.comment,
+        edition=decision.edition_number,
+        actor=decision.actor,
+        capacity=decision.capacity,
+        at=decision.at,
+        remarks=remarks,
+        is_rejection=decision.outcome == Outcome.REJECT,
+        paper_id=decision.paper_id,
+        decided_on=decision.meeting_date if decision.paper_id else None,
     )
 
 
@@ -326,7 +327,15 @@ def owed_to(session: Session, document: Document) -> tuple[OwedView, ...]:
     """Return the agencies that were asked for data, starting with those that have not answered."""
     data_returns = _DATA_RETURNS.of(session, document.id)
     views = [
-        OwedView(row.unit, row.name, row.returned_at, row.summary, row.needs, row.source, row.paper_id)
+        OwedView(
+            unit=row.unit,
+            name=row.name,
+            returned_at=row.returned_at,
+            summary=row.summary,
+            needs=row.needs,
+            source=row.source,
+            paper_id=row.paper_id,
+        )
         for row in data_returns
     ]
     return tuple(sorted(views, key=lambda view: (view.returned_at is not None, name_order(view.name))))
@@ -338,7 +347,8 @@ def inputs_to(session: Session, document: Document) -> tuple[InputView, ...]:
 
     A member province that sent nothing gets an entry whose `received_at` is None.
     """
-    cluster, closed_at = session.get(CycleUnit, (document.cycle_id, document.unit)), document.inputs_closed_at
+    cluster = session.get(CycleUnit, (document.cycle_id, document.unit))
+    closed_at = document.inputs_closed_at
     assert cluster is not None
     members = session.execute(
         select(CycleUnit, Document.opened_at)
@@ -358,14 +368,14 @@ def inputs_to(session: Session, document: Document) -> tuple[InputView, ...]:
         )
         views += [
             InputView(
-                member.unit,
-                member.name,
-                row.received_at,
-                row.late,
-                row.state,
-                row.projects,
-                row.summary,
-                row.comment,
+                province=member.unit,
+                name=member.name,
+                received_at=row.received_at,
+                late=row.late,
+                state=row.state,
+                projects=row.projects,
+                summary=row.summary,
+                comment=row.comment,
                 after_closing=closed_at is not None
                 and row.state != InputState.RECEIVED
                 and row.received_at >= closed_at,
@@ -379,9 +389,9 @@ def inputs_to(session: Session, document: Document) -> tuple[InputView, ...]:
         if not member_inputs and (member in external or member.feeds(cluster)):
             views.append(
                 InputView(
-                    member.unit,
-                    member.name,
-                    None,
+                    province=member.unit,
+                    name=member.name,
+                    received_at=None,
                     late=False,
                     state="",
                     projects="",
@@ -421,15 +431,15 @@ def kept_for(session: Session, document: Document) -> tuple[InputView, ...]:
 def _file(file: PlanFile, edition_numbers: dict[int, int]) -> FileView:
     number = edition_numbers.get(file.edition_id) if file.edition_id is not None else None
     return FileView(
-        file.name,
-        file.sha256,
-        file.uploaded_at,
-        file.id,
-        file.role,
-        file.media_type,
-        file.size,
-        file.uploaded_by,
-        number,
-        file.copied,
+        name=file.name,
+        sha256=file.sha256,
+        uploaded_at=file.uploaded_at,
+        id=file.id,
+        role=file.role,
+        media_type=file.media_type,
+        size=file.size,
+        uploaded_by=file.uploaded_by,
+        edition=number,
+        copied=file.copied,
         withheld=file.withheld,
     )

@@ -84,10 +84,8 @@ def left_out_by_stage(
     session: Session, documents: Sequence[Document], skips: Sequence[LeftOutView]
 ) -> dict[tuple[int, str], LeftOutView]:
     """Return the latest skip in each stage of the plans, by plan id and stage."""
-    plan_ids, skip_by_task = (
-        {one.plan_key: one.id for one in documents},
-        {task: one for one in skips for task in one.task_ids},
-    )
+    plan_ids = {document.plan_key: document.id for document in documents}
+    skip_by_task = {task: skip for skip in skips for task in skip.task_ids}
     steps = select(Step.task_id, Step.document_id, Step.stage).where(
         Step.document_id.in_(plan_ids.values()), Step.outcome == Outcome.SKIPPED
     )
@@ -176,13 +174,13 @@ def _keys_of(session: Session, document: Document) -> tuple[str, str]:
 def view_of(row: LeftOutStep) -> LeftOutView:
     """Return a skip as pages show it."""
     return LeftOutView(
-        tuple(row.task_id.split()),
-        row.name,
-        row.body,
-        tuple(dict.fromkeys([row.asked_by, row.approved_by])),
-        row.reason,
-        row.legal_basis,
-        row.at,
-        row.instance_id,
-        row.element_id,
+        task_ids=tuple(row.task_id.split()),
+        name=row.name,
+        body=row.body,
+        people=tuple(dict.fromkeys([row.asked_by, row.approved_by])),
+        reason=row.reason,
+        legal_basis=row.legal_basis,
+        at=row.at,
+        run=row.instance_id,
+        element_id=row.element_id,
     )

@@ -171,10 +171,12 @@ def _node(raw_node: object, parent: str | None) -> tuple[Node, list[object]]:
     where = "at the top" if parent is None else f"below {parent!r}"
     if not isinstance(raw_node, dict):
         raise TreeRefused(f"Expected objects {where}, but got a {type(raw_node).__name__}.")
-    code, name = _text(raw_node.get("id")), _text(raw_node.get("name"))
+    code = _text(raw_node.get("id"))
+    name = _text(raw_node.get("name"))
     if not code or not name or len(code) > _LONGEST_ID:
         raise TreeRefused(f"Expected an id of at most {_LONGEST_ID} signs and a name in each node {where}, but not so.")
-    children, selectable = raw_node.get("children") or [], raw_node.get("selectable", True)
+    children = raw_node.get("children") or []
+    selectable = raw_node.get("selectable", True)
     if not isinstance(children, list) or not isinstance(selectable, bool):
         raise TreeRefused(f"Expected a list of children, and true or false as selectable, but not so in {code!r}.")
     return Node(code, parent, name, _text(raw_node.get("kpi")), selectable), children

@@ -28,7 +28,8 @@ class Shipped:
 @cache
 def shipped_trees() -> Mapping[str, Shipped]:
     """Return the built-in trees by code."""
-    nodes, trees = _rows("shipped_nodes.csv"), {}
+    nodes = _rows("shipped_nodes.csv")
+    trees = {}
     for row in _rows("shipped_trees.csv"):
         first_year, last_year = (to_common_year(int(row[column])) for column in ("first", "last"))
         version = TreeVersion(

@@ -43,7 +43,8 @@ class TreeReader(TableReader):
     kinds = (ImportKind.REFERENCES.value,)
 
     def __init__(self, heading: Heading) -> None:
-        self.heading, self.options = heading, {"heading": asdict(heading)}
+        self.heading = heading
+        self.options = {"heading": asdict(heading)}
 
     @override
     def read(self, opened: Opened, _kind: str, choices: Choices, /) -> Parsed:
@@ -90,10 +91,8 @@ def apply_tree(uow: UnitOfWork, stored: StoredImport) -> Imported:
     require_ready(stored)
     tree = load_tree(stored.content)
     result = import_tree(uow.session, tree.heading, tree.nodes, now=uow.now)
-    without_nodes, outcome = (
-        dump(StoredTree(tree.heading, (), tree.findings)),
-        {"is_new": result.is_new, "nodes": result.nodes},
-    )
+    without_nodes = dump(StoredTree(tree.heading, (), tree.findings))
+    outcome = {"is_new": result.is_new, "nodes": result.nodes}
     mark_applied(stored, outcome=outcome, rejected=without_nodes, now=uow.now, item_keys=[tree_key(tree.heading)])
     stored.undo = dump(TreeRecord(result.version_id))
     return result

@@ -91,11 +91,12 @@ def trees_for(
         for start in range(0, len(codes), _AT_ONCE)
         for row in session.execute(_NODES, {"trees": list(by_id), "codes": codes[start : start + _AT_ONCE]})
     ]
-    nodes = {
-        (tree, node): Known(its.nodes[node].name, selectable=True, dropped=versions.get(tree) is not its.version)
-        for tree, node in node_keys
-        if (its := shipped.get(tree)) is not None and node in its.nodes
-    }
+    nodes: dict[tuple[str, str], Known] = {}
+    for tree_code, node_code in node_keys:
+        shipped_tree = shipped.get(tree_code)
+        if shipped_tree is not None and node_code in shipped_tree.nodes:
+            is_dropped = versions.get(tree_code) is not shipped_tree.version
+            nodes[tree_code, node_code] = Known(shipped_tree.nodes[node_code].name, selectable=True, dropped=is_dropped)
     for row in sorted(rows, key=lambda node_row: (by_id[node_row.tree_id].from_year, node_row.tree_id)):
         tree = by_id[row.tree_id].code
         earlier = nodes.get((tree, row.code))

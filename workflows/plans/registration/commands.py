@@ -85,13 +85,15 @@ class RegisterPlan(Command):
 
     @override
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
-        session, earlier = uow.session, self._superseded(uow.session)
+        session = uow.session
+        earlier = self._superseded(uow.session)
         adopt(session, self.unit, uow.now)
         cycle = self._create_cycle(uow)
         units = add_units(session, cycle, [unit_of_cycle(session, self.unit, uow.now)], joining=0)
         (document,) = open_plans(session, cycle, units)
         self._seal_edition(uow, document)
-        document.state, document.review_stage = DocumentState.ANNOUNCED, ReviewStage.REGISTERED
+        document.state = DocumentState.ANNOUNCED
+        document.review_stage = ReviewStage.REGISTERED
         document.submitted_at = uow.now  # this opens the edition to everybody who sees the plan
         registration = Registration(
             document_id=document.id,
@@ -174,8 +176,11 @@ class RegisterPlan(Command):
         return cycle
 
     def _seal_edition(self, uow: UnitOfWork, document: Document) -> None:
-        session, actor, now = uow.session, uow.actor, uow.now
-        edition, working_copy = add_edition(session, document, actor=actor, now=now), WorkingCopy(uow, document)
+        session = uow.session
+        actor = uow.actor
+        now = uow.now
+        edition = add_edition(session, document, actor=actor, now=now)
+        working_copy = WorkingCopy(uow, document)
         if self.book is not None:
             stored = self.book.stored
             session.add(

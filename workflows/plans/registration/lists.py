@@ -82,10 +82,12 @@ def read_lists(session: Session, unit: str, period: Period, files: Mapping[ListK
         DomainError: A list cannot be read, has an open question or would lose a row. The error's `field` names the kind
             of list.
     """
-    first, last = to_common_year(period.first), to_common_year(period.last)
+    first = to_common_year(period.first)
+    last = to_common_year(period.last)
     level = get_unit(session, unit).kind
     content = Content(Frame(plan="", unit=unit, level=level, first_year=first, last_year=last, fiscal_year=first), ())
-    surroundings, reports = Surroundings.of(session, unit), []
+    surroundings = Surroundings.of(session, unit)
+    reports = []
     for kind, file in sorted(files.items()):  # indicators come first, because projects refer to them
         name = clean(file.name)[:_LONGEST_NAME]
         try:
@@ -93,8 +95,10 @@ def read_lists(session: Session, unit: str, period: Period, files: Mapping[ListK
         except DomainError as error:
             error.facts |= {"field": str(kind), "file_name": name}
             raise
-        content, findings = proposal.after, (*proposal.findings, *_unread_cells(proposal))
-        sha256, choices = hashlib.sha256(file.data).hexdigest(), tuple(sorted(file.choices.items()))
+        content = proposal.after
+        findings = (*proposal.findings, *_unread_cells(proposal))
+        sha256 = hashlib.sha256(file.data).hexdigest()
+        choices = tuple(sorted(file.choices.items()))
         reports.append(ListReport(str(kind), name, sha256, len(file.data), findings, choices))
     content = with_issues(content)
     projects = content.every(Project)

@@ -144,9 +144,12 @@ def record_meeting(
     results = rows(record_outcomes(session, cycle, body, decision, answers=answers, actor=actor, now=now)["told"])
     documents = {document.plan_key: document for document in documents_of(session, cycle)}
     awaiting_answer = _asked_to_answer(session, cycle)
-    immediate, settled, postponed = [], [], []
+    immediate = []
+    settled = []
+    postponed = []
     for row in results:
-        document, review = documents[text(row, "plan_key")], mapping(row.get("review"))
+        document = documents[text(row, "plan_key")]
+        review = mapping(row.get("review"))
         if body is not Body.CABINET or document.review_stage != ReviewStage.FINAL:
             immediate.append(row)
         else:

@@ -151,7 +151,8 @@ def _differs(recorded: Recorded, changes: Mapping[str, object]) -> bool:
 
 def _follow_remarks(uow: UnitOfWork, recorded: Recorded, new: Decision, edition: Edition | None) -> None:
     """Update the stored remarks to match the new version, keeping any answered or carried-over ones."""
-    session, document = uow.session, recorded.document
+    session = uow.session
+    document = recorded.document
     assert document is not None
     remarks_to_add = points_of(new.remarks)
     conditions = (Observation.document_id == document.id, Observation.decision_id == recorded.standing.id)

@@ -41,7 +41,8 @@ def ensure_decided(context: HandlerContext, about: About, is_recorded: IsKept | 
     Raises:
         DecidedByOthers: Nobody with the authority made this decision on this edition, or it is already recorded.
     """
-    process, session = context.process, context.session
+    process = context.process
+    session = context.session
     work = process.elements[context.element_id].work if process is not None else None
     if process is None or work is None or (variable := SAYS.get(work.type.text)) is None:
         raise _undecided(context, about)
@@ -132,10 +133,8 @@ def _who_of(context: HandlerContext, unrecorded: Sequence[Step], document: Docum
     region_query = select(CycleUnit.region).where(
         CycleUnit.cycle_id == document.cycle_id, CycleUnit.unit == document.unit
     )
-    units, outcome = (
-        {NATION, context.session.scalar(region_query)},
-        text(mapping(context.variables.get("decision")), "outcome"),
-    )
+    units = {NATION, context.session.scalar(region_query)}
+    outcome = text(mapping(context.variables.get("decision")), "outcome")
     fitting = [
         step
         for step in unrecorded

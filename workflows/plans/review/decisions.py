@@ -143,7 +143,12 @@ def _paper(session: Session, about: About) -> PaperRecord | None:
     """Return the paper record from which a decision is being entered, if any."""
     if about.body in NATIONAL or about.document is None:
         return about.paper
-    step = "decide_review" if about.subject is Subject.REVIEW else SIGNING if about.body in SIGNERS else COMMITTEE
+    if about.subject is Subject.REVIEW:
+        step = "decide_review"
+    elif about.body in SIGNERS:
+        step = SIGNING
+    else:
+        step = COMMITTEE
     return paper_of_latest(session, about.document, [step])
 
 

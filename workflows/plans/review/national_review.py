@@ -113,7 +113,8 @@ def log_arrival(
     The receipt of an unchanged plan is recorded as noted by the central team.
     """
     values = mapping(submission)
-    unchanged, ended = values.get("unchanged") is True, values.get("ended") is True
+    unchanged = values.get("unchanged") is True
+    ended = values.get("ended") is True
     document.review_stage = ReviewStage.FINAL if unchanged or ended else ReviewStage.ARRIVED
     if values.get("objection") is True:
         document.state = DocumentState.SUBMITTED
@@ -123,7 +124,8 @@ def log_arrival(
         about = About(cycle=cycle, body=Body.CENTRAL_TEAM, subject=Subject.REVIEW, document=document)
         record(session, about, {"outcome": Outcome.NOTE}, actor=actor, now=now)
     session.flush()
-    reported_missing, edition = values.get("missing"), number(values, "edition")
+    reported_missing = values.get("missing")
+    edition = number(values, "edition")
     missing = (
         list(reported_missing)
         if isinstance(reported_missing, Sequence) and not isinstance(reported_missing, str)

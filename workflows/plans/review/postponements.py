@@ -21,7 +21,8 @@ if TYPE_CHECKING:
 
 def ask_anew(uow: UnitOfWork, document: Document, old: Decision, new: Decision) -> None:
     """Resend a corrected postponement to the plan if it changes whether or by when the unit must answer."""
-    before, after = message_of(old, final=False), message_of(new, final=False)
+    before = message_of(old, final=False)
+    after = message_of(new, final=False)
     if new.body in NATIONAL and any(before[name] != after[name] for name in ("asks", "fix_by")):
         with uow.as_system():
             uow.messages.correlate("review-outcome", document.plan_key, {"review": after})
@@ -35,7 +36,8 @@ def ending_with_last_answer(uow: UnitOfWork, plan_key: str) -> Iterator[None]:
     """
     query = select(Step.task_id).join(Document, Document.id == Step.document_id).where(Document.plan_key == plan_key)
     query = query.where(Step.cycle_id == Document.cycle_id, Step.state == StepState.OPEN)
-    task_id, task = uow.session.scalar(query.where(Step.element_id == ANSWERS_POSTPONEMENT)), None
+    task_id = uow.session.scalar(query.where(Step.element_id == ANSWERS_POSTPONEMENT))
+    task = None
     if task_id is not None and remarks_to_answer(uow.session, plan_key, before_meeting=True):
         with suppress(TaskNotActive, InstanceNotActive):
             task = uow.tasks.hold(task_id)  # Lock the task before the remark, as submitting its form does.

@@ -51,7 +51,8 @@ def keep_answers(session: Session, event: object, now: dt.datetime) -> None:
     edition = sent_last(session, document) if keeps_edition else number(event.variables, "edition")
     if edition is None:
         return
-    actor, due_remarks = engine.Actor(event.actor, event.capacity), remarks_to_answer(session, document.plan_key)
+    actor = engine.Actor(event.actor, event.capacity)
+    due_remarks = remarks_to_answer(session, document.plan_key)
     answering_editions = answerers_in(session, document)
     for row in (row for row in answers if number(row, "id") in {due_remark["id"] for due_remark in due_remarks}):
         remark = session.get_one(Observation, number(row, "id"), with_for_update=True, populate_existing=True)

@@ -285,7 +285,8 @@ def reissue(
         withdraws=withdraws,
     )
     session.add(change)
-    row.due, row.follows = change.new_due, False
+    row.due = change.new_due
+    row.follows = False
     if not unit:
         followers = (CycleDue.cycle_id == cycle.id, CycleDue.step == step, CycleDue.follows)
         session.execute(update(CycleDue).where(*followers).values(due=change.new_due))

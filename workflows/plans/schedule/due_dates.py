@@ -70,7 +70,8 @@ class CycleDueDates:
         no later than that date or, without one, than the date of the step that it prepares. It also ends in time to
         give notice of a meeting.
         """
-        cycle_date, plan = read_cycle_date(value), text(variables, "plan_key")
+        cycle_date = read_cycle_date(value)
+        plan = text(variables, "plan_key")
         can_be_overridden = (
             cycle_date.step not in UNAFFECTED_BY_RETURN if cycle_date else read_period(value) is not None
         )
@@ -110,7 +111,8 @@ class CycleDueDates:
             if period is None:
                 value = day
             else:
-                value, now = str(period), end_of(day)
+                value = str(period)
+                now = end_of(day)
         return self._otherwise.resolve(session, value, now=now, variables=variables)
 
     def spell(self, session: Session, value: object, *, now: dt.datetime, variables: Variables) -> object:

@@ -43,7 +43,8 @@ def proposed_calendar(
 
     An interval that is too short for the shipped consultation is extended, and the later dates move with it.
     """
-    steps, elapsed_days = list(steps_of(kind)), 0
+    steps = list(steps_of(kind))
+    elapsed_days = 0
     if unit != NATION:
         steps = [replace(step, after=_AFTER.get(step.code, step.after)) for step in own_steps(unit, kind, first_step)]
         elapsed_days = max(_USUAL_DAYS.get(first_step, 0) - _FIRST_DAYS, 0)

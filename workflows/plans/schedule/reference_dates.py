@@ -67,7 +67,8 @@ class TaskDays:
 
     def __init__(self, session: Session, task: Task, *, today: dt.date, plans: Collection[str] = ()) -> None:
         """Find the task's plans and cycle. Pass `plans` if the task's variables no longer list them."""
-        self._session, self._today = session, today
+        self._session = session
+        self._today = today
         key = task.business_key or ""
         self._edition = text(task.variables, "edition")
         self._own = find_document(session, key)

@@ -95,14 +95,14 @@ def following(session: Session, cycle: Cycle, step: str, unit: str = "") -> list
         query = query.where(or_(Document.unit.is_(None), Document.unit.not_in(_with_own_date(cycle, step))))
     return [
         FollowingTask(
-            task_id,
-            name,
-            owner or "",
-            title or "",
-            level or "",
-            tuple(filter(None, groups.split(","))),
-            due,
-            _distance(due_step, owner or ""),
+            task_id=task_id,
+            name=name,
+            unit=owner or "",
+            unit_name=title or "",
+            level=level or "",
+            groups=tuple(filter(None, groups.split(","))),
+            due=due,
+            distance=_distance(due_step, owner or ""),
         )
         for task_id, name, owner, title, level, groups, due, due_step in session.execute(query)
     ]
@@ -186,7 +186,8 @@ def _other_dates(
     codes = [calendar_step.code for calendar_step in steps_of(cycle.kind) if calendar_step.code in dates]
     if step not in codes:
         return [], []
-    named_dates, position = [(CALENDAR_NAMES[code], dates[code]) for code in codes], codes.index(step)
+    named_dates = [(CALENDAR_NAMES[code], dates[code]) for code in codes]
+    position = codes.index(step)
     return named_dates[:position], named_dates[position + 1 :]
 
 

@@ -47,7 +47,8 @@ def visible_plans(session: Session, visibility: Sight, capacity: str) -> dict[in
         .order_by(Document.unit != visibility.home, Cycle.fiscal_year.desc(), Document.id)
     )
     rows = session.connection().execute(plans).all()
-    readers = {unit: reader_of(capacity, row) for unit, row in {row[1]: row for row in rows}.items()}
+    row_by_unit = {row[1]: row for row in rows}
+    readers = {unit: reader_of(capacity, row) for unit, row in row_by_unit.items()}
     return {row[0]: VisiblePlan._make((*row, readers[row[1]])) for row in rows}
 
 

@@ -60,14 +60,15 @@ class Warrant:
 
 def read_warrant(details: Mapping[str, object]) -> Warrant:
     """Read the evidence from the details of an audit entry."""
-    origin_code, entered = text(details, "given"), text(details, "entered")
+    origin_code = text(details, "given")
+    entered = text(details, "entered")
     return Warrant(
-        details.get("administrator") is True,
-        next((origin for origin in Given if origin == origin_code), Given.UNKNOWN),
-        text(details, "asked_by"),
-        text(details, "approved_by"),
-        dt.datetime.fromisoformat(entered) if entered else None,
-        tuple(map(read_opening, rows(details.get("ways_in")))),
+        administrator=details.get("administrator") is True,
+        given=next((origin for origin in Given if origin == origin_code), Given.UNKNOWN),
+        asked_by=text(details, "asked_by"),
+        approved_by=text(details, "approved_by"),
+        entered=dt.datetime.fromisoformat(entered) if entered else None,
+        ways_in=tuple(map(read_opening, rows(details.get("ways_in")))),
     )
 
 

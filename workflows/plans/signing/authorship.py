@@ -68,7 +68,8 @@ def _has_written(session: Session, document: Document, person: str, changed_by: 
 
 @cache
 def _is_author(changed_by: ChangedBy) -> Select[bool]:
-    plan, person = _PLAN, bindparam("person", type_=Text())
+    plan = _PLAN
+    person = bindparam("person", type_=Text())
     newest = select(func.max(Edition.number)).where(Edition.document_id == plan)
     sent = select(Sending.edition_number).where(Sending.document_id == plan).order_by(Sending.id.desc()).limit(1)
     is_relevant = Edition.number.in_([newest.correlate(None).scalar_subquery(), sent.scalar_subquery()])

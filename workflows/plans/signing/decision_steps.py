@@ -57,7 +57,8 @@ class BodiesDecide:
     def steps(self, process: Process) -> Mapping[str, Collection[str]]:
         """Return the steps of a version in which a body decides, each with the variables that only it writes."""
         decision_names = {name for names in decision_variables(process).values() for name in names}
-        variables_by_step, required = {}, self._required(process)
+        variables_by_step = {}
+        required = self._required(process)
         for element in process.elements.values():
             groups = element.user_task.candidate_groups if element.user_task is not None else None
             written = decision_names & {output.target.partition(".")[0] for output in element.outputs}
@@ -188,7 +189,8 @@ def _steps_of(left_out: LeftOut) -> ColumnElement[bool]:
 
 
 def _keep(session: Session, left_out: LeftOut, now: dt.datetime) -> LeftOutStep:
-    variables, actor = _known(left_out), left_out.actor
+    variables = _known(left_out)
+    actor = left_out.actor
     plan_key = text(variables, "plan_key") or text(mapping(variables.get("plan")), "plan_key")
     row = LeftOutStep(
         business_key=plan_key or left_out.instance.business_key or "",

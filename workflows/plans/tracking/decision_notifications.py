@@ -100,7 +100,9 @@ def tell_decided(
 
     A national body's decision also goes to NESDC and, with `notify_related`, to the planners of related plans.
     """
-    facts, next_action, key = _facts(session, document, decision), _then(document, decision), f"decision:{decision.id}"
+    facts = _facts(session, document, decision)
+    next_action = _then(document, decision)
+    key = f"decision:{decision.id}"
     if decision.paper_id and session.get_one(PaperRecord, decision.paper_id).kind == PaperKind.BEFORE_ADOPTION:
         # Later steps may be long done, and an open task has its own notification.
         facts["next"] = next_action = Next.NOTHING
@@ -200,7 +202,8 @@ def tell_checked(
     session: Session, document: Document, task_id: str, facts: Mapping[str, object], *, by: str, now: dt.datetime
 ) -> None:
     """Notify a unit that a custom step has returned its plan."""
-    unit_positions, drafters = _of_unit(document.level, document.unit), drafters_of(document)
+    unit_positions = _of_unit(document.level, document.unit)
+    drafters = drafters_of(document)
     _tell(session, document.plan_key, unit_positions, facts, key=f"check:{task_id}", by=by, now=now, with_task=drafters)
 
 

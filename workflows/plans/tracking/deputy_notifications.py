@@ -38,10 +38,12 @@ def tell_of_signing(session: Session, event: object, now: dt.datetime) -> None:
     paper = paper_of_task(session, event.task_id) if positions and event.element_id in {INVITING, *SIGNINGS} else None
     source: dict[str, object]
     if paper is not None and paper.kind == PaperKind.WET_SIGNATURE:
-        position, source = positions[0], {"paper": paper.id}
+        position = positions[0]
+        source = {"paper": paper.id}
         people = {holder.person for holder in holders_of_any(session, positions, now)}
     elif order is not None and position in positions:
-        source, people = {"by": event.actor, "capacity": event.capacity}, _holders(session, [position], now)
+        source = {"by": event.actor, "capacity": event.capacity}
+        people = _holders(session, [position], now)
     else:
         return
     plan_query = (
@@ -55,7 +57,8 @@ def tell_of_signing(session: Session, event: object, now: dt.datetime) -> None:
 
 def tell_of_paper_order(session: Session, document: Document, paper: PaperRecord, *, title: str, reason: str) -> None:
     """Notify the signer that an order which belongs to no task was recorded in their name."""
-    position, now = group(signer_of(document), document.unit), paper.entered_at
+    position = group(signer_of(document), document.unit)
+    now = paper.entered_at
     people = {holder.person for holder in holders_of_any(session, [position], now)} - {paper.recorded_by}
     facts: dict[str, object] = {"paper": paper.id, "signed": title, "outcome": Outcome.SIGN, "reason": reason}
     facts |= {"business_key": document.plan_key, "group": position}

@@ -113,7 +113,8 @@ class Pending:
 
 def standings_of(session: Session, documents: Sequence[Document]) -> dict[int, str]:
     """Return each plan's status, which is its state, `RESOLVED`, `REFUSED`, `DEFERRED` or one of `WITH_SKIPS`."""
-    latest_outcomes, skipped = last_outcomes(session, documents), finished_with_skips(session, documents)
+    latest_outcomes = last_outcomes(session, documents)
+    skipped = finished_with_skips(session, documents)
     statuses = {}
     for plan in documents:
         statuses[plan.id] = plan.state
@@ -288,7 +289,8 @@ def _windows(session: Session, documents: Sequence[int], now: dt.datetime) -> It
         Consultation.document_id.in_(documents), Consultation.window_closes_at > now
     )
     for consultation in session.scalars(still_open):
-        since, name = consultation.window_opens_at or consultation.opened_at, "ครบกำหนดรับความเห็นจากประชาชน"
+        since = consultation.window_opens_at or consultation.opened_at
+        name = "ครบกำหนดรับความเห็นจากประชาชน"
         yield (
             consultation.document_id,
             Pending(stage="consultation", since=since, due=consultation.window_closes_at, step=WINDOW, name=name),

@@ -99,16 +99,18 @@ def _of_cycle(read: UnitOfWork, cycle: Cycle) -> Iterator[Sequence[Mover]]:
                 if open_step.process_id == RECORD_LETTER[0]
             )
             awaited = next(letters, review_steps.get(document.plan_key))
-            yield [_told(cycle, document, awaited, By.TASK if awaited else _stopped(read, document) or By.NOBODY)]
+            wait_kind = By.TASK if awaited else (_stopped(read, document) or By.NOBODY)
+            yield [_told(cycle, document, awaited, wait_kind)]
             continue
         steps = [
             open_step
             for open_step in steps_by_plan.get(document.id, ())
             if document.level == Level.CLUSTER or open_step.stage != _INPUTS
         ]
-        yield [_told(cycle, document, step, By.TASK) for step in steps] or [
-            _told(cycle, document, None, _by_itself(read, document))
-        ]
+        if steps:
+            yield [_told(cycle, document, step, By.TASK) for step in steps]
+        else:
+            yield [_told(cycle, document, None, _by_itself(read, document))]
 
 
 def _of_bodies(read: UnitOfWork, cycle: Cycle, documents: Sequence[Document]) -> Mapping[str, Step]:
@@ -144,7 +146,9 @@ def _open_steps(session: Session, cycle: Cycle, condition: ColumnElement[bool]) 
 
 def _stopped(read: UnitOfWork, document: Document) -> By | None:
     stuck = stuck_run(read, document.plan_key, has_tasks=False)
-    return None if stuck is None else By.INCIDENT if stuck.incident else By.STOPPED
+    if stuck is None:
+        return None
+    return By.INCIDENT if stuck.incident else By.STOPPED
 
 
 def _by_itself(read: UnitOfWork, document: Document) -> By:
@@ -164,7 +168,7 @@ def _told(cycle: Cycle, document: Document, step: Step | None, fallback_kind: By
     if step is None:
         return Mover(*plan_fields, fallback_kind, since=document.submitted_at)
     groups = tuple(filter(None, step.groups.split(",")))
-    return Mover(*plan_fields, By.TASK, step.name, step.task_id, groups, step.opened_at)
+    return Mover(*plan_fields, by=By.TASK, step=step.name, task_id=step.task_id, groups=groups, since=step.opened_at)
 
 
 def _first_that_can(read: UnitOfWork, candidates: Sequence[Mover], filled_positions: Collection[str]) -> Mover:

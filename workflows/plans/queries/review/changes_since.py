@@ -45,7 +45,8 @@ def later_files(
 
     A file is omitted if the body `reader` already had it when it last decided.
     """
-    files_by_id, decisions_by_id = {file.id: file for file in plan_files}, {row.id: row for row in versions}
+    files_by_id = {file.id: file for file in plan_files}
+    decisions_by_id = {row.id: row for row in versions}
     superseded = {file.supersedes for file in plan_files}
     reviewed_at_by_body = {
         decision.body: _taken_at(decisions_by_id[decision.id], decisions_by_id)

@@ -32,10 +32,12 @@ class Circular:
 def circulars_to(read: UnitOfWork, instance_id: str | None) -> tuple[Circular, ...]:
     """Return the circulars that a plan's instance has received, oldest first."""
     entries = read.history.latest(instance_id, limit=_MOST_MESSAGES, kinds=("message_received",)) if instance_id else ()
-    told = ((line.at, mapping(mapping(line.details.get("variables")).get("review"))) for line in reversed(entries))
-    return tuple(
-        Circular(at, number, text(review, "outcome")) for at, review in told if (number := text(review, "circular"))
-    )
+    circulars: list[Circular] = []
+    for entry in reversed(entries):
+        review = mapping(mapping(entry.details.get("variables")).get("review"))
+        if number := text(review, "circular"):
+            circulars.append(Circular(entry.at, number, text(review, "outcome")))
+    return tuple(circulars)
 
 
 def circular_of(decision: DecisionView, circulars: Sequence[Circular]) -> str:

@@ -58,7 +58,8 @@ def checks_of(read: UnitOfWork, plan_keys: Collection[str]) -> Mapping[str, list
     else:
         steps = list(read.session.execute(_DONE_STEPS, {"keys": list(plan_keys)}))
     plan_ids = sorted({plan_id for plan_id, process, element in steps if is_added(process, element)})
-    steps_by_plan, sendings = STEPS.of_each(read.session, plan_ids), SENDINGS.of_each(read.session, plan_ids)
+    steps_by_plan = STEPS.of_each(read.session, plan_ids)
+    sendings = SENDINGS.of_each(read.session, plan_ids)
     custom_task_ids = [
         step.task_id
         for plan_steps in steps_by_plan.values()
@@ -83,7 +84,8 @@ def _of_plan(
         if step.state != StepState.DONE or step.done_at is None or not (step.outcome or details.get("comment")):
             continue
         last_submission = next((submission for submission in reversed(sendings) if submission.at <= step.done_at), None)
-        is_return, labels = has_returned(step, next_step, was_sent=last_submission is not None), details.get("words")
+        is_return = has_returned(step, next_step, was_sent=last_submission is not None)
+        labels = details.get("words")
         results.append(
             Check(
                 task_id=step.task_id,

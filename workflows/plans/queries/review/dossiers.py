@@ -197,7 +197,9 @@ def dossiers_of(
     """
     documents = sorted(find_documents(session, editions).values(), key=lambda document: document.id)
     ids = [document.id for document in documents]
-    files, versions, consultations = _files(session, ids), _decisions(session, ids), _heard(session, ids)
+    files = _files(session, ids)
+    versions = _decisions(session, ids)
+    consultations = _heard(session, ids)
     sendings = SENDINGS.of_each(session, ids)
     skipped_consultations = consultations_left_out(
         session, [document.plan_key for document in documents if not consultations[document.id]]
@@ -210,10 +212,12 @@ def dossiers_of(
     ]
     invitation_reviews = _invited(session, from_invitation, body) if from_invitation else {}
     decided_files = [file for document in documents for file in files[document.id][editions[document.plan_key]]]
-    find_substitutes, minutes = cache(partial(stand_ins, session, decided_files)), generated_minutes(session, *ids)
+    find_substitutes = cache(partial(stand_ins, session, decided_files))
+    minutes = generated_minutes(session, *ids)
 
     def missing_in(document: Document) -> tuple[FileRole, ...]:
-        number, files_by_edition = editions[document.plan_key], files[document.id]
+        number = editions[document.plan_key]
+        files_by_edition = files[document.id]
         absent = missing_of(
             asked_in_package(session, document),
             [*files_by_edition[number], *files_by_edition[None]],
@@ -223,7 +227,8 @@ def dossiers_of(
 
     dossiers = []
     for document in documents:
-        number, files_by_edition = editions[document.plan_key], files[document.id]
+        number = editions[document.plan_key]
+        files_by_edition = files[document.id]
         readable_files = defaultdict(
             list,
             {
@@ -284,11 +289,11 @@ def plan_in_force(session: Session, document: Document) -> Document | None:
 def _named(file: PlanFile, document: Document, superseded_by: tuple[Upload, ...]) -> NamedFile:
     late = file.edition_id is None and upload_of(file).came_after(document.submitted_at)
     return NamedFile(
-        file.id,
-        file.role,
-        file.name,
-        file.sha256,
-        file.media_type == "application/pdf",
+        id=file.id,
+        role=file.role,
+        name=file.name,
+        sha256=file.sha256,
+        is_pdf=file.media_type == "application/pdf",
         after_signature=late,
         superseded_by=superseded_by,
     )
@@ -348,15 +353,15 @@ def _heard(session: Session, ids: Sequence[int]) -> dict[int, list[Heard]]:
     for record in records:
         row = record.consultation
         result = Heard(
-            row.round,
-            row.held_on,
-            STAFF.mask(row.summary),
-            record.came,
-            {count.disposition: count.opinions for count in counts.get(row.id, ())},
-            notices.get(row.id),
-            left_out[row.id],
-            row.opened_at,
-            row.paper_id,
+            round=row.round,
+            held_on=row.held_on,
+            summary=STAFF.mask(row.summary),
+            came=record.came,
+            answers={count.disposition: count.opinions for count in counts.get(row.id, ())},
+            notice=notices.get(row.id),
+            left_out=left_out[row.id],
+            opened_at=row.opened_at,
+            paper_id=row.paper_id,
         )
         results[row.document_id].append(result)
     return results
@@ -416,15 +421,16 @@ def _changes(
     baseline = next(reversed([review for review in seen if review.body == body] or seen or other_reviews), None)
     if baseline is None:
         return None
-    old_hashes, new_hashes = (
-        {(file.role, file.name): file.sha256 for file in files[one]} for one in (baseline.edition, number)
-    )
-    added_keys, removed_keys = (
-        [key for key in new_hashes if key not in old_hashes],
-        [key for key in old_hashes if key not in new_hashes],
-    )
-    pairs = [[key for key in (*removed_keys, *added_keys) if key[0] == role] for role in _ONE_OF_A_KIND]
-    replaced = {pair[0]: pair[1] for pair in pairs if [key in old_hashes for key in pair] == [True, False]}
+    old_hashes = {(file.role, file.name): file.sha256 for file in files[baseline.edition]}
+    new_hashes = {(file.role, file.name): file.sha256 for file in files[number]}
+    added_keys = [key for key in new_hashes if key not in old_hashes]
+    removed_keys = [key for key in old_hashes if key not in new_hashes]
+    replaced: dict[tuple[str, str], tuple[str, str]] = {}
+    for role in _ONE_OF_A_KIND:
+        removed_in_role = [key for key in removed_keys if key[0] == role]
+        added_in_role = [key for key in added_keys if key[0] == role]
+        if len(removed_in_role) == 1 and len(added_in_role) == 1:
+            replaced[removed_in_role[0]] = added_in_role[0]
     return Changes(
         baseline.body,
         baseline.edition,

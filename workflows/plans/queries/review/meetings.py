@@ -83,10 +83,13 @@ def decided_in_cycle(
 ) -> list[Listed]:
     """Return a page of a cycle's decisions that are visible to the user, most recently recorded first."""
     conditions: list[ColumnElement[bool]] = [Decision.cycle_id == cycle.id, _COUNTS]
-    conditions.append(or_(Decision.body != Body.CENTRAL_TEAM, Decision.subject != Subject.REVIEW))  # a receipt is none
+    # The receipt of a "no revision" letter is not a decision.
+    conditions.append(or_(Decision.body != Body.CENTRAL_TEAM, Decision.subject != Subject.REVIEW))
     conditions.append(or_(Decision.subject == Subject.CRITERIA, visibility.of_units()))
-    conditions += [Decision.body == body] if body is not None else []
-    conditions += [Decision.id < before] if before is not None else []
+    if body is not None:
+        conditions.append(Decision.body == body)
+    if before is not None:
+        conditions.append(Decision.id < before)
     rows = session.execute(
         select(Decision, Document.title, Document.unit, Document.process_instance_id)
         .outerjoin(Document, Document.id == Decision.document_id)
@@ -97,11 +100,11 @@ def decided_in_cycle(
     )
     return [
         Listed(
-            decision_views([decision])[0],
-            title or "",
-            unit or "",
-            decision.task_id or "",
-            str(instance_id) if instance_id else None,
+            decision=decision_views([decision])[0],
+            title=title or "",
+            unit=unit or "",
+            task_id=decision.task_id or "",
+            instance_id=str(instance_id) if instance_id else None,
         )
         for decision, title, unit, instance_id in rows
     ]
