@@ -1,4 +1,4 @@
-"""The register of remarks: the owner closes one with edition and proof, or carries it on with a reason."""
+"""Views in which planners close a reviewing body's remark with evidence, or carry it forward."""
 
 from __future__ import annotations
 
@@ -30,27 +30,28 @@ LONGEST_PROOF = 5_000
 def close(cycle: str, unit: str, observation_id: int) -> AnyResponse:
     """Close a remark."""
     key = plan_key(cycle, unit)
-    answer = request.form.get("answer") or request.form.get("proof", "")  # as pages of earlier versions call it
+    # Earlier releases named the field `proof`.
+    answer = request.form.get("answer") or request.form.get("proof", "")
     closing = Closing(observation_id, request.form.get("edition", "")[:10], whole(clean_text(answer), LONGEST_PROOF))
     with reading() as read:
         document = _owned(read, key, observation_id)
         remark = read.session.get_one(Observation, observation_id)
-        known = {str(number) for number in answerers_in(read.session, document).of(remark)}
-        problems = _problems(closing, known)
+        allowed_editions = {str(number) for number in answerers_in(read.session, document).of(remark)}
+        problems = _problems(closing, allowed_editions)
         if problems:
             view = PlanView(read, current_user, document)
             page = render_page(read, document, view, tab="observations", closing=closing, problems=problems)
             return make_response(page, 422)
 
-    def act(uow: UnitOfWork) -> None:
+    def close_remark(uow: UnitOfWork) -> None:
         commands.close_observation(uow, observation_id, plan_key=key, edition=int(closing.edition), proof=closing.proof)
 
     try:
-        transact(act)
+        transact(close_remark)
     except ObservationClosed:
         with reading() as read:
             if read.session.get_one(Observation, observation_id).proof != closing.proof:
-                raise  # a colleague was faster: the page comes back with what was typed
+                raise  # A colleague closed it first. The error page shows the user's text again.
         flash(_("Someone has already closed this remark. Their evidence is kept."), "due")
     else:
         flash(_("The remark is closed, answered in edition %(edition)s.", edition=closing.edition), "done")
@@ -60,7 +61,7 @@ def close(cycle: str, unit: str, observation_id: int) -> AnyResponse:
 @remarks.post("/<cycle>/<unit>/observations/<int:observation_id>/carry")
 @signed_in
 def carry(cycle: str, unit: str, observation_id: int) -> AnyResponse:
-    """Carry a remark on to the next edition."""
+    """Carry a remark forward to the next edition."""
     key = plan_key(cycle, unit)
     reason = whole(clean_text(request.form.get("reason", "")), LONGEST_PROOF)
     with reading() as read:
@@ -69,8 +70,8 @@ def carry(cycle: str, unit: str, observation_id: int) -> AnyResponse:
             problems = [
                 UploadProblem(f"reason-{observation_id}", _("Say why this edition does not answer the remark."))
             ]
-            view, typed = PlanView(read, current_user, document), Closing(observation_id, carries=True)
-            page = render_page(read, document, view, tab="observations", closing=typed, problems=problems)
+            view, closing = PlanView(read, current_user, document), Closing(observation_id, carries=True)
+            page = render_page(read, document, view, tab="observations", closing=closing, problems=problems)
             return make_response(page, 422)
     transact(lambda uow: commands.carry_observation(uow, observation_id, plan_key=key, reason=reason))
     flash(_("The remark is carried over to the next edition; decision makers read your reason."), "done")
@@ -78,7 +79,7 @@ def carry(cycle: str, unit: str, observation_id: int) -> AnyResponse:
 
 
 def _owned(read: Reading, key: str, observation_id: int) -> Document:
-    """Return the plan in which this person answers a remark."""
+    """Return the plan, after checking that the user is its planner and that the remark concerns it."""
     document = visible_document(read, current_user, key)
     if not may_draft(current_user, document):
         raise NotAuthorized
@@ -88,9 +89,9 @@ def _owned(read: Reading, key: str, observation_id: int) -> Document:
     return document
 
 
-def _problems(closing: Closing, known: set[str]) -> list[UploadProblem]:
+def _problems(closing: Closing, allowed_editions: set[str]) -> list[UploadProblem]:
     problems = []
-    if closing.edition not in known:
+    if closing.edition not in allowed_editions:
         problems.append(
             UploadProblem(
                 f"edition-{closing.observation}",

@@ -65,11 +65,12 @@ def _plan_words(title: str, key: str, unit: str) -> str:
 
 
 def _known_statuses(_search: Search) -> dict[int, str]:
+    """Create the request's cache of plan statuses."""
     return {}
 
 
 def _statuses(search: Search, plan_ids: set[int]) -> dict[int, str]:
-    """Return the statuses that the plans' own pages show. A request works out each of them once."""
+    """Return the statuses that the plans' own pages show. Each is calculated once in a request."""
     statuses = search.shared(_known_statuses)
     if missing := plan_ids - statuses.keys():
         session = search.read.session
@@ -116,9 +117,9 @@ def _describe_cycles(_search: Search, cycles: Sequence[Cycle]) -> Iterator[Resul
 def _readable_content(search: Search) -> ReadableContent:
     read = search.read
     plans = searched_plans(search).values()
-    own = next((plan for plan in plans if plan.reader is Reader.OWN), None)
-    drafts = own is not None and reads_working_copy(read, read.session.get_one(Document, own.id))
-    return ReadableContent.of(read, plans, present_user().actor.groups, drafts=drafts)
+    unit_plan = next((plan for plan in plans if plan.reader is Reader.OWN), None)
+    may_read_drafts = unit_plan is not None and reads_working_copy(read, read.session.get_one(Document, unit_plan.id))
+    return ReadableContent.of(read, plans, present_user().actor.groups, drafts=may_read_drafts)
 
 
 def _find_content(category: str, search: Search) -> list[tuple[Rank, Hit]]:
@@ -145,7 +146,10 @@ def _describe_content(icon: str, search: Search, hits: Sequence[Hit]) -> Iterato
 
 
 def _title(search: Search, entry: SearchEntry) -> str:
-    """Give a draft's issue its number, which the index cannot hold because it depends on the other issues."""
+    """Return an entry's title, with its number if it is a development issue in a working copy.
+
+    The index cannot hold the number because it depends on the other issues.
+    """
     if entry.source != DRAFTS.name or entry.kind != Kind.ISSUE:
         return entry.title
     session = search.read.session

@@ -23,7 +23,7 @@ def own_plans(search: Search) -> list[VisiblePlan]:
 
 
 def reads_draft(search: Search, plan: VisiblePlan) -> bool:
-    """Tell whether the user opens a plan's working copy."""
+    """Return whether the user may read a plan's working copy."""
     return reads_working_copy(search.read, search.read.session.get_one(Document, plan.id))
 
 

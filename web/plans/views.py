@@ -41,7 +41,7 @@ from workflows.plans.states import DocumentState, FileRole
 
 LATE, CAME_LATE = "late", "came_late"
 LATENESS = (LATE, CAME_LATE)
-"""Beside the states of plans, what the filter may ask for."""
+"""The values that the state filter accepts in addition to the states of plans."""
 STATES = (*LATENESS, *DocumentState, *SKIPPED_STATES)
 
 blueprint = Blueprint("plans", __name__, url_prefix="/plans")
@@ -55,7 +55,7 @@ blueprint.add_app_template_filter(to_million_baht)
 
 @dataclass(frozen=True, slots=True)
 class Wish:
-    """What the address asks for."""
+    """The filters and the page number in the URL of the plan list."""
 
     cycle: str = ""
     region: str = ""
@@ -66,7 +66,7 @@ class Wish:
 
     @classmethod
     def from_query(cls, query: Mapping[str, str]) -> Wish:
-        """Read the address; what it says wrongly counts as not said."""
+        """Parse a query string, ignoring invalid values."""
         state = query.get("state", "")
         region, cluster = areas_asked(query)
         return cls(
@@ -79,7 +79,10 @@ class Wish:
         )
 
     def query(self, **changes: str | int) -> dict[str, str | int]:
-        """Return the parts of an address that says this wish, with changes; another filter begins at the first page."""
+        """Return the query parameters for these filters, with `changes` applied.
+
+        The page number is omitted, so that a changed filter starts at the first page.
+        """
         parts: dict[str, str | int] = {
             "cycle": self.cycle,
             "region": self.region,
@@ -92,11 +95,11 @@ class Wish:
 
     @property
     def filters(self) -> bool:
-        """Tell whether plans are left out."""
+        """Whether any filter is set."""
         return bool(self.query())
 
     def as_filter(self) -> PlanFilter:
-        """Return what the query is asked."""
+        """Return the filter for the database query."""
         return PlanFilter(
             cycle=self.cycle,
             region=self.region,
@@ -110,7 +113,7 @@ class Wish:
 
 @dataclass(frozen=True, slots=True)
 class Line:
-    """A row in words; `stage` and `whom` are empty where nothing is waited for."""
+    """A plan's row with its display texts. `stage` and `whom` are empty if no step is pending."""
 
     row: PlanRow
     stage: str
@@ -118,7 +121,7 @@ class Line:
     whom: str
     working_days: int | None
     waited_days: int | None
-    skipped: str  # who let it go on without a step
+    skipped: str  # A note on who skipped a step of the plan.
 
 
 @dataclass(frozen=True, slots=True)
@@ -128,7 +131,7 @@ class PlanListView:
     wish: Wish
     found: PlanList
     lines: list[Line]
-    choices: Mapping[str, Sequence[tuple[str, str]]]  # what it can be cut to, by filter: codes and names
+    choices: Mapping[str, Sequence[tuple[str, str]]]  # The options of each filter, as codes and names.
     now: dt.datetime
 
     @property
@@ -137,40 +140,40 @@ class PlanListView:
         return Page("page", self.found.page, self.found.pages, size=1)
 
 
-def read_list(read: Reading, wish: Wish) -> PlanListView:
-    """Return the page of the list that the address asks for."""
-    session, people, seen = read.session, directory(), sight()
-    found = list_plans(session, seen, wish.as_filter(), now=read.now, page=wish.page)
-    if wish.state not in LATENESS:  # These filters show the overdue task, even if it is a side task.
-        found = on_main_line(read, found)
-    groups = {group for row in found.rows if row.waiting for group in row.waiting.groups}
+def read_list(read: Reading, criteria: Wish) -> PlanListView:
+    """Return the page of the plan list that matches the criteria."""
+    session, people, visibility = read.session, directory(), sight()
+    plans = list_plans(session, visibility, criteria.as_filter(), now=read.now, page=criteria.page)
+    if criteria.state not in LATENESS:  # These filters show the overdue task, even if it is a side task.
+        plans = on_main_line(read, plans)
+    groups = {group for row in plans.rows if row.waiting for group in row.waiting.groups}
     titles = people.group_titles(session, groups) if groups else {}
     count_days = people.day_counter(session, read.now)
-    marks = skip_marks(read, [row.plan.plan_key for row in found.rows])
-    lines = []
-    for row in found.rows:
+    marks = skip_marks(read, [row.plan.plan_key for row in plans.rows])
+    display_rows = []
+    for row in plans.rows:
         waiting = row.waiting
-        whom = ", ".join(titles[group] for group in waiting.groups) if waiting else ""
+        assignees = ", ".join(titles[group] for group in waiting.groups) if waiting else ""
         if waiting and waiting.element_id == OPINING[1] and is_partner(row.plan):
-            whom = an_invited_office()
-        lines.append(
+            assignees = an_invited_office()
+        display_rows.append(
             Line(
                 row=row,
                 stage=STAGE_NAMES.get(waiting.stage, "") if waiting else "",
                 name=pending_words(waiting) if waiting else "",
-                whom=whom,
+                whom=assignees,
                 working_days=count_days(waiting.counted_from, row.plan.unit) if waiting else None,
                 waited_days=count_days(waiting.since, row.plan.unit) if waiting else None,
                 skipped=marks.get(row.plan.plan_key, ""),
             )
         )
-    known = choices(session, seen)
-    named = {
-        "cycles": known.cycles,
-        "regions": [(code, region_name(code)) for code in known.regions],
-        "clusters": [(code, cluster_name(code)) for code in known.clusters if is_within(code, wish.region)],
+    available = choices(session, visibility)
+    filter_options = {
+        "cycles": available.cycles,
+        "regions": [(code, region_name(code)) for code in available.regions],
+        "clusters": [(code, cluster_name(code)) for code in available.clusters if is_within(code, criteria.region)],
     }
-    return PlanListView(wish, found, lines, named, read.now)
+    return PlanListView(criteria, plans, display_rows, filter_options, read.now)
 
 
 @blueprint.app_template_global()
@@ -188,7 +191,7 @@ def development_plan_tabs(document: Document) -> list[tuple[str, str, str]]:
 @blueprint.get("")
 @signed_in
 def index() -> str:
-    """Show the plans that the person sees."""
+    """List the plans that the user may see."""
     with reading() as read:
         return render_template(
             "plans/index.html",
@@ -201,12 +204,12 @@ def index() -> str:
 @blueprint.get("/<cycle>/<unit>")
 @signed_in
 def plan(cycle: str, unit: str) -> str | AnyResponse:
-    """Show a plan: where it stands, and the part that the URL asks for."""
+    """Show a plan's status and the part of its page that the URL names."""
     with reading() as read:
         document = visible_document(read, current_user, plan_key(cycle, unit))
         view = PlanView(read, current_user, document)
-        asked = request.args.get("tab", "")
-        tab = asked if asked in {ALL, *CONTENT_TABS, *(part.code for part in view.parts)} else ""
+        requested_tab = request.args.get("tab", "")
+        tab = requested_tab if requested_tab in {ALL, *CONTENT_TABS, *(part.code for part in view.parts)} else ""
         if tab in CONTENT_TABS:
             edition = shown_edition(read.session, document, view.page, is_sent=view.is_out_of_hand)
             if content := find_file(edition, FileRole.CONTENT):
@@ -218,12 +221,12 @@ def plan(cycle: str, unit: str) -> str | AnyResponse:
 @blueprint.get("/<cycle>/<unit>/diagram.bpmn")
 @signed_in
 def diagram(cycle: str, unit: str) -> Response:
-    """Answer the diagram of one of the plan's runs."""
+    """Return the BPMN diagram of one of the plan's process instances."""
     with reading() as read:
         document = visible_document(read, current_user, plan_key(cycle, unit))
-        chosen = chosen_run(runs_of(read, document), request.args.get("run", ""))
-        if chosen is None:
+        instance = chosen_run(runs_of(read, document), request.args.get("run", ""))
+        if instance is None:
             raise PlanNotFound(f"Expected a running process of {document.plan_key}, but there is none.")
-        answer = make_response(diagram_for_reader(read.deployments.drawing(chosen.definition_id)))
-    answer.mimetype = "application/xml"
-    return answer
+        response = make_response(diagram_for_reader(read.deployments.drawing(instance.definition_id)))
+    response.mimetype = "application/xml"
+    return response

@@ -1,4 +1,4 @@
-"""The working copy of a plan as a request finds it, and the address of each field in it."""
+"""Loads a plan's working copy for the current user, and builds the URLs of its fields."""
 
 from __future__ import annotations
 
@@ -23,33 +23,33 @@ from workflows.plans.schedule.cycles import plan_key
 from workflows.plans.states import FINAL_STATES
 
 OF_PROJECTS: Final = frozenset({Kind.PROJECT_SET, Kind.PROJECT, Kind.ACTIVITY})
-"""What is written on the pages of projects, with all that stands below it."""
+"""The kinds of object that are edited on the project pages, together with their descendants."""
 
 
 @dataclass(frozen=True, slots=True)
 class Workspace:
-    """A working copy, and what the signed-in person may do in it; each command asks the policy again."""
+    """A working copy with the current user's permissions. Each command checks the permissions again."""
 
     document: Document
-    content: Content  # what the person sees of it
-    whole: Content  # to reckon with, never to show
-    may_write: bool  # all of it
-    edition: int  # the number of the edition into which a change goes
-    sealed: int | None  # the number of the last edition, where it is sealed and the next one not begun
+    content: Content  # The part that the user may see.
+    whole: Content  # The complete content, for calculations only. It must never be displayed.
+    may_write: bool  # Whether the user may edit all of `content`.
+    edition: int  # The number of the edition that receives changes.
+    sealed: int | None  # The number of the last edition, if it is sealed and no new one has been started.
 
     @property
     def key(self) -> str:
-        """That of the plan."""
+        """The key of the plan."""
         return self.document.plan_key
 
     @property
     def place(self) -> dict[str, Any]:
-        """The `cycle` and `unit` of its addresses."""
+        """The `cycle` and `unit` arguments for the plan's URLs."""
         return place_of(self.key)
 
 
 def written_plan(read: Reading, cycle: str, unit: str) -> tuple[Document, bool]:
-    """Return the plan of an address, and whether parts of it are given to the person's office.
+    """Return the plan that a URL names, and whether parts of it are assigned to the user's office.
 
     Raises:
         PlanNotFound: There is no such plan, or the person neither sees it nor has a part of it.
@@ -61,42 +61,48 @@ def written_plan(read: Reading, cycle: str, unit: str) -> tuple[Document, bool]:
 
 
 def plan_to_write(read: Reading, cycle: str, unit: str) -> Document:
-    """Return the plan of an address to one of its writers; a reading is the system's own, so the person is named.
+    """Return the plan that a URL names, if the user may edit it.
+
+    A read transaction runs as the system, so the user is passed explicitly as the actor.
 
     Raises:
-        PlanNotFound: There is no such plan, or the person does not know of it.
-        NotAuthorized: They do not write it.
-        PlanClosed: It has come to its end.
+        PlanNotFound: There is no such plan, or the user may not see it.
+        NotAuthorized: The user may not edit the plan.
+        PlanClosed: The plan is in a final state.
     """
     return writable(read, written_plan(read, cycle, unit)[0].plan_key, actor=current_user.actor)
 
 
-def workspace(read: Reading, cycle: str, unit: str, *only: ColumnElement[bool], or_parts: bool = False) -> Workspace:
-    """Return the working copy of the plan of an address; with `or_parts`, to an office the parts that it was given.
+def workspace(
+    read: Reading, cycle: str, unit: str, *conditions: ColumnElement[bool], or_parts: bool = False
+) -> Workspace:
+    """Return the working copy of the plan that a URL names.
+
+    With `or_parts`, an office gets the parts that are assigned to it.
 
     Raises:
         PlanNotFound: There is no such plan, or the person does not see it.
-        NotAuthorized: They see the plan, but its working copy is not for them.
+        NotAuthorized: The user may see the plan but not its working copy.
     """
     document, has_parts = written_plan(read, cycle, unit)
     if has_parts and or_parts:
         whole, content = whole_and_parts(read, document.plan_key, current_user.actor)
     else:
         _ensure_reads_copy(read, document)
-        whole = content = copy_of(read.session, document, *only)
-    last, is_draft = last_number(read.session, document)
+        whole = content = copy_of(read.session, document, *conditions)
+    last_edition, is_draft = last_number(read.session, document)
     return Workspace(
         document=document,
         content=content,
         whole=whole,
         may_write=may_draft(current_user, document) and document.state not in FINAL_STATES,
-        edition=last + (not is_draft),
-        sealed=last if last and not is_draft else None,
+        edition=last_edition + (not is_draft),
+        sealed=last_edition if last_edition and not is_draft else None,
     )
 
 
 def reads_working_copy(read: Reading, document: Document) -> bool:
-    """Tell whether the signed-in person reads all of the working copy of a plan."""
+    """Return whether the current user may read the whole working copy of a plan."""
     try:
         _ensure_reads_copy(read, document)
     except NotAuthorized:
@@ -111,20 +117,20 @@ def _ensure_reads_copy(read: Reading, document: Document) -> None:
 
 
 def content_address(plan: Content, uid: str, field: str = "") -> str:
-    """Return where a field of an object is written; the workspace itself for an object that is gone."""
-    place, item = place_of(plan.frame.plan), plan.items.get(uid)
+    """Return the URL at which an object's field is edited, or the workspace's URL if the object is gone."""
+    url_arguments, item = place_of(plan.frame.plan), plan.items.get(uid)
     if item is None or item.body.kind is Kind.ANNUAL_BASIS:
-        return url_for("writing.index", **place)
-    above = plan.above(item)
-    if above is not None and item.body.kind is Kind.INDICATOR and above.body.kind in OF_PROJECTS:
-        item, field = above, Kind.INDICATOR
+        return url_for("writing.index", **url_arguments)
+    parent = plan.above(item)
+    if parent is not None and item.body.kind is Kind.INDICATOR and parent.body.kind in OF_PROJECTS:
+        item, field = parent, Kind.INDICATOR
     if item.body.kind is Kind.PROJECT_SET:
-        return url_for("projects.index", **place, set=item.uid)
-    page = "projects.show" if item.body.kind in OF_PROJECTS else "writing.part"
-    return url_for(page, **place, uid=item.uid, _anchor=field or None)
+        return url_for("projects.index", **url_arguments, set=item.uid)
+    endpoint = "projects.show" if item.body.kind in OF_PROJECTS else "writing.part"
+    return url_for(endpoint, **url_arguments, uid=item.uid, _anchor=field or None)
 
 
 def place_of(plan_key: str) -> dict[str, Any]:
-    """Return the `cycle` and `unit` of the addresses of a plan."""
+    """Return the `cycle` and `unit` arguments for the URLs of a plan."""
     cycle, _, unit = plan_key.partition("/")
     return {"cycle": cycle, "unit": unit}

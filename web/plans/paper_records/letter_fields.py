@@ -23,13 +23,16 @@ from workflows.plans.paper_records.recording import DATE, NUMBER, Letter
 from workflows.plans.seals.verification import check_file
 
 RECENT_PAST: Final[Within] = {"earliest": years_away(-5), "latest": TODAY}
-"""The limits of the real date of something on paper."""
+"""The allowed range for the date on a paper document."""
 LONGEST_NUMBER: Final = 80
 LONGEST_COPIED_TEXT: Final = 20_000
 
 
 class ScanField(FileField):
-    """Also accepts a PDF with embedded data if its office seal is valid, and keeps its sealed revision."""
+    """A file field that also accepts a PDF with embedded data if its office seal is valid.
+
+    Only the sealed revision of such a PDF is stored.
+    """
 
     @override
     def store(self, upload: FileStorage) -> None:
@@ -50,7 +53,7 @@ def scan_field() -> Upload:
 
 
 def letter_values(letter: Letter) -> dict[str, object]:
-    """Return what a form shows of a letter that is sent again."""
+    """Return the form values with which a recorded letter is submitted again."""
     return {NUMBER: letter.number, DATE: letter.dated, "scan": letter.scan}
 
 
@@ -60,7 +63,7 @@ def letter_in(form: Form) -> Letter:
 
 
 def letter_facts(letter: Letter) -> list[tuple[str, str]]:
-    """Return the number and the date in words."""
+    """Return the letter's number and date as pairs of label and text."""
     return [(_("Letter number"), letter.number), (_("Date of the letter"), long_date(letter.dated))]
 
 

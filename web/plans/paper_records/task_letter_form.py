@@ -1,4 +1,4 @@
-"""The form for a letter that answers one task: the task's own fields with the letter's, and its description."""
+"""The form that records a letter in answer to a task, and the description of its approval request."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ class TaskLetterForm(ApprovalForm):
     """The scan of a letter, with the fields that the task's form in the diagram declares."""
 
     scan = scan_field()
-    shown = Parameter(str)  # the editions that the page showed for a signature
+    shown = Parameter(str)  # The editions that the page showed for a signature.
 
     def __init__(self, read: Reading, task: Task, kind: type[TaskLetter]) -> None:
         super().__init__()
@@ -58,7 +58,10 @@ class TaskLetterForm(ApprovalForm):
             self.initial["scan"] = earlier.letter.scan
 
     def command(self) -> TaskLetter:
-        """Return the command of a valid form. Raises `PaperIncomplete` if the task's form left the date optional."""
+        """Return the command of a valid form.
+
+        Raises `PaperIncomplete` if the date is missing, which the task's own form may allow.
+        """
         if not self.bound.values.get(DATE):
             raise PaperIncomplete(field=DATE)
         answers = {key: value for key, value in self.bound.values.items() if key not in {NUMBER, DATE}}
@@ -82,14 +85,14 @@ class TaskLetterForm(ApprovalForm):
 
     @override
     def _decorate(self, bound: BoundForm) -> BoundForm:
-        """Do not call the number and the date optional, even if the task's form does."""
+        """Mark the letter's number and date as needed, even if the task's form makes them optional."""
         for control in bound.walk():
             control.needed = control.needed or control.field.key.endswith((NUMBER, DATE))
         return bound
 
 
 def title_of(read: Reading, task: Task, kind: type[object]) -> str:
-    """Return the name of a task, with the agency if it is an agency's."""
+    """Return the name of a task, prefixed with the agency if the task is an agency's reply."""
     if kind is not RecordReply:
         return translated(task.name)
     return f"{directory().group_title(read.session, task.candidate_groups[0])}: {translated(task.name)}"
@@ -97,9 +100,9 @@ def title_of(read: Reading, task: Task, kind: type[object]) -> str:
 
 def edition_facts(read: Reading, shown: Sequence[Shown]) -> Iterator[tuple[str, str]]:
     """Yield the signed edition with its hash, and the code to compare with the scan."""
-    for one in shown:
-        edition = get_edition(read.session, get_document(read.session, one.plan_key), one.edition)
-        yield _("Signed edition"), f"{one.edition}\nSHA-256 {one.hash}"
+    for signed in shown:
+        edition = get_edition(read.session, get_document(read.session, signed.plan_key), signed.edition)
+        yield _("Signed edition"), f"{signed.edition}\nSHA-256 {signed.hash}"
         yield _("Code that the printed letter shows"), code_on_letters(read.session, edition)
 
 
@@ -110,19 +113,21 @@ def signer_warnings(read: Reading, task: Task) -> list[Concern]:
 
 def task_form(read: Reading, task: Task, kind: type[TaskLetter]) -> TaskForm:
     """Return the fields of a task together with those of a letter."""
-    own: Sequence[Mapping[str, object]] = []
+    task_fields: Sequence[Mapping[str, object]] = []
     if kind is RecordClusterLetter:
         projects = _copied_text("projects", _("Projects in the letter, one per line"), required=True)
-        own = [projects, _copied_text("summary", _("Shared benefit and other details"))]
+        task_fields = [projects, _copied_text("summary", _("Shared benefit and other details"))]
     elif task.form_id:
-        own = rows(json.loads(read.deployments.form(task.definition_id, task.form_id)).get("components"))
-    asked = set(_keys(own))
-    of_letter = [
+        task_fields = rows(json.loads(read.deployments.form(task.definition_id, task.form_id)).get("components"))
+    task_field_keys = set(_keys(task_fields))
+    letter_fields = [
         text_field(NUMBER, _("Letter number"), longest=LONGEST_NUMBER),
         date_field(DATE, _("Date of the letter"), within=RECENT_PAST),
     ]
     return TaskForm(
-        translated_form(schema("letter", *(field for field in of_letter if field["key"] not in asked), *own)),
+        translated_form(
+            schema("letter", *(field for field in letter_fields if field["key"] not in task_field_keys), *task_fields)
+        ),
         evaluate=evaluate,
         today=bangkok_date(read.now),
         references=lambda reference: composition().panels.references(read, task, reference),
@@ -136,6 +141,7 @@ def _copied_text(key: str, label: str, *, required: bool = False) -> dict[str, o
 
 
 def _keys(components: Sequence[Mapping[str, object]]) -> Iterator[object]:
+    """Yield the keys of form components, including those inside groups."""
     for component in components:
         yield component.get("key")
         if component.get("type") == "group":
@@ -143,6 +149,7 @@ def _keys(components: Sequence[Mapping[str, object]]) -> Iterator[object]:
 
 
 def _describe(read: Reading, command: TaskLetter) -> Description:
+    """Describe a recorded letter to the person who must confirm it."""
     task, kind = read.tasks.get(command.task_id), type(command)
     answered = task_form(read, task, kind).answered({**task.variables, **command.variables})
     facts = [(_("Task"), title_of(read, task, kind)), *told(answered, recorded=True)]

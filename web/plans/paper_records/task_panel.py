@@ -1,4 +1,4 @@
-"""The one link from a task to the form that records it, or the work around it, from paper."""
+"""Adds a link to a task's page for recording the task, or related work, from paper."""
 
 from __future__ import annotations
 
@@ -35,19 +35,24 @@ def install_panels(panels: Panels) -> None:
 
 
 def _slots(read: Reading, task: Task) -> Contribution | None:
+    """Return the link for an open task, or None if the user can record nothing from paper there."""
     if task.ended_at is not None or task.element_id not in {*LETTER_TASKS, *_FIRST_TASKS, _COLLECTING}:
         return None
     document = find_document(read.session, task.business_key or "")
     if document is None or (link := _link(read, task, document)) is None:
         return None
     title, url, subject = link
-    last = latest_about(read.session, subject) if subject else None
-    if last is not None and last.state == RequestState.WAITING:
+    latest_request = latest_about(read.session, subject) if subject else None
+    if latest_request is not None and latest_request.state == RequestState.WAITING:
         title = _("See the record that is waiting for confirmation")
-    elif last is not None and last.state == RequestState.REFUSED and last.asked_by == current_user.person_id:
-        title, url = _("Correct the record that was returned"), url_for("confirmations.show", number=last.id)
-    only = (task.process_id, task.element_id) == RECORD_LETTER
-    context = {"url": url, "is_main": task.element_id in LETTER_TASKS, "replaces_form": only}
+    elif (
+        latest_request is not None
+        and latest_request.state == RequestState.REFUSED
+        and latest_request.asked_by == current_user.person_id
+    ):
+        title, url = _("Correct the record that was returned"), url_for("confirmations.show", number=latest_request.id)
+    replaces_form = (task.process_id, task.element_id) == RECORD_LETTER
+    context = {"url": url, "is_main": task.element_id in LETTER_TASKS, "replaces_form": replaces_form}
     return Contribution("paper_records/slots/link.html", context, title)
 
 

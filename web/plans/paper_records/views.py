@@ -1,4 +1,4 @@
-"""What can be recorded from paper for a plan, and the forms that record it."""
+"""Views that list a plan's paper records and enter new ones."""
 
 from __future__ import annotations
 
@@ -60,8 +60,8 @@ def index(cycle: str, unit: str) -> str:
         if drafts_for(actor.groups, document.level, unit) and before_adoption.stages_ahead(read, document):
             options.insert(0, (_("Work done before adoption"), plan_url(".earlier_work", document.plan_key)))
         if allowed and wet_signatures.secretary_of(document) in actor.groups:
-            rounds = (one for one in open_rounds(read.session, document.plan_key) if open_until(one, read.now))
-            options += [(_("Shorten the comment period"), round_url(".closing_order", one)) for one in rounds]
+            rounds = (round_ for round_ in open_rounds(read.session, document.plan_key) if open_until(round_, read.now))
+            options += [(_("Shorten the comment period"), round_url(".closing_order", round_)) for round_ in rounds]
         return render_template(
             "paper_records/index.html",
             document=document,
@@ -90,27 +90,27 @@ def record(cycle: str, unit: str, task_id: str) -> ResponseReturnValue:
     """Record the letter that completes a task."""
     with reading() as read:
         document, task = _plan(read, cycle, unit), read.tasks.get(task_id)
-        is_of_plan = task.business_key == document.plan_key
-        kind = (command_for(task, document, current_user.actor.groups) if is_of_plan else None) or abort(404)
+        belongs_to_plan = task.business_key == document.plan_key
+        kind = (command_for(task, document, current_user.actor.groups) if belongs_to_plan else None) or abort(404)
         if request.method != "POST" and task.ended_at is not None:
             return redirect(url_for(".index", cycle=cycle, unit=unit), code=303)
         if waiting := _to_waiting(read, subject_of(task.id)):
             return waiting
         form: Form
-        make: Callable[[], Command]
+        build_command: Callable[[], Command]
         if issubclass(kind, TaskLetter):
             form = task_letter_form.TaskLetterForm(read, task, kind)
-            make = form.command
+            build_command = form.command
         else:
             form = decisions_form.DecisionsForm(read, document)
-            make = partial(form.command, task)
+            build_command = partial(form.command, task)
         shown = shown_by(read.session, task) if kind is RecordSignature else ()
         context = {
             "task_title": task_letter_form.title_of(read, task, kind),
             "shown": write_shown(shown),
             "edition": list(task_letter_form.edition_facts(read, shown)),
         }
-    return _answer(form, make, document, kind, context, signed=task if shown else None)
+    return _answer(form, build_command, document, kind, context, signed=task if shown else None)
 
 
 @blueprint.route("/before-adoption", methods=["GET", "POST"])
@@ -129,8 +129,8 @@ def earlier_work(cycle: str, unit: str) -> ResponseReturnValue:
         form = earlier_work_form.EarlierWorkForm(read, stages)
         edition_hash = before_adoption.present_hash(read, document)
         adopted = adopted_on(read.session, unit, read.now)
-    make = partial(form.command, document.plan_key, edition_hash)
-    return _answer(form, make, document, before_adoption.RecordEarlierWork, {"adopted": adopted})
+    build_command = partial(form.command, document.plan_key, edition_hash)
+    return _answer(form, build_command, document, before_adoption.RecordEarlierWork, {"adopted": adopted})
 
 
 @blueprint.route("/rounds/<int:number>/closing-order", methods=["GET", "POST"])
@@ -155,40 +155,45 @@ def closing_order(cycle: str, unit: str, number: int) -> ResponseReturnValue:
             if page := closing_order_form.confirmation_page(form, key):
                 return page
             transact(lambda uow: shorten(uow, get_round(uow.session, key), form.order()))
-        except DomainError as refused:
-            show_refusal(form, refused)
+        except DomainError as error:
+            show_refusal(form, error)
         else:
             return redirect(round_url("opinions.announce", round_), code=303)
     context = {
         "closes": round_.consultation.window_closes_at,
         "button": "" if on_paper else _("Review the order"),
     }
-    make = partial(form.command, key)
-    return _answer(form, make, document, closing_orders.RecordClosingOrder, context)
+    build_command = partial(form.command, key)
+    return _answer(form, build_command, document, closing_orders.RecordClosingOrder, context)
 
 
 def _plan(read: Reading, cycle: str, unit: str) -> Document:
+    """Return the plan, or abort if the user may not read its paper records."""
     document = visible_document(read, current_user, plan_key(cycle, unit))
     return document if may_read(current_user.actor.groups, document.unit) else abort(403)
 
 
 def _to_waiting(read: Reading, subject: str) -> ResponseReturnValue | None:
-    """Show the waiting request instead of an empty form for the same thing."""
+    """Redirect to the pending approval request on a subject, if any, instead of showing an empty form."""
     waiting = waiting_for(read.session, subject) if request.method != "POST" else None
     return redirect(url_for("confirmations.show", number=waiting.id), code=303) if waiting else None
 
 
 def _answer(
     form: Form,
-    make: Callable[[], Command],
+    build_command: Callable[[], Command],
     document: Document,
     kind: type[Command],
     context: Mapping[str, object],
     *,
     signed: Task | None = None,
 ) -> ResponseReturnValue:
-    if sent := send_for_confirmation(form, make):
-        return sent
+    """Send a valid form for confirmation, or else render the form.
+
+    `signed` is the signing task whose warnings the page shows.
+    """
+    if response := send_for_confirmation(form, build_command):
+        return response
     context = {**context, "form": form, "document": document, "command": kind, "heading": HEADINGS[kind.kind]}
     with reading() as read:
         warnings = task_letter_form.signer_warnings(read, signed) if signed else ()

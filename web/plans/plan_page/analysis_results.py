@@ -1,4 +1,4 @@
-"""What the writers of a plan have typed as the results of its analysis, its survey, and the consolidating."""
+"""Reads the results that planners entered in a plan's analysis, survey and consolidation tasks."""
 
 from __future__ import annotations
 
@@ -17,23 +17,25 @@ from workflows.plans.queries import PlanPage
 
 @dataclass(frozen=True, slots=True)
 class Findings:
-    """The results; empty where the step is not done."""
+    """The results of the three steps. A field is empty if its step has not been completed."""
 
     analysis: str
     survey: str
     respondents: int | None
-    duplicates: str  # among the projects that the members of a cluster have sent
+    duplicates: str  # Duplicates among the projects that a cluster's members sent.
     consolidation: str
 
 
 def findings_of(read: Reading, document: Document, page: PlanPage) -> Findings | None:
-    """Return the results as the history has them, to whoever reads the files of the plan as a whole."""
-    reader, run = reader_of(current_user.actor.capacity, document), page.summary.instance_id
-    if run is None or not (reader is Reader.OWN or reader in READS[reached(read.session, document).stage_of_plan()]):
+    """Return the results from the audit log, or None if the user may not read the plan-level files."""
+    reader, instance_id = reader_of(current_user.actor.capacity, document), page.summary.instance_id
+    if instance_id is None or not (
+        reader is Reader.OWN or reader in READS[reached(read.session, document).stage_of_plan()]
+    ):
         return None
-    done = read.history.latest(run, limit=FINISHED_STEPS, kinds=("task_completed",))
-    analysis, survey, merged = (
-        mapping(next((line.details.get("variables") for line in done if line.element_id == step), None))
+    completions = read.history.latest(instance_id, limit=FINISHED_STEPS, kinds=("task_completed",))
+    analysis, survey, consolidation = (
+        mapping(next((entry.details.get("variables") for entry in completions if entry.element_id == step), None))
         for step in ("analysis", "survey", "consolidate")
     )
     swot = (f"{title}\n{text(analysis, name)}" for name, title in SWOT.items() if text(analysis, name))
@@ -41,6 +43,6 @@ def findings_of(read: Reading, document: Document, page: PlanPage) -> Findings |
         "\n\n".join((text(analysis, "summary"), *swot)) if reader in KNOWS_MATERIAL else "",
         text(survey, "summary"),
         number(survey, "respondents"),
-        text(merged, "duplicates"),
-        text(merged, "note"),
+        text(consolidation, "duplicates"),
+        text(consolidation, "note"),
     )

@@ -1,4 +1,4 @@
-"""The kind of file that an upload proposes: what its step is about, or what the draft still lacks."""
+"""Chooses the kind of file that an upload form preselects."""
 
 from __future__ import annotations
 
@@ -17,18 +17,23 @@ _ABOUT: Final = {
 
 
 def usual_kind(page: PlanPage, step: str) -> FileRole:
-    """Return it for the task of a step, or without one for the plan's page, where a report that is at work counts."""
+    """Return the kind of file that belongs to a step, or else one that the draft still lacks.
+
+    `step` is empty on the plan's page. There, the report of an open survey or meeting step comes first.
+    """
     if step in _ABOUT:
         return _ABOUT[step]
     newest = page.editions[0] if page.editions else None
     draft = newest if newest is not None and newest.state == EditionState.DRAFT else None
     if not step:
-        at_work = {_ABOUT.get(one.element_id) for one in page.steps if one.state == StepState.OPEN}
+        open_step_roles = {
+            _ABOUT.get(plan_step.element_id) for plan_step in page.steps if plan_step.state == StepState.OPEN
+        }
         for report in (FileRole.SURVEY, FileRole.MINUTES):
-            if report in at_work:
+            if report in open_step_roles:
                 return report
     if draft is None or not any(file.role == FileRole.PLAN and not file.copied for file in draft.files):
         return FileRole.PLAN
-    has_met = any(one.held_on for one in page.rounds)
+    was_meeting_held = any(round_.held_on for round_ in page.rounds)
     missing = (role for role in FileRole if role in draft.missing)
-    return next((role for role in missing if has_met or role not in NAMING_PEOPLE), FileRole.PLAN)
+    return next((role for role in missing if was_meeting_held or role not in NAMING_PEOPLE), FileRole.PLAN)

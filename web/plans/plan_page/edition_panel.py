@@ -1,4 +1,4 @@
-"""The edition on which a task decides, above its form: its files, and what whoever decides must know of them."""
+"""Builds the panel above a decision form, with the edition's files and the warnings about them."""
 
 from __future__ import annotations
 
@@ -24,10 +24,10 @@ _COMMITTEES: Final = frozenset({Body.PROVINCE_COMMITTEE, Body.CLUSTER_COMMITTEE}
 
 @dataclass(frozen=True, slots=True)
 class Decided:
-    """An edition as it lies before a task, or lay there when the task ended."""
+    """The edition that a task decides on. For an ended task, the facts are as of its end."""
 
     number: int
-    edition: EditionView | None  # None: it is not for this reader
+    edition: EditionView | None  # None if the user may not read the edition.
     others: tuple[EditionView, ...]
     explained: tuple[SendingView, ...]  # why it went on without files, or in the place of the resolved one
     resolution: DecisionView | None  # the committee's last one, where that is on another edition or a skip went past it
@@ -43,27 +43,44 @@ class Decided:
 
 
 def decided_in(page: PlanPage, task: Task, number: int) -> Decided:
-    """Return an edition of a plan with what was known of it while a task was open."""
-    ended = task.ended_at
-    decisions = [one for one in page.decisions if one.edition and one.stands and (ended is None or one.at <= ended)]
-    sendings = [one for one in page.sendings if one.edition == number and (ended is None or one.at <= ended)]
+    """Build the panel for an edition from the facts that were known while the task was open."""
+    ended_at = task.ended_at
+    decisions = [
+        decision
+        for decision in page.decisions
+        if decision.edition and decision.stands and (ended_at is None or decision.at <= ended_at)
+    ]
+    sendings = [
+        sending
+        for sending in page.sendings
+        if sending.edition == number and (ended_at is None or sending.at <= ended_at)
+    ]
     signatures = [
-        one.at for one in decisions if one.body in SIGNERS and one.edition == number and one.outcome != Outcome.RETURN
+        decision.at
+        for decision in decisions
+        if decision.body in SIGNERS and decision.edition == number and decision.outcome != Outcome.RETURN
     ]
     leaves_the_unit = task.element_id == SIGNING or task.business_key != page.summary.plan_key
-    edition = next((one for one in page.editions if one.number == number), None)
-    last = last_resolved(decisions) if leaves_the_unit else None
+    edition = next((candidate for candidate in page.editions if candidate.number == number), None)
+    latest_resolution = last_resolved(decisions) if leaves_the_unit else None
     passed_over = _skipped_last(decisions, number) if leaves_the_unit else None
-    resolution = last if last and (last.edition != number or (passed_over and not last.consents)) else None
-    explained = [one for one in _last_way(sendings) if one.missing or (one.reason and resolution is not None)]
-    if task.element_id == SIGNING and ended is None and edition is not None and not edition.missing:
+    resolution = (
+        latest_resolution
+        if latest_resolution
+        and (latest_resolution.edition != number or (passed_over and not latest_resolution.consents))
+        else None
+    )
+    explained = [
+        sending for sending in _last_way(sendings) if sending.missing or (sending.reason and resolution is not None)
+    ]
+    if task.element_id == SIGNING and ended_at is None and edition is not None and not edition.missing:
         explained = [sending for sending in explained if sending.element_id != COMMITTEE]
-    signed = last_word([one for one in decisions if one.edition == number], SIGNERS)
+    signed = last_word([decision for decision in decisions if decision.edition == number], SIGNERS)
     is_unsigned = signed is not None and signed.outcome == Outcome.SKIPPED and task.element_id != SIGNING
     return Decided(
         number=number,
         edition=edition,
-        others=tuple(one for one in page.editions if one.number != number),
+        others=tuple(other_edition for other_edition in page.editions if other_edition.number != number),
         explained=tuple(explained) if edition is not None else (),
         resolution=resolution,
         passed_over=passed_over,
@@ -73,113 +90,189 @@ def decided_in(page: PlanPage, task: Task, number: int) -> Decided:
         unsigned=signed if is_unsigned and leaves_the_unit else None,
         wanted_back=_wanted_back(page, task, decisions),
         signed_at=signatures[-1] if signatures else None,
-        ended_at=ended,
-        has_gone_on=ended is not None and any(one.edition == number and one.at > ended for one in page.decisions),
+        ended_at=ended_at,
+        has_gone_on=ended_at is not None
+        and any(decision.edition == number and decision.at > ended_at for decision in page.decisions),
     )
 
 
 def sent_without(sendings: Sequence[SendingView], number: int) -> list[SendingView]:
-    """Return where an edition went on, on its last way, without files that were asked for."""
-    return [one for one in _last_way([one for one in sendings if one.edition == number]) if one.missing]
+    """Return the submissions that lacked required files in an edition's last pass towards signing."""
+    return [
+        decision
+        for decision in _last_way([decision for decision in sendings if decision.edition == number])
+        if decision.missing
+    ]
 
 
 def short_notices(consultations: Sequence[ConsultationView], number: int) -> list[MeetingNotice]:
-    """Return the notices that were too short, of the consultations on an edition and on those before it."""
-    rounds = (one for one in consultations if (one.edition or 0) <= number)
-    return [one.notice for one in rounds if one.notice is not None and one.notice.is_short]
+    """Return the meeting notices that were too short, in consultations up to an edition."""
+    rounds = (consultation for consultation in consultations if (consultation.edition or 0) <= number)
+    return [
+        consultation.notice
+        for consultation in rounds
+        if consultation.notice is not None and consultation.notice.is_short
+    ]
 
 
 def unheard_sectors(consultations: Sequence[ConsultationView], number: int) -> dict[int, list[Sector]]:
-    """Return by round, up to an edition, the sectors of which nobody was invited and nobody came."""
-    rounds = (one for one in consultations if (one.edition or 0) <= number and one.sectors)
-    had = {one.round: {count.sector for count in one.sectors} for one in rounds}
-    return {at: lacks for at, its in had.items() if (lacks := uninvited(its))}
+    """Return the sectors that were neither invited nor present, for each round up to an edition."""
+    rounds = (
+        consultation for consultation in consultations if (consultation.edition or 0) <= number and consultation.sectors
+    )
+    sectors_by_round = {consultation.round: {count.sector for count in consultation.sectors} for consultation in rounds}
+    return {
+        round_number: missing for round_number, sectors in sectors_by_round.items() if (missing := uninvited(sectors))
+    }
 
 
 def went_unsigned(decisions: Sequence[DecisionView], number: int) -> bool:
-    """Tell whether the signature of an edition was skipped: no signer has put on record which papers it lacks."""
-    last = last_word([one for one in decisions if one.edition == number], SIGNERS)
-    return last is not None and last.outcome == Outcome.SKIPPED
+    """Return whether the signature of an edition was skipped.
+
+    In that case, no signer has recorded which required files the edition lacks.
+    """
+    last_decision = last_word([decision for decision in decisions if decision.edition == number], SIGNERS)
+    return last_decision is not None and last_decision.outcome == Outcome.SKIPPED
 
 
 def sent_unresolved(page: PlanPage) -> int | None:
-    """Return the edition that was last handed in, where no resolution of the unit's committee consents to it."""
-    standing = [one for one in page.decisions if one.edition and one.stands and one.subject != Subject.REVIEW]
-    went = [one for one in standing if one.body in SIGNERS and one.outcome in (Outcome.SIGN, Outcome.SKIPPED)]
-    if not went:
+    """Return the number of the last submitted edition if the unit's committee has not approved it."""
+    valid_decisions = [
+        decision
+        for decision in page.decisions
+        if decision.edition and decision.stands and decision.subject != Subject.REVIEW
+    ]
+    signatures = [
+        decision
+        for decision in valid_decisions
+        if decision.body in SIGNERS and decision.outcome in (Outcome.SIGN, Outcome.SKIPPED)
+    ]
+    if not signatures:
         return None
-    resolved = [one for one in standing if one.body in _COMMITTEES and one.edition == went[-1].edition]
-    is_resolved = resolved and resolved[-1].consents and resolved[-1].outcome != Outcome.SKIPPED
-    return None if is_resolved else went[-1].edition
+    resolutions = [
+        decision
+        for decision in valid_decisions
+        if decision.body in _COMMITTEES and decision.edition == signatures[-1].edition
+    ]
+    is_resolved = resolutions and resolutions[-1].consents and resolutions[-1].outcome != Outcome.SKIPPED
+    return None if is_resolved else signatures[-1].edition
 
 
 def last_resolution(page: PlanPage) -> DecisionView | None:
-    """Return the last word of the unit's committee on any edition."""
-    return last_word([one for one in page.decisions if one.edition and one.subject != Subject.REVIEW], _COMMITTEES)
+    """Return the last decision of the unit's committee on any edition."""
+    return last_word(
+        [decision for decision in page.decisions if decision.edition and decision.subject != Subject.REVIEW],
+        _COMMITTEES,
+    )
 
 
 def last_resolved(decisions: Sequence[DecisionView]) -> DecisionView | None:
-    """Return the last thing that the unit's committee has itself said of an edition."""
-    return last_word([one for one in decisions if one.edition and one.outcome != Outcome.SKIPPED], _COMMITTEES)
+    """Return the last decision that the unit's committee itself made on an edition, ignoring skips."""
+    return last_word(
+        [decision for decision in decisions if decision.edition and decision.outcome != Outcome.SKIPPED], _COMMITTEES
+    )
 
 
 def committee_skipped(decisions: Sequence[DecisionView], edition: int | None) -> DecisionView | None:
-    """Return the skip that stands instead of the committee's resolution on an edition."""
-    last = last_word([one for one in decisions if one.edition and one.edition == edition], _COMMITTEES)
-    return last if last is not None and last.outcome == Outcome.SKIPPED else None
+    """Return the record that the committee's resolution on an edition was skipped, if it was."""
+    last_decision = last_word(
+        [decision for decision in decisions if decision.edition and decision.edition == edition], _COMMITTEES
+    )
+    return last_decision if last_decision is not None and last_decision.outcome == Outcome.SKIPPED else None
 
 
 def _skipped_last(decisions: Sequence[DecisionView], number: int) -> DecisionView | None:
-    """Return that skip of the last edition, up to this one, that came to the committee."""
-    had = [one.edition for one in decisions if one.body in _COMMITTEES and one.edition and one.edition <= number]
-    return committee_skipped(decisions, max(had, default=None))
+    """Return the skip record, if any, of the last edition up to `number` that reached the committee."""
+    edition_numbers = [
+        decision.edition
+        for decision in decisions
+        if decision.body in _COMMITTEES and decision.edition and decision.edition <= number
+    ]
+    return committee_skipped(decisions, max(edition_numbers, default=None))
 
 
 def _wanted_back(page: PlanPage, task: Task, decisions: list[DecisionView]) -> tuple[str, dt.date] | None:
-    """Return to the unit's own deciders who has returned the plan, and the day that its writers were given."""
-    last = last_word(decisions, NATIONAL) if task.business_key == page.summary.plan_key and not task.ended_at else None
-    if last is None or last.outcome != Outcome.RETURN:
+    """Return the national body that returned the plan, and the deadline for the corrections.
+
+    The result is None except for open tasks of the plan's own unit.
+    """
+    last_decision = (
+        last_word(decisions, NATIONAL) if task.business_key == page.summary.plan_key and not task.ended_at else None
+    )
+    if last_decision is None or last_decision.outcome != Outcome.RETURN:
         return None
-    dues = (one.due for one in page.steps if one.element_id == CORRECTING and one.opened_at >= last.at)
-    day = next(filter(None, dues), last.fix_by)
-    return (last.body, day) if day else None
+    due_dates = (
+        step.due for step in page.steps if step.element_id == CORRECTING and step.opened_at >= last_decision.at
+    )
+    deadline = next(filter(None, due_dates), last_decision.fix_by)
+    return (last_decision.body, deadline) if deadline else None
 
 
 def _unchanged(page: PlanPage, task: Task) -> SendingView | None:
-    """Return the sending that brings an added step the files that it has had before; bodies have their dossier."""
+    """Return the submission that brought a custom step the same files as before, if any.
+
+    The steps of deciding bodies are excluded because they have their own dossier.
+    """
     if task.element_id in DECIDING or task.business_key != page.summary.plan_key:
         return None
-    same = (one for one in page.steps if (one.process_id, one.element_id) == (task.process_id, task.element_id))
-    before = [one.done_at for one in same if one.task_id != task.id and one.done_at and one.done_at <= task.created_at]
-    sent = [one for one in page.sendings if one.element_id != SIGNING and one.at <= task.created_at]
-    sent = _by_writers(sent)
-    if not before or not sent[1:] or sent[-1].at < before[-1]:
+    step_visits = (
+        step for step in page.steps if (step.process_id, step.element_id) == (task.process_id, task.element_id)
+    )
+    earlier_completions = [
+        step.done_at
+        for step in step_visits
+        if step.task_id != task.id and step.done_at and step.done_at <= task.created_at
+    ]
+    sendings = [sending for sending in page.sendings if sending.element_id != SIGNING and sending.at <= task.created_at]
+    sendings = _by_writers(sendings)
+    if not earlier_completions or not sendings[1:] or sendings[-1].at < earlier_completions[-1]:
         return None
-    return sent[-1] if sent[-1].hash == sent[-2].hash else None
+    return sendings[-1] if sendings[-1].hash == sendings[-2].hash else None
 
 
 def _unamended(page: PlanPage, task: Task, number: int) -> int:
-    """Return, to the unit's own deciders, how many opinions were accepted in closed rounds on an edition's draft."""
+    """Count the opinions that were accepted in closed rounds on the draft that an edition still has.
+
+    The result is 0 except for tasks of the plan's own unit.
+    """
     if task.business_key != page.summary.plan_key or not any(round_.closed_at for round_ in page.rounds):
         return 0
-    closed = (one for one in page.consultations if one.closed_at is not None and one.closed_at <= task.created_at)
-    same = with_the_draft_of(number, ((one.number, file) for one in page.editions for file in one.files))
-    return sum(one.answers.get(taken, 0) for one in closed if one.edition in same for taken in TAKEN)
+    closed = (
+        consultation
+        for consultation in page.consultations
+        if consultation.closed_at is not None and consultation.closed_at <= task.created_at
+    )
+    same_draft_editions = with_the_draft_of(
+        number, ((edition.number, file) for edition in page.editions for file in edition.files)
+    )
+    return sum(
+        consultation.answers.get(answer_kind, 0)
+        for consultation in closed
+        if consultation.edition in same_draft_editions
+        for answer_kind in TAKEN
+    )
 
 
 def _last_way(sendings: list[SendingView]) -> list[SendingView]:
-    """Return those of the last way that an edition went: from its writers to the signature."""
+    """Return the submissions of an edition's last pass from its planners to the signer."""
     by_writers = _by_writers(sendings)
-    start = next((place for place, sending in enumerate(sendings) if by_writers and sending is by_writers[-1]), 0)
-    way = sendings[start:]
-    if way[1:] and way[-1].missing and (way[-1].missing, way[-1].reason) == (way[-2].missing, way[-2].reason):
-        return way[:-1]  # The signature only repeats the reason, so name the person who gave it.
-    if way[1:] and way[-2].missing:  # Do not quote the office's reason as part of the signer's own comment.
-        way[-1] = replace(way[-1], reason=way[-1].reason.removeprefix(f"{way[-2].reason}\n"))
-    return way
+    start = next((index for index, sending in enumerate(sendings) if by_writers and sending is by_writers[-1]), 0)
+    last_pass = sendings[start:]
+    if (
+        last_pass[1:]
+        and last_pass[-1].missing
+        and (last_pass[-1].missing, last_pass[-1].reason) == (last_pass[-2].missing, last_pass[-2].reason)
+    ):
+        return last_pass[:-1]  # The signature only repeats the reason, so name the person who gave it.
+    if last_pass[1:] and last_pass[-2].missing:  # Do not quote the office's reason as part of the signer's own comment.
+        last_pass[-1] = replace(last_pass[-1], reason=last_pass[-1].reason.removeprefix(f"{last_pass[-2].reason}\n"))
+    return last_pass
 
 
 def _by_writers(sendings: list[SendingView]) -> list[SendingView]:
-    """Leave out signatures and the secretary's explanations. An action plan is sent on only by its committee."""
+    """Return the submissions other than signatures and the secretary's explanations.
+
+    Those at the committee step are kept if there are no others, because only its committee submits an action plan.
+    """
     unsigned = [sending for sending in sendings if sending.element_id != SIGNING]
     return [sending for sending in unsigned if sending.element_id != COMMITTEE] or unsigned

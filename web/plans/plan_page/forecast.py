@@ -1,4 +1,4 @@
-"""What lies ahead of a plan: its forecast, and the latest safe dates of its steps."""
+"""Provides a plan's forecast and the latest safe dates of its steps."""
 
 from __future__ import annotations
 
@@ -28,14 +28,18 @@ def safe_date_of(read: Reading, task: Task) -> SafeDate | None:
 
 
 def outlook_values(read: Reading, document: Document, *, is_kept: bool, with_pace: bool) -> dict[str, object]:
-    """Return the template values of the plan page. A plan that is kept unchanged has no forecast."""
+    """Return the forecast's template values. A plan that is kept unchanged has no forecast."""
     days_off = read_calendar(read.session, areas_or_nation(document.unit)).days_off
     dates = plan_safe_dates(read, document.plan_key)
-    # A step that is itself the milestone comes last, because its due date already tells the same.
-    main = min((one for one in dates if one.is_open), key=lambda one: one.latest == one.deadline, default=None)
+    # A step that is itself the milestone comes last, because its due date gives the same information.
+    main_safe_date = min(
+        (safe_date for safe_date in dates if safe_date.is_open),
+        key=lambda safe_date: safe_date.latest == safe_date.deadline,
+        default=None,
+    )
     return {
         "forecast": None if is_kept else forecast_plan(read.session, document.id, now=read.now, days_off=days_off),
         "safe_dates": dates,
         "past_pace": plan_past_pace(read, document.plan_key, sight()) if dates and with_pace else {},
-        "main_safe_date": main,
+        "main_safe_date": main_safe_date,
     }

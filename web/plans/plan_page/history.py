@@ -1,4 +1,4 @@
-"""What has happened to a plan, the latest first: steps done, decisions with edition and hash, editions, moved dates."""
+"""Builds a plan's history from its completed steps, decisions, editions and rescheduled deadlines."""
 
 from __future__ import annotations
 
@@ -23,32 +23,35 @@ from workflows.plans.states import StepState, Subject
 
 @dataclass(frozen=True, slots=True)
 class Happening:
-    """One thing that happened; what does not apply is empty."""
+    """One event in a plan's history. Fields that do not apply are empty."""
 
     at: dt.datetime
     icon: str
     text: str
     actor: str = ""
     capacity: str = ""
-    for_whom: str = ""  # where the actor was the substitute of a colleague
+    for_whom: str = ""  # The colleague for whom the actor was substituting.
     outcome: str = ""
-    word: str = ""  # of the outcome, where a body chose it
+    word: str = ""  # The label of the outcome, if a body chose it.
     remarks: Sequence[str] = ()
-    correction: str = ""  # why it replaces an earlier version
+    correction: str = ""  # The reason why this record replaces an earlier version.
     is_replaced: bool = False
     comment: str = ""
     edition: int | None = None
     hash: str = ""
-    missing: str = ""  # names of the files without which it was sent on
+    missing: str = ""  # The names of the required files that a submission lacked.
     late_days: int = 0
-    came_late: bool = False  # the days are those since it came
-    left_out: LeftOutView | None = None  # nobody has decided
-    weighty: bool = False  # a decision, a submission, a publication
-    paper_id: int | None = None  # then `actor` recorded it, at the time `at`
+    came_late: bool = False  # If true, `late_days` counts from the task's arrival.
+    left_out: LeftOutView | None = None  # Set if the step was skipped, so that nobody decided.
+    weighty: bool = False  # True for a major event: a decision, submission or publication.
+    paper_id: int | None = None  # Set for a paper record, which `actor` entered at the time `at`.
 
     @property
     def alike(self) -> str:
-        """What it has in common with its repeats; what was decided, said or sent on stands by itself."""
+        """The key by which repeated events are grouped.
+
+        It is empty for events that are shown separately, such as decisions, comments and submissions.
+        """
         is_distinct = self.weighty or self.outcome or self.comment or self.edition or self.for_whom or self.paper_id
         return "" if is_distinct else self.text
 
@@ -64,16 +67,30 @@ def history_of(
     checks: Sequence[Check],
     of_runs: Sequence[Happening],
 ) -> list[Happening]:
-    """Return what has happened, the latest first; `answers` are word and reason of steps, by task."""
-    decided = [*_circulars(page, circulars), *_decisions(page), *_left_out(page)]
-    sent = _submissions(page, submissions)
-    steps = [*_steps(page, page.steps, answers, checks), *of_runs, *_repairs(page)]
-    found = [*decided, *_inputs(page), *steps, *_editions(page), *sent, *_moved_dates(calendar)]
-    away = {(one.done_at, one.actor): substitutions[one.task_id] for one in page.steps if one.task_id in substitutions}
-    found = [replace(one, for_whom=away[key]) if (key := (one.at, one.actor)) in away else one for one in found]
-    # One request enters several papers at the same moment, each in the order of events.
-    found = [*reversed([one for one in found if one.paper_id]), *(one for one in found if not one.paper_id)]
-    return sorted(found, key=lambda happening: (happening.at, happening.paper_id or 0), reverse=True)
+    """Return a plan's events, newest first. `answers` holds the outcome label and reason by task ID."""
+    decision_events = [*_circulars(page, circulars), *_decisions(page), *_left_out(page)]
+    submission_events = _submissions(page, submissions)
+    step_events = [*_steps(page, page.steps, answers, checks), *of_runs, *_repairs(page)]
+    events = [
+        *decision_events,
+        *_inputs(page),
+        *step_events,
+        *_editions(page),
+        *submission_events,
+        *_moved_dates(calendar),
+    ]
+    absent_colleagues = {
+        (step.done_at, step.actor): substitutions[step.task_id] for step in page.steps if step.task_id in substitutions
+    }
+    events = [
+        replace(event, for_whom=absent_colleagues[key])
+        if (key := (event.at, event.actor)) in absent_colleagues
+        else event
+        for event in events
+    ]
+    # One request enters several paper records at the same moment, each in chronological order.
+    events = [*reversed([one for one in events if one.paper_id]), *(one for one in events if not one.paper_id)]
+    return sorted(events, key=lambda event: (event.at, event.paper_id or 0), reverse=True)
 
 
 def between_decisions(
@@ -81,7 +98,7 @@ def between_decisions(
 ) -> list[Happening]:
     """Return the unit's answers to rejections and postponements, and the circulars, oldest first."""
     answering = [step for step in page.steps if step.element_id in ANSWERS]
-    return sorted([*_steps(page, answering, answers), *_circulars(page, circulars)], key=lambda happening: happening.at)
+    return sorted([*_steps(page, answering, answers), *_circulars(page, circulars)], key=lambda event: event.at)
 
 
 def _decisions(page: PlanPage) -> Iterator[Happening]:
@@ -119,62 +136,78 @@ def _decisions(page: PlanPage) -> Iterator[Happening]:
 
 def _circulars(page: PlanPage, circulars: Iterable[Circular]) -> Iterator[Happening]:
     if any(stage.paper for stage in page.stages if stage.code == "review"):
-        return  # the decisions cite the letter
-    for one in circulars:
-        text = _("Cabinet's resolution was announced by circular %(number)s", number=one.number)
-        if one.outcome == Outcome.SKIPPED:
-            text = _("Circular %(number)s was sent without a resolution of cabinet", number=one.number)
-        yield Happening(at=one.at, icon="send", text=str(text), actor=one.actor, capacity=one.capacity, weighty=True)
+        return  # Decisions recorded from paper already cite the letter.
+    for circular in circulars:
+        text = _("Cabinet's resolution was announced by circular %(number)s", number=circular.number)
+        if circular.outcome == Outcome.SKIPPED:
+            text = _("Circular %(number)s was sent without a resolution of cabinet", number=circular.number)
+        yield Happening(
+            at=circular.at, icon="send", text=str(text), actor=circular.actor, capacity=circular.capacity, weighty=True
+        )
 
 
 def _inputs(page: PlanPage) -> Iterator[Happening]:
-    """Yield the closing of a cluster's intake, with whom it went without, and each input that came."""
-    is_earlier = any(stage.paper for stage in page.stages if stage.code == "cluster_inputs")
-    if page.inputs_closed_at is not None and not is_earlier:
-        members = [row for row in page.inputs if not row.joined_after_closing]
-        came = {row.province for row in members if row.received_at and not row.after_closing}
-        without = dict.fromkeys(
-            _("Province %(name)s", name=translated(row.name)) for row in members if row.province not in came
+    """Yield the closing of a cluster's intake, naming any missing provinces, and each input received."""
+    is_from_paper = any(stage.paper for stage in page.stages if stage.code == "cluster_inputs")
+    if page.inputs_closed_at is not None and not is_from_paper:
+        members = [member for member in page.inputs if not member.joined_after_closing]
+        received_provinces = {member.province for member in members if member.received_at and not member.after_closing}
+        missing_names = dict.fromkeys(
+            _("Province %(name)s", name=translated(member.name))
+            for member in members
+            if member.province not in received_provinces
         )
         text = _("The intake was closed with the input of all provinces")
-        if without:
-            text = _("The intake was closed without the input of %(names)s", names=", ".join(without))
+        if missing_names:
+            text = _("The intake was closed without the input of %(names)s", names=", ".join(missing_names))
         yield Happening(at=page.inputs_closed_at, icon="check-lg", text=str(text), weighty=True)
-    for row in page.inputs:
-        if row.received_at is not None:
-            text = _("Input received from %(name)s province", name=translated(row.name))
-            late = f" · {_('after the cut-off date')}" if row.late else ""
-            if row.in_time_but_closed:
+    for member in page.inputs:
+        if member.received_at is not None:
+            text = _("Input received from %(name)s province", name=translated(member.name))
+            late = f" · {_('after the cut-off date')}" if member.late else ""
+            if member.in_time_but_closed:
                 late = f" · {labels.IN_TIME_BUT_CLOSED}"
             yield Happening(
-                at=row.received_at, icon="clock" if late else "check-lg", text=f"{text}{late}", paper_id=row.paper_id
+                at=member.received_at,
+                icon="clock" if late else "check-lg",
+                text=f"{text}{late}",
+                paper_id=member.paper_id,
             )
 
 
 def _left_out(page: PlanPage) -> Iterator[Happening]:
-    """Yield what was left out and is no decision on the plan itself."""
-    told = {decision.left_out for decision in page.decisions}
-    for one in page.left_out:
-        if one not in told:
+    """Yield the skipped steps that are not already listed as decisions on the plan."""
+    already_listed = {decision.left_out for decision in page.decisions}
+    for skip in page.left_out:
+        if skip not in already_listed:
             yield Happening(
-                at=one.at, icon="exclamation-triangle", text=translated(one.name), outcome=Outcome.SKIPPED,
-                comment=one.reason, left_out=one, weighty=True,
-            )  # fmt: skip
+                at=skip.at,
+                icon="exclamation-triangle",
+                text=translated(skip.name),
+                outcome=Outcome.SKIPPED,
+                comment=skip.reason,
+                left_out=skip,
+                weighty=True,
+            )
 
 
 def _steps(
     page: PlanPage, steps: Sequence[StepView], answers: Mapping[str, tuple[str, str]], checks: Sequence[Check] = ()
 ) -> Iterator[Happening]:
-    # Deciding is a step too: it was done in the transaction that recorded the decision, and is told once.
-    told = {(decision.at, decision.actor, decision.paper_id) for decision in page.decisions}
-    sent = {(sending.at, sending.actor, sending.element_id): sending for sending in page.sendings}
-    checked = {one.task_id: one for one in checks}
+    # A decision step is completed in the transaction that records the decision. List only the decision.
+    decision_keys = {(decision.at, decision.actor, decision.paper_id) for decision in page.decisions}
+    sendings = {(sending.at, sending.actor, sending.element_id): sending for sending in page.sendings}
+    checks_by_task = {check.task_id: check for check in checks}
     for step in steps:
-        if step.state != StepState.DONE or step.done_at is None or (step.done_at, step.actor, step.paper_id) in told:
+        if (
+            step.state != StepState.DONE
+            or step.done_at is None
+            or (step.done_at, step.actor, step.paper_id) in decision_keys
+        ):
             continue
-        sending = sent.get((step.done_at, step.actor or "", step.element_id))
-        word, reason = answers.get(step.task_id, ("", ""))
-        done = Happening(
+        sending = sendings.get((step.done_at, step.actor or "", step.element_id))
+        outcome_label, reason = answers.get(step.task_id, ("", ""))
+        event = Happening(
             at=step.done_at,
             icon="check-lg" if sending is None else "send",
             text=translated(step.name),
@@ -185,22 +218,22 @@ def _steps(
             else str(step.outcome),  # its name says that it is signed
             late_days=step.working_days_late,
             came_late=step.came_late,
-            word=word,
+            word=outcome_label,
             comment=sending.reason if sending is not None else reason,
             edition=sending.edition if sending is not None else None,
             hash=sending.hash if sending is not None else "",
             missing=_names(page, sending),
             paper_id=step.paper_id if step.actor else None,
         )
-        yield _as_checked(done, checked[step.task_id]) if step.task_id in checked else done
+        yield _as_checked(event, checks_by_task[step.task_id]) if step.task_id in checks_by_task else event
 
 
-def _as_checked(done: Happening, check: Check) -> Happening:
-    """Return an added step with what it said, and on which edition; with an outcome it is told like a decision."""
-    said = replace(done, word=check.word, comment=check.comment, edition=check.edition, hash=check.hash)
+def _as_checked(event: Happening, check: Check) -> Happening:
+    """Add a custom step's result and edition to its event. With an outcome, it is shown like a decision."""
+    event_with_result = replace(event, word=check.word, comment=check.comment, edition=check.edition, hash=check.hash)
     if check.is_return:
-        return replace(said, icon="exclamation-triangle", outcome=Outcome.RETURN, weighty=True)
-    return replace(said, weighty=bool(check.outcome))
+        return replace(event_with_result, icon="exclamation-triangle", outcome=Outcome.RETURN, weighty=True)
+    return replace(event_with_result, weighty=bool(check.outcome))
 
 
 def _repairs(page: PlanPage) -> Iterator[Happening]:
@@ -235,28 +268,36 @@ def _editions(page: PlanPage) -> Iterator[Happening]:
 
 
 def _submissions(page: PlanPage, submissions: Sequence[HandedIn]) -> Iterator[Happening]:
-    for one in submissions:
-        text = _("Handed in, letter %(number)s", number=one.letter) if one.letter else _("Handed in")
-        without = next((_names(page, sending) for sending in page.sendings if sending.at == one.at), "")
+    for submission in submissions:
+        text = _("Handed in, letter %(number)s", number=submission.letter) if submission.letter else _("Handed in")
+        missing_names = next((_names(page, sending) for sending in page.sendings if sending.at == submission.at), "")
         paper_id = next(
-            (step.paper_id for step in reversed(page.steps) if step.element_id in SIGNINGS and step.done_at == one.at),
+            (
+                step.paper_id
+                for step in reversed(page.steps)
+                if step.element_id in SIGNINGS and step.done_at == submission.at
+            ),
             None,
         )
-        yield Happening(at=one.at, icon="send", text=str(text), missing=without, weighty=True, paper_id=paper_id)
+        yield Happening(
+            at=submission.at, icon="send", text=str(text), missing=missing_names, weighty=True, paper_id=paper_id
+        )
 
 
 def _moved_dates(calendar: Iterable[DueView]) -> Iterator[Happening]:
     for due in calendar:
-        for moved in due.reissues:
+        for change in due.reissues:
             text = _(
                 "“%(step)s” is due on %(new)s instead of %(old)s",
-                step=translated(due.name), new=long_date(moved.new_due), old=long_date(moved.old_due),
-            )  # fmt: skip
+                step=translated(due.name),
+                new=long_date(change.new_due),
+                old=long_date(change.old_due),
+            )
             yield Happening(
-                at=moved.at,
+                at=change.at,
                 icon="calendar-event",
                 text=str(text),
-                actor=moved.actor,
-                capacity=moved.capacity,
-                comment=f"{moved.reason} ({moved.order_ref})",
+                actor=change.actor,
+                capacity=change.capacity,
+                comment=f"{change.reason} ({change.order_ref})",
             )

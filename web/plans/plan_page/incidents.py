@@ -1,4 +1,4 @@
-"""What the page of a stuck plan says: where it stopped, why, and who can fix it."""
+"""Builds the notice for a plan whose process has stopped: at which step, why, and who can fix it."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ _NAMED: Final = 3
 
 @dataclass(frozen=True, slots=True)
 class StuckNotice:
-    """The notice. The links are empty for a user who may not open them."""
+    """The notice that a plan has stopped. The links are empty for a user who may not open them."""
 
     step: str
     cause: str

@@ -1,4 +1,4 @@
-"""Reads from the history of a plan's process instances what the registers on the plan's page do not record.
+"""Reads the events of a plan that only the history of its process instances records.
 
 That history shows files that were added or removed after a decision, migrations to another process version, and steps
 that were done and then undone. The plan's own register knows only the present state of a step. Each instance is read
@@ -36,124 +36,148 @@ CANCELLED: Final = "task_cancelled"
 
 
 def told_by_runs(read: Reading, document: Document, page: PlanPage, reader: Reader) -> list[Happening]:
-    """Return withheld files, the changes of kept files, reopened steps and migrations; of each the latest first."""
+    """Return events for withheld files, changed files, reopened steps and migrations.
+
+    The events of each kind are listed newest first.
+    """
     runs = {str(one) for one in (page.summary.instance_id, *(one.instance_id for one in page.rounds)) if one}
     touched = sorted(read.history.latest_of(runs, kinds=(REOPENED, KEPT_CHANGED, MIGRATED)))
     kinds = (DONE, REOPENED, KEPT_CHANGED, MIGRATED, UNDONE, CANCELLED)
-    lines = [line for run in touched for line in read_lines(read, run, kinds)]
+    entries = [entry for run in touched for entry in read_lines(read, run, kinds)]
     acts = withholdings_of(read.session, document)
     withheld = {sha256 for sha256, one in {one.sha256: one for one in reversed(acts)}.items() if one.withholds}
-    changes = kept_changes(lines, reader, withheld) if page.files or reader is Reader.OWN else []
+    changes = kept_changes(entries, reader, withheld) if page.files or reader is Reader.OWN else []
     if reader not in KNOWS_SPEAKERS:  # they would name who gave an opinion
-        lines = [line for line in lines if line.element_id != OPINING[1]]
-    names = {step.task_id: translated(step.name) for step in page.steps}
-    steps = [*taken_back(lines, names), *(() if reader is Reader.PARTNER else migrations(lines, names))]
+        entries = [entry for entry in entries if entry.element_id != OPINING[1]]
+    step_names = {step.task_id: translated(step.name) for step in page.steps}
+    steps = [*taken_back(entries, step_names), *(() if reader is Reader.PARTNER else migrations(entries, step_names))]
     return [*(_withholdings(acts, page) if reader in KNOWS_SPEAKERS else ()), *changes, *steps]
 
 
-def _withholdings(acts: Iterable[Withholding], page: PlanPage) -> list[Happening]:
-    """Return those that are about files which this reader has on the page."""
-    read = {file.sha256 for files in (page.files, *(one.files for one in page.editions)) for file in files}
+def _withholdings(withholdings: Iterable[Withholding], page: PlanPage) -> list[Happening]:
+    """Return an event for each withholding or release of a file that the reader sees on the page."""
+    visible_hashes = {
+        file.sha256 for files in (page.files, *(edition.files for edition in page.editions)) for file in files
+    }
     return [
         Happening(
-            at=one.at,
+            at=withholding.at,
             icon="shield-lock",
-            text=_("Withheld from partners: %(name)s", name=one.name)
-            if one.withholds
-            else _("No longer withheld from partners: %(name)s", name=one.name),
-            actor=one.actor,
-            capacity=one.capacity,
-            comment=one.reason,
+            text=_("Withheld from partners: %(name)s", name=withholding.name)
+            if withholding.withholds
+            else _("No longer withheld from partners: %(name)s", name=withholding.name),
+            actor=withholding.actor,
+            capacity=withholding.capacity,
+            comment=withholding.reason,
             weighty=True,
         )
-        for one in acts
-        if one.sha256 in read
+        for withholding in withholdings
+        if withholding.sha256 in visible_hashes
     ]
 
 
 def kept_changes(lines: Iterable[HistoryEntry], reader: Reader, withheld: Collection[str]) -> list[Happening]:
-    """Return each change with the names of those files that this reader reads, the latest first."""
+    """Return the changes to files after a decision, newest first, naming only files the reader may read."""
     return [
         Happening(
-            at=line.at,
+            at=entry.at,
             icon="file-earmark-text",
             text=str(_("Files kept with the plan changed after a decision")),
-            actor=line.actor,
-            capacity=line.capacity,
+            actor=entry.actor,
+            capacity=entry.capacity,
             remarks=files,
             weighty=True,
         )
-        for line in lines
-        if line.kind == KEPT_CHANGED and (files := tuple(_files(line.details, reader, withheld)))
+        for entry in lines
+        if entry.kind == KEPT_CHANGED and (files := tuple(_files(entry.details, reader, withheld)))
     ][::-1]
 
 
 def _files(details: Mapping[str, object], reader: Reader, withheld: Collection[str]) -> Iterator[str]:
-    def listed(name: str) -> list[Mapping[str, object]]:
+    def readable_files(name: str) -> list[Mapping[str, object]]:
         return [
-            one
-            for one in rows(details.get(name))
-            if reads_file(reader, text(one, "role"), withheld=text(one, "sha256") in withheld)
+            file
+            for file in rows(details.get(name))
+            if reads_file(reader, text(file, "role"), withheld=text(file, "sha256") in withheld)
         ]
 
-    for one in listed("added"):
-        yield _("File added: %(name)s", name=text(one, "name"))
-        for old in listed("kept"):
-            if isinstance(later := old.get(SUPERSEDED_BY), list | tuple) and one.get("sha256") in later:
-                yield _("File replaced: %(name)s", name=text(old, "name"))
-    for one in listed("removed"):
-        yield _("File removed: %(name)s", name=text(one, "name"))
+    for file in readable_files("added"):
+        yield _("File added: %(name)s", name=text(file, "name"))
+        for kept_file in readable_files("kept"):
+            if (
+                isinstance(replacement_hashes := kept_file.get(SUPERSEDED_BY), list | tuple)
+                and file.get("sha256") in replacement_hashes
+            ):
+                yield _("File replaced: %(name)s", name=text(kept_file, "name"))
+    for file in readable_files("removed"):
+        yield _("File removed: %(name)s", name=text(file, "name"))
 
 
 def migrations(lines: Sequence[HistoryEntry], names: Mapping[str, str]) -> list[Happening]:
-    """Return each migration and undo with its reason, the latest first. `names` holds step names by task ID."""
+    """Return each migration and undo with its reason, newest first. `step_names` is keyed by task ID."""
     return [
         Happening(
-            at=line.at,
+            at=entry.at,
             icon="diagram-3",
-            text=str(labels.HISTORY_KINDS[line.kind]),
-            actor=line.actor,
-            capacity=line.capacity,
-            comment=text(line.details, "reason"),
+            text=str(labels.HISTORY_KINDS[entry.kind]),
+            actor=entry.actor,
+            capacity=entry.capacity,
+            comment=text(entry.details, "reason"),
             remarks=[
-                _("From version %(old)s to version %(new)s", old=line.details["from"], new=line.details["to"]),
-                *(_("Cancelled task: %(step)s", step=names[task]) for task in _cancelled(lines, at) if task in names),
+                _("From version %(old)s to version %(new)s", old=entry.details["from"], new=entry.details["to"]),
+                *(
+                    _("Cancelled task: %(step)s", step=names[task])
+                    for task in _cancelled(lines, index)
+                    if task in names
+                ),
             ],
             weighty=True,
         )
-        for at, line in enumerate(lines)
-        if line.kind in (MIGRATED, UNDONE)
+        for index, entry in enumerate(lines)
+        if entry.kind in (MIGRATED, UNDONE)
     ][::-1]
 
 
-def _cancelled(lines: Sequence[HistoryEntry], at: int) -> list[str]:
+def _cancelled(entries: Sequence[HistoryEntry], index: int) -> list[str]:
     """Return the IDs of cancelled tasks. The engine records them right after a migration, or right before an undo."""
-    line = lines[at]
-    adjacent = lines[at + 1 :] if line.kind == MIGRATED else lines[:at][::-1]
-    own = (CANCELLED, line.at, text(line.details, "reason"))
-    found = takewhile(lambda one: (one.kind, one.at, text(one.details, "reason")) == own, adjacent)
-    return [text(one.details, "task") for one in found]
+    entry = entries[index]
+    adjacent = entries[index + 1 :] if entry.kind == MIGRATED else entries[:index][::-1]
+    expected = (CANCELLED, entry.at, text(entry.details, "reason"))
+    cancellations = takewhile(
+        lambda neighbour: (neighbour.kind, neighbour.at, text(neighbour.details, "reason")) == expected, adjacent
+    )
+    return [text(cancellation.details, "task") for cancellation in cancellations]
 
 
 def taken_back(lines: Iterable[HistoryEntry], names: Mapping[str, str]) -> list[Happening]:
-    """Return each time that a named task was done in vain, and its taking back with the reason; the latest first."""
+    """Return the completion and the reopening of each reopened task in `step_names`, newest first."""
     return list(_in_order(lines, names))[::-1]
 
 
-def _in_order(lines: Iterable[HistoryEntry], names: Mapping[str, str]) -> Iterator[Happening]:
-    done: dict[str, HistoryEntry] = {}
-    for line in lines:
-        task = text(line.details, "task")
-        if line.kind == DONE:
-            done[task] = line
-        elif line.kind == REOPENED and task in names and (first := done.pop(task, None)) is not None:
-            yield Happening(at=first.at, icon="check-lg", text=names[task], actor=first.actor, capacity=first.capacity)
+def _in_order(entries: Iterable[HistoryEntry], step_names: Mapping[str, str]) -> Iterator[Happening]:
+    completions: dict[str, HistoryEntry] = {}
+    for entry in entries:
+        task_id = text(entry.details, "task")
+        if entry.kind == DONE:
+            completions[task_id] = entry
+        elif (
+            entry.kind == REOPENED
+            and task_id in step_names
+            and (completion := completions.pop(task_id, None)) is not None
+        ):
             yield Happening(
-                at=line.at,
+                at=completion.at,
+                icon="check-lg",
+                text=step_names[task_id],
+                actor=completion.actor,
+                capacity=completion.capacity,
+            )
+            yield Happening(
+                at=entry.at,
                 icon="arrow-return-left",
-                text=str(_("Reopened or withdrawn: %(step)s", step=names[task])),
-                actor=line.actor,
-                capacity=line.capacity,
-                comment=text(line.details, "reason"),
+                text=str(_("Reopened or withdrawn: %(step)s", step=step_names[task_id])),
+                actor=entry.actor,
+                capacity=entry.capacity,
+                comment=text(entry.details, "reason"),
                 weighty=True,
             )

@@ -39,7 +39,7 @@ class NextAction:
 MEETING_ACTION: Final = Hook[Callable[[Reading, Document, PlanPage, StepView | None], NextAction | None]](
     "meeting action"
 )
-"""Gets the plan's next task, or None if it waits for no task, and returns what a meeting needs first."""
+"""Returns the action that a meeting needs first. It is passed the plan's next task, or None if there is none."""
 
 
 def next_action(read: Reading, document: Document, page: PlanPage, wait: Wait) -> NextAction | None:
@@ -57,11 +57,14 @@ def next_action(read: Reading, document: Document, page: PlanPage, wait: Wait) -
 
 
 def _dispatch(document: Document, page: PlanPage, now: dt.datetime) -> NextAction | None:
-    """Nobody records the dispatch, so remind until the deadline has passed or a reply is recorded."""
-    done = [step for step in page.steps if step.done_at and step.element_id in {*SIGNINGS, RECORD_LETTER[1]}]
-    if not done or done[-1].element_id not in SIGNINGS:
+    """Return a reminder to send the signed plan.
+
+    Nobody records the dispatch, so the reminder stays until the deadline has passed or a reply is recorded.
+    """
+    completed_steps = [step for step in page.steps if step.done_at and step.element_id in {*SIGNINGS, RECORD_LETTER[1]}]
+    if not completed_steps or completed_steps[-1].element_id not in SIGNINGS:
         return None
-    signature = done[-1]
+    signature = completed_steps[-1]
     is_recent = signature.finished_at is not None and now <= signature.finished_at + _LEAST_REMINDER
     if not is_recent and (signature.due is None or signature.due < now):
         return None

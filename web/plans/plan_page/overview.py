@@ -1,4 +1,4 @@
-"""Prepares what a plan's page shows of the plan itself: one edition, its book and its unnumbered letters."""
+"""Prepares the overview on a plan's page: one edition, its book and its unnumbered letters."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from workflows.plans.states import EditionState, FileRole, StepState
 
 
 def shown_edition(session: Session, document: Document, page: PlanPage, *, is_sent: bool) -> EditionView | None:
-    """Return the reader's newest edition, or the one that was sent once the plan has left its writers."""
+    """Return the newest edition that the user may read or, if `is_sent`, the one submitted last."""
     number = sent_last(session, document) if is_sent and len(page.editions) > 1 else None
     return min(page.editions, key=lambda edition: edition.number != number, default=None)
 
@@ -69,10 +69,10 @@ def unnumbered_letters(page: PlanPage) -> Iterator[StepView]:
         for step in page.steps
         if step.outcome == Outcome.SKIPPED or (step.state == StepState.DONE and step.outcome != Outcome.RETURN)
     }
-    lacking = [] if page.submission_number or page.announced_on else list(SIGNINGS)
+    unnumbered_step_ids = [] if page.submission_number or page.announced_on else list(SIGNINGS)
     if any(round_.meeting_date and not (round_.letter_number or round_.held_on) for round_ in page.rounds[-1:]):
-        lacking.append(INVITING)
-    for element_id in lacking:
+        unnumbered_step_ids.append(INVITING)
+    for element_id in unnumbered_step_ids:
         step = signed.get(element_id)
         if step is not None and step.paper_id is None and step.outcome != Outcome.SKIPPED:
             yield step
@@ -85,7 +85,8 @@ def _book_url(document: Document, edition: EditionView) -> str:
     content = find_file(edition, FileRole.CONTENT)
     if content is None:
         return ""
-    if edition.state == EditionState.DRAFT:  # Its stored book may be out of date, which that page says.
+    # A draft's stored book may be out of date, and this page warns of that.
+    if edition.state == EditionState.DRAFT:
         return url_for("papers.show", cycle=cycle, unit=unit, file_id=content.id)
     form = AnnualPaper.BOOK if document.is_action_plan else BookFormat.PDF
     return url_for("papers.download", cycle=cycle, unit=unit, file_id=content.id, form=form, show=1)

@@ -1,4 +1,4 @@
-"""Assembles the page of a plan: what is known of it, in the words of the person who looks at it."""
+"""Assembles and renders the page of a plan for one user."""
 
 from __future__ import annotations
 
@@ -98,17 +98,17 @@ MOST_HAPPENINGS = 200
 
 @dataclass(frozen=True, slots=True)
 class Closing:
-    """What was typed to close a remark; kept when it is refused."""
+    """The values entered to close a remark, which the form shows again after an error."""
 
     observation: int
     edition: str = ""
     proof: str = ""
-    carries: bool = False  # it was to be carried on instead
+    carries: bool = False  # The user chose to carry the remark forward instead of closing it.
 
 
 @dataclass(frozen=True, slots=True)
 class LiesWith:
-    """An edition on which somebody of its own unit is about to decide."""
+    """An edition that awaits a decision in the plan's own unit, with the step and the person who decides."""
 
     edition: int
     step: str
@@ -123,8 +123,8 @@ class PlanView:
         session, people, capacity = read.session, directory(), user.actor.capacity
         hides_drafts = is_kept_from_drafts(user, document)
         self._whole = PlanPage(session, document, now=read.now, working_days=people.working_days)
-        editions_in_hand = partial(in_hand, read, user, document)
-        self.page = read_by(session, document, self._whole, capacity, editions_in_hand, hides_drafts=hides_drafts)
+        find_task_editions = partial(in_hand, read, user, document)
+        self.page = read_by(session, document, self._whole, capacity, find_task_editions, hides_drafts=hides_drafts)
         self.now = read.now
         self.may_draft = may_draft(user, document)
         self.may_see_readers = may_see_readers(user, document)
@@ -137,42 +137,45 @@ class PlanView:
 
     @lazy_property
     def submissions(self) -> list[HandedIn]:
-        """Each time that the plan was handed in, with the number of its letter as it is printed."""
+        """The plan's submissions, each with the number of its letter as printed."""
         session, document = self._read.session, self._document
         return [
-            replace(sent, letter=printed_number(session, document, LetterKind.SUBMISSION, sent.letter, sent.at))
-            for sent in handed_in(self._read, self.page)
+            replace(
+                submission,
+                letter=printed_number(session, document, LetterKind.SUBMISSION, submission.letter, submission.at),
+            )
+            for submission in handed_in(self._read, self.page)
         ]
 
     @lazy_property
     def waits(self) -> list[Wait]:
-        """What the plan waits for, the most urgent first."""
+        """The steps that the plan is waiting for, the most urgent first."""
         return _waits(self._read, self._user, self._document, self.page)
 
     @lazy_property
     def sentence(self) -> str:
-        """The sentence that says where the plan stands."""
+        """The sentence that describes the plan's status."""
         return sentence_of(self.page, self.waits, now=self.now)
 
     @lazy_property
     def dates(self) -> tuple[DueView, ...]:
-        """The dates of the cycle's calendar as they hold for this unit."""
+        """The dates of the cycle's calendar as they apply to this unit."""
         document = self._document
         return as_read(self._read, document, calendar_of(self._read.session, document.cycle_id, document.unit))
 
     @lazy_property
     def parts(self) -> list[Part]:
-        """The parts of the page that have an address of their own."""
+        """The parts of the page that have their own URL."""
         return parts_of(self.page, len(self.waits))
 
     @lazy_property
     def hides_editions(self) -> bool:
-        """Whether some editions are not for this reader yet."""
+        """Whether the plan has editions that this user may not read yet."""
         return len(self.page.editions) < len(self._whole.editions)
 
     @lazy_property
     def may_copy(self) -> bool:
-        """Whether no draft is begun, and the user can begin one as a copy of an edition."""
+        """Whether there is no draft yet and the user can start one by copying an edition."""
         return self.may_draft and _has_model(self._read, self._document, self.page)
 
     @lazy_property
@@ -182,35 +185,35 @@ class PlanView:
 
     @lazy_property
     def uploaders(self) -> NamesThen:
-        """The names of those who uploaded its files, for lists that need no other name."""
+        """The names of the people who uploaded the plan's files, for lists that need no other names."""
         files = [*self.page.files, *(file for edition in self.page.editions for file in edition.files)]
         return directory().names_then(self._read.session, sorted({file.uploaded_by for file in files}))
 
     @lazy_property
     def lies_with(self) -> LiesWith | None:
-        """Who is about to decide on an edition. Only those who write the plan are told."""
+        """The pending decision on an edition. Only the plan's planners see it."""
         return _lies_with(self._read, _tasks_of(self._read, self._document)) if self.may_draft else None
 
     @lazy_property
     def is_answering(self) -> bool:
-        """Whether the writers answer a body that will then see the same edition again."""
+        """Whether the planners are answering a body that will then review the same edition again."""
         return self.may_draft and is_answering(self._read.session, self._document)
 
     def sent_without(self, edition: int) -> list[SendingView]:
-        """Return where an edition went on without files, with the reason."""
+        """Return the submissions of an edition that lacked required files, with their reasons."""
         return sent_without(self.page.sendings, edition)
 
     def unsigned_without(self, edition: EditionView) -> tuple[FileRole, ...]:
-        """Return the papers without which an edition went on unsigned."""
+        """Return the required files that an edition lacks, if its signature was skipped."""
         return edition.missing if went_unsigned(self.page.decisions, edition.number) else ()
 
     def usual_upload(self, step: str = "") -> Wanted:
-        """Return what the upload proposes, beside the task of a step or on the plan's page."""
+        """Return the defaults of the upload form, for a step's task page or for the plan's page."""
         return Wanted(FileRole.ATTACHMENT if self.is_answering else usual_kind(self.page, step), step=step)
 
     @lazy_property
     def next_step(self) -> Wait | None:
-        """The most urgent step of the main line."""
+        """The most urgent step on the main path of the process."""
         return next(iter(headline_waits(self.waits)), None)
 
     @property
@@ -220,7 +223,7 @@ class PlanView:
 
     @property
     def phases(self) -> list[Phase]:
-        """The main line's stages, shortened."""
+        """The stages of the main path, condensed into phases."""
         return phases_of(self.page.stages, self.page.summary.level, self.current_stage)
 
     @staticmethod
@@ -236,20 +239,21 @@ class PlanView:
 
     @property
     def other_waits(self) -> list[Wait]:
-        """What the plan waits for besides what `sentence` names."""
-        return [one for one in self.waits if one not in headline_waits(self.waits)]
+        """The pending steps that `sentence` does not name."""
+        return [wait for wait in self.waits if wait not in headline_waits(self.waits)]
 
     @property
     def newest_content(self) -> int | None:
         """The ID of the content file in the first listed edition that has one."""
         return next(
-            (file.id for one in self.listed_editions for file in one.files if file.role == FileRole.CONTENT), None
+            (file.id for edition in self.listed_editions for file in edition.files if file.role == FileRole.CONTENT),
+            None,
         )
 
     @property
     def takes_data(self) -> bool:
         """Whether an office that was asked for data can still send it."""
-        return any(one.element_id == "return_data" and one.state == StepState.OPEN for one in self.page.steps)
+        return any(step.element_id == "return_data" and step.state == StepState.OPEN for step in self.page.steps)
 
     @property
     def open_observations(self) -> list[ObservationView]:
@@ -263,22 +267,24 @@ class PlanView:
 
     @property
     def is_out_of_hand(self) -> bool:
-        """Whether the plan has left its writers, so that a draft is none that anybody waits for."""
+        """Whether the plan is submitted, approved or closed, so that nobody is waiting for a draft."""
         return self.is_closed or self.page.summary.state in (DocumentState.SUBMITTED, DocumentState.APPROVED)
 
     @property
     def sent_first(self) -> list[EditionView]:
-        """The editions to choose from; a draft that was not sent stands last once the plan has left its writers."""
-        return sorted(self.page.editions, key=lambda one: self.is_out_of_hand and one.state == EditionState.DRAFT)
+        """The editions to choose from. After the plan is submitted or closed, an unsent draft comes last."""
+        return sorted(
+            self.page.editions, key=lambda edition: self.is_out_of_hand and edition.state == EditionState.DRAFT
+        )
 
     @property
     def listed_editions(self) -> Sequence[EditionView]:
-        """The editions, newest first; what was handed in is first, but for those who can still write the plan."""
+        """The editions, newest first. Users who cannot edit the plan get the order of `sent_first`."""
         return self.sent_first if self.is_closed or not self.may_draft else self.page.editions
 
     @property
     def at_the_centre(self) -> AtTheCentre | None:
-        """What those who write the plan are told of a draft that they have begun after the submission."""
+        """The notice for planners who have started a new draft after the submission."""
         return at_the_centre(self.page) if self.may_draft else None
 
     @property
@@ -291,25 +297,25 @@ class PlanView:
 
     @lazy_property
     def current_stage(self) -> str:
-        """The code of the stage that is shown large; empty before the first and after the last."""
+        """The code of the highlighted stage. It is empty before the first stage and after the last."""
         current = [stage.code for stage in self.page.stages if stage.state is StageState.CURRENT]
         if self.next_step and self.next_step.stage in current:
             return self.next_step.stage
-        side = {wait.stage for wait in self.waits if wait.is_side}
-        return next((code for code in reversed(current) if code not in side), "")
+        side_stages = {wait.stage for wait in self.waits if wait.is_side}
+        return next((code for code in reversed(current) if code not in side_stages), "")
 
 
 def visible_document(read: Reading, user: SignedIn, plan_key: str) -> Document:
     """Return a plan that this person may see in the present capacity, or that was sent to an open task of theirs.
 
     Raises:
-        PlanNotFound: There is none, or it belongs to others; both are told alike.
+        PlanNotFound: The plan does not exist or the user may not see it. Both cases look the same.
     """
     return visible(read, user, get_document(read.session, plan_key))
 
 
 def visible(read: Reading, user: SignedIn, document: Document) -> Document:
-    """Return the same of a plan that is at hand."""
+    """Return an already loaded plan if the user may see it, or raise `PlanNotFound`."""
     if not (sees_document(read.session, sight_of(user), document) or in_hand(read, user, document)):
         key = document.plan_key
         raise PlanNotFound(f"Expected a plan {key!r} that this person sees, but it is another's.", plan=key)
@@ -317,7 +323,7 @@ def visible(read: Reading, user: SignedIn, document: Document) -> Document:
 
 
 def in_hand(read: Reading, user: SignedIn, document: Document) -> frozenset[int]:
-    """Return the numbers of the editions that lie before this person's open tasks of a plan."""
+    """Return the numbers of the editions that the user's open tasks of a plan are about."""
     return _in_hand(read.session, read, document, user.person_id, user.actor.groups)
 
 
@@ -325,9 +331,9 @@ def in_hand(read: Reading, user: SignedIn, document: Document) -> frozenset[int]
 def _in_hand(
     session: Session, read: Reading, document: Document, person: str, groups: frozenset[str]
 ) -> frozenset[int]:
-    own = (read.tasks.get(task.id) for task in _tasks_of(read, document) if task.is_offered_to(person, groups))
-    named = (editions_before(session, task).get(document.plan_key) for task in own)
-    return frozenset(number for number in named if number is not None)
+    user_tasks = (read.tasks.get(task.id) for task in _tasks_of(read, document) if task.is_offered_to(person, groups))
+    edition_numbers = (editions_before(session, task).get(document.plan_key) for task in user_tasks)
+    return frozenset(number for number in edition_numbers if number is not None)
 
 
 def _tasks_of(read: Reading, document: Document) -> list[Task]:
@@ -340,47 +346,52 @@ def _open_tasks(_session: Session, read: Reading, plan_key: str) -> list[Task]:
 
 
 def may_draft(user: SignedIn, document: Document) -> bool:
-    """Tell whether this person keeps the files and answers the remarks of a plan."""
+    """Return whether the user may manage a plan's files and answer its remarks."""
     return drafts_for(user.actor.groups, document.level, document.unit)
 
 
 def is_kept_from_drafts(user: SignedIn, document: Document) -> bool:
-    """Tell whether somebody acts as the head of a plan's unit, in an installation where heads read no working copy."""
+    """Return whether the user heads the plan's unit and the settings hide working copies from heads."""
     role, unit = split_group(user.actor.capacity.partition("#")[0])
     return not composition().settings.governor_reads_drafts and unit == document.unit and role in _HEADS
 
 
 def may_see_readers(user: SignedIn, document: Document) -> bool:
-    """Tell whether somebody answers for who reads the files of a plan."""
-    watches = reader_of(user.actor.capacity, document) is Reader.WATCHER
-    return may_draft(user, document) or watches or is_head_of(user.actor.groups, document.unit)
+    """Return whether the user may see who has read the files of a plan."""
+    is_watcher = reader_of(user.actor.capacity, document) is Reader.WATCHER
+    return may_draft(user, document) or is_watcher or is_head_of(user.actor.groups, document.unit)
 
 
 def sent_as(read: Reading, sending: SendingView) -> str:
-    """Return the posts in which somebody has sent an edition on."""
+    """Return the titles of the positions in which a person submitted an edition."""
     return " ".join(signature_of(read.session, sending.actor, sending.capacity, sending.at).posts)
 
 
 def _waits(read: Reading, user: SignedIn, document: Document, page: PlanPage) -> list[Wait]:
-    def days(start: dt.datetime, end: dt.datetime) -> int:
+    """Return the steps that a plan is waiting for, the most urgent first."""
+
+    def count_working_days(start: dt.datetime, end: dt.datetime) -> int:
         return directory().working_days(read.session, start, end, document.unit)
 
     tasks = _tasks_of(read, document)
-    doable = {task.id for task in tasks if task.is_offered_to(user.person_id, user.actor.groups)}
+    user_task_ids = {task.id for task in tasks if task.is_offered_to(user.person_id, user.actor.groups)}
     members = (f"province_strategy@{row.province}" for row in page.inputs)
     awaited = [step.groups for step in page.waiting] + [pending.groups for pending in page.pending]
     read_positions(read, set(members).union(*awaited))
-    asked = cache(lambda group: waited_for(read, group, tasks))  # says which position is vacant, and who acts
-    named = [task for task in tasks if task.assignee and not hides_giver(task)]
-    # One task stands for all those of its step, which may be more than `tasks` holds.
+    # Also names vacancies and substitutes.
+    describe_group = cache(lambda group: waited_for(read, group, tasks))
+    assigned_tasks = [task for task in tasks if task.assignee and not hides_giver(task)]
+    # `tasks` is limited in length, so load tasks for any step that it misses. One task represents its step.
     listed = {(task.process_id, task.element_id) for task in tasks}
     unlisted = [step.task_id for step in page.waiting if (step.process_id, step.element_id) not in listed]
     examples = [*tasks, *(read.tasks.named(unlisted).values() if unlisted else ())]
     side_ids = side_task_ids(read, examples)
     side_steps = {(task.process_id, task.element_id) for task in examples if task.id in side_ids}
     side_steps |= _early_closings(page, read.now)
-    onlooker = Onlooker(read.now, asked, days, _holders(read, named), doable, side_steps)
-    return pressing_first([*waits_of(page.waiting, onlooker), *owed_waits(page, onlooker)], onlooker.now)
+    context = Onlooker(
+        read.now, describe_group, count_working_days, _holders(read, assigned_tasks), user_task_ids, side_steps
+    )
+    return pressing_first([*waits_of(page.waiting, context), *owed_waits(page, context)], context.now)
 
 
 def render_page(
@@ -394,38 +405,45 @@ def render_page(
     closing: Closing | None = None,
     problems: Sequence[UploadProblem] = (),
 ) -> str:
-    """Return the page with none, one or all of its parts; what was refused is shown with what is wrong."""
+    """Render the page with none, one or all of its parts. Rejected input is shown with its errors."""
     edition = shown_edition(read.session, document, view.page, is_sent=view.is_out_of_hand)
-    of_edition = edition_values(read.session, document, edition, with_trends=document.is_registered or tab in {"", ALL})
+    edition_context = edition_values(
+        read.session, document, edition, with_trends=document.is_registered or tab in {"", ALL}
+    )
     if document.is_registered:
-        return render_template("registration/plan.html", document=document, view=view, problems=problems, **of_edition)
+        return render_template(
+            "registration/plan.html", document=document, view=view, problems=problems, **edition_context
+        )
     sections = {part.code: part.section for part in view.parts} | {code: code for code in CONTENT_TABS}
-    shown = [entry for entry in view.parts if tab in (ALL, entry.code)]
-    codes = {entry.code for entry in shown}
+    shown_parts = [part for part in view.parts if tab in (ALL, part.code)]
+    codes = {part.code for part in shown_parts}
     is_overview = sections.get(tab, "overview") == "overview"
-    runs = runs_of(read, document) if "diagram" in codes else []
+    instances = runs_of(read, document) if "diagram" in codes else []
     circulars = circulars_to(read, view.page.summary.instance_id) if document.submitted_at else ()
-    happenings = []
+    events = []
     if "history" in codes:
         answers = said_in_steps(read, view.page)
-        away = substitutions(read, [step.task_id for step in view.page.steps])
+        absent_colleagues = substitutions(read, [step.task_id for step in view.page.steps])
         checks = checks_of(read, [document.plan_key])[document.plan_key]
         reader = reader_of(current_user.actor.capacity, document)
-        if lines := told_by_runs(read, document, view.page, reader):  # the register names nobody of them
-            more = directory().names_then(read.session, sorted({one.actor for one in lines}))
-            view.names = NamesThen({**view.names.people, **more.people})
-        happenings = history_of(
+        # `view.names` lacks these actors.
+        if instance_events := told_by_runs(read, document, view.page, reader):
+            actor_names = directory().names_then(read.session, sorted({event.actor for event in instance_events}))
+            view.names = NamesThen({**view.names.people, **actor_names.people})
+        events = history_of(
             view.page,
             view.dates,
             view.submissions,
             circulars,
             answers,
-            substitutions=away,
+            substitutions=absent_colleagues,
             checks=checks,
-            of_runs=lines,
+            of_runs=instance_events,
         )
-    findings = findings_of(read, document, view.page) if "data" in codes else None
-    happenings, findings, objection = as_read(read, document, (happenings, findings, open_objection(read, view.page)))
+    analysis_results = findings_of(read, document, view.page) if "data" in codes else None
+    events, analysis_results, objection = as_read(
+        read, document, (events, analysis_results, open_objection(read, view.page))
+    )
     return render_template(
         "plans/plan.html",
         document=document,
@@ -442,16 +460,16 @@ def render_page(
         else None,
         next_action=next_action(read, document, view.page, view.next_step) if view.is_own and view.next_step else None,
         unnumbered=list(unnumbered_letters(view.page)) if view.may_draft else [],
-        shown=shown,
-        happenings=happenings,
+        shown=shown_parts,
+        happenings=events,
         most=MOST_HAPPENINGS,
         sent_files=sent_to(read.session, document, current_user.actor) if "data" in codes else [],
-        findings=findings,
+        findings=analysis_results,
         own_input=input_from(read.session, document) if "dates" in codes else None,
-        runs=runs,
+        runs=instances,
         stuck=stuck_notice(read, document, has_tasks=bool(view.waits)),
         repair_url=repair_url(read, document),
-        run=chosen_run(runs, run),
+        run=chosen_run(instances, run),
         limit=composition().settings.upload_limit,
         wanted=wanted or view.usual_upload(),
         closing=closing or Closing(0),
@@ -459,7 +477,7 @@ def render_page(
         told="",
         beside=False,
         back="",
-        **of_edition,
+        **edition_context,
         **(
             outlook_values(read, document, is_kept=view.page.is_kept, with_pace="dates" in codes) if is_overview else {}
         ),
@@ -475,6 +493,7 @@ def _early_closings(page: PlanPage, now: dt.datetime) -> set[tuple[str, str]]:
 
 
 def _has_model(read: Reading, document: Document, page: PlanPage) -> bool:
+    """Return whether a new draft can be started as a copy of an existing edition."""
     if document.state in FINAL_STATES:
         return False
     if page.editions:
@@ -483,31 +502,33 @@ def _has_model(read: Reading, document: Document, page: PlanPage) -> bool:
 
 
 def _lies_with(read: Reading, tasks: Iterable[Task]) -> LiesWith | None:
-    task = next((one for one in tasks if one.element_id in DECIDING and one.ended_at is None), None)
+    task = next((task for task in tasks if task.element_id in DECIDING and task.ended_at is None), None)
     edition = number(read.tasks.get(task.id).variables, "edition") if task is not None else None
     if task is None or edition is None or (task.process_id, task.element_id) == RESOLVING:
         return None
     groups = task.candidate_groups
-    asked = waited_for(read, groups[0], [task]) if len(groups) == 1 else whom(read, groups)
-    return LiesWith(edition, translated(task.name), _holders(read, [task]).get(task.id) or asked)
+    group_title = waited_for(read, groups[0], [task]) if len(groups) == 1 else whom(read, groups)
+    return LiesWith(edition, translated(task.name), _holders(read, [task]).get(task.id) or group_title)
 
 
 def _holders(read: Reading, tasks: Iterable[Task]) -> dict[str, str]:
-    held = {task.id: task.assignee for task in tasks if task.assignee}
-    names = directory().names_of(read.session, sorted(set(held.values())))
-    return {task: names[person] for task, person in held.items() if person in names}
+    """Return the name of each task's assignee, by task ID."""
+    assignees = {task.id: task.assignee for task in tasks if task.assignee}
+    names = directory().names_of(read.session, sorted(set(assignees.values())))
+    return {task_id: names[person] for task_id, person in assignees.items() if person in names}
 
 
 def _people(page: PlanPage, dates: Iterable[DueView]) -> Collection[str]:
+    """Return the IDs of all people who have acted on a plan."""
     files = [*page.files, *(file for edition in page.editions for file in edition.files)]
-    named: Iterable[str | None] = (
+    person_ids: Iterable[str | None] = (
         *(step.actor for step in page.steps),
         *(edition.created_by for edition in page.editions),
         *(file.uploaded_by for file in files),
-        *(moved.actor for due in dates for moved in due.reissues),
+        *(change.actor for due in dates for change in due.reissues),
         *(sending.actor for sending in page.sendings),
         *(decision.actor for decision in page.decisions),
-        *(person for one in page.left_out for person in one.people),
+        *(person for skip in page.left_out for person in skip.people),
         *(remark.closed_by for remark in page.observations),
     )
-    return sorted({person for person in named if person})
+    return sorted({person for person in person_ids if person})

@@ -1,4 +1,4 @@
-"""The processes that work for a plan: its own and those it called, each with where it stands and what it has passed."""
+"""Lists a plan's process instance and the instances that it called, with their progress."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ MOST_RUNS = 50
 
 
 class Run:
-    """One process instance, as its diagram and its list of steps show it. Only the chosen one reads its position."""
+    """A process instance, for its diagram and list of steps. Its position is read only when needed."""
 
     def __init__(self, read: Reading, instance: Instance) -> None:
         self._read, self._instance = read, instance
@@ -31,7 +31,7 @@ class Run:
 
     @lazy_property
     def standing(self) -> Standing:
-        """Where the instance stands, and what it has done or skipped."""
+        """The instance's current position, and the steps that it has completed or skipped."""
         return standing_of(self._read, self.id)
 
     @property
@@ -46,24 +46,30 @@ class Run:
 
 
 def runs_of(read: Reading, document: Document) -> list[Run]:
-    """Return the plan's own process first, then those it called, the newest first; none before it has begun."""
+    """Return the plan's instance, then the instances that it called, newest first.
+
+    The list is empty if the plan has not started.
+    """
     if document.process_instance_id is None:
         return []
-    own_id = str(document.process_instance_id)
-    instances = (*read.instances.get_many([own_id]).values(), *read.instances.find(parent_id=own_id, limit=MOST_RUNS))
+    plan_instance_id = str(document.process_instance_id)
+    instances = (
+        *read.instances.get_many([plan_instance_id]).values(),
+        *read.instances.find(parent_id=plan_instance_id, limit=MOST_RUNS),
+    )
     return [Run(read, instance) for instance in instances]
 
 
-def chosen_run(runs: Sequence[Run], wanted: str) -> Run | None:
-    """Return the run that the address names, else the plan's own."""
-    return next((run for run in runs if run.id == wanted), runs[0] if runs else None)
+def chosen_run(instances: Sequence[Run], instance_id: str) -> Run | None:
+    """Return the instance with the requested ID, or else the plan's own instance."""
+    return next((instance for instance in instances if instance.id == instance_id), instances[0] if instances else None)
 
 
 def repair_url(read: Reading, document: Document) -> str:
-    """Return where the reader puts a plan right; empty for whoever may not, and where its process is not under way."""
+    """Return the URL for repairing a plan, or "" if the user may not or the instance is not active."""
     if document.process_instance_id is None or not opens("processes.repair"):
         return ""
-    # The national review starts the review by letter, so the plan's own run has no link to it.
-    letters = read.tasks.find(TaskFilter(business_key=document.plan_key, element_id=RECORD_LETTER[1]), limit=1)
-    run = read.instances.get(letters[0].instance_id if letters else str(document.process_instance_id))
-    return url_for("processes.repair", instance_id=run.id) if run.state is InstanceState.ACTIVE else ""
+    # The national review starts the review by letter, so the plan's own instance has no link to it.
+    letter_tasks = read.tasks.find(TaskFilter(business_key=document.plan_key, element_id=RECORD_LETTER[1]), limit=1)
+    instance = read.instances.get(letter_tasks[0].instance_id if letter_tasks else str(document.process_instance_id))
+    return url_for("processes.repair", instance_id=instance.id) if instance.state is InstanceState.ACTIVE else ""

@@ -1,4 +1,4 @@
-"""How a unit has answered a rejection or a postponement, and what it has said with other steps, in words."""
+"""Reads a unit's answers to rejections and postponements, and its comments on other steps."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from workflows.plans.states import NATIONAL, DocumentState
 
 @dataclass(frozen=True, slots=True)
 class Objection:
-    """Which body a unit has asked to look at its rejection again, when, and why."""
+    """A unit's request that a body reconsider its rejection."""
 
     body: str
     at: dt.datetime
@@ -26,21 +26,30 @@ class Objection:
 
 def open_objection(read: Reading, page: PlanPage) -> Objection | None:
     """Return the objection on which no body has decided yet."""
-    last, plan = last_word(page.decisions, NATIONAL), page.summary
-    if last is None or last.outcome != Outcome.REJECT or plan.state != DocumentState.SUBMITTED or not plan.instance_id:
+    last_decision, plan = last_word(page.decisions, NATIONAL), page.summary
+    if (
+        last_decision is None
+        or last_decision.outcome != Outcome.REJECT
+        or plan.state != DocumentState.SUBMITTED
+        or not plan.instance_id
+    ):
         return None
     answer = answer_to_rejection(read, plan.instance_id)
     if answer is None or answer.details.get("outcome") != Outcome.OBJECT:
         return None
-    return Objection(last.body, answer.at, str(answer.details.get("comment") or ""))
+    return Objection(last_decision.body, answer.at, str(answer.details.get("comment") or ""))
 
 
 def said_in_steps(read: Reading, page: PlanPage) -> dict[str, tuple[str, str]]:
-    """Return by task the word and the reason of each answer, and the comment with which another step was done."""
-    run = page.summary.instance_id
-    said = {}
-    for one in reversed(done_in(read, run) if run is not None else ()):  # what was done again says the later
-        comment = one.details.get("comment") or text(mapping(one.details.get("variables")), "comment")
-        word = labels.outcome_word(one.details) if one.element_id in ANSWERS else ""
-        said[str(one.details.get("task"))] = (word, str(comment))
-    return said
+    """Return the outcome label and the comment of each completed task, by task ID.
+
+    Only answers to a rejection or postponement have a label.
+    """
+    instance_id = page.summary.instance_id
+    answers = {}
+    # The latest completion wins.
+    for entry in reversed(done_in(read, instance_id) if instance_id is not None else ()):
+        comment = entry.details.get("comment") or text(mapping(entry.details.get("variables")), "comment")
+        outcome_label = labels.outcome_word(entry.details) if entry.element_id in ANSWERS else ""
+        answers[str(entry.details.get("task"))] = (outcome_label, str(comment))
+    return answers

@@ -1,4 +1,4 @@
-"""Where a plan stands, in one sentence: what is waited for, from whom, since when, until when."""
+"""Describes a plan's status in one sentence: the pending step, who has it, its age and its due date."""
 
 from __future__ import annotations
 
@@ -21,65 +21,65 @@ from workflows.plans.states import DocumentState, InputState
 from workflows.plans.tracking.plan_status import INTAKE, REVIEW, WINDOW
 
 DaysBetween = Callable[[dt.datetime, dt.datetime], int]
-"""Working days after the day of one moment up to that of a later one."""
+"""Counts the working days after the day of one moment, up to the day of a later one."""
 
 TitleOf = Callable[[str], str]
-"""A candidate group in words."""
+"""Returns the display name of a candidate group."""
 
 
 @dataclass(frozen=True, slots=True)
 class Wait:
-    """One thing that is waited for; the same step of several offices is one."""
+    """A step that a plan is waiting for. The tasks of several offices at the same step are combined."""
 
     stage: str
     name: str
     groups: tuple[str, ...]
     whom: tuple[str, ...]
-    holder: str  # who has taken it; empty while nobody has, or several hold it
+    holder: str  # The assignee's name. It is empty if there is none or the step has several tasks.
     since: dt.datetime
     due: dt.datetime | None
     waited_days: int
     late_days: int
     left_days: int
-    task_id: str  # the task, when the person may do it; else empty
-    clock_of: str = ""  # the task whose due date this is
-    is_side: bool = False  # the plan goes on without it
+    task_id: str  # The ID of a task that the user may complete, or empty.
+    clock_of: str = ""  # The ID of the task to which `due` belongs.
+    is_side: bool = False  # Whether the plan can continue without this step.
 
     @property
     def came_late(self) -> bool:
-        """Tell whether its date had passed before it came; then `late_days` are those since it came."""
+        """Whether the task was already overdue on arrival. If so, `late_days` counts from its arrival."""
         return came_late(self.due, self.since)
 
     @property
     def is_late(self) -> bool:
-        """Whether it arrived in time and is now at least one working day overdue."""
+        """Whether the task arrived in time and is now at least one working day overdue."""
         return bool(self.late_days) and not self.came_late
 
 
 @dataclass(frozen=True, slots=True)
 class Onlooker:
-    """What is known of the person who looks: the time, names, working days, and what is theirs to do."""
+    """The time, names and calendar that are needed to describe pending steps to one user."""
 
     now: dt.datetime
     title_of: TitleOf
     days: DaysBetween
-    holders: Mapping[str, str]  # name by task
-    doable: Collection[str]  # the tasks that are theirs to do
-    side_steps: Collection[tuple[str, str]] = ()  # by process and element
+    holders: Mapping[str, str]  # The assignees' names by task ID.
+    doable: Collection[str]  # The IDs of the tasks that the user may complete.
+    side_steps: Collection[tuple[str, str]] = ()  # Pairs of process ID and element ID.
 
 
-def waits_of(steps: Sequence[StepView], onlooker: Onlooker) -> list[Wait]:
-    """Return what is waited for, the most pressing first."""
-    together: dict[tuple[str, str], list[StepView]] = {}
+def waits_of(steps: Sequence[StepView], context: Onlooker) -> list[Wait]:
+    """Group open tasks into one wait for each step, the most urgent first."""
+    tasks_by_step: dict[tuple[str, str], list[StepView]] = {}
     for step in steps:
-        together.setdefault((step.process_id, step.element_id), []).append(step)
-    return pressing_first((_wait(same, onlooker) for same in together.values()), onlooker.now)
+        tasks_by_step.setdefault((step.process_id, step.element_id), []).append(step)
+    return pressing_first((_wait(step_tasks, context) for step_tasks in tasks_by_step.values()), context.now)
 
 
-def owed_waits(page: PlanPage, onlooker: Onlooker) -> Iterator[Wait]:
-    """Yield what a plan waits for by tasks that are not its own: a national body, the members that owe their input."""
-    owing = (row for row in page.inputs if row.received_at is None or row.state == InputState.OFFERED)
-    members = tuple(f"province_strategy@{row.province}" for row in owing)
+def owed_waits(page: PlanPage, context: Onlooker) -> Iterator[Wait]:
+    """Yield the waits outside a plan's own tasks, such as for a national body or for members' input."""
+    owing = (member for member in page.inputs if member.received_at is None or member.state == InputState.OFFERED)
+    members = tuple(f"province_strategy@{member.province}" for member in owing)
     for pending in page.pending:
         groups, since = members if pending.step == INTAKE else pending.groups, pending.counted_from
         if pending.step == WINDOW or (pending.step and groups):
@@ -87,13 +87,13 @@ def owed_waits(page: PlanPage, onlooker: Onlooker) -> Iterator[Wait]:
                 stage=pending.stage,
                 name=labels.pending_words(pending),
                 groups=groups,
-                whom=tuple(onlooker.title_of(group) for group in groups),
+                whom=tuple(context.title_of(group) for group in groups),
                 holder="",
                 since=pending.since,
                 due=pending.due,
-                waited_days=onlooker.days(pending.since, onlooker.now),
-                late_days=onlooker.days(since, onlooker.now) if since else 0,
-                left_days=onlooker.days(onlooker.now, since) if since else 0,
+                waited_days=context.days(pending.since, context.now),
+                late_days=context.days(since, context.now) if since else 0,
+                left_days=context.days(context.now, since) if since else 0,
                 task_id="",
             )
 
@@ -104,20 +104,23 @@ def pressing_first(waits: Iterable[Wait], now: dt.datetime) -> list[Wait]:
 
 
 def headline_waits(waits: Sequence[Wait]) -> list[Wait]:
-    """Return the main line's most urgent wait. During the review, both the unit and a national body can have one."""
+    """Return the main path's most urgent wait.
+
+    During the review, both the unit and a national body can have one.
+    """
     waits = [wait for wait in waits if not wait.is_side]
-    return [*waits[:1], *(one for one in waits[1:] if one.stage == REVIEW == waits[0].stage)]
+    return [*waits[:1], *(wait for wait in waits[1:] if wait.stage == REVIEW == waits[0].stage)]
 
 
 def sentence_of(page: PlanPage, waits: Sequence[Wait], *, now: dt.datetime) -> str:
-    """Return the sentence that answers where the plan stands."""
+    """Return the sentence that describes the plan's status."""
     if headline_waits(waits):
-        waiting = " ".join(sentence_of_wait(one, now=now) for one in headline_waits(waits))
+        waiting = " ".join(sentence_of_wait(wait, now=now) for wait in headline_waits(waits))
         cabinet = last_word(page.decisions, {Body.CABINET}) if page.summary.awaits_circular else None
         if cabinet is None or not cabinet.consents:
             return waiting
-        if instead := decision_skipped_by(cabinet):
-            return f"{labels.label(labels.BODIES, cabinet.body)}: {instead} · {waiting}"
+        if skip_note := decision_skipped_by(cabinet):
+            return f"{labels.label(labels.BODIES, cabinet.body)}: {skip_note} · {waiting}"
         return str(
             _("Cabinet has resolved: %(word)s. %(waiting)s", word=labels.decision_word(cabinet), waiting=waiting)
         )
@@ -125,45 +128,49 @@ def sentence_of(page: PlanPage, waits: Sequence[Wait], *, now: dt.datetime) -> s
 
 
 def _sentence_at_rest(page: PlanPage) -> str:
-    """Say where a plan stands that waits for nobody."""
+    """Describe the status of a plan that is not waiting for anybody."""
     if rejection := next((stage.rejection for stage in page.stages if stage.rejection), None):
-        said = {"body": labels.label(labels.BODIES, rejection.body), "date": long_date(rejection.day)}
-        ended = _("%(body)s did not approve the plan on %(date)s; it has ended in this cycle.", **said)
-        return labels.closed_up(ended, rejection.body)
-    state, handed_in = page.summary.state, long_date(page.sent_at)
-    last = {DocumentState.ANNOUNCED: "announce", DocumentState.UNCHANGED: "sign_unchanged"}.get(DocumentState(state))
-    if skipped := next((one for one in page.left_out if one.element_id == last), None):
+        placeholders = {"body": labels.label(labels.BODIES, rejection.body), "date": long_date(rejection.day)}
+        sentence = _("%(body)s did not approve the plan on %(date)s; it has ended in this cycle.", **placeholders)
+        return labels.closed_up(sentence, rejection.body)
+    state, submitted_on = page.summary.state, long_date(page.sent_at)
+    final_step_id = {DocumentState.ANNOUNCED: "announce", DocumentState.UNCHANGED: "sign_unchanged"}.get(
+        DocumentState(state)
+    )
+    if skipped := next((skip for skip in page.left_out if skip.element_id == final_step_id), None):
         standing = labels.label(labels.PLAN_STANDINGS, page.summary.standing)
         return f"{standing} · {translated(skipped.name)}: {skipped_by(skipped)}"
     if page.summary.has_skipped_review and page.announced_on:
         return str(_("Published on %(date)s, although a review step was skipped.", date=long_date(page.announced_on)))
-    ends: dict[str, str] = {
+    sentences_by_state: dict[str, str] = {
         DocumentState.PLANNED: _("Not started yet."),
-        DocumentState.SUBMITTED: _("Handed in on %(date)s; waiting for the national review.", date=handed_in),
+        DocumentState.SUBMITTED: _("Handed in on %(date)s; waiting for the national review.", date=submitted_on),
         DocumentState.ANNOUNCED: _("In force: published on %(date)s.", date=long_date(page.announced_on)),
         DocumentState.UNCHANGED: _(
-            "The plan in force stays as it is in this cycle; this was reported on %(date)s.", date=handed_in
+            "The plan in force stays as it is in this cycle; this was reported on %(date)s.", date=submitted_on
         ),
         DocumentState.REJECTED: _("Not approved; the reasons are in the history."),
     }
-    return ends.get(state) or _(
+    return sentences_by_state.get(state) or _(
         "The plan is %(state)s.", state=labels.label(labels.PLAN_STANDINGS, page.summary.standing)
     )
 
 
 def sentence_of_wait(wait: Wait, *, now: dt.datetime) -> str:
-    """Return “waiting for x by y, for n working days, due tomorrow”."""
+    """Return a sentence such as “Waiting for X by Y, for 3 working days, due tomorrow”."""
     if len(wait.whom) > 1:
-        what = ngettext(
-            "Waiting for “%(step)s” by %(num)d office", "Waiting for “%(step)s” by %(num)d offices", len(wait.whom),
+        subject = ngettext(
+            "Waiting for “%(step)s” by %(num)d office",
+            "Waiting for “%(step)s” by %(num)d offices",
+            len(wait.whom),
             step=wait.name,
-        )  # fmt: skip
+        )
     elif wait.whom:
-        what = _("Waiting for “%(step)s” by %(whom)s", step=wait.name, whom=wait.whom[0])
+        subject = _("Waiting for “%(step)s” by %(whom)s", step=wait.name, whom=wait.whom[0])
     else:
-        what = _("Waiting for “%(step)s”", step=wait.name)
+        subject = _("Waiting for “%(step)s”", step=wait.name)
     since = waited_words(wait.since, wait.waited_days, now)
-    return str(_("%(what)s, %(since)s, %(due)s.", what=what, since=since, due=due_words(wait, now=now)))
+    return str(_("%(what)s, %(since)s, %(due)s.", what=subject, since=since, due=due_words(wait, now=now)))
 
 
 def due_words(wait: Wait, *, now: dt.datetime) -> str:
@@ -171,7 +178,7 @@ def due_words(wait: Wait, *, now: dt.datetime) -> str:
     if wait.due is None:
         return str(_("without a due date"))
     if wait.came_late:
-        return came_late_words(0)  # the days since it came stand before it
+        return came_late_words(0)  # The sentence has already given the days since the task arrived.
     days = (bangkok_date(wait.due) - bangkok_date(now)).days
     if wait.due <= now and wait.late_days:
         return str(ngettext("%(num)d working day late", "%(num)d working days late", wait.late_days))
@@ -203,23 +210,24 @@ def standing_words(standing: str, stage: str) -> str:
     return labels.label(labels.PLAN_STANDINGS, standing)
 
 
-def _wait(same: Sequence[StepView], onlooker: Onlooker) -> Wait:
-    first = min(same, key=lambda step: how_pressing(step.due, step.opened_at, onlooker.now))
-    since = first.opened_at
-    groups = tuple(dict.fromkeys(group for step in same for group in step.groups))
-    doable = [step.task_id for step in same if step.task_id in onlooker.doable]
+def _wait(step_tasks: Sequence[StepView], context: Onlooker) -> Wait:
+    """Combine the open tasks of one step into a wait that has the dates of the most urgent task."""
+    most_urgent = min(step_tasks, key=lambda step: how_pressing(step.due, step.opened_at, context.now))
+    since = most_urgent.opened_at
+    groups = tuple(dict.fromkeys(group for step in step_tasks for group in step.groups))
+    user_task_ids = [step.task_id for step in step_tasks if step.task_id in context.doable]
     return Wait(
-        stage=first.stage,
-        name=translated(first.name),
+        stage=most_urgent.stage,
+        name=translated(most_urgent.name),
         groups=groups,
-        whom=tuple(onlooker.title_of(group) for group in groups),
-        holder=onlooker.holders.get(first.task_id, "") if len(same) == 1 else "",
+        whom=tuple(context.title_of(group) for group in groups),
+        holder=context.holders.get(most_urgent.task_id, "") if len(step_tasks) == 1 else "",
         since=since,
-        due=first.due,
-        waited_days=onlooker.days(since, onlooker.now),
-        late_days=first.working_days_late,
-        left_days=first.working_days_left,
-        task_id=doable[0] if doable else "",
-        clock_of=first.task_id,
-        is_side=(first.process_id, first.element_id) in onlooker.side_steps,
+        due=most_urgent.due,
+        waited_days=context.days(since, context.now),
+        late_days=most_urgent.working_days_late,
+        left_days=most_urgent.working_days_left,
+        task_id=user_task_ids[0] if user_task_ids else "",
+        clock_of=most_urgent.task_id,
+        is_side=(most_urgent.process_id, most_urgent.element_id) in context.side_steps,
     )

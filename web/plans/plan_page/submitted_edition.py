@@ -1,4 +1,4 @@
-"""What writers are told who change a plan that has left them: the centre keeps the edition that was signed."""
+"""Warns planners who change a submitted plan that the national level keeps the signed edition."""
 
 from __future__ import annotations
 
@@ -12,44 +12,44 @@ from workflows.plans.states import DocumentState, EditionState
 
 @dataclass(frozen=True, slots=True)
 class AtTheCentre:
-    """The edition that the centre has, and the one into which changes go."""
+    """The numbers of the edition that the national level has and of the draft that receives changes."""
 
     edition: int
     draft: int
-    has_passed: bool  # no body can return it any more
+    has_passed: bool  # The review is over, so no body can return the plan any more.
 
     @property
     def fact(self) -> str:
-        """That a change does not reach the centre."""
-        told = _(
+        """The message that changes do not reach the national level."""
+        message = _(
             "The national level still has edition %(number)s, unchanged: edition %(next)s is a draft that is not sent.",
             number=self.edition,
             next=self.draft,
         )
-        return str(told)
+        return str(message)
 
     @property
     def remedy(self) -> str:
-        """How it can get there."""
+        """The message that explains how to get changes to the national level."""
         if self.has_passed:
-            told = _("The review stage is over, so a change can go only with its next revision.")
+            message = _("The review stage is over, so a change can go only with its next revision.")
         else:
-            told = _(
+            message = _(
                 "If edition %(next)s should be used instead, ask the body that has the plan now to return it. Then "
                 "choose edition %(next)s in the correction task, and have it signed again.",
                 next=self.draft,
             )
-        return str(told)
+        return str(message)
 
 
 def at_the_centre(page: PlanPage) -> AtTheCentre | None:
-    """Return what the centre has of a plan on which a newer draft is begun; None where there is no such one."""
+    """Return the notice for a submitted plan that has a newer draft, or None for any other plan."""
     summary = page.summary
-    sealed = [one.number for one in page.editions if one.state != EditionState.DRAFT]
+    sealed = [edition.number for edition in page.editions if edition.state != EditionState.DRAFT]
     if summary.state not in (DocumentState.SUBMITTED, DocumentState.APPROVED) or not sealed:
         return None
     if page.editions[0].state != EditionState.DRAFT:
         return None
-    sent = page.sendings[-1].edition if page.sendings else sealed[0]
+    submitted_number = page.sendings[-1].edition if page.sendings else sealed[0]
     has_passed = summary.awaits_circular or summary.state == DocumentState.APPROVED
-    return AtTheCentre(sent, page.editions[0].number, has_passed)
+    return AtTheCentre(submitted_number, page.editions[0].number, has_passed)

@@ -17,16 +17,16 @@ from workflows.plans.states import Level, ObservationState, is_action_key
 
 @dataclass(frozen=True, slots=True)
 class Part:
-    """A part of the page that has an address of its own."""
+    """A part of the plan's page that has its own URL."""
 
     code: str
     name: LazyString
-    section: str  # the tab that contains it
+    section: str  # The code of the tab that contains the part.
     find_count: Callable[[], int | str | None] = lambda: None
 
     @property
     def count(self) -> int | str | None:
-        """The number of its entries. It is read only for the parts that the page links to."""
+        """The number of entries in the part. It is read only for the parts that the page links to."""
         return self.find_count()
 
 
@@ -46,23 +46,23 @@ def tabs_of(plan_key: str, *, reads_working_copy: bool) -> list[tuple[str, str, 
 def parts_of(page: PlanPage, waits: int = 0) -> list[Part]:
     """Return the parts, each with the number of its entries."""
 
-    def files() -> int:
+    def count_files() -> int:
         return sum(len(edition.files) for edition in page.editions) + len(page.files)
 
-    def remarks() -> int:
+    def count_open_remarks() -> int:
         return sum(remark.state == ObservationState.OPEN for remark in page.observations)
 
-    def opinions() -> int:
+    def count_opinions() -> int:
         return sum(sum(consultation.answers.values()) for consultation in page.consultations)
 
     is_cluster = page.summary.level == Level.CLUSTER
     is_action_plan = is_action_key(page.summary.plan_key)
     parts = [
-        Part("documents", _l("Editions and files"), "documents", files),
+        Part("documents", _l("Editions and files"), "documents", count_files),
         *([Part("tasks", _l("Open tasks"), "overview", lambda: waits)] if waits else []),
         Part("history", _l("History"), "overview"),
-        Part("consultations", _l("Consultation"), "opinions", opinions),
-        Part("observations", _l("Remarks"), "overview" if is_action_plan else "opinions", remarks),
+        Part("consultations", _l("Consultation"), "opinions", count_opinions),
+        Part("observations", _l("Remarks"), "overview" if is_action_plan else "opinions", count_open_remarks),
         Part("data", _l("Provincial input") if is_cluster else _l("Data requests"), "overview", partial(_sent, page)),
         Part("diagram", _l("Diagram"), "overview"),
         Part("dates", _l("Due dates"), "overview"),
@@ -76,7 +76,16 @@ def _sent(page: PlanPage) -> str | None:
     """Return how many of the offices or provinces that were asked have replied."""
     is_cluster = page.summary.level == Level.CLUSTER
     if any(stage.paper for stage in page.stages if stage.code == ("cluster_inputs" if is_cluster else "data_returns")):
-        return None  # collected before adoption: the count is unknown
-    of_provinces = {row.province: row.received_at for row in page.inputs}  # one may have sent addenda too
-    came = list(of_provinces.values()) if is_cluster else [row.returned_at for row in page.owed]
-    return _("%(sent)s/%(asked)s sent", sent=sum(at is not None for at in came), asked=len(came)) if came else None
+        return None  # The replies were collected before adoption, so their number is unknown.
+    # A province may also have sent addenda.
+    received_by_province = {row.province: row.received_at for row in page.inputs}
+    reply_times = list(received_by_province.values()) if is_cluster else [row.returned_at for row in page.owed]
+    return (
+        _(
+            "%(sent)s/%(asked)s sent",
+            sent=sum(replied_at is not None for replied_at in reply_times),
+            asked=len(reply_times),
+        )
+        if reply_times
+        else None
+    )

@@ -1,4 +1,4 @@
-"""Whom to ask when a plan waits for a position that nobody is in."""
+"""Finds the people to contact when a plan is waiting for a vacant position."""
 
 from __future__ import annotations
 
@@ -17,22 +17,27 @@ _NAMED: Final = 4
 
 @dataclass(frozen=True, slots=True)
 class Vacant:
-    """Positions that are waited for in vain, and some who can fill them: heads first, then administrators."""
+    """The vacant positions that a plan is waiting for, and some people who can fill them.
+
+    `ask` lists heads first, then administrators.
+    """
 
     positions: frozenset[str]
     ask: tuple[str, ...]
-    own: str  # the position in which the reader can fill them; then nobody needs to be asked
+    own: str  # The user's own position, if it lets them fill the vacancies without asking anybody.
 
 
 def vacant_in(read: Reading, waits: Iterable[Wait], reader: str) -> Vacant | None:
-    """Return what is vacant of all that a plan waits for; None where nothing is."""
+    """Return the notice about the vacant positions that a plan is waiting for, or None if there are none."""
     awaited = {group for wait in waits for group in wait.groups}
     vacant = frozenset(awaited - filled(read.session, awaited, read.now)) if awaited else frozenset()
     if not vacant:
         return None
     heads = set.intersection(*(set(appointing(position)) for position in vacant))
-    found = holders_of_any(read.session, {ADMIN, *heads}, read.now)
-    named = sorted(found, key=lambda one: (one.position == ADMIN, one.position, one.name))[:_NAMED]
+    appointers = holders_of_any(read.session, {ADMIN, *heads}, read.now)
+    contacts = sorted(appointers, key=lambda holder: (holder.position == ADMIN, holder.position, holder.name))[:_NAMED]
     title = directory().capacity_title
-    own = next((title(read.session, one.capacity) for one in found if one.person == reader), "")
-    return Vacant(vacant, tuple(f"{one.name} ({title(read.session, one.capacity)})" for one in named), own)
+    user_capacity = next((title(read.session, holder.capacity) for holder in appointers if holder.person == reader), "")
+    return Vacant(
+        vacant, tuple(f"{holder.name} ({title(read.session, holder.capacity)})" for holder in contacts), user_capacity
+    )

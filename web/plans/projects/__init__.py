@@ -1,13 +1,13 @@
-"""Projects: those of a working copy with their pages and lists; the search and the map over sealed plans."""
+"""The pages for a working copy's projects, and the project search and map across sealed plans."""
 
 from __future__ import annotations
 
-from web.plans.projects import grid_views, saving, search, views  # noqa: F401  # each adds its pages
+from web.plans.projects import grid_views, saving, search, views  # noqa: F401 - Importing registers the routes.
 from web.plans.projects import project_views as project  # noqa: F401
 from web.plans.projects import similar_names as similar  # noqa: F401
-from web.plans.projects.cluster_offers import views as offers  # noqa: F401  # each adds its pages
+from web.plans.projects.cluster_offers import views as offers  # noqa: F401 - Registers routes.
 from web.plans.projects.cluster_offers.task_panels import install_panels
-from web.plans.projects.importing import legacy_columns as columns  # noqa: F401  # each adds its pages
+from web.plans.projects.importing import legacy_columns as columns  # noqa: F401 - Registers routes.
 from web.plans.projects.importing import views as imports  # noqa: F401
 from web.plans.projects.importing import word_import as text  # noqa: F401
 

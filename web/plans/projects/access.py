@@ -1,4 +1,4 @@
-"""Who gets which answer at the addresses of this room: its lines of the access table."""
+"""The access table entries for the project routes, which say who gets which response."""
 
 from __future__ import annotations
 
@@ -30,18 +30,23 @@ _READERS: Final = {Thing.OWN_PLAN: PROVINCE, Thing.CLUSTERS_PLAN: CLUSTER, Thing
 
 
 def _lines(answer: Answer, *, writes: bool = True) -> tuple[Line, ...]:
-    """Return the lines of what the writers or readers of a working copy are answered; a finished plan is over."""
-    lines = []
-    for thing in PLANS:
-        own = (_WRITERS if writes else _READERS).get(thing, NOBODY)
-        said = Answer.CONFLICT if writes and thing is Thing.FINISHED_PLAN else answer
-        lines.append(Line(thing, {said: own, Answer.FORBIDDEN: SEES[thing] - own}, Answer.UNKNOWN))
-    return (*lines, line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN))
+    """Return the rules of a route that gives `answer` to a working copy's writers, or else its readers.
+
+    Writing to a finished plan is a conflict.
+    """
+    rules = []
+    for plan in PLANS:
+        allowed_users = (_WRITERS if writes else _READERS).get(plan, NOBODY)
+        response = Answer.CONFLICT if writes and plan is Thing.FINISHED_PLAN else answer
+        rules.append(
+            Line(plan, {response: allowed_users, Answer.FORBIDDEN: SEES[plan] - allowed_users}, Answer.UNKNOWN)
+        )
+    return (*rules, line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN))
 
 
 _OFFERING: Final = tuple(
-    of_cluster if own.thing is Thing.CLUSTERS_PLAN else own  # a cluster has nobody to offer to
-    for own, of_cluster in zip(_lines(Answer.CHECKED), _lines(Answer.UNKNOWN), strict=True)
+    cluster_rule if rule.thing is Thing.CLUSTERS_PLAN else rule  # A cluster has nobody to offer projects to.
+    for rule, cluster_rule in zip(_lines(Answer.CHECKED), _lines(Answer.UNKNOWN), strict=True)
 )
 ROUTES: Final = under(
     "plans",

@@ -22,7 +22,7 @@ class AmountQuestion(Clash[str]):
 
     @override
     def choice(self, side: str) -> str:
-        """Return an answer that holds only for the amount that the question quoted."""
+        """Return an answer that is valid only for the amount that the question quoted."""
         return Clash(f"{self.key}={self.yours}", self.yours, self.theirs).choice(side)
 
     def in_words(self, label: str) -> str:
@@ -32,7 +32,7 @@ class AmountQuestion(Clash[str]):
 
 def hold_implausible(changed: Mapping[str, str], stored: Mapping[str, str], chosen: Collection[str]) -> Merged[str]:
     """Return the changed fields with the stored value in place of each unconfirmed amount, and the open questions."""
-    kept = dict(changed)
+    values_to_save = dict(changed)
     questions: list[Clash[str]] = []
     for name, text in changed.items():
         is_amount = name == TOTAL or name.rpartition(":")[2].startswith(MONEY)
@@ -40,17 +40,21 @@ def hold_implausible(changed: Mapping[str, str], stored: Mapping[str, str], chos
             continue
         question = AmountQuestion(name, text, stored[name])
         if not question.is_chosen("yours", chosen):
-            kept[name] = stored[name]
+            values_to_save[name] = stored[name]
             if not question.is_chosen("theirs", chosen):
                 questions.append(question)
-    return Merged(kept, questions)
+    return Merged(values_to_save, questions)
 
 
 def _satang(text: str | None) -> int:
+    """Return the sum in satang of the amounts in a field, which has one amount on each line."""
     return sum(read_amount(line) or 0 for line in (text or "").splitlines())
 
 
 def _reference(text: str | None) -> int | None:
-    """Ignore a tiny stored amount, because the page also saves the first digits of an unfinished number."""
+    """Return the stored amount with which a new one is compared.
+
+    A tiny amount is ignored, because the page also saves the first digits of an unfinished number.
+    """
     satang = _satang(text)
     return satang if satang >= SMALL else None

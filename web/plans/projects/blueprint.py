@@ -1,4 +1,4 @@
-"""The two blueprints of the room: the projects of one working copy, and those of all sealed plans."""
+"""The two project blueprints: one for a working copy, and one for searching all sealed plans."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What people choose from instead of typing it: districts; and money as it is typed."""
+"""Helpers for project forms: the choice of districts and the parsing of amounts."""
 
 from __future__ import annotations
 
@@ -8,13 +8,13 @@ from workflows.plans.content.objects.values import AMOUNTS
 
 
 def districts_of(province: str) -> list[tuple[str, str]]:
-    """Return code and name of the districts of a province."""
+    """Return the code and name of each district of a province."""
     from geothai import districts
 
-    return [(one.code, full_name(one.code)) for one in districts(province.removeprefix("TH-"))]
+    return [(district.code, full_name(district.code)) for district in districts(province.removeprefix("TH-"))]
 
 
 def read_amount(text: str) -> int | None:
-    """Return the satang of what was typed; None where it is no amount that a plan can hold."""
+    """Parse an entered amount into satang. Return None if it is invalid or out of range for a plan."""
     satang = read_money(text)
     return satang if satang is not None and satang in AMOUNTS else None

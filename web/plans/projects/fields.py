@@ -1,6 +1,6 @@
-"""A project with its activities as texts, and what is typed in the same spelling.
+"""Converts a project and its activities to form fields, and normalises entered text to the same format.
 
-A field that lists has an entry a line. Those of an activity are called `<uid>:<field>`. Empty ones are left out.
+A list field has one entry on each line. An activity's fields are named `<uid>:<field>`. Empty fields are omitted.
 """
 
 from __future__ import annotations
@@ -36,13 +36,13 @@ PARTIES: Final = {"unit": Part.LEADS, "partners": Part.TAKES_PART}
 CODES: Final = {f"code.{scheme}": scheme for scheme in SCHEMES}
 PLACE, SET = "place", "set"
 SERVED: Final = "province."
-"""Stands before the code of a province; the field is ticked where a cluster's project serves it."""
+"""The prefix of a province's checkbox, which is ticked if a cluster's project serves that province."""
 OF_MONEY: Final = (SOURCE, EXPENSE)
-"""What is typed once for all the money that an activity asks for."""
+"""The fields that are entered once and apply to all amounts that an activity requests."""
 EXPENSES: Final = ("งบดำเนินงาน", "งบลงทุน", "งบเงินอุดหนุน", "งบรายจ่ายอื่น", "งบบุคลากร")
-"""The kinds of expense of the national budget; another may be typed."""
+"""The expense categories of the national budget. Users may also enter another."""
 AS_TYPED: Final = "?"
-"""Stands before the name of a link that leads to nothing yet."""
+"""The prefix of a link's name if the link has no target yet."""
 
 _AT: Final = " @ "
 _OF_BOTH: Final = ("name", PLACE, *PARTIES)
@@ -51,32 +51,39 @@ _OF_ACTIVITY: Final = re.compile(rf"[\w-]{{1,64}}:(?:{'|'.join(_OF_BOTH + OF_MON
 
 
 def fields_of(content: Content, project: Item[Project], *, blank: str = "") -> dict[str, str]:
-    """Return all fields; money that a list gave and nobody could read stands at the first activity, else at `blank`."""
+    """Return the text of all fields of a project.
+
+    Imported amounts that could not be parsed go to the first activity, or to the UID `blank` if there is none.
+    """
     body = project.body
-    said = {name: getattr(body, name) for name in TEXTS} | _of_both(body)
-    said |= {name: str(to_buddhist_year(year)) for name in PERIOD if (year := getattr(body, name))}
-    said |= {str(kind): _lines(token_of(one) for one in body.links if one.kind is kind) for kind in LINKED}
-    said |= {name: _lines(code_line(one) for one in body.codes if one.scheme == its) for name, its in CODES.items()}
-    said |= {SERVED + code: TICKED for code in body.provinces}
-    said |= {SET: project.parent or "", TOTAL: format_baht(body.stated_total)}
+    fields = {name: getattr(body, name) for name in TEXTS} | _of_both(body)
+    fields |= {name: str(to_buddhist_year(year)) for name in PERIOD if (year := getattr(body, name))}
+    fields |= {str(kind): _lines(token_of(link) for link in body.links if link.kind is kind) for kind in LINKED}
+    fields |= {
+        name: _lines(code_line(code) for code in body.codes if code.scheme == scheme) for name, scheme in CODES.items()
+    }
+    fields |= {SERVED + code: TICKED for code in body.provinces}
+    fields |= {SET: project.parent or "", TOTAL: format_baht(body.stated_total)}
     activities = content.parts(project.uid, Activity)
     for activity in activities:
-        said |= {f"{activity.uid}:{name}": text for name, text in _of_activity(activity.body).items()}
-    first = activities[0].uid if activities else blank
-    said |= {one.field if one.field in _OF_PROJECT else f"{first}:{one.field}": one.text for one in body.typed}
-    return {name: spelt(name, text.split("\n")) for name, text in said.items() if text and is_field(name)}
+        fields |= {f"{activity.uid}:{name}": text for name, text in _of_activity(activity.body).items()}
+    first_activity_uid = activities[0].uid if activities else blank
+    fields |= {
+        one.field if one.field in _OF_PROJECT else f"{first_activity_uid}:{one.field}": one.text for one in body.typed
+    }
+    return {name: spelt(name, text.split("\n")) for name, text in fields.items() if text and is_field(name)}
 
 
 def is_field(name: str) -> bool:
-    """Tell whether a project or an activity has a field of this name."""
+    """Return whether a project or an activity has a field of this name."""
     if name.startswith(SERVED):
         return name.removeprefix(SERVED) in provinces()
-    found = _OF_ACTIVITY.fullmatch(name)
-    return name in _OF_PROJECT or (found is not None and (not found["year"] or int(found["year"]) in YEARS))
+    match = _OF_ACTIVITY.fullmatch(name)
+    return name in _OF_PROJECT or (match is not None and (not match["year"] or int(match["year"]) in YEARS))
 
 
 def spelt(name: str, entries: Iterable[str]) -> str:
-    """Return what was typed as it is shown back: money in baht, years in the Buddhist era, the rest as it is."""
+    """Return entered text as the form shows it, with money in baht and years in the Buddhist Era."""
     field, texts = name.rpartition(":")[2], [entry and clean(entry) for entry in entries]
     if field in TEXTS or not any(texts):
         return "\n".join(texts).strip()
@@ -94,35 +101,35 @@ def spelt(name: str, entries: Iterable[str]) -> str:
 
 
 def token_of(link: Link) -> str:
-    """Return the entry of a link."""
+    """Return the form entry of a link: its target's UID, or its name with a prefix if it has no target."""
     return link.uid or AS_TYPED + " ".join(link.typed.split())
 
 
 def party_line(party: Party) -> str:
-    """Return the entry of an office."""
+    """Return the form entry of an office."""
     return " ".join((party.name or party.unit or "").split())
 
 
 def place_line(place: Place) -> str:
-    """Return the entry of a place, its coordinates behind its name."""
+    """Return the form entry of a place: its name followed by its coordinates."""
     name = " ".join((place.text or full_name(place.area or "")).split())
     return joined_halves(name, point_words(place)).strip()
 
 
 def code_line(code: Code) -> str:
-    """Return the entry of a code, its day behind it."""
+    """Return the form entry of a code: its value followed by its date."""
     day = code.since
     return joined_halves(code.value, f"{day.day}/{day.month}/{to_buddhist_year(day.year)}" if day else "")
 
 
 def code_in(scheme: str, line: str) -> Code:
-    """Return the code of an entry, without a day where that cannot be read."""
+    """Parse the entry of a code. A date that cannot be parsed is omitted."""
     value, day = halves(line)
     return Code(scheme=scheme, value=canonical(value), since=read_date(day))
 
 
 def has_its_day(line: str) -> bool:
-    """Tell whether all of a code's entry can be read: it names no day, or a code and a day."""
+    """Return whether a code's entry has either no date, or both a code and a valid date."""
     value, day = halves(line)
     return not day or bool(value and read_date(day))
 
@@ -133,21 +140,23 @@ def joined_halves(first: str, second: str) -> str:
 
 
 def halves(line: str) -> tuple[str, str]:
-    """Return the name of a place and what was typed as its coordinates; or a code, and its day."""
+    """Split an entry into a place's name and coordinates, or into a code and its date."""
     name, _at, point = f" {line}".partition(_AT)
     return name.strip(), point
 
 
 def place_in(line: str) -> Place:
-    """Return the place of an entry, without its area; coordinates that are none stay in its text."""
+    """Parse the entry of a place, without resolving its area. Invalid coordinates stay in the text."""
     name, point = halves(line)
-    found = read_point(point)
-    return Place(text=name, latitude=found[0], longitude=found[1]) if found else Place(text=line)
+    coordinates = read_point(point)
+    return Place(text=name, latitude=coordinates[0], longitude=coordinates[1]) if coordinates else Place(text=line)
 
 
 def _of_both(body: Project | Activity) -> dict[str, str]:
+    """Return the fields that both projects and activities have."""
     parties = {
-        name: _lines(party_line(one) for one in body.parties if one.part is part) for name, part in PARTIES.items()
+        name: _lines(party_line(party) for party in body.parties if party.part is part)
+        for name, part in PARTIES.items()
     }
     return {"name": body.name, PLACE: _lines(map(place_line, body.places)), **parties}
 

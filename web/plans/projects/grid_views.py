@@ -76,12 +76,17 @@ def change_many(cycle: str, unit: str) -> Response | str | tuple[str, int]:
         form = BulkForm(read.session, space.content, is_office=share is not None)
         change = form.change()
         if not token and not isinstance(change, FieldError):
-            uids = uids or [one.uid for one in Listing(space, office).found]
+            uids = uids or [project.uid for project in Listing(space, office).found]
             preview = bulk_changes.preview(space.content, share, uids, change)
             return render_template(
-                "projects/grid/preview.html", space=space, form=form, preview=preview, grid_url=grid_url,
-                unavailable=len(set(uids)) - len(preview.selected), **describe(preview, change),
-            )  # fmt: skip
+                "projects/grid/preview.html",
+                space=space,
+                form=form,
+                preview=preview,
+                grid_url=grid_url,
+                unavailable=len(set(uids)) - len(preview.selected),
+                **describe(preview, change),
+            )
     if isinstance(change, FieldError):
         return grid_page(cycle, unit, Refused(bulk_error=change)), HTTPStatus.UNPROCESSABLE_ENTITY
     if "back" in request.form:
@@ -129,9 +134,9 @@ def describe(preview: Preview, change: Change) -> dict[str, Any]:
         outside[uid] = sum(satang for year, satang in money.items() if year not in years)
     unread = unread_by_project(preview.before) if isinstance(change, Scale) else Counter()
     unchanged = set(preview.selected) - set(preview.changed)
-    only = change.year if isinstance(change, Scale) else None
+    scaled_year = change.year if isinstance(change, Scale) else None
     unfunded = sum(
-        not total_of(preview.before.parts(uid, Activity), only)
+        not total_of(preview.before.parts(uid, Activity), scaled_year)
         for uid in unchanged
         if isinstance(change, Scale | Shift)
     )
@@ -151,6 +156,7 @@ def describe(preview: Preview, change: Change) -> dict[str, Any]:
 
 
 def _value(content: Content, uid: str, change: Change) -> str:
+    """Return the value of a project that a bulk change affects, as the preview shows it."""
     project = cast("Item[Project]", content.items[uid])
     match change:
         case Scale():

@@ -1,4 +1,4 @@
-"""A form has one text in each of its inputs: a field that lists stands in several, `place/0`, `place/1`."""
+"""Maps project fields to form inputs. A list field uses one input for each entry: `place/0`, `place/1`."""
 
 from __future__ import annotations
 
@@ -25,29 +25,29 @@ from workflows.plans.content.errors import ContentRefused
 from workflows.plans.content.imports.lines import MONEY, TOTAL
 
 POINT: Final = "/at"
-"""Ends the input for the coordinates of a place, or the day of a code."""
+"""The suffix of the input for the coordinates of a place or the date of a code."""
 _LISTS: Final = (PLACE, *PARTIES)
 _SPARE: Final = 5
-"""Empty inputs of a list; the page shows one at a time."""
+"""The number of empty inputs for each list. The page shows one at a time."""
 
 Slots = dict[str, list[str]]
-"""The inputs of each field."""
+"""The names of the inputs of each field."""
 
 
 def slots_for(
     fields: Mapping[str, str], activities: Sequence[str], years: Sequence[int], provinces: Sequence[str] = ()
 ) -> Slots:
-    """Return the inputs that a new page has; that of a cluster one for each of its provinces."""
+    """Return the inputs of a newly rendered page. A cluster's page has one for each of its provinces."""
 
-    def several(name: str, spare: int) -> list[str]:
+    def numbered_inputs(name: str, spare: int) -> list[str]:
         return [f"{name}/{n}" for n in range(max(1, len(fields.get(name, "").splitlines()) + spare))]
 
     slots = {name: [name] for name in ("name", SET, TOTAL, *TEXTS, *PERIOD, *(SERVED + code for code in provinces))}
-    slots |= {str(name): several(name, _SPARE) for name in (*_LISTS, *LINKED, *CODES)}
+    slots |= {str(name): numbered_inputs(name, _SPARE) for name in (*_LISTS, *LINKED, *CODES)}
     for uid in activities:
         slots |= {f"{uid}:{name}": [f"{uid}:{name}"] for name in ("name", *OF_MONEY)}
-        slots |= {f"{uid}:{name}": several(f"{uid}:{name}", _SPARE) for name in _LISTS}
-        slots |= {f"{uid}:{MONEY}.{year}": several(f"{uid}:{MONEY}.{year}", 0) for year in years}
+        slots |= {f"{uid}:{name}": numbered_inputs(f"{uid}:{name}", _SPARE) for name in _LISTS}
+        slots |= {f"{uid}:{MONEY}.{year}": numbered_inputs(f"{uid}:{MONEY}.{year}", 0) for year in years}
     return slots
 
 
@@ -55,7 +55,7 @@ def slots_in(keys: Iterable[str]) -> Slots:
     """Return the inputs that a form has sent.
 
     Raises:
-        ContentRefused: One is of no field.
+        ContentRefused: An input does not belong to any field.
     """
     slots: defaultdict[str, list[str]] = defaultdict(list)
     for key in keys:
@@ -67,20 +67,23 @@ def slots_in(keys: Iterable[str]) -> Slots:
 
 
 def gathered(slots: Slots, inputs: Mapping[str, str]) -> dict[str, str]:
-    """Return the fields that inputs come to."""
+    """Combine the values of inputs into normalised field texts."""
     return {name: spelt(name, _entries(name, keys, inputs)) for name, keys in slots.items()}
 
 
 def spread(slots: Slots, fields: Mapping[str, str], typed: Mapping[str, str] | None = None) -> dict[str, str]:
-    """Return fields as inputs; a list that says what was `typed` keeps its gaps, so that nothing moves under a hand."""
+    """Split field texts into the values of their inputs.
+
+    A list that still equals what was `typed` keeps its gaps, so that entries do not move while the user types.
+    """
     inputs: dict[str, str] = {}
     for name, keys in slots.items():
-        text, has_halves = fields.get(name, ""), _has_halves(name)
+        text, has_two_inputs = fields.get(name, ""), _has_halves(name)
         entries = [text] if keys == [name] else text.splitlines()
         if len(keys) > 1 and MONEY not in name and spelt(name, own := _entries(name, keys, typed or {})) == text:
             entries = [one and spelt(name, [one]) for one in own]
         for key, entry in zip(keys, [*entries, *[""] * len(keys)], strict=False):
-            if has_halves:
+            if has_two_inputs:
                 inputs[key], inputs[key + POINT] = halves(entry)
             else:
                 inputs[key] = entry

@@ -12,7 +12,7 @@ from workflows.core.charts.geometry import Position, outlines, point_of, rings, 
 from workflows.imports.readers.values.areas import DISTRICT
 
 _LEEWAY: Final = 20
-"""About six kilometres: the outlines are simplified."""
+"""About six kilometres. The tolerance is needed because the outlines are simplified."""
 _MARGIN: Final = 0.06
 
 
@@ -29,7 +29,7 @@ class Mark:
 
 @dataclass(frozen=True, slots=True)
 class Drawing:
-    """What a template draws: outlines with their shade from 0 to 4 and title, and dots."""
+    """A map for a template: outlines with a shade from 0 to 4 and a title, and dots."""
 
     box: tuple[float, float, float, float]
     shapes: Sequence[tuple[str, int, str]]
@@ -54,38 +54,40 @@ def drawing(shades: Mapping[str, tuple[int, str]], marks: Sequence[Mark], *, wit
 
 
 def middle_of(province: str, marks: Sequence[Mark], unit: float) -> Position:
-    """Return where the name of a province stands: at its centre of gravity, or above or below it if dots are there."""
+    """Return where to put a province's name: at its centroid, or above or below it to avoid dots."""
     ring = max(rings(province), key=len)
+    # The shoelace formula gives the centroid of the polygon.
     edges = [(ax + bx, ay + by, ax * by - bx * ay) for (ax, ay), (bx, by) in pairwise((*ring, ring[0]))]
     weight = 3 * sum(edge[2] for edge in edges)
     x, y = (round(sum(edge[axis] * edge[2] for edge in edges) / weight, 1) for axis in (0, 1))
     inside = [(x, at) for lines in (0, -1, 1, -2, 2) if _holds(ring, (x, at := round(y + lines * 4 * unit, 1)))]
 
-    def covered(at: Position) -> int:
-        return sum(abs(one.at[0] - at[0]) < 8 * unit and abs(one.at[1] - at[1]) < 3 * unit for one in marks)
+    def count_covered_marks(at: Position) -> int:
+        return sum(abs(mark.at[0] - at[0]) < 8 * unit and abs(mark.at[1] - at[1]) < 3 * unit for mark in marks)
 
-    return min(inside, key=covered, default=(x, y))
+    return min(inside, key=count_covered_marks, default=(x, y))
 
 
 def seat_of(area: str) -> Position | None:
-    """Return where the district of an area has its seat; None for a province, and for the few that are not known."""
+    """Return the position of an area's district seat, or None for a province or an unknown seat."""
     return seats().get(area[:DISTRICT])
 
 
 def lies_in(provinces: Collection[str], latitude: float, longitude: float) -> bool:
-    """Tell whether coordinates lie in one of these provinces, or just beside it."""
-    at = point_of(latitude, longitude)
+    """Return whether coordinates lie in one of these provinces or close to its border."""
+    point = point_of(latitude, longitude)
     borders = [ring for code in provinces for ring in rings(code)]
-    return any(_holds(ring, at) or any(math.dist(at, corner) <= _LEEWAY for corner in ring) for ring in borders)
+    return any(_holds(ring, point) or any(math.dist(point, corner) <= _LEEWAY for corner in ring) for ring in borders)
 
 
 def _apart(marks: Sequence[Mark], unit: float) -> list[Mark]:
-    """Return dots moved just so far that none covers the number of another."""
-    at = spread([mark.at for mark in marks], [mark.size * unit for mark in marks])
-    return [replace(mark, at=to) for mark, to in zip(marks, at, strict=True)]
+    """Move dots just far enough apart that none covers the number of another."""
+    positions = spread([mark.at for mark in marks], [mark.size * unit for mark in marks])
+    return [replace(mark, at=position) for mark, position in zip(marks, positions, strict=True)]
 
 
-def _holds(ring: Sequence[Position], at: Position) -> bool:
-    x, y = at
+def _holds(ring: Sequence[Position], point: Position) -> bool:
+    """Return whether a point is inside a polygon, by counting the edges that a ray from it crosses."""
+    x, y = point
     crossing = ((a, b) for a, b in pairwise((*ring, ring[0])) if (a[1] > y) != (b[1] > y))
     return sum(x < ax + (y - ay) * (bx - ax) / (by - ay) for (ax, ay), (bx, by) in crossing) % 2 == 1

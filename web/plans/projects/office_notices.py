@@ -1,4 +1,4 @@
-"""What an office is told from beyond its share: what others did to its projects, and which of theirs are like them."""
+"""Notices for an office: changes that others made to its projects, and similar projects of other offices."""
 
 from __future__ import annotations
 
@@ -23,44 +23,47 @@ _CALLED: Final = {"places": "place", "parties": "unit", "stated_total": "total"}
 
 
 def done_words(done: Done, content: Content) -> str:
-    """Return what has become of a project or an indicator."""
+    """Describe how others have changed a project or an indicator."""
     amount = format_baht(abs(done.satang))
     if done.is_removed:
         return " · ".join([_("removed from the plan"), *([_("%(baht)s baht", baht=amount)] if done.satang else [])])
     if done.is_anothers:
         return str(_("now with another office"))
     less, more = _("budget cut by %(baht)s baht", baht=amount), _("budget raised by %(baht)s baht", baht=amount)
-    words = [less if done.satang < 0 else more] if done.satang else []
-    parts = {one.uid: one.body.name for one in content.parts(done.uid, Activity)}
-    years = [
-        f"{year_words(year)}{f' ({parts[uid]})' if len(parts) > 1 and parts.get(uid) else ''}: "
+    phrases = [less if done.satang < 0 else more] if done.satang else []
+    activity_names = {activity.uid: activity.body.name for activity in content.parts(done.uid, Activity)}
+    year_changes = [
+        f"{year_words(year)}{f' ({activity_names[uid]})' if len(activity_names) > 1 and activity_names.get(uid) else ''}: "
         f"{format_baht(before)} → {format_baht(after)}"
         for (year, uid), (before, after) in sorted(done.amounts.items())
         if before != after
     ]
-    words += years
+    phrases += year_changes
     for cell, (old, new) in sorted(done.figures.items()):
-        words += [f"{field_title(cell)}: {value_words(old)} → {value_words(new)}"] if old != new else []
-    words += [_("formerly “%(name)s”", name=done.former_name)] if done.former_name not in ("", done.name) else []
+        phrases += [f"{field_title(cell)}: {value_words(old)} → {value_words(new)}"] if old != new else []
+    phrases += [_("formerly “%(name)s”", name=done.former_name)] if done.former_name not in ("", done.name) else []
     fields = sorted(done.fields - {"name"} if done.former_name else done.fields)
     if done.is_indicator:
-        words += [_("added to the plan")] if "" in fields else []
-        said = [_("indicator details")] if set(fields) - {"", "values"} else []
+        phrases += [_("added to the plan")] if "" in fields else []
+        field_labels = [_("indicator details")] if set(fields) - {"", "values"} else []
     else:
-        said = [label_of(_CALLED.get(name, name)) for name in fields if name in LABELS or name in _CALLED]
-        said += [_("Links to the plan")] if "links" in fields else []
-        said += [_("This year's request")] if "request" in fields else []
-        said += [_("Main activity")] if "activities" in fields and not years else []
-    return " · ".join([*words, *([_("changed: %(fields)s", fields=", ".join(said))] if said else [])])
+        field_labels = [label_of(_CALLED.get(name, name)) for name in fields if name in LABELS or name in _CALLED]
+        field_labels += [_("Links to the plan")] if "links" in fields else []
+        field_labels += [_("This year's request")] if "request" in fields else []
+        field_labels += [_("Main activity")] if "activities" in fields and not year_changes else []
+    return " · ".join([*phrases, *([_("changed: %(fields)s", fields=", ".join(field_labels))] if field_labels else [])])
 
 
 def alike_elsewhere(space: Workspace, office: Office | None) -> dict[str, list[Summary]]:
-    """Return for an office's projects those of others that resemble them; only name and office may be shown."""
-    found: defaultdict[str, list[Summary]] = defaultdict(list)
+    """Return other offices' projects that resemble an office's own, by UID.
+
+    Only their name and office may be shown.
+    """
+    similar: defaultdict[str, list[Summary]] = defaultdict(list)
     if office is None:
         return {}
-    for pair in (one.finding for one in findings_at(space.whole) if one.finding.other):
-        for own, other in ((pair.uid, str(pair.other)), (str(pair.other), pair.uid)):
-            if own in office.reads.projects and other not in office.reads.projects:
-                found[own].append(space.whole.of_projects(summary_of)[other])
-    return dict(found)
+    for pair in (located.finding for located in findings_at(space.whole) if located.finding.other):
+        for uid, other_uid in ((pair.uid, str(pair.other)), (str(pair.other), pair.uid)):
+            if uid in office.reads.projects and other_uid not in office.reads.projects:
+                similar[uid].append(space.whole.of_projects(summary_of)[other_uid])
+    return dict(similar)

@@ -1,4 +1,4 @@
-"""What the page of a project gets beside its fields: what can be chosen, sums, the map, and what is to mend."""
+"""Provides the choices, totals, map and conflict labels for the page of a project."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ LABELS: Final[Mapping[str, LazyString]] = {
 
 @dataclass(frozen=True, slots=True)
 class Whereabouts:
-    """The places of a project on a map, and what is asked about coordinates."""
+    """The map of a project's places, with questions about doubtful coordinates."""
 
     drawing: Drawing
     questions: Sequence[str]
@@ -51,27 +51,32 @@ class Whereabouts:
 
 @dataclass(frozen=True, slots=True)
 class ClashWords:
-    """Fields that two have changed, as the workspace's template asks for them."""
+    """Labels for fields that two users changed at once, with the interface that the editor's template expects."""
 
     content: Content
     clashes: Sequence[Clash[str]]
 
     def label_of(self, _kind: Kind, name: str) -> str:
-        """Return what a field is called, with its activity."""
+        """Return the label of a field, prefixed with its activity if it has one."""
         activity = self.content.items.get(name.rpartition(":")[0])
         return label_of(name) if activity is None else f"{name_of(activity)} · {label_of(name)}"
 
     def choices_of(self, _kind: Kind, name: str) -> dict[str, str]:
-        """Return both versions in words, where they are ids."""
-        both = (text or "" for one in self.clashes if one.key == name for text in (one.yours, one.theirs))
-        ids = both if name in (*LINKED, SET) else ()
-        return {text: "\n".join(entry_words(self.content, one) for one in text.splitlines()) for text in ids}
+        """Return the display text of both conflicting values, if the field holds UIDs."""
+        versions = (
+            text or ""
+            for conflict in self.clashes
+            if conflict.key == name
+            for text in (conflict.yours, conflict.theirs)
+        )
+        ids = versions if name in (*LINKED, SET) else ()
+        return {text: "\n".join(entry_words(self.content, entry) for entry in text.splitlines()) for text in ids}
 
 
 def label_of(name: str) -> str:
-    """Return what a field of a project or activity is called."""
-    of, _colon, field = name.rpartition(":")
-    if of and field == "name":
+    """Return the label of a project's or an activity's field."""
+    activity_uid, _colon, field = name.rpartition(":")
+    if activity_uid and field == "name":
         return str(_("Name"))
     if field == "money":
         return str(_("Budget by year"))
@@ -83,29 +88,32 @@ def label_of(name: str) -> str:
 
 
 def choices(content: Content, kind: Kind) -> dict[str, str]:
-    """Return what of a kind a project can serve, by uid; the same name twice is told apart by what stands above."""
-    found = {}
-    for item in content.every(BODIES[kind]):
-        above, place = content.above(item), getattr(item.body, "place", None)
-        if above is None or not isinstance(above.body, Project | Activity):
-            where = name_of(above, content) if above is not None and place is None else ""
-            named = f"{name_of(item, content)} ({where})" if where else name_of(item, content)
-            found[item.uid] = named + (_aim(item.body) if isinstance(item.body, Indicator) else "")
-    return found
+    """Return the labels of the objects of a kind that a project can link to, by UID.
+
+    A label includes the parent's name, to distinguish objects with the same name.
+    """
+    labels = {}
+    for target in content.every(BODIES[kind]):
+        parent, place = content.above(target), getattr(target.body, "place", None)
+        if parent is None or not isinstance(parent.body, Project | Activity):
+            parent_name = name_of(parent, content) if parent is not None and place is None else ""
+            label = f"{name_of(target, content)} ({parent_name})" if parent_name else name_of(target, content)
+            labels[target.uid] = label + (_aim(target.body) if isinstance(target.body, Indicator) else "")
+    return labels
 
 
 def _aim(indicator: Indicator) -> str:
-    """Return from where to where an indicator is to go, by which two of much the same name are told apart."""
-    last = next((one for one in reversed(indicator.values) if one.target is not None), None)
-    if last is None:
+    """Return an indicator's baseline and last target, which distinguish indicators with similar names."""
+    last_value = next((year_value for year_value in reversed(indicator.values) if year_value.target is not None), None)
+    if last_value is None:
         return ""
     baseline = indicator.baseline
     start = f"{value_words(baseline.value)} ({baseline_period(baseline)}) " if baseline else ""
-    return f": {start}→ {value_words(last.target)} {indicator.unit}".rstrip()
+    return f": {start}→ {value_words(last_value.target)} {indicator.unit}".rstrip()
 
 
 def entry_words(content: Content, token: str) -> str:
-    """Return the entry of a link or a set in words."""
+    """Return the display text for the form entry of a link or a set."""
     if token.startswith(AS_TYPED):
         return str(_("as typed: %(text)s", text=token.removeprefix(AS_TYPED)))
     return name_of(content.items[token], content) if token in content.items else str(_("removed from the plan"))
@@ -117,36 +125,43 @@ def years_of(content: Content, fields: Iterable[str]) -> list[int]:
 
 
 def sums_of(content: Content, project: Item[Project]) -> dict[str, str]:
-    """Return the baht of each activity by its uid, of each year, and under `all` of the project."""
+    """Return the totals in baht by activity UID and by year, with the project's total under `all`."""
     money = content.money(project.uid)
-    parts = {one.uid: sum(content.money(one.uid).values()) for one in content.parts(project.uid, Activity)}
+    parts = {
+        activity.uid: sum(content.money(activity.uid).values()) for activity in content.parts(project.uid, Activity)
+    }
     years = {str(year): money.get(year, 0) for year in (*content.frame.years, *money)}
-    return {of: format_baht(satang) for of, satang in (parts | years | {"all": sum(money.values())}).items()}
+    return {key: format_baht(satang) for key, satang in (parts | years | {"all": sum(money.values())}).items()}
 
 
 def whereabouts(content: Content, project: Item[Project]) -> Whereabouts:
-    """Return the map: a place stands at its coordinates, else at the seat of its district."""
-    own = provinces_around(content.frame.unit)
-    bodies: tuple[Project | Activity, ...] = (project.body, *(one.body for one in content.parts(project.uid, Activity)))
+    """Return the map, with each place at its coordinates or else at the seat of its district."""
+    plan_provinces = provinces_around(content.frame.unit)
+    bodies: tuple[Project | Activity, ...] = (
+        project.body,
+        *(activity.body for activity in content.parts(project.uid, Activity)),
+    )
     marks, questions = [], []
     for place in dict.fromkeys(place for body in bodies for place in body.places):
         if place.latitude is None or place.longitude is None:
             marks += [Mark(at, place_line(place), size=2) for at in [seat_of(place.area or "")] if at]
             continue
         latitude, longitude = float(place.latitude), float(place.longitude)
-        question = _question(place, own, latitude, longitude)
-        is_swapped = lies_in(own, longitude, latitude)
-        at = point_of(longitude, latitude) if is_swapped else point_of(latitude, longitude)
+        question = _question(place, plan_provinces, latitude, longitude)
+        is_swapped = lies_in(plan_provinces, longitude, latitude)
+        point = point_of(longitude, latitude) if is_swapped else point_of(latitude, longitude)
         is_near = not question or is_swapped or lies_in(provinces(), latitude, longitude)
-        marks += [Mark(at, place_line(place), size=1.6, kind="doubt" if question else "point")] if is_near else []
+        marks += [Mark(point, place_line(place), size=1.6, kind="doubt" if question else "point")] if is_near else []
         questions += [question] if question else []
-    return Whereabouts(drawing({code: (0, area_name(code)) for code in own}, marks, with_strays=True), questions)
+    return Whereabouts(
+        drawing({code: (0, area_name(code)) for code in plan_provinces}, marks, with_strays=True), questions
+    )
 
 
-def _question(place: Place, own: Sequence[str], latitude: float, longitude: float) -> str:
-    if lies_in(own, latitude, longitude):
+def _question(place: Place, plan_provinces: Sequence[str], latitude: float, longitude: float) -> str:
+    if lies_in(plan_provinces, latitude, longitude):
         return ""
-    if lies_in(own, longitude, latitude):
+    if lies_in(plan_provinces, longitude, latitude):
         return str(
             _("%(place)s: are latitude and longitude swapped? The map shows them that way.", place=place_line(place))
         )

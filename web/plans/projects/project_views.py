@@ -1,4 +1,4 @@
-"""The page of a project: its brief, activities, money, places, offices and links, saved as one types."""
+"""Views that show and remove a project, with its brief, activities, money, places, offices and links."""
 
 from __future__ import annotations
 
@@ -43,18 +43,18 @@ from workflows.plans.errors import PlanNotFound
 from workflows.plans.states import Level
 
 _BLANK: Final = 4
-"""Empty activities of a page; it shows one at a time."""
+"""The number of empty activities in the form. The page shows one at a time."""
 
 
 @blueprint.get("/projects/<uid>")
 @signed_in
 def show(cycle: str, unit: str, uid: str) -> str | Response:
-    """Show a project; the address of an activity shows its project with that one open."""
+    """Show a project. The URL of an activity shows its project with that activity expanded."""
     with reading() as read:
         space, office = space_around(read, cycle, unit, uid)
         if office is not None and uid not in space.content.items:
-            lost = done_by_others(read.session, space.document, space.whole, office.reads)
-            if any(one.uid == uid for one in lost):
+            changes = done_by_others(read.session, space.document, space.whole, office.reads)
+            if any(change.uid == uid for change in changes):
                 flash(_("This project is no longer among those of your office. The list says why."), "due")
                 return redirect(url_for("projects.index", cycle=cycle, unit=unit), code=303)
         if space.document.is_action_plan:
@@ -65,38 +65,38 @@ def show(cycle: str, unit: str, uid: str) -> str | Response:
 @blueprint.get("/projects/<uid>/remove")
 @signed_in
 def remove_form(cycle: str, unit: str, uid: str) -> str:
-    """Ask whether a project or an activity is to go, with all its money."""
+    """Ask the user to confirm removing a project or an activity with all its money."""
     with reading() as read:
         space = _to_remove(read, cycle, unit, uid)
         satang = sum(space.content.money(uid).values())
         item = space.content.items[uid]
-        held = held_in(read.session, space.document, [item]) if space.may_write else ()
-        return render_template("projects/remove.html", space=space, item=item, satang=satang, held=held)
+        contained_offers = held_in(read.session, space.document, [item]) if space.may_write else ()
+        return render_template("projects/remove.html", space=space, item=item, satang=satang, held=contained_offers)
 
 
 @blueprint.post("/projects/<uid>/remove")
 @signed_in
 def remove(cycle: str, unit: str, uid: str) -> Response:
-    """Take a project or an activity out; the log keeps what it said."""
+    """Remove a project or an activity. The change log keeps its content."""
 
-    def act(uow: UnitOfWork) -> str:
+    def remove_object(uow: UnitOfWork) -> str:
         space = _to_remove(uow, cycle, unit, uid)
         remove_as_seen(uow, space.key, uid)
         return project_of(space, uid).uid
 
     try:
-        project = transact(act)
+        project_uid = transact(remove_object)
     except commands.StaleRevision:
         say_it_stays()
         return redirect(url_for("projects.show", cycle=cycle, unit=unit, uid=uid), code=303)
     flash(_("It is removed from the plan. “Undo my changes” brings it back."), "done")
-    if project == uid:
+    if project_uid == uid:
         return redirect(url_for("projects.index", cycle=cycle, unit=unit), code=303)
-    return redirect(url_for("projects.show", cycle=cycle, unit=unit, uid=project), code=303)
+    return redirect(url_for("projects.show", cycle=cycle, unit=unit, uid=project_uid), code=303)
 
 
 def project_of(space: Workspace, uid: str) -> Item[Project]:
-    """Return a project, or that of an activity; raises PlanNotFound for anything else."""
+    """Return a project, or an activity's project. Raises `PlanNotFound` for any other UID."""
     item = space.content.items.get(uid)
     item = space.content.above(item) if item is not None and isinstance(item.body, Activity) else item
     if item is None or not isinstance(item.body, Project):
@@ -116,52 +116,72 @@ def page(
     template: str = "projects/project.html",
     **context: Any,
 ) -> str:
-    """Return the page; where a save has met another's, with the form as that left it."""
-    content, own = space.content, provinces_around(space.document.unit)
-    offered = {kind: choices(content, kind) for kind in (*LINKED, Kind.PROJECT_SET)}
+    """Render a project's page. After a conflicting save, the form has the values from `save_outcome`."""
+    content, plan_provinces = space.content, provinces_around(space.document.unit)
+    options = {kind: choices(content, kind) for kind in (*LINKED, Kind.PROJECT_SET)}
     if office is not None:
         space = replace(space, may_write=office.writes is not None and project.uid in office.writes.projects)
-        offered[Kind.PROJECT_SET] = {uid: name for uid, name in offered[Kind.PROJECT_SET].items() if office.fills(uid)}
+        options[Kind.PROJECT_SET] = {uid: name for uid, name in options[Kind.PROJECT_SET].items() if office.fills(uid)}
     if left is None:
-        blank = [new_uid() for _one in range(_BLANK)]
-        fields = fields_of(content, project, blank=blank[0])
-        activities = [*(one.uid for one in content.parts(project.uid, Activity)), *blank]
-        members = sorted({*own, *project.body.provinces}) if space.document.level == Level.CLUSTER else ()
+        blank_uids = [new_uid() for _index in range(_BLANK)]
+        fields = fields_of(content, project, blank=blank_uids[0])
+        activities = [*(activity.uid for activity in content.parts(project.uid, Activity)), *blank_uids]
+        members = sorted({*plan_provinces, *project.body.provinces}) if space.document.level == Level.CLUSTER else ()
         slots = slots_for(fields, activities, years_of(content, fields), members)
         values = base = spread(slots, fields)
     else:
         slots, values, base = slots_in(left.base), left.values, left.base
     return render_template(
-        template, **context, space=space, project=project, focus=focus, clashing=clashing,
-        slots=slots, values=values, base=json.dumps(base), years=years_of(content, slots), texts=TEXTS, linked=LINKED,
+        template,
+        **context,
+        space=space,
+        project=project,
+        focus=focus,
+        clashing=clashing,
+        slots=slots,
+        values=values,
+        base=json.dumps(base),
+        years=years_of(content, slots),
+        texts=TEXTS,
+        linked=LINKED,
         activities=list(dict.fromkeys(name.partition(":")[0] for name in slots if ":" in name)),
-        offered=offered, office=office, needed=OF_A_BRIEF, codes=CODES, expenses=EXPENSES,
-        measures=[one.body.called for one in content.within(project.uid) if isinstance(one.body, Indicator)],
-        areas=names_within(own), register=office_names(read, space.document.unit), sums=sums_of(content, project),
-        where=whereabouts(content, project), label_of=label_of,
+        offered=options,
+        office=office,
+        needed=OF_A_BRIEF,
+        codes=CODES,
+        expenses=EXPENSES,
+        measures=[part.body.called for part in content.within(project.uid) if isinstance(part.body, Indicator)],
+        areas=names_within(plan_provinces),
+        register=office_names(read, space.document.unit),
+        sums=sums_of(content, project),
+        where=whereabouts(content, project),
+        label_of=label_of,
         members=[(name, name.removeprefix(SERVED)) for name in slots if name.startswith(SERVED)],
-        served=provinces_served(content, project.uid), offers=None if office else offers_at(read, space, project.uid),
+        served=provinces_served(content, project.uid),
+        offers=None if office else offers_at(read, space, project.uid),
         whose=offered_by(content, project.uid),
-        entry_words=entry_words, alike=alike_elsewhere(space, office).get(project.uid, ()),
-    )  # fmt: skip
+        entry_words=entry_words,
+        alike=alike_elsewhere(space, office).get(project.uid, ()),
+    )
 
 
 def clashes_in_words(read: Reading, space: Workspace, outcome: Outcome) -> dict[str, Any]:
     """Return the conflicts and the questions about amounts, for `projects/_questions.html`."""
-    first = outcome.clashes[0].key.rpartition(":")[0] or outcome.uid
-    told = {"words": ClashWords(space.content, outcome.clashes), "differences": differences}
+    first_conflict_uid = outcome.clashes[0].key.rpartition(":")[0] or outcome.uid
+    formatters = {"words": ClashWords(space.content, outcome.clashes), "differences": differences}
     amounts = [clash for clash in outcome.clashes if isinstance(clash, AmountQuestion)]
     clashes = [clash for clash in outcome.clashes if clash not in amounts]
     return {
         "clashes": clashes,
         "amounts": amounts,
         "kind": outcome.kind,
-        "rival": rival(read, space.key, first),
-        **told,
+        "rival": rival(read, space.key, first_conflict_uid),
+        **formatters,
     }
 
 
 def _to_remove(read: Reading, cycle: str, unit: str, uid: str) -> Workspace:
+    """Return the workspace, after checking that the user may edit the plan and that the object exists."""
     plan_for_lists(read, cycle, unit)
     space, _office = space_around(read, cycle, unit, uid)
     project_of(space, uid)

@@ -1,4 +1,4 @@
-"""Projects of the sealed plans that one reads: found by name, place, office and money, as a list and on a map."""
+"""Searches the projects of sealed plans by name, place, office and money, as a list or on a map."""
 
 from __future__ import annotations
 
@@ -46,84 +46,101 @@ _MOST_NAMED: Final = 9
 
 @dataclass(frozen=True, slots=True)
 class Found:
-    """A search, with what its form shows."""
+    """A project search, with the editions that it covers and the template values of its form."""
 
     search: Search
     among: Mapping[str, Source]
-    provinces: Sequence[str]  # of the plans that are searched
-    province: str  # the one of them that is looked at; empty for several
+    provinces: Sequence[str]  # The provinces of the searched plans.
+    province: str  # The province that is shown, or empty if there are several.
     form: Mapping[str, Any]
 
 
 @sealed.get("")
 @signed_in
 def index() -> str:
-    """List the projects that fit; an agency sees its own first."""
+    """List the matching projects. By default, an agency sees only its own."""
     with reading() as read:
-        found = _found(read)
-        part = offset_page("page", found.search.total().projects)
-        lines = [(one, found.among[one.sha256]) for one in found.search.page(skip=part.offset, limit=PAGE_SIZE)]
-        return render_template("projects/search.html", lines=lines, part=part, address=address_of, **found.form)
+        results = _found(read)
+        page = offset_page("page", results.search.total().projects)
+        rows = [
+            (project, results.among[project.sha256])
+            for project in results.search.page(skip=page.offset, limit=PAGE_SIZE)
+        ]
+        return render_template("projects/search.html", lines=rows, part=page, address=address_of, **results.form)
 
 
 @sealed.get("/map")
 @signed_in
 def on_map() -> str:
-    """Show where they are: by province, and in one province by district."""
+    """Show the matching projects on a map: by province or, within one province, by district."""
     with reading() as read:
-        found = _found(read)
-        tallies = found.search.by_area(found.province.removeprefix("TH-"))
+        results = _found(read)
+        tallies = results.search.by_area(results.province.removeprefix("TH-"))
         rows = [(area, _name(area), tallies[area]) for area in sorted(tallies, key=lambda area: not area)]
-        points = found.search.points()
-        shown = _drawing(found, tallies, points[:MOST_POINTS]) if found.provinces else None
-        about = {"province": found.province, "most": MOST_POINTS if points[MOST_POINTS:] else 0}
-        return render_template("projects/map.html", rows=rows, drawing=shown, **about, **found.form)
+        points = results.search.points()
+        map_drawing = _drawing(results, tallies, points[:MOST_POINTS]) if results.provinces else None
+        context = {"province": results.province, "most": MOST_POINTS if points[MOST_POINTS:] else 0}
+        return render_template("projects/map.html", rows=rows, drawing=map_drawing, **context, **results.form)
 
 
 def _found(read: Reading) -> Found:
-    seen = sight()
-    asked = {name: text for name in _ASKED if (text := request.args.get(name, "").strip()[:_LONGEST])}
-    searched = searched_by(read.session, seen, current_user.actor.capacity, cycle=asked.get("cycle", ""))
-    among = {key: one for key, one in searched.sources.items() if asked.get("unit") in {None, one.document.unit}}
-    within = sorted({code for one in among.values() for code in provinces_around(one.document.unit)})
-    area = asked["area"] if _AREA.fullmatch(asked.get("area", "")) else ""
-    money = {name: read_amount(asked[name]) for name in ("least", "most") if not says_nothing(asked.get(name))}
-    office = seen.seat if asked.get("whose") != "all" else ""
-    wish = Wish(text=asked.get("q", ""), area=area, office=office, least=money.get("least"), most=money.get("most"))
-    search = Search(read.session, among, wish)
-    province = f"TH-{area[:PROVINCE]}" if area else within[0] if len(within) == 1 else ""
+    visibility = sight()
+    query = {name: text for name in _ASKED if (text := request.args.get(name, "").strip()[:_LONGEST])}
+    searched = searched_by(read.session, visibility, current_user.actor.capacity, cycle=query.get("cycle", ""))
+    sources = {
+        key: source for key, source in searched.sources.items() if query.get("unit") in {None, source.document.unit}
+    }
+    searched_provinces = sorted(
+        {code for source in sources.values() for code in provinces_around(source.document.unit)}
+    )
+    area = query["area"] if _AREA.fullmatch(query.get("area", "")) else ""
+    money = {name: read_amount(query[name]) for name in ("least", "most") if not says_nothing(query.get(name))}
+    office = visibility.seat if query.get("whose") != "all" else ""
+    criteria = Wish(text=query.get("q", ""), area=area, office=office, least=money.get("least"), most=money.get("most"))
+    search = Search(read.session, sources, criteria)
+    province = f"TH-{area[:PROVINCE]}" if area else searched_provinces[0] if len(searched_provinces) == 1 else ""
     province = province if province in provinces() else ""
     form = {
-        "asked": asked,
+        "asked": query,
         "total": search.total(),
         "unread_of": search.unread,
-        "plans": len(among),
-        "has_office": bool(seen.seat),
+        "plans": len(sources),
+        "has_office": bool(visibility.seat),
         "is_own": bool(office),
-        "unreadable": [asked[name] for name, amount in money.items() if amount is None],
-        "missing": not_indexed(read.session, among),
+        "unreadable": [query[name] for name, amount in money.items() if amount is None],
+        "missing": not_indexed(read.session, sources),
         "cycles": searched.cycles,
-        "areas": [(code.removeprefix("TH-"), area_name(code)) for code in sorted(within, key=area_name)],
+        "areas": [(code.removeprefix("TH-"), area_name(code)) for code in sorted(searched_provinces, key=area_name)],
         "districts": [(area_name(province), districts_of(province))] if province else (),
     }
-    return Found(search, among, within, province, form)
+    return Found(search, sources, searched_provinces, province, form)
 
 
-def _drawing(found: Found, tallies: Mapping[str, Tally], points: Sequence[tuple[str, float, float]]) -> Drawing:
-    most = max((tally.projects for area, tally in tallies.items() if area), default=1)
-    marks = [Mark(point_of(*at), name, size=0.9, kind="point") for name, *at in points]
-    if not found.province:
-        named = {*found.provinces, *(f"TH-{area}" for area in tallies if f"TH-{area}" in provinces())}
-        counts = {code: tallies.get(code.removeprefix("TH-"), Tally(0, 0)).projects for code in sorted(named)}
-        shades = {code: (math.ceil(_SHADES * n / most), f"{area_name(code)}: {n}") for code, n in counts.items()}
-        drawn, told = drawing(shades, marks), counts if len(counts) <= _MOST_NAMED else ()
-        return replace(drawn, names=[(middle_of(code, marks, drawn.unit), area_name(code)) for code in told])
+def _drawing(results: Found, tallies: Mapping[str, Tally], points: Sequence[tuple[str, float, float]]) -> Drawing:
+    max_count = max((tally.projects for area, tally in tallies.items() if area), default=1)
+    marks = [Mark(point_of(*position), name, size=0.9, kind="point") for name, *position in points]
+    if not results.province:
+        province_codes = {*results.provinces, *(f"TH-{area}" for area in tallies if f"TH-{area}" in provinces())}
+        counts = {code: tallies.get(code.removeprefix("TH-"), Tally(0, 0)).projects for code in sorted(province_codes)}
+        shades = {
+            code: (math.ceil(_SHADES * count / max_count), f"{area_name(code)}: {count}")
+            for code, count in counts.items()
+        }
+        map_drawing, labelled_codes = drawing(shades, marks), counts if len(counts) <= _MOST_NAMED else ()
+        return replace(
+            map_drawing, names=[(middle_of(code, marks, map_drawing.unit), area_name(code)) for code in labelled_codes]
+        )
     seats = [
-        Mark(at, f"{_name(area)}: {tally.projects}", str(tally.projects), 1.8 + 1.2 * math.sqrt(tally.projects / most))
+        Mark(
+            position,
+            f"{_name(area)}: {tally.projects}",
+            str(tally.projects),
+            1.8 + 1.2 * math.sqrt(tally.projects / max_count),
+        )
         for area, tally in tallies.items()
-        if (at := seat_of(area)) is not None
+        if (position := seat_of(area)) is not None
     ]
-    return drawing({found.province: (0, area_name(found.province))}, [*seats, *marks])
+    return drawing({results.province: (0, area_name(results.province))}, [*seats, *marks])
 
 
 def _name(area: str) -> str:
@@ -133,8 +150,11 @@ def _name(area: str) -> str:
 
 
 def address_of(project: SealedProject, source: Source) -> str:
-    """Return where a project stands on the page of its edition."""
+    """Return the URL of a project on the page of its edition."""
     return url_for(
-        "plans.content.show", **place_of(source.document.plan_key), file_id=source.file_id,
-        _anchor=f"object-{project.uid}", projects=page if (page := project.position // PAGE_SIZE + 1) > 1 else None,
-    )  # fmt: skip
+        "plans.content.show",
+        **place_of(source.document.plan_key),
+        file_id=source.file_id,
+        _anchor=f"object-{project.uid}",
+        projects=page if (page := project.position // PAGE_SIZE + 1) > 1 else None,
+    )

@@ -1,4 +1,4 @@
-"""While the name of a project is typed: those that are called much the same, in its plan and in sealed ones."""
+"""Suggests projects with similar names, from the same plan and from sealed plans, as the user types."""
 
 from __future__ import annotations
 
@@ -19,25 +19,28 @@ from workflows.plans.content.similarity.similar_names import in_plan, in_sealed
 @blueprint.get("/similar-projects")
 @signed_in
 def similar(cycle: str, unit: str) -> str:
-    """Name those that the person sees of the working copy, but for the project whose name it is."""
+    """List the similar projects that the user may see in the working copy, except the one being named."""
     with reading() as read:
         content = project_space(read, cycle, unit)[0].content
-    found = in_plan(content, request.args.get("name", ""), but=request.args.get("but", ""))
-    said = content.of_projects(summary_of) if found else {}
-    lines = [(said[one.uid], url_for(".show", cycle=cycle, unit=unit, uid=one.uid), "") for one in found]
-    return render_template("projects/_similar.html", lines=lines, is_own=True)
+    matches = in_plan(content, request.args.get("name", ""), but=request.args.get("but", ""))
+    summaries = content.of_projects(summary_of) if matches else {}
+    rows = [(summaries[match.uid], url_for(".show", cycle=cycle, unit=unit, uid=match.uid), "") for match in matches]
+    return render_template("projects/_similar.html", lines=rows, is_own=True)
 
 
 @sealed.get("/similar")
 @signed_in
 def similar_elsewhere() -> str:
-    """Name those of the sealed plans that one reads, but for a unit's own; the search sends its words as `q`."""
-    typed, but = request.args.get("name") or request.args.get("q", ""), request.args.get("but")
+    """List the similar projects in sealed plans that the user may read, except those of the unit `but`.
+
+    The search page sends its text as `q`.
+    """
+    name, excluded_unit = request.args.get("name") or request.args.get("q", ""), request.args.get("but")
     with reading() as read:
         sources = searched_by(read.session, sight(), current_user.actor.capacity).sources
-        among = {sha256: one for sha256, one in sources.items() if one.document.unit != but}
-        lines = [
-            (one, address_of(one, among[one.sha256]), among[one.sha256].document.title)
-            for one in in_sealed(read.session, among, typed)
+        other_sources = {sha256: source for sha256, source in sources.items() if source.document.unit != excluded_unit}
+        rows = [
+            (project, address_of(project, other_sources[project.sha256]), other_sources[project.sha256].document.title)
+            for project in in_sealed(read.session, other_sources, name)
         ]
-        return render_template("projects/_similar.html", lines=lines, is_own=False)
+        return render_template("projects/_similar.html", lines=rows, is_own=False)

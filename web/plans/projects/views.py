@@ -1,4 +1,4 @@
-"""The projects of a working copy, a page at a time with their sums; new projects, and the sets that gather them."""
+"""Views that list a working copy's projects with their totals, add projects and manage project sets."""
 
 from __future__ import annotations
 
@@ -53,87 +53,117 @@ def grid_page(cycle: str, unit: str, refused: Refused, assignment: AssignmentFor
     """Render the grid. Edited and ticked projects stay on the page even if a colleague's change has moved them."""
     with reading() as read:
         space, office = project_space(read, cycle, unit)
-        sets = {one.uid: one for one in space.content.every(ProjectSet)}
-        listing, chosen = Listing(space, office), request.args.get("set", "")
-        found = listing.found
-        by_year, by_set = _sums(found, space.content.frame.years)
+        sets = {project_set.uid: project_set for project_set in space.content.every(ProjectSet)}
+        listing, selected_set = Listing(space, office), request.args.get("set", "")
+        projects = listing.found
+        by_year, by_set = _sums(projects, space.content.frame.years)
         unread = unread_by_project(space.whole)
-        left_out = sum(unread[one.uid] for one in found) if unread else 0
-        part, of_sets = offset_page("page", len(found)), offset_page("sets", len(by_set))
+        unread_count = sum(unread[project.uid] for project in projects) if unread else 0
+        project_page, set_page = offset_page("page", len(projects)), offset_page("sets", len(by_set))
         shares = [(sets[uid].body.name if uid in sets else None, satang) for uid, satang in by_set.most_common()]
-        done = done_by_others(read.session, space.document, space.whole, office.reads) if office else []
-        lines, grid = part.slice(found), Grid(space.content, list(by_year), refused)
+        changes_by_others = done_by_others(read.session, space.document, space.whole, office.reads) if office else []
+        page_projects, grid = project_page.slice(projects), Grid(space.content, list(by_year), refused)
         ticked, first, last = set(request.form.getlist("uid")), int_cursor("first"), int_cursor("last")
-        moved = sorted((grid.edited | ticked) - {one.uid for one in lines})
-        lines += [listing.summaries[uid] for uid in moved if uid in listing.summaries]
-        marks = _marks(space.content, [one.uid for one in lines if one.uid in space.content.items])
+        moved = sorted((grid.edited | ticked) - {project.uid for project in page_projects})
+        page_projects += [listing.summaries[uid] for uid in moved if uid in listing.summaries]
+        marks = _marks(space.content, [project.uid for project in page_projects if project.uid in space.content.items])
         return render_template(
-            "projects/index.html", space=space, sets=sets, chosen=chosen, part=part, satang=by_year.total(),
-            lines=lines, is_narrowed=listing.is_filtered, of_sets=of_sets, unread=left_out, unread_by=unread,
-            listing=listing, grid=grid, grid_url=grid_url, ticked=ticked, bulk_error=refused.bulk_error,
+            "projects/index.html",
+            space=space,
+            sets=sets,
+            chosen=selected_set,
+            part=project_page,
+            satang=by_year.total(),
+            lines=page_projects,
+            is_narrowed=listing.is_filtered,
+            of_sets=set_page,
+            unread=unread_count,
+            unread_by=unread,
+            listing=listing,
+            grid=grid,
+            grid_url=grid_url,
+            ticked=ticked,
+            bulk_error=refused.bulk_error,
             bulk=BulkForm(read.session, space.content, is_office=office is not None) if space.may_write else None,
             saved=Saved(first, last) if first and last else None,
-            marks=marks, office=office, alike=alike_elsewhere(space, office),
+            marks=marks,
+            office=office,
+            alike=alike_elsewhere(space, office),
             in_cluster={} if office else in_cluster(read, space.document),
-            done=[(one, told) for one in done if (told := done_words(one, space.whole))],
-            giving=None if office or chosen not in sets else _giving(read, space, chosen, assignment),
+            done=[
+                (change, description)
+                for change in changes_by_others
+                if (description := done_words(change, space.whole))
+            ],
+            giving=None if office or selected_set not in sets else _giving(read, space, selected_set, assignment),
             by_year=[(year_words(year), by_year[year]) for year in grid.years],
-            by_set=of_sets.slice(shares) if sets and not chosen else (),
-        )  # fmt: skip
+            by_set=set_page.slice(shares) if sets and not selected_set else (),
+        )
 
 
-def _sums(found: Iterable[Summary], years: range) -> tuple[Counter[int], Counter[str | None]]:
-    """Return the satang by year and by set; plain dictionaries add thrice as quickly."""
+def _sums(projects: Iterable[Summary], years: range) -> tuple[Counter[int], Counter[str | None]]:
+    """Return the satang by year and by set. Adding in plain dictionaries is three times as fast."""
     by_year = dict.fromkeys(years, 0)
     by_set: dict[str | None, int] = {}
-    for one in found:
-        if one.money:
-            its = by_set.get(one.parent, 0)
-            for year, satang in one.money.items():
+    for project in projects:
+        if project.money:
+            set_total = by_set.get(project.parent, 0)
+            for year, satang in project.money.items():
                 by_year[year] = by_year.get(year, 0) + satang
-                its += satang
-            by_set[one.parent] = its
+                set_total += satang
+            by_set[project.parent] = set_total
     return Counter(by_year), Counter(by_set)
 
 
-def _marks(content: Content, listed: list[str]) -> dict[str, Any]:
-    """Return how many open findings each listed project has with its parts, which block, and which seem to be one."""
+def _marks(content: Content, project_uids: list[str]) -> dict[str, Any]:
+    """Return each project's number of open findings, and the projects that block or seem to be duplicates.
+
+    The findings on a project's parts count towards the project.
+    """
     counts: Counter[str] = Counter()
-    doubles: set[str | None] = set()
+    duplicate_uids: set[str | None] = set()
     blocked: set[str] = set()
-    for one in (one for one in waiting_in(content, among=listed) if one.finding.code not in OF_THE_PLAN):
-        finding, item = one.finding, content.items[one.finding.uid]
-        while not isinstance(item.body, Project) and (above := content.above(item)) is not None:
-            item = above
-        counts[item.uid] += 1
-        if one.blocks:
-            blocked.add(item.uid)
+    for open_finding in (
+        open_finding
+        for open_finding in waiting_in(content, among=project_uids)
+        if open_finding.finding.code not in OF_THE_PLAN
+    ):
+        finding, owner = open_finding.finding, content.items[open_finding.finding.uid]
+        while not isinstance(owner.body, Project) and (parent := content.above(owner)) is not None:
+            owner = parent
+        counts[owner.uid] += 1
+        if open_finding.blocks:
+            blocked.add(owner.uid)
         if finding.code is Gap.DUPLICATE:
-            doubles |= {finding.uid, finding.other}
-    return {"findings": counts, "doubles": doubles, "blocked": blocked}
+            duplicate_uids |= {finding.uid, finding.other}
+    return {"findings": counts, "doubles": duplicate_uids, "blocked": blocked}
 
 
-def _giving(read: Reading, space: Workspace, uid: str, refused: AssignmentForm | None) -> dict[str, Any]:
-    """Return who has a set, and the form that gives it to an office."""
-    given = assigned_parts(read, space.document).get(uid)
-    title = directory().group_titles(read.session, {given.position})[given.position] if given else ""
-    return {"given": given, "to": title, "form": refused or AssignmentForm(read, space.document, uid, given)}
+def _giving(read: Reading, space: Workspace, uid: str, rejected_form: AssignmentForm | None) -> dict[str, Any]:
+    """Return the office to which a set is assigned, and the form that assigns it."""
+    assignment = assigned_parts(read, space.document).get(uid)
+    title = directory().group_titles(read.session, {assignment.position})[assignment.position] if assignment else ""
+    return {
+        "given": assignment,
+        "to": title,
+        "form": rejected_form or AssignmentForm(read, space.document, uid, assignment),
+    }
 
 
 @blueprint.post("/projects")
 @signed_in
 def add(cycle: str, unit: str) -> Response:
-    """Add a project and go on to its page, or add a set."""
+    """Add a project and redirect to its page, or add a set."""
     name, is_set = request.form.get("name", "").strip(), request.form.get("kind") == Kind.PROJECT_SET
 
-    def act(uow: UnitOfWork) -> str:
+    def add_object(uow: UnitOfWork) -> str:
         space, _office = project_space(uow, cycle, unit, _SETS)
         if is_set:
             return commands.add(uow, space.key, ProjectSet(name=name)).item.uid
         parent = request.form.get("set") if request.form.get("set") in space.content.items else None
         return commands.add(uow, space.key, Project(name=name), parent=parent).item.uid
 
-    uid = transact(act)
+    uid = transact(add_object)
     if is_set:
         return redirect(url_for("projects.index", cycle=cycle, unit=unit, set=uid), code=303)
     return redirect(url_for("projects.show", cycle=cycle, unit=unit, uid=uid), code=303)
@@ -142,21 +172,21 @@ def add(cycle: str, unit: str) -> Response:
 @blueprint.post("/project-sets")
 @signed_in
 def change_set(cycle: str, unit: str) -> Response:
-    """Give a set another name, or remove one that has no projects."""
+    """Rename a set, or remove one that has no projects."""
     uid, revision = request.form.get("uid", ""), request.form.get("revision", 0, type=int)
     removes = request.form.get("act") == "remove"
 
-    def act(uow: UnitOfWork) -> None:
+    def rename_or_remove(uow: UnitOfWork) -> None:
         space = workspace(uow, cycle, unit, _SETS)
         writable(uow, space.key)
-        item = space.content.items.get(uid) or abort(404)
+        project_set = space.content.items.get(uid) or abort(404)
         if removes:
             commands.remove(uow, space.key, uid, revision=revision)
         else:
-            body = replace(item.body, name=request.form.get("name", "").strip())
+            body = replace(project_set.body, name=request.form.get("name", "").strip())
             commands.change(uow, space.key, uid, body, revision=revision)
 
-    transact(act)
+    transact(rename_or_remove)
     flash(_("The set is removed.") if removes else _("The set has been renamed."), "done")
     return redirect(url_for("projects.index", cycle=cycle, unit=unit, set=None if removes else uid), code=303)
 
@@ -164,8 +194,8 @@ def change_set(cycle: str, unit: str) -> Response:
 @blueprint.post("/project-sets/assign")
 @signed_in
 def assign_set(cycle: str, unit: str) -> tuple[str, int] | Response:
-    """Give a set to an office, which then writes its projects."""
+    """Assign a set to an office, which then writes its projects."""
     uid = request.args.get("set", "")
-    if (refused := give_part(cycle, unit, uid)) is not None:
-        return grid_page(cycle, unit, Refused(), refused), refused.status
+    if (rejected_form := give_part(cycle, unit, uid)) is not None:
+        return grid_page(cycle, unit, Refused(), rejected_form), rejected_form.status
     return redirect(url_for("projects.index", cycle=cycle, unit=unit, set=uid), code=303)

@@ -1,4 +1,4 @@
-"""The working copy as the pages of projects find it: all of it, or for an office its own projects."""
+"""Loads the working copy for the project pages: all of it, or only an office's own projects."""
 
 from __future__ import annotations
 
@@ -25,53 +25,76 @@ _MOST_PLANS: Final = 5
 
 @dataclass(frozen=True, slots=True)
 class Office:
-    """An office that was given parts of a plan."""
+    """An office to which parts of a plan are assigned, with the shares that it may read and edit."""
 
     reads: Share
-    writes: Share | None  # None: it has handed all in
+    writes: Share | None  # None once the office has submitted all its parts.
     open: list[Assigned]
 
     def fills(self, uid: str) -> bool:
-        """Tell whether it may put projects into a set."""
+        """Return whether the office may put projects into a set."""
         return self.writes is not None and uid in self.writes.within
 
 
-def project_space(read: Reading, cycle: str, unit: str, *only: ColumnElement[bool]) -> tuple[Workspace, Office | None]:
-    """Return the working copy of an address, and the office to whose share it is cut; raises as `workspace` does."""
-    space = workspace(read, cycle, unit, *only, or_parts=True)
+def project_space(
+    read: Reading, cycle: str, unit: str, *conditions: ColumnElement[bool]
+) -> tuple[Workspace, Office | None]:
+    """Return a plan's working copy and, if the user sees only an office's share, that office.
+
+    Raises the same errors as `workspace`.
+    """
+    space = workspace(read, cycle, unit, *conditions, or_parts=True)
     if space.content is space.whole:
         return space, None
     document = space.document
-    given = assigned_parts(read, document, to=current_user.actor.groups)
-    at_work = {uid: one for uid, one in given.items() if one.task and document.state not in FINAL_STATES}
-    reads = Share.of(read.session, space.whole, given)
-    writes = reads if at_work == given else Share.of(read.session, space.whole, at_work) if at_work else None
+    assignments = assigned_parts(read, document, to=current_user.actor.groups)
+    open_assignments = {
+        uid: assignment
+        for uid, assignment in assignments.items()
+        if assignment.task and document.state not in FINAL_STATES
+    }
+    reads = Share.of(read.session, space.whole, assignments)
+    writes = (
+        reads
+        if open_assignments == assignments
+        else Share.of(read.session, space.whole, open_assignments)
+        if open_assignments
+        else None
+    )
     space = replace(space, content=reads.to_choose_from(space.whole), may_write=writes is not None)
-    return space, Office(reads, writes, list(at_work.values()))
+    return space, Office(reads, writes, list(open_assignments.values()))
 
 
 def space_around(read: Reading, cycle: str, unit: str, uid: str) -> tuple[Workspace, Office | None]:
-    """Return the same for the page of one project or activity: its unit sees no other project there."""
+    """Return `project_space` for the page of one project or activity.
+
+    For users of the plan's own unit, the content omits all other projects.
+    """
     space, office = project_space(read, cycle, unit)
     if office is None:
-        own = space.whole.around_project(uid)
-        space = replace(space, content=own, whole=own)
+        content = space.whole.around_project(uid)
+        space = replace(space, content=content, whole=content)
     return space, office
 
 
 def plan_for_lists(read: Reading, cycle: str, unit: str, *, holds: bool = False) -> tuple[Document, Share | None]:
-    """Return the plan of an address to a writer, or to an office with its share; raises as `writable_share` does."""
+    """Return a plan that the user may edit and, for an office, its share. Raises as `writable_share` does."""
     return writable_share(read, written_plan(read, cycle, unit)[0].plan_key, holds=holds, actor=current_user.actor)
 
 
 @blueprint.app_template_global()
 def projects_at_hand() -> list[tuple[str | None, str]]:
-    """Return for an office the titles and addresses of its projects in working copies; last, untitled, sealed ones."""
+    """Return the titles and URLs of the working copies in which the user's office has assigned parts.
+
+    The last entry has no title and links to the search of sealed plans.
+    """
     if not sight().seat:
         return []
-    given = select(ContentAssignment.document_id).where(ContentAssignment.position.in_(current_user.actor.groups))
-    wanted = select(Document.title, Document.plan_key).where(Document.id.in_(given))
+    assigned_plan_ids = select(ContentAssignment.document_id).where(
+        ContentAssignment.position.in_(current_user.actor.groups)
+    )
+    query = select(Document.title, Document.plan_key).where(Document.id.in_(assigned_plan_ids))
     with reading_at_hand() as read:
-        plans = read.session.execute(wanted.order_by(Document.id.desc()).limit(_MOST_PLANS)).all()
+        plans = read.session.execute(query.order_by(Document.id.desc()).limit(_MOST_PLANS)).all()
     drafts = [(title, url_for("projects.index", **place_of(key))) for title, key in plans]
     return [*drafts, (None, url_for("project_search.index"))]

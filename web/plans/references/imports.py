@@ -78,7 +78,10 @@ class TreeImporter(TableImporter):
         versions, shipped = all_versions(read.session), shipped_trees().values()
         kinds = {"nesd": _("the national economic and social development plan")}
         kinds[_REGIONAL] = _("the targets of the region")
-        trees = [*((one, None) for one in reversed(versions)), *((one.version, one.last_year) for one in shipped)]
+        trees = [
+            *((imported, None) for imported in reversed(versions)),
+            *((tree.version, tree.last_year) for tree in shipped),
+        ]
         for version, _last in trees:
             kinds.setdefault(version.code, version.title)
         areas = {code: area_name(code) for code in (NATION, *regions())}
@@ -101,18 +104,24 @@ class TreeImporter(TableImporter):
     def preview(self, read: Reading, stored: StoredImport, /) -> Page:
         tree = load_tree(stored.content)
         current = current_version(read.session, tree.heading)
-        before, after = nodes_of(read.session, current), {one.code: one for one in tree.nodes}
-        rows = [(one, "dropped") for code, one in before.items() if code not in after]
+        before, after = nodes_of(read.session, current), {node.code: node for node in tree.nodes}
+        rows = [(node, "dropped") for code, node in before.items() if code not in after]
         rows += [
             (one, "new" if code not in before else "same" if one == before[code] else "changed")
             for code, one in after.items()
         ]
         page = offset_page("page", len(rows))
         context = {
-            "tree": tree.heading, "area": area_name(tree.heading.area), "current": current, "before": before,
-            "is_stored": is_stored_as(current, tree.heading, tree.nodes), "notices": notices(tree.findings),
-            "counts": Counter(state for _node, state in rows), "goals": page.slice(rows), "page": page,
-        }  # fmt: skip
+            "tree": tree.heading,
+            "area": area_name(tree.heading.area),
+            "current": current,
+            "before": before,
+            "is_stored": is_stored_as(current, tree.heading, tree.nodes),
+            "notices": notices(tree.findings),
+            "counts": Counter(state for _node, state in rows),
+            "goals": page.slice(rows),
+            "page": page,
+        }
         return Page("references/preview.html", context)
 
     @override
@@ -134,13 +143,15 @@ class TreeImporter(TableImporter):
     @override
     def rejected(self, _read: Reading, stored: StoredImport, /) -> bytes:
         findings = load_tree(stored.content).findings
-        return pages.reasons_workbook((one.at, one.text, finding_words(one)) for one in findings if one.at)
+        return pages.reasons_workbook(
+            (finding.at, finding.text, finding_words(finding)) for finding in findings if finding.at
+        )
 
 
 @blueprint.get("/references/import")
 @requires_role(ADMINISTRATOR)
 def tree_form() -> str:
-    """Ask for a file, and list the trees."""
+    """Show the upload form and the list of reference trees."""
     return pages.upload_page(TreeImporter())
 
 

@@ -39,7 +39,7 @@ def total_facts(command: RegisterPlan) -> Iterator[tuple[str, str]]:
 
 
 def list_facts(command: RegisterPlan) -> Iterator[tuple[str, str]]:
-    """Yield each list with everything that its reader left out or found odd."""
+    """Yield each list with the user's answers and the file reader's notices about it."""
     for report in command.lists.reports:
         answers = (answer_text(key, value, report.kind) for key, value in report.choices)
         yield list_label(report.kind), "\n".join((report.name, *answers, *notices(report.findings)))
@@ -57,6 +57,6 @@ def error_words(error: DomainError) -> str:
     return _with_rows(own_words(error) or error.message, cast("Sequence[Place]", error.facts.get("rows", ())))
 
 
-def _with_rows(words: str, rows: Sequence[Place]) -> str:
+def _with_rows(message: str, rows: Sequence[Place]) -> str:
     more = f" +{len(rows) - _MOST_ROWS}" if len(rows) > _MOST_ROWS else ""
-    return f"{words} ({', '.join(map(place_words, rows[:_MOST_ROWS]))}{more})" if rows else words
+    return f"{message} ({', '.join(map(place_words, rows[:_MOST_ROWS]))}{more})" if rows else message

@@ -1,4 +1,4 @@
-"""What the plan page, the audit pages and the confirmation page show of a registration."""
+"""Describes a registration for the plan page, the audit pages and the confirmation page."""
 
 from __future__ import annotations
 
@@ -39,22 +39,22 @@ class RegistrationView:
 def registration_view(plan_key: str) -> RegistrationView:
     """Return the source and totals of a registered plan, with the links that the reader may follow."""
     with reading_at_hand() as read:
-        found = find_registered(read.session, plan_key)
-        assert found is not None
-        request, successor = found.request, successor_of(read.session, found.document)
+        registration = find_registered(read.session, plan_key)
+        assert registration is not None
+        request, successor = registration.request, successor_of(read.session, registration.document)
         command = command_of(request)
         assert isinstance(command, RegisterPlan)
         names = directory().names_then(read.session, {request.asked_by, request.answered_by or ""})
-        who = by_command(request.operator) if request.operator else names.shown(request.asked_by, request.asked_at)
-        entered = found.cycle.opened_at
-        facts = [*_letter_facts(read, command), (_("Registered on"), date_time(entered))]
+        recorder = by_command(request.operator) if request.operator else names.shown(request.asked_by, request.asked_at)
+        registered_at = registration.cycle.opened_at
+        facts = [*_letter_facts(read, command), (_("Registered on"), date_time(registered_at))]
         if request.answered_by:
-            parts = (names.shown(request.answered_by, entered), confirmation_warning_in(read, request.id))
+            parts = (names.shown(request.answered_by, registered_at), confirmation_warning_in(read, request.id))
             facts.append((_("Checked by"), " · ".join(filter(None, parts))))
         reads_request = may_read(current_user.actor.groups, request.unit)
         may_correct = successor is None and request.unit in units_for(read, current_user.actor)
         return RegistrationView(
-            source=_("Recorded from letter %(letter)s by %(who)s.", letter=command.letter, who=who),
+            source=_("Recorded from letter %(letter)s by %(who)s.", letter=command.letter, who=recorder),
             facts=[*facts, *total_facts(command)],
             successor_url=_plan_url(successor) if successor else "",
             request_url=url_for("confirmations.show", number=request.id) if reads_request else "",
@@ -63,9 +63,9 @@ def registration_view(plan_key: str) -> RegistrationView:
 
 
 def describe_registration(read: Reading, command: RegisterPlan) -> Description:
-    """Return what the second person compares with the letter and the book."""
+    """Return the facts that the confirming person compares with the letter and the book."""
     current = registered_for(read.session, [command.unit])
-    result = next((one for one in current if command_of(one.request) == command), None)
+    result = next((registration for registration in current if command_of(registration.request) == command), None)
     return Description(
         facts=[*_letter_facts(read, command), *total_facts(command), *list_facts(command)],
         effect=_("The plan is sealed, and its book and projects appear on the public site."),

@@ -48,7 +48,11 @@ class ListQuestions:
         if self.question is None:
             return {}
         choice = self.question.choice
-        return {one: value_label(choice.aspect, one, self.kind) for one in choice.options or [choice.value] if one}
+        return {
+            option: value_label(choice.aspect, option, self.kind)
+            for option in choice.options or [choice.value]
+            if option
+        }
 
     @property
     def is_typed(self) -> bool:

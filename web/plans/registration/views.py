@@ -111,12 +111,14 @@ class RegistrationForm(ApprovalForm):
 
     def command(self, read: Reading) -> RegisterPlan | None:
         """Read the lists of a valid form and return the command. If that fails, mark the field and return None."""
-        asked = {file.key: file.questions for file in self.files if isinstance(file, ListField) and file.questions}
+        questions_by_kind = {
+            file.key: file.questions for file in self.files if isinstance(file, ListField) and file.questions
+        }
         files = {}
         for kind in FILE_KINDS:
             if (attached := self.values[kind]) is not None:
                 with composition().files.open(attached.stored.sha256) as opened:
-                    files[kind] = ListFile(attached.name, opened.read(), asked[kind].answers)
+                    files[kind] = ListFile(attached.name, opened.read(), questions_by_kind[kind].answers)
         try:
             check_unit(read, current_user.actor, self.unit)
             period = Period.parse(self.period)
@@ -125,7 +127,7 @@ class RegistrationForm(ApprovalForm):
             if file := next((file for file in self.files if file.key == error.facts.get("field")), None):
                 file.error = error_words(error)
                 if isinstance(error, QuestionsOpen):
-                    asked[file.key].question = error.questions[0]
+                    questions_by_kind[file.key].question = error.questions[0]
             else:
                 show_refusal(self, error)
             return None
@@ -148,11 +150,11 @@ class RegistrationForm(ApprovalForm):
             "letter": earlier.letter,
             "supersedes": request.args.get("supersedes", earlier.supersedes),
         }
-        kept = {"scan": earlier.scan, "book": earlier.book}
+        attachments = {"scan": earlier.scan, "book": earlier.book}
         for report in earlier.lists.reports:
-            kept[report.kind] = Attachment(report.name, StoredFile(report.sha256, report.size, OPAQUE))
+            attachments[report.kind] = Attachment(report.name, StoredFile(report.sha256, report.size, OPAQUE))
         for file in self.files:
-            _keep(file, kept.get(file.key))
+            _keep(file, attachments.get(file.key))
 
 
 def _keep(file: FileField, attached: Attachment | None) -> None:
@@ -184,6 +186,6 @@ def send() -> Response | tuple[str, int]:
     if form.validate():
         with reading() as read:
             command = form.command(read)
-        if command is not None and (answer := send_for_confirmation(form, lambda: command)) is not None:
-            return answer
+        if command is not None and (response := send_for_confirmation(form, lambda: command)) is not None:
+            return response
     return form.render("registration/new.html")

@@ -1,4 +1,4 @@
-"""What must be with an edition at each step that sends it on: administrators look it up and change it."""
+"""The page on which administrators view and change the files required at each submission step."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Who gets which answer at the addresses of this room: its lines of the access table."""
+"""The access table entries for the required files page."""
 
 from __future__ import annotations
 
@@ -18,4 +18,4 @@ ROUTES: Final = under(
     "administration",
     Route("GET", "enclosures.index", _l("View a step's required files"), page_lines(OVERSEERS)),
     Route("POST", "enclosures.save", _l("Change a step's required files"), page_lines(ADMINISTRATORS)),
-)  # fmt: skip
+)

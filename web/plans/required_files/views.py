@@ -1,4 +1,4 @@
-"""The page on which administrators say which files a step asks for."""
+"""The page on which administrators set the files that each step requires."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ DEMANDS: Final[dict[Demand, LazyString]] = {
     Demand.REASON: _l("may be omitted with a reason"),
     Demand.FREE: _l("not required"),
 }
-"""What a step can ask of a file, the strictest first."""
+"""The labels of the requirement levels for a file, the strictest first."""
 PROCESSES: Final[dict[str, LazyString]] = {
     "provincial-plan": _l("Plan of a province"),
     "cluster-plan": _l("Plan of a cluster"),
@@ -50,7 +50,7 @@ value_kind("enclosures_demand", lambda _read, code: DEMANDS[Demand(code)])
 
 @dataclass(frozen=True, slots=True)
 class Asked:
-    """A step with what it asks for; `changed_at` and `changed_by` tell of the last change."""
+    """A step with its file requirements. `changed_at` and `changed_by` describe the last change."""
 
     key: str
     process: LazyString
@@ -63,23 +63,23 @@ class Asked:
 @blueprint.get("")
 @oversees
 def index() -> str:
-    """Show what each step asks for."""
+    """Show the files that each step requires."""
     return _page({})
 
 
 @blueprint.post("")
 @requires_role(ADMINISTRATOR)
 def save() -> Response | tuple[str, int]:
-    """Change what steps ask for; only what was chosen anew is written, so that two who change it undo nothing."""
+    """Save the requirements. Only changed ones are written, so that concurrent edits are not undone."""
     command = _command(request.form)
-    typed, reason = {(rule.step, FileRole(rule.code)): rule.demand for rule in command.rules}, command.reason
+    unsaved, reason = {(rule.step, FileRole(rule.code)): rule.demand for rule in command.rules}, command.reason
     if (command.relaxes or reason) and (problem := reason_problem(reason)):
-        return _page(typed, reason=reason, problem=problem), 422
+        return _page(unsaved, reason=reason, problem=problem), 422
     try:
         changed = submit_change(command)
     except RuleChanged:
         flash(_("Somebody has changed some of this in the meantime. Review it again, then save."), "late")
-        return _page(typed, reason=reason), 409
+        return _page(unsaved, reason=reason), 409
     if changed:
         flash(_("Saved. It applies to every edition that is submitted from now on."), "done")
     else:
@@ -100,14 +100,14 @@ def _command(form: Mapping[str, str]) -> ChangeRequiredFiles:
 
 
 @converts("enclosures.save")
-def _from_stored_form(_read: Reading, sent: StoredForm) -> ChangeRequiredFiles:
-    return _command(sent.fields)
+def _from_stored_form(_read: Reading, stored_form: StoredForm) -> ChangeRequiredFiles:
+    return _command(stored_form.fields)
 
 
 def _page(chosen: Mapping[tuple[SendingStep, FileRole], Demand], *, reason: str = "", problem: str = "") -> str:
-    """Show what each step asks for, with what somebody has chosen anew but not saved."""
+    """Render the requirements of each step, with the user's unsaved choices."""
     with reading() as read:
-        by_process = [(process, list(steps)) for process, steps in groupby(_asked(read), lambda asked: asked.process)]
+        by_process = [(process, list(steps)) for process, steps in groupby(_asked(read), lambda step: step.process)]
     typed = {f"ask:{_key(step)}:{role}": demand for (step, role), demand in chosen.items()}
     return render_template(
         "enclosures/index.html", processes=by_process, demands=DEMANDS, typed=typed, reason=reason, problem=problem
@@ -115,23 +115,25 @@ def _page(chosen: Mapping[tuple[SendingStep, FileRole], Demand], *, reason: str 
 
 
 def _asked(read: Reading) -> list[Asked]:
-    found = {step: rules_of(read.session, step) for step in STEPS}
+    rules_by_step = {step: rules_of(read.session, step) for step in STEPS}
     changes = {
-        (rule.changed_by, rule.changed_at, rule.request_id) for rules in found.values() for rule in rules.values()
+        (rule.changed_by, rule.changed_at, rule.request_id)
+        for rules in rules_by_step.values()
+        for rule in rules.values()
     }
-    names = who_did(read.session, ["enclosures"], changes)
-    called = step_names()
-    asked = []
-    for step, rules in found.items():
+    authors = who_did(read.session, ["enclosures"], changes)
+    names_by_step = step_names()
+    steps = []
+    for step, rules in rules_by_step.items():
         changed = [(rule.changed_by, rule.changed_at, rule.request_id) for rule in rules.values() if rule.changed_at]
-        last = max(changed, key=lambda one: (one[1], one[2] or 0)) if changed else None
-        at, by = (last[1], names[last]) if last else (None, "")
-        asked.append(Asked(_key(step), PROCESSES[step.process_id], called[step], rules, at, by))
-    return asked
+        last_change = max(changed, key=lambda change: (change[1], change[2] or 0)) if changed else None
+        changed_at, changed_by = (last_change[1], authors[last_change]) if last_change else (None, "")
+        steps.append(Asked(_key(step), PROCESSES[step.process_id], names_by_step[step], rules, changed_at, changed_by))
+    return steps
 
 
 def step_names() -> dict[SendingStep, str]:
-    """Return what the steps of the shipped processes are called."""
+    """Return the names of the steps in the built-in processes."""
     return {
         SendingStep(process, step.element_id): step.name
         for process in PROCESSES

@@ -23,7 +23,7 @@ from workflows.plans.seals.register import grouped, plain
 class RegisterForm(Form):
     """Registers a certificate if its fingerprint is the one that the other office has stated.
 
-    The file store takes only documents, so a form that comes back carries the certificate itself.
+    The file store accepts only documents, so a form that is shown again carries the certificate itself.
     """
 
     unit = Choice[str](FIELDS["unit"])

@@ -27,5 +27,5 @@ STATES: Final = {
 
 
 def unit_label(unit: str) -> str:
-    """Return for whom a certificate seals."""
+    """Return the label of the unit to which a certificate belongs."""
     return _("Our certificate") if unit == OWN else area_name(unit)

@@ -42,9 +42,9 @@ value_kind("seal_unit", lambda _read, unit: labels.unit_label(unit))
 @oversees
 def index() -> ResponseReturnValue:
     """List the certificates. With `format=pem`, send our own."""
-    if request.args.get("format") == "pem" and (own := _current_certificate()):
-        name = f"office-seal-{own.fingerprint[:8]}.pem"
-        return download(own.pem.encode(), name, "application/x-pem-file", ascii_name=name)
+    if request.args.get("format") == "pem" and (certificate := _current_certificate()):
+        name = f"office-seal-{certificate.fingerprint[:8]}.pem"
+        return download(certificate.pem.encode(), name, "application/x-pem-file", ascii_name=name)
     return _page()
 
 
@@ -81,13 +81,15 @@ def _current_certificate() -> SealCertificate | None:
 
 
 def _page(*, register_form: RegisterForm | None = None, withdraw_form: WithdrawForm | None = None) -> str:
-    own = _current_certificate()
+    current = _current_certificate()
     with reading() as read:
         rows = certificates(read.session)
         return render_template(
             "seals/index.html",
-            own=own,
-            others=[(row, row.state(read.now)) for row in rows if own is None or row.fingerprint != own.fingerprint],
+            own=current,
+            others=[
+                (row, row.state(read.now)) for row in rows if current is None or row.fingerprint != current.fingerprint
+            ],
             seal_labels=labels,
             register_form=register_form or RegisterForm(),
             withdraw_form=withdraw_form or WithdrawForm(rows),

@@ -1,9 +1,9 @@
-"""The workspace in which a unit writes its plan: chapters, text and numbers, findings, parts given to offices."""
+"""The workspace in which a unit writes its plan, reviews findings and assigns parts to offices."""
 
 from __future__ import annotations
 
 from web.core.task_panels.registry import Panels
-from web.plans.writing import actions as acts  # noqa: F401  # each adds its routes
+from web.plans.writing import actions as acts  # noqa: F401 - Importing these modules registers their routes.
 from web.plans.writing import baselines, comments, editor, images, presence  # noqa: F401
 from web.plans.writing import member_projects as members  # noqa: F401
 from web.plans.writing import own_changes as changes  # noqa: F401
@@ -13,7 +13,7 @@ from web.plans.writing.views import blueprint
 
 
 def install_panels(panels: Panels) -> None:
-    """Lead from the task of an office to its part, and tell the plan's writers which are still out."""
+    """Register the panels that link an office's task to its part and show planners the outstanding parts."""
     panels.contribute(part_slots, order=2, details=[])
     panels.contribute(open_parts_slots, order=5, details=[])
 

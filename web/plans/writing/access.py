@@ -1,4 +1,4 @@
-"""Who gets which answer at the addresses of this room: its lines of the access table."""
+"""The access table entries for the writing workspace, which say who gets which response."""
 
 from __future__ import annotations
 
@@ -24,23 +24,26 @@ from web.core.permissions.access_terms import (
 
 
 def _written(answer: Answer = Answer.YES) -> tuple[Line, ...]:
-    """Return the lines of what a plan's writers do; an office does so only in the parts that were given to it."""
+    """Return the rules of a route for a plan's planners. An office may use it only on its assigned parts."""
     writers = {Thing.OWN_PLAN: PLANNERS, Thing.CLUSTERS_PLAN: CLUSTER_PLANNERS}
-    at_work = (Line(it, {answer: who, Answer.FORBIDDEN: SEES[it] - who}, Answer.UNKNOWN) for it, who in writers.items())
-    others = written_lines(
-        {Thing.FINISHED_PLAN: PLANNERS}, *(it for it in PLANS if it not in writers), ends=Answer.CONFLICT
+    open_plan_rules = (
+        Line(plan, {answer: planners, Answer.FORBIDDEN: SEES[plan] - planners}, Answer.UNKNOWN)
+        for plan, planners in writers.items()
     )
-    return (*at_work, *others, line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN))
+    other_rules = written_lines(
+        {Thing.FINISHED_PLAN: PLANNERS}, *(plan for plan in PLANS if plan not in writers), ends=Answer.CONFLICT
+    )
+    return (*open_plan_rules, *other_rules, line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN))
 
 
 _OF_READERS: Final = tuple(
-    Line(one.thing, {Answer.FORBIDDEN: one.answers.get(Answer.FORBIDDEN, NOBODY)}, Answer.UNKNOWN)
-    for one in WORKING_COPY_LINES
+    Line(rule.thing, {Answer.FORBIDDEN: rule.answers.get(Answer.FORBIDDEN, NOBODY)}, Answer.UNKNOWN)
+    for rule in WORKING_COPY_LINES
 )
-"""Of what the readers of a working copy do to something in it that is not there."""
+"""The rules for an action by a working copy's readers on an object that does not exist."""
 
 _IMAGE_LINES: Final = tuple(
-    line(one.thing, one.answers.get(Answer.YES, NOBODY), Answer.UNKNOWN) for one in WORKING_COPY_LINES
+    line(rule.thing, rule.answers.get(Answer.YES, NOBODY), Answer.UNKNOWN) for rule in WORKING_COPY_LINES
 )
 
 ROUTES: Final = under(

@@ -1,4 +1,4 @@
-"""What is done to the parts of a plan: begin it, add, order, move and remove one, look at it, give it to an office."""
+"""Views that start a plan's content, and that add, move, remove, review and assign its parts."""
 
 from __future__ import annotations
 
@@ -33,9 +33,12 @@ if TYPE_CHECKING:
 @blueprint.post("/begin")
 @signed_in
 def begin(cycle: str, unit: str) -> Response:
-    """Begin a plan with last year's, or with the chapters of the template."""
-    key, act = plan_of(cycle, unit), carry_over if request.form.get("from") == "last_year" else begin_with_chapters
-    count = transact(lambda uow: act(uow, key))
+    """Start a plan from last year's content or from the template's chapters."""
+    key, create_content = (
+        plan_of(cycle, unit),
+        carry_over if request.form.get("from") == "last_year" else begin_with_chapters,
+    )
+    count = transact(lambda uow: create_content(uow, key))
     flash(ngettext("The plan has %(num)d part to review.", "The plan has %(num)d parts to review.", count), "done")
     return _to(cycle, unit, None)
 
@@ -43,9 +46,12 @@ def begin(cycle: str, unit: str) -> Response:
 @blueprint.post("/add")
 @signed_in
 def add(cycle: str, unit: str) -> Response:
-    """Add an object by its name; the same form twice adds one."""
+    """Add an object with a name. Submitting the same form twice adds only one."""
     key, form = plan_of(cycle, unit), request.form
-    kind, parent = next((one for one in form_fields.OWN if one == form.get("kind")), None), form.get("parent") or None
+    kind, parent = (
+        next((editable_kind for editable_kind in form_fields.OWN if editable_kind == form.get("kind")), None),
+        form.get("parent") or None,
+    )
     name = form_fields.normal("name", form.get("name", ""))
     uid = uid_of(key, form.get("ticket"), kind, parent, name)
 
@@ -63,7 +69,7 @@ def add(cycle: str, unit: str) -> Response:
 @blueprint.post("/arrange")
 @signed_in
 def arrange(cycle: str, unit: str) -> Response:
-    """Let an object stand before another, or as the last below a parent."""
+    """Move an object before another, or to the end of a parent's children."""
     key, form = plan_of(cycle, unit), request.form
     uid, parent, before = form.get("uid", ""), form.get("parent") or None, form.get("before") or None
     transact(lambda uow: commands.move(uow, key, uid, parent=parent, before=before))
@@ -73,7 +79,7 @@ def arrange(cycle: str, unit: str) -> Response:
 @blueprint.post("/remove")
 @signed_in
 def remove(cycle: str, unit: str) -> Response:
-    """Take an object out as it was seen, with all below it."""
+    """Remove an object with its descendants, unless they have changed since the user saw them."""
     key, form = plan_of(cycle, unit), request.form
     uid = form.get("uid", "")
     try:
@@ -88,7 +94,7 @@ def remove(cycle: str, unit: str) -> Response:
 @blueprint.post("/seen")
 @signed_in
 def seen(cycle: str, unit: str) -> Response:
-    """Say that objects were looked at and stay as they are, and go on to the next."""
+    """Mark objects as reviewed without changes, and redirect to the next one."""
     key = plan_of(cycle, unit)
 
     def mark(uow: UnitOfWork) -> None:
@@ -103,7 +109,7 @@ def seen(cycle: str, unit: str) -> Response:
 @blueprint.post("/assign")
 @signed_in
 def assign(cycle: str, unit: str) -> Response:
-    """Give a part to an office."""
+    """Assign a part to an office."""
     uid = request.form.get("uid", "")
     if (form := give_part(cycle, unit, uid)) is not None:
         return part_page(cycle, unit, uid, assignment=form, status=HTTPStatus(form.status))
@@ -113,7 +119,7 @@ def assign(cycle: str, unit: str) -> Response:
 @blueprint.post("/take-back")
 @signed_in
 def take_back(cycle: str, unit: str) -> Response:
-    """Take a part back from an office."""
+    """Withdraw the assignment of a part from an office."""
     key, uid = plan_of(cycle, unit), request.form.get("uid", "")
     transact(lambda uow: assign_parts.take_back(uow, key, uid, position=request.form.get("position")))
     flash(_("The office no longer has this part. What it wrote stays."), "done")
@@ -121,7 +127,8 @@ def take_back(cycle: str, unit: str) -> Response:
 
 
 def _to(cycle: str, unit: str, uid: str | None, *, anchor: str | None = None) -> Response:
+    """Redirect to a part's page or, without a UID, to the list from which the form was sent."""
     if uid:
         return redirect(url_for(".part", cycle=cycle, unit=unit, uid=uid, _anchor=anchor), code=303)
-    listed, page = request.form.get("list") or None, request.form.get("at") or None
-    return redirect(url_for(".index", cycle=cycle, unit=unit, list=listed, page=page, _anchor=anchor), code=303)
+    list_name, page = request.form.get("list") or None, request.form.get("at") or None
+    return redirect(url_for(".index", cycle=cycle, unit=unit, list=list_name, page=page, _anchor=anchor), code=303)

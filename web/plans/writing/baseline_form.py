@@ -15,7 +15,7 @@ from workflows.plans.content.objects.values import Baseline
 
 
 class BaselineForm(EditForm[Baseline | None]):
-    """Each offered value is a submit button. It replaces only a baseline that the writer has seen."""
+    """A form with a submit button for each value. It replaces only a baseline that the user has seen."""
 
     value = Text(_l("Baseline"), limit=200, required=False, stored=False)
     unlink = Button()

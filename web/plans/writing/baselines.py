@@ -34,6 +34,8 @@ blueprint.add_app_template_global(BaselineForm)
 
 
 class _Offer(NamedTuple):
+    """One page of catalogue values from which to choose a baseline."""
+
     level: str  # measures, series or periods
     page: Page
     values: Sequence[CatalogueValue]
@@ -50,7 +52,7 @@ def baseline_form(cycle: str, unit: str) -> ResponseReturnValue:
 @blueprint.post("/baseline")
 @signed_in
 def baseline(cycle: str, unit: str) -> ResponseReturnValue:
-    """Take a baseline from the catalogue, add an indicator that starts from one, or end a link."""
+    """Set a baseline from the catalogue, add an indicator with such a baseline, or unlink a baseline."""
     plan = plan_of(cycle, unit)
     form = BaselineForm(plan)
     parent = form.parent or None
@@ -95,7 +97,7 @@ def _page(
         if ((uid or parent) and item is None) or not isinstance(body, Indicator):
             flash(_("This part has been removed, or is not given to your office."), "due")
             return redirect(url_for(".index", cycle=cycle, unit=unit), code=303)
-        offer = _offer(read.session, desk.space.document.unit, body)
+        options = _offer(read.session, desk.space.document.unit, body)
         form = refused or BaselineForm(desk.space.document.plan_key, body.baseline)
         return form.render(
             "writing/baseline.html",
@@ -103,12 +105,13 @@ def _page(
             item=item,
             body=body,
             target={"uid": uid} if uid else {"parent": parent},
-            expired={value.key for value in offer.values if has_expired(value, day_of(read.now))},
-            **offer._asdict(),
+            expired={value.key for value in options.values if has_expired(value, day_of(read.now))},
+            **options._asdict(),
         )
 
 
 def _offer(session: Session, unit: str, body: Indicator) -> _Offer:
+    """Return the measures, a measure's series or a series' periods, depending on what the URL selects."""
     catalogues = usable_catalogues(unit)
     area = body.area or unit
     measure = session.get(Measure, id_asked("measure"))
@@ -118,12 +121,12 @@ def _offer(session: Session, unit: str, body: Indicator) -> _Offer:
         latest = choices.first_choices(session, page.slice(measures), area)
         return _Offer("measures", page, choices.fitted(session, [(body, value) for value in latest]))
     series = choices.ranked_series(session, measure.id, area)
-    if (chosen := series[0] if len(series) == 1 else id_asked("series")) in series:
-        offered = choices.values_by_formula(session, measure, chosen)
-        by_code = {formula.code if formula else "published": values for formula, values in offered.items()}
-        values = by_code.get(request.args.get("calculation", "")) or next(iter(offered.values()))
+    if (series_id := series[0] if len(series) == 1 else id_asked("series")) in series:
+        by_formula = choices.values_by_formula(session, measure, series_id)
+        by_code = {formula.code if formula else "published": values for formula, values in by_formula.items()}
+        values = by_code.get(request.args.get("calculation", "")) or next(iter(by_formula.values()))
         page = offset_page("page", len(values), size=_PAGE_SIZE)
-        return _Offer("periods", page, page.slice(values), list(offered))
+        return _Offer("periods", page, page.slice(values), list(by_formula))
     page = offset_page("page", len(series), size=_PAGE_SIZE)
     latest = choices.latest_of(session, page.slice(series))
     return _Offer("series", page, choices.fitted(session, [(body, value) for value in latest]))

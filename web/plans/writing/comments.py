@@ -1,4 +1,4 @@
-"""The comments on a working copy, or on one of its objects: reading, writing and settling them."""
+"""Views that list, add and resolve comments on a working copy or on one of its objects."""
 
 from __future__ import annotations
 
@@ -27,38 +27,51 @@ from workflows.plans.states import FINAL_STATES
 @blueprint.get("/comments")
 @signed_in
 def comments(cycle: str, unit: str) -> str:
-    """List the comments, the open ones first; those `about` an object come with the form for another."""
+    """List the comments, open ones first. With `about`, list one object's and show the form for a new one."""
     actor, about = current_user.actor, request.args.get("about", "")
     with reading() as read:
         space = workspace(read, cycle, unit, or_parts=True)
         whole, share = space.whole, office_share(read, space)
-        known = {uid: one for uid, one in whole.items.items() if share is None or share.has(whole, uid)}
-        wanted = select(ContentComment).filter_by(document_id=space.document.id)
-        wanted = wanted.where(verbs.seen_by(actor.groups if share else None))
-        if item := known.get(about):
-            below = [item] if isinstance(item.body, Section) else whole.within(about)
-            wanted = wanted.where(ContentComment.uid.in_([one.uid for one in below]))
-        part = offset_page("page", read.session.scalar(select(func.count()).select_from(wanted.subquery())) or 0)
+        visible_objects = {
+            uid: content_object for uid, content_object in whole.items.items() if share is None or share.has(whole, uid)
+        }
+        query = select(ContentComment).filter_by(document_id=space.document.id)
+        query = query.where(verbs.seen_by(actor.groups if share else None))
+        if item := visible_objects.get(about):
+            commented_objects = [item] if isinstance(item.body, Section) else whole.within(about)
+            query = query.where(ContentComment.uid.in_([content_object.uid for content_object in commented_objects]))
+        page = offset_page("page", read.session.scalar(select(func.count()).select_from(query.subquery())) or 0)
         order = (verbs.IS_OPEN.desc(), ContentComment.id.desc())
-        rows = read.session.scalars(wanted.order_by(*order).offset(part.offset).limit(PAGE_SIZE)).all()
+        rows = read.session.scalars(query.order_by(*order).offset(page.offset).limit(PAGE_SIZE)).all()
         is_open = space.document.state not in FINAL_STATES
         owners = verbs.owners_for(read, space.document, whole, about, of=actor if share else None) if item else []
-        people = {one for row in rows for one in (row.owner, row.asked_by, row.settled_by) if one}
+        people = {person_id for row in rows for person_id in (row.owner, row.asked_by, row.settled_by) if person_id}
         return render_template(
-            "writing/comments.html", space=space, item=item, known=known, rows=rows, part=part, is_open=is_open,
-            owners=owners, titles=directory().group_titles(read.session, {one.position for one in owners}),
-            names=directory().names_of(read.session, people), is_office=share is not None, longest=verbs.LONGEST,
+            "writing/comments.html",
+            space=space,
+            item=item,
+            known=visible_objects,
+            rows=rows,
+            part=page,
+            is_open=is_open,
+            owners=owners,
+            titles=directory().group_titles(read.session, {owner.position for owner in owners}),
+            names=directory().names_of(read.session, people),
+            is_office=share is not None,
+            longest=verbs.LONGEST,
             settles={row.id for row in rows if verbs.may_settle(row, space.document, actor.id, actor.groups)},
             quote=shortened(clean_text(request.args.get("quote", "")), verbs.LONGEST_QUOTE),
-            places={row.id: _place(known[row.uid].body, row.anchor) for row in rows if row.uid in known},
+            places={
+                row.id: _place(visible_objects[row.uid].body, row.anchor) for row in rows if row.uid in visible_objects
+            },
             anchors=_anchors(item.body) if item else {},
-        )  # fmt: skip
+        )
 
 
 @blueprint.post("/comments")
 @signed_in
 def comment(cycle: str, unit: str) -> Response:
-    """Comment on an object, for one of those who write it."""
+    """Add a comment to an object and assign it to one of the object's writers."""
     text, quote, uid = (clean_text(request.form.get(name, "")) for name in ("text", "quote", "uid"))
     position, _gap, owner = request.form.get("owner", "").partition(" ")
 
@@ -77,20 +90,20 @@ def comment(cycle: str, unit: str) -> Response:
 @blueprint.post("/comments/settle")
 @signed_in
 def settle(cycle: str, unit: str) -> Response:
-    """Settle a comment, with an answer or without."""
-    number = id_asked("comment")
+    """Resolve a comment, optionally with a reply."""
+    comment_id = id_asked("comment")
     answer = clean_text(request.form.get("answer", ""))
-    transact(lambda uow: verbs.settle(uow, workspace(uow, cycle, unit, or_parts=True).key, number, answer))
+    transact(lambda uow: verbs.settle(uow, workspace(uow, cycle, unit, or_parts=True).key, comment_id, answer))
     flash(_("The comment is resolved."), "done")
     return redirect(url_for(".comments", cycle=cycle, unit=unit, about=request.form.get("about") or None), code=303)
 
 
 def _place(body: Body, anchor: str) -> str:
-    found = find_anchor(body, anchor)
-    return place_name(*found) if found else ""
+    target = find_anchor(body, anchor)
+    return place_name(*target) if target else ""
 
 
 def _anchors(body: Body) -> dict[str, str]:
-    """Return the choices of the form: the tables and figures, and the cell from which the editor came."""
-    names = {one: _place(body, one) for one in (*figures_in(body), request.args.get("anchor", ""))}
+    """Return the places that a comment can refer to: tables, figures and the cell selected in the editor."""
+    names = {anchor: _place(body, anchor) for anchor in (*figures_in(body), request.args.get("anchor", ""))}
     return {anchor: name for anchor, name in names.items() if name}

@@ -31,8 +31,8 @@ class EditorFacts(NamedTuple):
 @blueprint.app_template_global()
 def editor_facts(content: Content, uid: str) -> EditorFacts:
     """Return the facts for the editor of the chapter `uid`."""
-    earlier = takewhile(lambda one: one.uid != uid, content.every(Section))
-    numbers = number_book((one.uid, [*map(with_pending_caption, one.body.blocks)]) for one in earlier)
+    earlier = takewhile(lambda chapter: chapter.uid != uid, content.every(Section))
+    numbers = number_book((chapter.uid, [*map(with_pending_caption, chapter.body.blocks)]) for chapter in earlier)
     counts = len(numbers.tables), len(numbers.figures), sum(map(len, numbers.footnotes.values()))
     return EditorFacts(counts, MAX_BYTES, refusal_text(ImageRefused("The image is too large.", reason="too_large")))
 

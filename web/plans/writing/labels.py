@@ -1,4 +1,4 @@
-"""The fields and lists of the workspace in words."""
+"""The labels of the fields and lists in the writing workspace."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ LISTS: Final[Mapping[Kind, LazyString]] = {
     Kind.PROGRAMME: KINDS[Kind.PROGRAMME],
     Kind.INDICATOR: _l("All indicators"),
 }
-"""What stands directly in the plan."""
+"""The titles of the plan's top-level lists, by kind of object."""
 _LABELS: Final[Mapping[str, LazyString]] = {
     "place": _l("Area concerned"),
     "who_can_act": _l("Who can act on it"),
@@ -44,7 +44,7 @@ _CHOICES: Final[Mapping[tuple[Kind, str], tuple[str, ...]]] = {
 
 
 def label_of(kind: Kind, key: str) -> str:
-    """Return what a field of an object is called."""
+    """Return the label of an object's field."""
     if key == "name":
         return str(_("Title of the chapter") if kind is Kind.SECTION else KINDS[kind])
     if (kind, key) == (Kind.NEED, "source"):
@@ -55,5 +55,5 @@ def label_of(kind: Kind, key: str) -> str:
 
 
 def choices_of(kind: Kind, key: str) -> dict[str, str]:
-    """Return the values of a field that is chosen, in words; none of one that is typed."""
+    """Return the labels of a select field's options. A text field has none."""
     return {value: str(WORDS.get(value, "–")) for value in _CHOICES.get((kind, key), ())}

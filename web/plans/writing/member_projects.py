@@ -1,4 +1,4 @@
-"""The sealed projects of a cluster's provinces, from which its writers copy."""
+"""Views in which a cluster's planners copy projects from its provinces' sealed editions."""
 
 from __future__ import annotations
 
@@ -28,29 +28,37 @@ _LONGEST: Final = 200
 @blueprint.get("/members")
 @signed_in
 def members(cycle: str, unit: str) -> str:
-    """List the projects of the newest edition of each province that the cluster reads."""
-    words = clean_text(request.args.get("q", ""))[:_LONGEST]
+    """List the projects in each province's newest edition that the cluster may read."""
+    query = clean_text(request.args.get("q", ""))[:_LONGEST]
     with reading() as read:
         space = workspace(read, cycle, unit)
-        found = searched_by(read.session, sight(), current_user.actor.capacity, cycle=cycle).sources
-        among = {
-            sha256: one
-            for sha256, one in found.items()
-            if (space.document.level, one.document.level) == (Level.CLUSTER, Level.PROVINCE)
+        sources = searched_by(read.session, sight(), current_user.actor.capacity, cycle=cycle).sources
+        province_sources = {
+            sha256: source
+            for sha256, source in sources.items()
+            if (space.document.level, source.document.level) == (Level.CLUSTER, Level.PROVINCE)
         }
-        search = Search(read.session, among, Wish(text=words))
-        paged = offset_page("page", search.total().projects)
-        lines = [(one, among[one.sha256]) for one in search.page(skip=paged.offset, limit=PAGE_SIZE)]
+        search = Search(read.session, province_sources, Wish(text=query))
+        page = offset_page("page", search.total().projects)
+        rows = [
+            (project, province_sources[project.sha256]) for project in search.page(skip=page.offset, limit=PAGE_SIZE)
+        ]
         return render_template(
-            "writing/members.html", space=space, lines=lines, paged=paged, sought=words, plans=len(among),
-            homes=homes_in(space.content, offers_to(read.session, space.document)), unread_of=search.unread,
-        )  # fmt: skip
+            "writing/members.html",
+            space=space,
+            lines=rows,
+            paged=page,
+            sought=query,
+            plans=len(province_sources),
+            homes=homes_in(space.content, offers_to(read.session, space.document)),
+            unread_of=search.unread,
+        )
 
 
 @blueprint.post("/members")
 @signed_in
 def copy_project(cycle: str, unit: str) -> Response:
-    """Copy one of them with its activities, and lead to the copy."""
+    """Copy a province's project with its activities, and redirect to the copy."""
     with reading() as read:
         key, form = plan_to_write(read, cycle, unit).plan_key, request.form
     plan, number = clean_text(form.get("plan", "")), form.get("edition", 0, type=int)

@@ -1,4 +1,4 @@
-"""Offices in the workspace: their names, the form that gives one a part, and the way from its task to that part."""
+"""Assigns parts of a plan to offices, and shows the assignments on task pages."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ _DUE: Final = {"earliest": TODAY, "latest": years_away(2)}
 
 
 class AssignmentForm(EditForm[Mapping[str, object]]):
-    """Asks which office writes a part, and until when. It opens empty, and replaces an assignment that is `given`."""
+    """Asks which office writes a part, and by when. It opens empty and replaces any existing assignment."""
 
     name_prefix = "v:"
     merges = False  # Saving starts a new task.
@@ -73,15 +73,15 @@ class AssignmentForm(EditForm[Mapping[str, object]]):
             self.add_error("position", message)
 
 
-def _terms(read: Reading, given: Assigned | None) -> Mapping[str, object]:
-    if given is None:
+def _terms(read: Reading, assignment: Assigned | None) -> Mapping[str, object]:
+    if assignment is None:
         return {"position": None, "due": None, "note": ""}
-    variables = read.instances.get(given.run).variables
-    return {"position": given.position, "due": day(variables, "due"), "note": text(variables, "request")}
+    variables = read.instances.get(assignment.run).variables
+    return {"position": assignment.position, "due": day(variables, "due"), "note": text(variables, "request")}
 
 
 def give_part(cycle: str, unit: str, uid: str) -> AssignmentForm | None:
-    """Give a part to the office that the request's form names; return that form if it is refused."""
+    """Assign a part to the office that the submitted form names. Return the form if it is rejected."""
     with reading() as read:
         document = plan_to_write(read, cycle, unit)
         form = AssignmentForm(read, document, uid, assigned_parts(read, document).get(uid))
@@ -93,13 +93,17 @@ def give_part(cycle: str, unit: str, uid: str) -> AssignmentForm | None:
     return None
 
 
-def said_on_handing_in(read: Reading, given: Assigned | None) -> str:
-    """Return what an office has written to the plan's writers with its part."""
-    return (text(read.instances.get(given.run).variables, "comment") or "") if given and not given.task else ""
+def said_on_handing_in(read: Reading, assignment: Assigned | None) -> str:
+    """Return the comment with which an office submitted its part."""
+    return (
+        (text(read.instances.get(assignment.run).variables, "comment") or "")
+        if assignment and not assignment.task
+        else ""
+    )
 
 
 def part_slots(read: Reading, task: Task) -> Contribution | None:
-    """What an office is asked to write, and the way there."""
+    """Show an office what its task asks it to write, with links to that part."""
     plan, uid = text(task.variables, "plan"), text(task.variables, "part")
     if task.process_id != PART_OF_A_PLAN or not plan or not uid or find_document(read.session, plan) is None:
         return None
@@ -109,9 +113,9 @@ def part_slots(read: Reading, task: Task) -> Contribution | None:
     context["request"] = text(task.variables, "request") or ""
     is_offered = task.ended_at is None and task.is_offered_to(current_user.person_id, current_user.actor.groups)
     if is_offered and (part := part_of_run(read.session, task.instance_id)) is not None:
-        satang = sum(sum(part.whole.money(one).values()) for one in part.share.projects)
+        satang = sum(sum(part.whole.money(project_uid).values()) for project_uid in part.share.projects)
         context |= {"count": len(part.share.projects), "satang": satang, "others": shown(read, part.whole, part.others)}
-        context["unread"] = sum(unread_amounts(part.whole, one) for one in part.share.projects)
+        context["unread"] = sum(unread_amounts(part.whole, project_uid) for project_uid in part.share.projects)
         context |= {"comments": part.comments, "comments_block": part.comments_block}
         context["comments_address"] = url_for("writing.comments", **place_of(plan))
         context["lines"] = shown(read, part.whole, part.in_the_way)
@@ -119,14 +123,14 @@ def part_slots(read: Reading, task: Task) -> Contribution | None:
 
 
 def open_parts_slots(read: Reading, task: Task) -> Contribution | None:
-    """The offices that still write, for whoever is about to send the plan on."""
+    """Show the person who is about to submit the plan which offices are still writing."""
     key = task.business_key or ""
     if task.ended_at or SendingStep(task.process_id, task.element_id) not in SENDING_STEPS:
         return None
     document = find_document(read.session, key) if has_content(read.session, key) else None
     if document is None or not is_own(document):
         return None
-    waiting = {one.position for one in assigned_parts(read, document).values() if one.task}
+    waiting = {assignment.position for assignment in assigned_parts(read, document).values() if assignment.task}
     if not waiting:
         return None
     offices = sorted(directory().group_titles(read.session, waiting).values())
@@ -136,6 +140,8 @@ def open_parts_slots(read: Reading, task: Task) -> Contribution | None:
 
 
 def office_names(read: Reading, unit: str) -> list[str]:
-    """Return what a field for an office offers: the open ones of the register, against which it is matched."""
-    offices = (one for code in provinces_around(unit) for one in offices_by_name(read.session, code).values())
-    return [one.name_th for one in sorted(offices, key=lambda one: one.name_order) if one.closed_at is None]
+    """Return the suggestions for an office field: the register's open offices, against which it is matched."""
+    offices = (office for code in provinces_around(unit) for office in offices_by_name(read.session, code).values())
+    return [
+        office.name_th for office in sorted(offices, key=lambda office: office.name_order) if office.closed_at is None
+    ]

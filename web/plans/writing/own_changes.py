@@ -1,4 +1,4 @@
-"""Somebody's own changes in a working copy, and taking one back."""
+"""Views that list a user's own changes to a working copy and undo them."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ _LONGEST_SHOWN: Final = 3_000
 
 @dataclass(frozen=True, slots=True)
 class Told:
-    """What a step did to one object, in words."""
+    """The description of a change to one object: the action, the object, and its old and new text."""
 
     act: str
     name: str
@@ -55,24 +55,26 @@ class Told:
 @blueprint.get("/changes")
 @signed_in
 def changes(cycle: str, unit: str) -> str:
-    """List the person's own steps, the latest first; all, or those `about` an object with its parts."""
+    """List the user's own changes, newest first. `about` limits them to one object and its parts."""
     actor = current_user.actor
     with reading() as read:
         writable_share(read, written_plan(read, cycle, unit)[0].plan_key, actor=actor)
         space = workspace(read, cycle, unit, or_parts=True)
         whole, share = space.whole, office_share(read, space)
-        seen = share.to_choose_from(whole) if share else whole
-        item = seen.items.get(request.args.get("about", ""))
-        about = [one.uid for one in seen.within(item.uid)] if item else None
+        visible_content = share.to_choose_from(whole) if share else whole
+        item = visible_content.items.get(request.args.get("about", ""))
+        about = [part.uid for part in visible_content.within(item.uid)] if item else None
         steps, earlier = own_steps(
             read.session, space.document, actor, about=about, before=int_cursor("before") or None
         )
-        told = [(step, [_told(whole, seen, one) for one in step.touched[:5]]) for step in steps]
+        described_steps = [
+            (step, [_told(whole, visible_content, touched) for touched in step.touched[:5]]) for step in steps
+        ]
         return render_template(
             "writing/changes.html",
             space=space,
             item=item,
-            steps=told,
+            steps=described_steps,
             step_title=step_title,
             pagination=CursorPage("before", earlier),
         )
@@ -81,92 +83,101 @@ def changes(cycle: str, unit: str) -> str:
 @blueprint.post("/changes")
 @signed_in
 def undo(cycle: str, unit: str) -> Response:
-    """Take a step back; where anybody has gone on from it, ask first."""
+    """Undo a change. If anybody has made later changes on top of it, ask for confirmation first."""
     key, first, last = plan_of(cycle, unit), id_asked("first"), id_asked("last")
-    done = transact(lambda uow: undoing.undo(uow, key, first, last, answer=request.form.get("answer", "")))
-    back = url_for(".changes", cycle=cycle, unit=unit, about=request.form.get("about") or None)
-    if isinstance(done, undoing.Question):
+    result = transact(lambda uow: undoing.undo(uow, key, first, last, answer=request.form.get("answer", "")))
+    return_url = url_for(".changes", cycle=cycle, unit=unit, about=request.form.get("about") or None)
+    if isinstance(result, undoing.Question):
         with reading() as read:
             return make_response(
-                _asked(read, cycle, unit, done, first=first, last=last, back=back), HTTPStatus.CONFLICT
+                _asked(read, cycle, unit, result, first=first, last=last, back=return_url), HTTPStatus.CONFLICT
             )
-    if done and "grid" in request.form:  # the query string of the project grid
-        back = f"{url_for('projects.index', cycle=cycle, unit=unit)}?{urlencode(parse_qsl(request.form['grid']))}"
-    if isinstance(done, undoing.PartlyUndone):
-        flash(_partly_undone(done), "due")
-    elif done and "grid" in request.form:
+    if result and "grid" in request.form:  # the query string of the project grid
+        return_url = f"{url_for('projects.index', cycle=cycle, unit=unit)}?{urlencode(parse_qsl(request.form['grid']))}"
+    if isinstance(result, undoing.PartlyUndone):
+        flash(_partly_undone(result), "due")
+    elif result and "grid" in request.form:
         flash(_("The change is undone."), "done")
-    elif done:
+    elif result:
         flash(_("The change is undone. The undo appears first in this list, and can be undone in turn."), "done")
     else:
         flash(_("Nothing of this change is left to undo."), "due")
-    return redirect(back, code=303)
+    return redirect(return_url, code=303)
 
 
-def _partly_undone(done: undoing.PartlyUndone) -> str:
-    kept = list({one.uid: one.item for one in done.kept}.values())
-    names = [f"“{shortened(name_of(one), 60)}”" if one else _("a part that is no longer here") for one in kept[:3]]
-    if more := len(kept) - len(names):
+def _partly_undone(result: undoing.PartlyUndone) -> str:
+    remaining = list({obstacle.uid: obstacle.item for obstacle in result.kept}.values())
+    names = [
+        f"“{shortened(name_of(content_object), 60)}”" if content_object else _("a part that is no longer here")
+        for content_object in remaining[:3]
+    ]
+    if more := len(remaining) - len(names):
         names.append(_("and %(count)s more", count=more))
     return str(
-        _("The change is only partly undone. Not undone (%(count)s): %(names)s", count=len(kept), names=" ".join(names))
+        _(
+            "The change is only partly undone. Not undone (%(count)s): %(names)s",
+            count=len(remaining),
+            names=" ".join(names),
+        )
     )
 
 
 def _asked(read: Reading, cycle: str, unit: str, question: undoing.Question, **form: object) -> str:
     space = workspace(read, cycle, unit, or_parts=True)
     share = office_share(read, space)
-    seen = share.to_choose_from(space.whole) if share else space.whole
-    names = directory().names_of(read.session, {person for one in question.obstacles for person in one.by})
-    lines = [(one, *_versions(seen, one)) for one in question.obstacles[:50]]
-    ways = {"sparing": question.answer(undoing.SPARING), "over": question.answer(undoing.OVER)}
+    visible_content = share.to_choose_from(space.whole) if share else space.whole
+    names = directory().names_of(read.session, {person for obstacle in question.obstacles for person in obstacle.by})
+    rows = [(obstacle, *_versions(visible_content, obstacle)) for obstacle in question.obstacles[:50]]
+    answers = {"sparing": question.answer(undoing.SPARING), "over": question.answer(undoing.OVER)}
     return render_template(
-        "writing/undo.html", space=space, question=question, lines=lines, names=names, ways=ways, **form
+        "writing/undo.html", space=space, question=question, lines=rows, names=names, ways=answers, **form
     )
 
 
-def _versions(content: Content, one: undoing.Obstacle) -> Sequence[str]:
-    if one.budgets:
-        return [_budget(content, side) for side in one.budgets]
-    return _both(content, one.item.body.kind, one.present, one.undone) if one.item and one.present else ("", "")
+def _versions(content: Content, obstacle: undoing.Obstacle) -> Sequence[str]:
+    if obstacle.budgets:
+        return [_budget(content, side) for side in obstacle.budgets]
+    return (
+        _both(content, obstacle.item.body.kind, obstacle.present, obstacle.undone)
+        if obstacle.item and obstacle.present
+        else ("", "")
+    )
 
 
 def _budget(content: Content, bodies: Sequence[Body]) -> str:
-    """Return all years of a project and its activities, with their total."""
+    """Describe the yearly amounts of a project and its activities, with their total."""
     lines, total = [], 0
     for body in bodies:
         budget = body_of(body.kind, budget_of(plain(body)))
         if isinstance(budget, Activity):
-            total += sum(one.satang for one in budget.money)
+            total += sum(amount.satang for amount in budget.money)
             lines += [body.name] if body.name != bodies[0].name else []
         lines += said_by(content, budget)
     title = _("Total (baht)")
     return "\n".join([*lines, f"{title}: {format_baht(total)}"])
 
 
-def _told(whole: Content, seen: Content, touched: Touched) -> Told:
-    item = seen.items.get(touched.uid)
-    address = content_address(whole, touched.uid) if item else ""
-    if (shown := item or (item_in(touched.whole) if touched.whole else None)) is None:
+def _told(whole: Content, visible_content: Content, touched: Touched) -> Told:
+    item = visible_content.items.get(touched.uid)
+    url = content_address(whole, touched.uid) if item else ""
+    if (subject := item or (item_in(touched.whole) if touched.whole else None)) is None:
         return Told(touched.act, _("a part that is no longer here"))
-    name = f"{KINDS[shown.body.kind]}: {name_of(shown)}" if shown.body.name.strip() else name_of(shown)
-    return Told(touched.act, name, address, *_both(seen, shown.body.kind, touched.old, touched.new))
+    name = f"{KINDS[subject.body.kind]}: {name_of(subject)}" if subject.body.name.strip() else name_of(subject)
+    return Told(touched.act, name, url, *_both(visible_content, subject.body.kind, touched.old, touched.new))
 
 
-def _both(content: Content, kind: Kind, one: Mapping[str, Any], other: Mapping[str, Any]) -> tuple[str, str]:
-    """Return what two sets of pieces say, without the lines and table cells that they share."""
+def _both(content: Content, kind: Kind, old: Mapping[str, Any], new: Mapping[str, Any]) -> tuple[str, str]:
+    """Return the texts of two versions of an object's fields, without the lines and cells that they share."""
     tables = [
-        key
-        for key in one
-        if key.startswith("blocks/") and all("table" in (side.get(key) or ()) for side in (one, other))
+        key for key in old if key.startswith("blocks/") and all("table" in (side.get(key) or ()) for side in (old, new))
     ]
-    cells = list(titled_differences(*([read_value(Block, side[key]) for key in tables] for side in (one, other))))
+    cells = list(titled_differences(*([read_value(Block, side[key]) for key in tables] for side in (old, new))))
     if cells:
-        one, other = ({key: side[key] for key in side if key not in tables} for side in (one, other))
-    first, second = (said_by(content, body_of(kind, side)) if side else [] for side in (one, other))
-    own, others = (
+        old, new = ({key: side[key] for key in side if key not in tables} for side in (old, new))
+    first, second = (said_by(content, body_of(kind, side)) if side else [] for side in (old, new))
+    removed, added = (
         [line for line in side if line not in rest] for side, rest in ((first, {*second}), (second, {*first}))
     )
-    own += [f"{title}: {cell.old}" for title, cell in cells if cell.old]
-    others += [f"{title}: {cell.new}" for title, cell in cells if cell.new]
-    return "\n".join(own)[:_LONGEST_SHOWN], "\n".join(others)[:_LONGEST_SHOWN]
+    removed += [f"{title}: {cell.old}" for title, cell in cells if cell.old]
+    added += [f"{title}: {cell.new}" for title, cell in cells if cell.new]
+    return "\n".join(removed)[:_LONGEST_SHOWN], "\n".join(added)[:_LONGEST_SHOWN]

@@ -1,4 +1,4 @@
-"""What every page of the workspace has: the outline, who has which part, and the findings beside the text."""
+"""Provides the data that all workspace pages share: the outline, the assignments and the findings."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ from workflows.plans.states import FINAL_STATES
 
 
 class Desk:
-    """A working copy as the pages of one request tell it."""
+    """A working copy, prepared for the templates of one request."""
 
     def __init__(self, read: Reading, space: Workspace) -> None:
         self.space, self.content, self.now = space, space.content, read.now
@@ -38,65 +38,67 @@ class Desk:
         self.is_closed = space.document.state in FINAL_STATES
         self.given = assigned_parts(read, space.document, to=current_user.actor.groups if self.is_office else None)
         self.working_days = directory().day_counter(read.session, read.now)
-        self.offices = directory().group_titles(read.session, {one.position for one in self.given.values()})
+        self.offices = directory().group_titles(
+            read.session, {assignment.position for assignment in self.given.values()}
+        )
         self.sending = _sending(read, space.key) if space.may_write else None
 
     @property
     def may_undo(self) -> bool:
-        """Whether the person still changes anything in the plan."""
-        return self.space.may_write or (self.is_office and any(one.task for one in self.given.values()))
+        """Whether the user may still edit any part of the plan."""
+        return self.space.may_write or (self.is_office and any(assignment.task for assignment in self.given.values()))
 
     def name_of(self, item: Item[Body]) -> str:
         """Return an item's name. An issue has its number in the whole plan, also for an office that sees one part."""
         return name_of(item, self.space.whole)
 
     def has_links_table(self, item: Item[Body]) -> bool:
-        """Tell whether the book prints the links to national plans in this chapter."""
+        """Return whether the book prints the links to national plans in this chapter."""
         return item.uid == links_chapter(self.space.whole)
 
     def is_written_here(self, item: Item[Body]) -> bool:
-        """Tell whether an object has its page in this room, and not among the projects."""
-        return all(one.body.kind not in OF_PROJECTS for one in (item, *self.path(item)))
+        """Return whether an object is edited in the writing workspace rather than on the project pages."""
+        return all(part.body.kind not in OF_PROJECTS for part in (item, *self.path(item)))
 
     def path(self, item: Item[Body]) -> list[Item[Body]]:
-        """Return what an object stands below, from the top."""
+        """Return an object's ancestors, starting from the top."""
         path = []
-        above = self.content.above(item)
-        while above is not None:
-            path.append(above)
-            above = self.content.above(above)
+        parent = self.content.above(item)
+        while parent is not None:
+            path.append(parent)
+            parent = self.content.above(parent)
         return path[::-1]
 
     def may_change(self, item: Item[Body] | None) -> bool:
-        """Tell whether the person changes an object and what is below it; for None, the plan itself."""
+        """Return whether the user may edit an object and its descendants. None means the plan itself."""
         if not self.is_office or self.is_closed or item is None:
             return self.space.may_write
-        return any(one.task is not None for one in self.given_around(item))
+        return any(assignment.task is not None for assignment in self.given_around(item))
 
     def given_around(self, item: Item[Body]) -> list[Assigned]:
-        """Return the assignments in which an object lies, the nearest first."""
-        return [self.given[one.uid] for one in (item, *self.path(item)[::-1]) if one.uid in self.given]
+        """Return the assignments of an object and of its ancestors, the nearest first."""
+        return [self.given[part.uid] for part in (item, *self.path(item)[::-1]) if part.uid in self.given]
 
     def parts(self, parent: Item[Body] | None, kind: Kind) -> list[Item[Body]]:
-        """Return those of a kind below an object, or directly in the plan."""
+        """Return an object's children of one kind, or the top-level objects if `parent` is None."""
         return self.content.parts(parent.uid if parent else None, BODIES[kind])
 
     def kinds_below(self, item: Item[Body]) -> list[Kind]:
-        """Return what can be added below an object."""
+        """Return the kinds of object that can be added below an object."""
         return [kind for kind in form_fields.OWN if item.body.kind in BODIES[kind].below]
 
     def homes(self, item: Item[Body]) -> list[Item[Body]]:
-        """Return the other objects below which one may stand."""
-        own = {item.parent, *(one.uid for one in self.content.within(item.uid))}
-        fitting = (one for one in self.content.beside_projects if one.body.kind in item.body.below)
-        return [one for one in fitting if one.uid not in own and self.may_change(one)]
+        """Return the other parents to which an object can be moved."""
+        excluded_uids = {item.parent, *(part.uid for part in self.content.within(item.uid))}
+        candidates = (parent for parent in self.content.beside_projects if parent.body.kind in item.body.below)
+        return [parent for parent in candidates if parent.uid not in excluded_uids and self.may_change(parent)]
 
     def unseen(self, item: Item[Body]) -> bool:
-        """Tell whether nobody has looked yet at an object, or at one that is written on its page."""
-        return any(one.unseen for one in self.on_page_of(item))
+        """Return whether an object, or any object that is edited on its page, has not been reviewed yet."""
+        return any(part.unseen for part in self.on_page_of(item))
 
     def on_page_of(self, item: Item[Body]) -> list[Item[Body]]:
-        """Return an object with those that are written on its page."""
+        """Return an object together with the objects that are edited on its page."""
         return self.content.within(item.uid) if isinstance(item.body, Issue | Target) else [item]
 
     def chapters(self) -> Iterator[tuple[str, Item[Section]]]:
@@ -109,40 +111,40 @@ class Desk:
         return self.space.may_write or any(map(self.may_change, self.content.every(Section)))
 
     def serving(self, item: Item[Body]) -> list[Item[Body]]:
-        """Return the objects that name another as what they serve."""
-        return [one for one in self.content.items.values() if any(link.uid == item.uid for link in one.body.links)]
+        """Return the objects that link to an object as something that they support."""
+        return [part for part in self.content.items.values() if any(link.uid == item.uid for link in part.body.links)]
 
     @cached_property
     def projects(self) -> tuple[int, int]:
-        """How many projects there are, and their satang."""
+        """The number of projects and their total budget in satang."""
         return len(self.content.every(Project)), sum(self.content.money().values())
 
     @cached_property
     def to_look_at(self) -> list[Item[Body]]:
-        """The objects of this room that nobody has looked at yet."""
-        return [one for one in self.content.beside_projects if one.unseen]
+        """The objects outside the projects that nobody has reviewed yet."""
+        return [part for part in self.content.beside_projects if part.unseen]
 
     @cached_property
     def blocking(self) -> int:
         """The number of causes that block the submission of the plan."""
-        return len({one.finding.cause for one in self._waiting if one.blocks})
+        return len({open_finding.finding.cause for open_finding in self._waiting if open_finding.blocks})
 
     def remarks(self, item: Item[Body] | None) -> list[ObservationView]:
-        """Return the open remarks on what is written on the page of an object; without one, all."""
+        """Return the open remarks on the objects of one page, or all open remarks if `item` is None."""
         if item is None:
             return remarks_at(self.space.whole)
-        return [remark for one in self.on_page_of(item) for remark in remarks_at(self.space.whole, one.uid)]
+        return [remark for part in self.on_page_of(item) for remark in remarks_at(self.space.whole, part.uid)]
 
     def findings(self, items: Collection[Item[Body]] | None) -> list[Shown]:
         """Return the open findings of some objects, or else all that the person sees. Blocking ones come first."""
         if items is None and not self.is_office:
             return waiting_in(self.space.whole)
-        wanted = self.content.beside_projects if items is None else items
-        uids = {one.uid for one in wanted}
-        found = [one for one in self._waiting if one.finding.uid in uids]
+        parts = self.content.beside_projects if items is None else items
+        uids = {part.uid for part in parts}
+        open_findings = [open_finding for open_finding in self._waiting if open_finding.finding.uid in uids]
         if not self.is_office:
-            return found
-        return [one for one in found if is_for_an_office(one.finding)]
+            return open_findings
+        return [open_finding for open_finding in open_findings if is_for_an_office(open_finding.finding)]
 
     @cached_property
     def _waiting(self) -> list[Shown]:
@@ -150,6 +152,6 @@ class Desk:
 
 
 def _sending(read: Reading, key: str) -> Task | None:
-    """Return the open task by which the writers send a plan on."""
+    """Return the open task with which the planners submit a plan."""
     tasks = read.tasks.find(TaskFilter(business_key=key), limit=MOST_TASKS)
-    return next((one for one in tasks if (one.process_id, one.element_id) in SENDING_STEPS), None)
+    return next((task for task in tasks if (task.process_id, task.element_id) in SENDING_STEPS), None)

@@ -1,4 +1,4 @@
-"""The others in a working copy: pages show who writes where and the open comments, and tell where their person is."""
+"""Shows who else is editing a working copy and its open comments, and records where the user is editing."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from workflows.plans.content.ownership.office_shares import Share
 
 @dataclass(frozen=True, slots=True)
 class Others:
-    """What a page shows of them."""
+    """The other writers and the open comments that a page shows."""
 
     writers: list[Writer]
     comments: list[Waiting]
@@ -31,37 +31,42 @@ class Others:
 
 @blueprint.app_template_global()
 def others_at(space: Workspace, uids: Collection[str] | None = None, *, is_office: bool = False) -> Others:
-    """Return the writers and comments at some objects; else the writers in what the page may show, and all comments."""
+    """Return the writers and comments at some objects.
+
+    Without `uids`, return the writers in all content that the user may see, and all comments.
+    """
     if "others_in_content" not in g:
         with reading_at_hand() as read:
             g.others_in_content = _together(read, space, is_office=is_office)
-    found: Together = g.others_in_content
-    writers = [one for one in found.writers if one.uid in (space.content.items if uids is None else uids)]
-    return Others(writers, [one for one in found.comments if uids is None or one.uid in uids], found.stamp)
+    activity: Together = g.others_in_content
+    writers = [writer for writer in activity.writers if writer.uid in (space.content.items if uids is None else uids)]
+    return Others(
+        writers, [comment for comment in activity.comments if uids is None or comment.uid in uids], activity.stamp
+    )
 
 
 @blueprint.post("/present")
 @signed_in
 @background
 def present(cycle: str, unit: str) -> Response:
-    """Note where the person writes, or that they have left; answer where others do."""
+    """Record where the user is editing, or that they have left. Respond with where others are editing."""
     uid, spot = request.form.get("uid", ""), None if "left" in request.form else clean(request.form.get("spot", ""))
     with reading() as read:
         space = workspace(read, cycle, unit, or_parts=True)
         share = office_share(read, space)
-        found = _together(read, space, is_office=share is not None)
+        activity = _together(read, space, is_office=share is not None)
     if share.has(space.whole, uid) if share else space.may_write and uid in space.whole.items:
         transact(lambda uow: note_presence(uow, space.document.id, uid, spot))
     marks = [
-        {"uid": one.uid, "spot": one.spot, "words": _("%(names)s is writing here", names=one.name)}
-        for one in found.writers
-        if one.spot and (share is None or share.has(space.whole, one.uid))
+        {"uid": writer.uid, "spot": writer.spot, "words": _("%(names)s is writing here", names=writer.name)}
+        for writer in activity.writers
+        if writer.spot and (share is None or share.has(space.whole, writer.uid))
     ]
-    return jsonify(stamp=found.stamp, marks=marks)
+    return jsonify(stamp=activity.stamp, marks=marks)
 
 
 def office_share(read: Reading, space: Workspace) -> Share | None:
-    """Return what the person's office reads of a working copy; None for the plan's unit."""
+    """Return the share of a working copy that the user's office may read, or None for the plan's own unit."""
     return None if space.content is space.whole else share_read(read, space.document, space.whole, current_user.actor)
 
 

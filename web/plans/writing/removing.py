@@ -1,4 +1,4 @@
-"""Taking an object out with its parts, unless somebody has written in any of them since the page was shown."""
+"""Removes an object with its parts, unless somebody has edited any of them since the page was shown."""
 
 from __future__ import annotations
 
@@ -13,16 +13,20 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 _BELOW: Final = "below:"
-"""With its uid, the field that has the revision of a part (macros/removing.html)."""
+"""This prefix and a part's UID name the field that holds the part's revision (macros/removing.html)."""
 
 
 def remove_as_seen(uow: UnitOfWork, plan_key: str, uid: str) -> None:
-    """Remove what the form has shown; raises as `commands.remove` does."""
+    """Remove an object at the revisions that the form showed. Raises the errors of `commands.remove`."""
     form = request.form
-    below = {name.removeprefix(_BELOW): form.get(name, 0, type=int) for name in form if name.startswith(_BELOW)}
-    commands.remove(uow, plan_key, uid, revision=form.get("revision", 0, type=int), with_parts=True, below=below)
+    part_revisions = {
+        name.removeprefix(_BELOW): form.get(name, 0, type=int) for name in form if name.startswith(_BELOW)
+    }
+    commands.remove(
+        uow, plan_key, uid, revision=form.get("revision", 0, type=int), with_parts=True, below=part_revisions
+    )
 
 
 def say_it_stays() -> None:
-    """Tell why nothing was removed."""
+    """Show a message that explains why nothing was removed."""
     flash(_("Nothing was removed: somebody has just written in this part. Read it as it is now, then decide."), "due")

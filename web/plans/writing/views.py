@@ -61,10 +61,10 @@ blueprint.add_app_template_global(content_address)
 
 @dataclass(frozen=True, slots=True)
 class Tick:
-    """An object to which another may be linked."""
+    """A checkbox for an object to which the edited object can be linked."""
 
-    key: str  # empty: the other one holds the link
-    name: str  # empty: it has been removed
+    key: str  # The field name. It is empty if the link is stored on the other object.
+    name: str  # Empty if the other object has been removed.
     uid: str = ""
 
 
@@ -73,7 +73,7 @@ class PartForm:
     """The fields of an object with their texts."""
 
     item: Item[Body]
-    prefix: str  # of the ids of its fields; none for the object of the page
+    prefix: str  # The prefix of the fields' HTML IDs. It is empty for the page's main object.
     values: Mapping[str, str]
     base: str
     ticks: Sequence[Tick]
@@ -86,7 +86,7 @@ class PartForm:
 
     @property
     def lines(self) -> str:
-        """The same in a plain field."""
+        """The text of a chapter as plain text, for a simple text field."""
         return as_lines(self.blocks)
 
     def years(self, row: str) -> list[tuple[str, int]]:
@@ -94,87 +94,99 @@ class PartForm:
         return sorted((key, int(key.partition(".")[2])) for key in self.values if key.startswith(f"{row}."))
 
 
-def whole_form(content: Content, whole: Content, item: Item[Body], refused: Outcome | None) -> PartForm:
-    """Return the form with all fields of an object; where a save has met another's, as that left it."""
+def whole_form(content: Content, whole: Content, item: Item[Body], conflict: Outcome | None) -> PartForm:
+    """Return the form with all fields of an object. After a conflicting save, it has that save's values."""
     body, ticks = item.body, _ticks(content, whole, item)
-    keys = [*form_fields.OWN[body.kind], *(one.key for one in ticks if one.key)]
+    keys = [*form_fields.OWN[body.kind], *(checkbox.key for checkbox in ticks if checkbox.key)]
     if isinstance(body, Indicator):
-        last = content.frame.fiscal_year
-        keys += [*_years(body, TARGETS, content.frame.years), *_years(body, VALUES, range(last - _YEARS_BEFORE, last))]
-    return _form(item, "", keys, ticks, refused if refused and refused.uid == item.uid else None)
+        fiscal_year = content.frame.fiscal_year
+        keys += [
+            *_years(body, TARGETS, content.frame.years),
+            *_years(body, VALUES, range(fiscal_year - _YEARS_BEFORE, fiscal_year)),
+        ]
+    return _form(item, "", keys, ticks, conflict if conflict and conflict.uid == item.uid else None)
 
 
 def short_form(content: Content, item: Item[Body]) -> PartForm:
-    """Return the form that stands on the page above an object: the targets of an indicator, else the name."""
+    """Return an object's form on its parent's page: an indicator's targets, or else only the name."""
     body = item.body
     keys = _years(body, TARGETS, content.frame.years) if isinstance(body, Indicator) else ["name"]
     return _form(item, f"{item.uid}-", keys, (), None)
 
 
-def _form(item: Item[Body], prefix: str, keys: Sequence[str], ticks: Sequence[Tick], left: Outcome | None) -> PartForm:
-    said = {key: form_fields.shown(item.body, key) for key in keys if key != BLOCKS}
+def _form(
+    item: Item[Body], prefix: str, keys: Sequence[str], ticks: Sequence[Tick], conflict: Outcome | None
+) -> PartForm:
+    stored = {key: form_fields.shown(item.body, key) for key in keys if key != BLOCKS}
     if isinstance(item.body, Section) and BLOCKS in keys:
-        said[BLOCKS] = chapter_text.as_json(chapter_text.tidied(item.body.blocks))
-    values, base = ({key: side.get(key, said[key]) for key in said} for side in _sides(left))
-    return PartForm(item, prefix, values, dumps(base), ticks, left.clashes if left else ())
+        stored[BLOCKS] = chapter_text.as_json(chapter_text.tidied(item.body.blocks))
+    values, base = ({key: side.get(key, stored[key]) for key in stored} for side in _sides(conflict))
+    return PartForm(item, prefix, values, dumps(base), ticks, conflict.clashes if conflict else ())
 
 
-def _sides(left: Outcome | None) -> tuple[Mapping[str, str], Mapping[str, str]]:
-    return (left.values, left.base) if left else ({}, {})
+def _sides(conflict: Outcome | None) -> tuple[Mapping[str, str], Mapping[str, str]]:
+    return (conflict.values, conflict.base) if conflict else ({}, {})
 
 
 def _years(body: Indicator, row: str, usual: range) -> list[str]:
-    had = (one.year for one in body.values if (one.target if row == TARGETS else one.actual) is not None)
-    typed = (
-        one.field for one in body.typed if one.field.startswith(f"{row}.") and form_fields.is_field(body, one.field)
+    """Return the field names for a row of targets or actual values: the usual years and any with a value."""
+    filled_years = (
+        year_value.year
+        for year_value in body.values
+        if (year_value.target if row == TARGETS else year_value.actual) is not None
     )
-    return sorted({*(f"{row}.{year}" for year in (*usual, *had)), *typed})
+    typed = (
+        unparsed.field
+        for unparsed in body.typed
+        if unparsed.field.startswith(f"{row}.") and form_fields.is_field(body, unparsed.field)
+    )
+    return sorted({*(f"{row}.{year}" for year in (*usual, *filled_years)), *typed})
 
 
 def _ticks(content: Content, whole: Content, item: Item[Body]) -> list[Tick]:
-    """Return what the person may link an object to, then its links that lead nowhere."""
+    """Return a checkbox for each possible link target, then one for each link that has no target."""
     kind = form_fields.LINKS_TO.get(item.body.kind)
     if kind is None:
         return []
-    own = {link.uid for link in item.body.links}
+    linked_uids = {link.uid for link in item.body.links}
     ticks = []
     for other in content.every(BODIES[kind]):
-        is_theirs = other.uid not in own and any(link.uid == item.uid for link in other.body.links)
-        key = "" if is_theirs else form_fields.link_key(Link(kind=kind, uid=other.uid))
+        is_reverse_link = other.uid not in linked_uids and any(link.uid == item.uid for link in other.body.links)
+        key = "" if is_reverse_link else form_fields.link_key(Link(kind=kind, uid=other.uid))
         ticks.append(Tick(key, name_of(other, whole), other.uid))
     return [
         *ticks,
-        *(Tick(form_fields.link_key(one), one.typed) for one in item.body.links if whole.linked(one) is None),
+        *(Tick(form_fields.link_key(link), link.typed) for link in item.body.links if whole.linked(link) is None),
     ]
 
 
 @blueprint.context_processor
 def _for_templates() -> dict[str, Any]:
-    told = {"KINDS": KINDS, "words": labels, "name_of": name_of, "differences": chapter_text.differences}
-    return {**told, "Kind": Kind, "part_fields": form_fields, "ticket": new_uid()}
+    helpers = {"KINDS": KINDS, "words": labels, "name_of": name_of, "differences": chapter_text.differences}
+    return {**helpers, "Kind": Kind, "part_fields": form_fields, "ticket": new_uid()}
 
 
 @blueprint.get("")
 @signed_in
 def index(cycle: str, unit: str) -> str | Response:
-    """Show what stands directly in a plan, a kind at a time; to an office, its parts."""
+    """List a plan's top-level objects of one kind. An office sees its assigned parts instead."""
     with reading() as read:
         desk = Desk(read, workspace(read, cycle, unit, or_parts=True))
         if desk.space.document.is_action_plan:
             return redirect(url_for("proposals.index", document_id=desk.space.document.id), code=303)
-        kind = next((one for one in labels.LISTS if one == request.args.get("list")), Kind.SECTION)
+        kind = next((list_kind for list_kind in labels.LISTS if list_kind == request.args.get("list")), Kind.SECTION)
         items = desk.content.parts(None, Body) if desk.is_office else desk.parts(None, kind)
         if kind is Kind.INDICATOR and not desk.is_office:
             items = all_indicators(desk.content)
-        paged = offset_page("page", len(items))
-        listed = paged.slice(items)
+        page = offset_page("page", len(items))
+        page_items = page.slice(items)
         is_empty = desk.space.may_write and not desk.content.items
         return render_template(
             "writing/index.html",
             desk=desk,
             kind=kind,
-            items=listed,
-            paged=paged,
+            items=page_items,
+            paged=page,
             findings=desk.findings(None),
             is_new_period=is_empty and follows_earlier_period(read.session, desk.space.document),
             has_last_year=is_empty and can_carry_over(read.session, desk.space.document),
@@ -184,7 +196,7 @@ def index(cycle: str, unit: str) -> str | Response:
 @blueprint.get("/<uid>")
 @signed_in
 def part(cycle: str, unit: str, uid: str) -> Response:
-    """Show one object with what stands below it."""
+    """Show one object with its children."""
     return part_page(cycle, unit, uid)
 
 
@@ -192,40 +204,46 @@ def part(cycle: str, unit: str, uid: str) -> Response:
 @signed_in
 @takes_long_form
 def save(cycle: str, unit: str, uid: str) -> Response:
-    """Save a form; the page's script is told how it goes on, a browser without one gets the page."""
-    key, sent = plan_of(cycle, unit), merging_save.Sent.of(request.form)
+    """Save a form. The page's script gets the result as JSON, and a plain form submission gets the page."""
+    key, submitted = plan_of(cycle, unit), merging_save.Sent.of(request.form)
     is_script = request.accept_mimetypes.best == "application/json"
     try:
-        outcome, now = transact(lambda uow: (merging_save.save(uow, key, uid, sent), uow.now))
+        outcome, now = transact(lambda uow: (merging_save.save(uow, key, uid, submitted), uow.now))
     except (ChapterTooLarge, ImageUnavailable) as error:
         if not is_script:
             raise
         return make_response(jsonify(title=str(ERROR_MESSAGES[error.code])), HTTPStatus.UNPROCESSABLE_ENTITY)
     if outcome is None:
-        return gone(cycle, unit, sent, is_script=is_script)
+        return gone(cycle, unit, submitted, is_script=is_script)
     if not is_script and outcome.clashes:
         return part_page(cycle, unit, uid, refused=outcome, status=HTTPStatus.CONFLICT)
     if not is_script:
         flash(_("Saved at %(time)s", time=clock_time(now)), "done")
         return redirect(url_for(".part", cycle=cycle, unit=unit, uid=request.form.get("page") or uid), code=303)
-    both = ""
+    conflicts_html = ""
     if outcome.clashes:
         with reading() as read:
-            who = rival(read, key, uid)
-            both = render_template("writing/_clashes.html", clashes=outcome.clashes, kind=outcome.kind, rival=who)
+            editor_name = rival(read, key, uid)
+            conflicts_html = render_template(
+                "writing/_clashes.html", clashes=outcome.clashes, kind=outcome.kind, rival=editor_name
+            )
     return jsonify(
-        values=outcome.values, base=outcome.base, behind=outcome.behind, revision=outcome.revision, clashes=both,
+        values=outcome.values,
+        base=outcome.base,
+        behind=outcome.behind,
+        revision=outcome.revision,
+        clashes=conflicts_html,
         said=_("Saved at %(time)s", time=clock_time(now)),
-    )  # fmt: skip
+    )
 
 
 def id_asked(name: str) -> int:
-    """Return the id in a field of the request, as one that a database can hold; 0 where there is none."""
+    """Return the ID in a request field, limited to the database's integer range, or 0 if there is none."""
     return min(max(request.values.get(name, 0, type=int), 0), 2**63 - 1)
 
 
 def plan_of(cycle: str, unit: str) -> str:
-    """Return the key of the plan of an address; raises PlanNotFound for those who do not know of it."""
+    """Return the key of the plan that a URL names. Raises `PlanNotFound` if the user may not see it."""
     with reading() as read:
         return written_plan(read, cycle, unit)[0].plan_key
 
@@ -239,7 +257,7 @@ def part_page(
     assignment: AssignmentForm | None = None,
     status: HTTPStatus = HTTPStatus.OK,
 ) -> Response:
-    """Return the page of an object; of one that is not there for this person, the way to the others."""
+    """Render the page of an object. Redirect if the object is missing, hidden or edited elsewhere."""
     with reading() as read:
         space = workspace(read, cycle, unit, or_parts=True)
         basis = basis_of(space.whole)
@@ -251,15 +269,15 @@ def part_page(
             return redirect(content_address(content, uid), code=303)
         if assignment is None and desk.space.may_write:
             assignment = AssignmentForm(read, desk.space.document, uid, desk.given.get(uid))
-        below = desk.on_page_of(item)
+        page_objects = desk.on_page_of(item)
         page = render_template(
             "writing/part.html",
             desk=desk,
             item=item,
             form=whole_form(content, desk.space.whole, item, refused),
             rival=rival(read, desk.space.key, uid) if refused else "",
-            short={one.uid: short_form(content, one) for one in below[1:]},
-            findings=desk.findings(content.within(uid) if isinstance(item.body, Section) else below),
+            short={child.uid: short_form(content, child) for child in page_objects[1:]},
+            findings=desk.findings(content.within(uid) if isinstance(item.body, Section) else page_objects),
             assignment=assignment,
             said=said_on_handing_in(read, desk.given.get(uid)),
             chart=chart_of(item.body) if isinstance(item.body, Indicator) else None,
@@ -272,7 +290,7 @@ def part_page(
 
 
 def _offered(read: Reading, desk: Desk, item: Item[Body]) -> dict[str, list[str]]:
-    """Return the names from which a field is filled."""
+    """Return the suggested names for each field that takes a place or an office."""
     unit = desk.space.document.unit
     if not isinstance(item.body, Need | Indicator) or not desk.may_change(item):
         return {}
@@ -281,31 +299,41 @@ def _offered(read: Reading, desk: Desk, item: Item[Body]) -> dict[str, list[str]
 
 
 def rival(read: Reading, key: str, uid: str) -> str:
-    """Return who else has changed an object last."""
+    """Return the name of the last person, other than the user, who changed an object."""
     person = last_writer(read, key, uid, but=current_user.person_id)
     return directory().names_of(read.session, [person]).get(person, "") if person else ""
 
 
 def gone(cycle: str, unit: str, sent: merging_save.Sent, *, is_script: bool) -> Response:
-    """Answer that the object was removed, with all that was typed into it."""
-    told = _("Somebody has removed this part. What you typed is below: copy it into another part.")
+    """Respond that the object was removed, showing the entered text so that it is not lost."""
+    message = _("Somebody has removed this part. What you typed is below: copy it into another part.")
     texts = (
         chapter_text.as_text(tuple(chapter_text.from_json(text))) if key == form_fields.BLOCKS else text
         for key, text in sent.values.items()
     )
     typed = "\n".join(filter(None, texts))
     if is_script:
-        return make_response(jsonify(title=told), HTTPStatus.CONFLICT)
+        return make_response(jsonify(title=message), HTTPStatus.CONFLICT)
     back = url_for("writing.index", cycle=cycle, unit=unit)
-    return make_response(render_template("writing/gone.html", told=told, typed=typed, back=back), HTTPStatus.CONFLICT)
+    return make_response(
+        render_template("writing/gone.html", told=message, typed=typed, back=back), HTTPStatus.CONFLICT
+    )
 
 
 def chart_of(body: Indicator) -> LineChart | None:
     """Return the chart of an indicator, or None until it has values for two years."""
-    actual = {one.year: _point(one.year, one.actual) for one in body.values if one.actual is not None}
+    actual = {
+        year_value.year: _point(year_value.year, year_value.actual)
+        for year_value in body.values
+        if year_value.actual is not None
+    }
     if (baseline := body.baseline) is not None and baseline.year is not None:
         actual.setdefault(baseline.year, _point(baseline.year, baseline.value, provisional=baseline.provisional))
-    targets = {one.year: _point(one.year, one.target) for one in body.values if one.target is not None}
+    targets = {
+        year_value.year: _point(year_value.year, year_value.target)
+        for year_value in body.values
+        if year_value.target is not None
+    }
     if len({*actual, *targets}) <= 1:
         return None
     lines = (

@@ -1,4 +1,4 @@
-"""Among which projects likely duplicates are sought, what the job has found, and two of them fact by fact."""
+"""Selects the projects to search for duplicates, reads the results and compares pairs of projects."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ from workflows.plans.states import Level
 
 @dataclass(frozen=True, slots=True)
 class Other:
-    """A project of the own working copy, of an offer, or of a sealed edition."""
+    """A project to compare with, from this plan's working copy, an offer or a sealed edition."""
 
     line: Summary | SealedProject
     offered: Offered | None = None
@@ -43,19 +43,19 @@ class Other:
 
     @property
     def uid(self) -> str:
-        """That in its own plan."""
+        """The project's UID in its own plan."""
         return self.line.uid
 
     @property
     def whose(self) -> str:
-        """Where it stands, and that a ministry is to pay."""
-        where = self.source.document.title if self.source is not None else _("Project of this plan")
+        """A label that says where the project comes from and whether a ministry funds it."""
+        origin = self.source.document.title if self.source is not None else _("Project of this plan")
         if self.offered is not None:
-            where = _("Offer of the province %(name)s", name=area_name(self.offered.row.province))
-        return str(_("%(where)s, funded by a ministry", where=where) if self.line.ministries else where)
+            origin = _("Offer of the province %(name)s", name=area_name(self.offered.row.province))
+        return str(_("%(where)s, funded by a ministry", where=origin) if self.line.ministries else origin)
 
     def address(self, space: Workspace) -> str:
-        """Return its page."""
+        """Return the URL of the project's page."""
         if self.offered is not None:
             return url_for("projects.show_offer", offer_id=self.offered.row.id, **space.place)
         if self.source is not None and isinstance(self.line, SealedProject):
@@ -65,7 +65,10 @@ class Other:
 
 @dataclass(frozen=True, slots=True)
 class Duplicates:
-    """What the job has found among the projects that the signed-in person reads; until it is ready, what it had."""
+    """The likely duplicates that the search job found among the projects that the user may read.
+
+    Until the job has finished, these are its earlier results.
+    """
 
     progress: Progress
     question: Question
@@ -74,101 +77,141 @@ class Duplicates:
 
     @classmethod
     def of_offers(
-        cls, read: Reading, space: Workspace, offers: Sequence[Offered], lines: Mapping[str, SealedProject]
+        cls, read: Reading, workspace: Workspace, offers: Sequence[Offered], lines: Mapping[str, SealedProject]
     ) -> Duplicates:
-        """Return those of a cluster's offers: among its projects, the offers, and its provinces' sealed projects."""
+        """Return the duplicates of a cluster's offers.
+
+        The candidates are the cluster's projects, the offers and the provinces' sealed projects.
+        """
         offered = [
-            Other(lines[one.row.sha256], one) for one in offers if one.state not in VOID and one.row.sha256 in lines
+            Other(lines[offer.row.sha256], offer)
+            for offer in offers
+            if offer.state not in VOID and offer.row.sha256 in lines
         ]
-        own = map(Other, space.content.of_projects(summary_of).values())
-        uncopied = (one for one in offered if one.offered and one.offered.state is not State.TAKEN)
-        sources, known = _sources(read, space.place["cycle"]), {one.uid for one in offered}
-        among = {key: one for key, one in sources.items() if one.document.level == Level.PROVINCE}
-        sealed = (one for one in _sealed(read, among) if one.uid not in known)
-        return cls._of(read, space, space.document.unit, [one.line for one in offered], [*own, *uncopied, *sealed])
+        cluster_projects = map(Other, workspace.content.of_projects(summary_of).values())
+        uncopied = (
+            candidate for candidate in offered if candidate.offered and candidate.offered.state is not State.TAKEN
+        )
+        sources, offered_uids = _sources(read, workspace.place["cycle"]), {one.uid for one in offered}
+        province_sources = {key: source for key, source in sources.items() if source.document.level == Level.PROVINCE}
+        sealed = (candidate for candidate in _sealed(read, province_sources) if candidate.uid not in offered_uids)
+        return cls._of(
+            read,
+            workspace,
+            workspace.document.unit,
+            [candidate.line for candidate in offered],
+            [*cluster_projects, *uncopied, *sealed],
+        )
 
     @classmethod
-    def of_province(cls, read: Reading, space: Workspace, cluster: Document) -> Duplicates:
-        """Return those of its projects: among its cluster's, and the ministries' in the plans of that area."""
-        own, sources = list(space.content.of_projects(summary_of).values()), _sources(read, "")
-        neighbours = set(provinces_around(cluster.unit)) - {space.document.unit}
-        others = [
-            *_sealed(read, {key: one for key, one in sources.items() if one.document.unit == cluster.unit}),
-            *(Other(one) for one in own if one.ministries),
+    def of_province(cls, read: Reading, workspace: Workspace, cluster: Document) -> Duplicates:
+        """Return the duplicates of a province's projects.
+
+        The candidates are the cluster's projects and the ministry-funded projects of the cluster's provinces.
+        """
+        projects, sources = list(workspace.content.of_projects(summary_of).values()), _sources(read, "")
+        neighbours = set(provinces_around(cluster.unit)) - {workspace.document.unit}
+        candidates = [
+            *_sealed(read, {key: source for key, source in sources.items() if source.document.unit == cluster.unit}),
+            *(Other(project) for project in projects if project.ministries),
             *_sealed(
                 read,
-                {key: one for key, one in sources.items() if one.document.unit in neighbours},
+                {key: source for key, source in sources.items() if source.document.unit in neighbours},
                 SealedProject.ministries != "",
             ),
         ]
-        return cls._of(read, space, cluster.unit, own, others)
+        return cls._of(read, workspace, cluster.unit, projects, candidates)
 
     @classmethod
     def _of(
-        cls, read: Reading, space: Workspace, unit: str, own: Sequence[Summary | SealedProject], others: Sequence[Other]
+        cls,
+        read: Reading,
+        workspace: Workspace,
+        unit: str,
+        projects: Sequence[Summary | SealedProject],
+        candidates: Sequence[Other],
     ) -> Duplicates:
-        sides = ([Sited.of(unit, one) for one in side] for side in (own, [one.line for one in others]))
-        question = Question.of(space.document.id, *sides)
-        if not own or not {one.uid for one in others} - ({own[0].uid} if len(own) == 1 else set()):
+        """Read the progress and results of the search that compares `projects` with `candidates`."""
+        sides = ([Sited.of(unit, one) for one in side] for side in (projects, [one.line for one in candidates]))
+        question = Question.of(workspace.document.id, *sides)
+        if not projects or not {one.uid for one in candidates} - ({projects[0].uid} if len(projects) == 1 else set()):
             return cls(Progress.READY, question, {}, {})  # there is no pair
         progress = progress_of(read.session, question.document_id, question.sha256)
-        return cls(progress, question, {one.uid: one for one in others}, found_for(read.session, question))
+        return cls(
+            progress,
+            question,
+            {candidate.uid: candidate for candidate in candidates},
+            found_for(read.session, question),
+        )
 
     def of(self, uid: str, *, but: str = "") -> list[tuple[Other, Near]]:
-        """Return those of one project, the nearest first."""
-        found = self.found.get(uid, ())
-        return [(self.others[other], near) for other, near in found if other in self.others and other != but]
+        """Return the likely duplicates of one project, the most similar first, except the UID `but`."""
+        matches = self.found.get(uid, ())
+        return [
+            (self.others[candidate_uid], similarity)
+            for candidate_uid, similarity in matches
+            if candidate_uid in self.others and candidate_uid != but
+        ]
 
 
-def duplicates_of(read: Reading, space: Workspace) -> Duplicates | None:
-    """Return those of a cluster's offers, or of a province's projects; None for a province without a cluster."""
-    if space.document.level == Level.CLUSTER:
-        offers = list(counting(offers_to(read.session, space.document)).values())
-        return Duplicates.of_offers(read, space, offers, lines_of(read.session, offers))
-    cluster = find_cluster(read.session, space.document)
-    return Duplicates.of_province(read, space, cluster) if cluster is not None else None
+def duplicates_of(read: Reading, workspace: Workspace) -> Duplicates | None:
+    """Return the duplicates of a cluster's offers or of a province's projects.
+
+    The result is None for a province without a cluster plan.
+    """
+    if workspace.document.level == Level.CLUSTER:
+        offers = list(counting(offers_to(read.session, workspace.document)).values())
+        return Duplicates.of_offers(read, workspace, offers, lines_of(read.session, offers))
+    cluster = find_cluster(read.session, workspace.document)
+    return Duplicates.of_province(read, workspace, cluster) if cluster is not None else None
 
 
-def lines_beside(own: Summary, other: Other) -> list[tuple[str, str, str]]:
-    """Return each heading with what a search tells of two projects."""
-    return _paired(_of_line(own), _of_line(other.line))
+def lines_beside(project: Summary, other: Other) -> list[tuple[str, str, str]]:
+    """Return rows of a heading and two projects' values, for the facts that the search shows."""
+    return _paired(_of_line(project), _of_line(other.line))
 
 
-def beside(read: Reading, space: Workspace, offer: tuple[Content, Offer], other: Other) -> list[tuple[str, str, str]]:
-    """Return each heading with what an offer and another project say; of a sealed edition only what a search tells."""
-    sealed, row = offer
-    own = _facts(sealed, row.uid, row)
+def beside(
+    read: Reading, workspace: Workspace, offer: tuple[Content, Offer], other: Other
+) -> list[tuple[str, str, str]]:
+    """Return rows of a heading, the offer's value and the other project's value.
+
+    For a project of a sealed edition, only the facts that the search shows are compared.
+    """
+    offer_content, offer_record = offer
+    offer_facts = _facts(offer_content, offer_record.uid, offer_record)
     if other.offered is not None:
-        its = _facts(sealed_with(read.session, other.offered.row), other.uid, other.offered.row)
+        candidate_facts = _facts(sealed_with(read.session, other.offered.row), other.uid, other.offered.row)
     elif other.source is None:
-        its = _facts(space.content, other.uid)
+        candidate_facts = _facts(workspace.content, other.uid)
     else:
-        its = _of_line(other.line)
-        own = {title: own.get(title, "") for title in its}
-    return _paired(own, its)
+        candidate_facts = _of_line(other.line)
+        offer_facts = {title: offer_facts.get(title, "") for title in candidate_facts}
+    return _paired(offer_facts, candidate_facts)
 
 
-def _paired(own: Mapping[str, str], its: Mapping[str, str]) -> list[tuple[str, str, str]]:
-    said = ((title, own.get(title, ""), its.get(title, "")) for title in {**own, **its})
-    return [one for one in said if one[1] or one[2]]
+def _paired(left: Mapping[str, str], right: Mapping[str, str]) -> list[tuple[str, str, str]]:
+    """Join two projects' facts by heading, omitting those that are empty on both sides."""
+    rows = ((title, left.get(title, ""), right.get(title, "")) for title in {**left, **right})
+    return [row for row in rows if row[1] or row[2]]
 
 
-def _of_line(line: Summary | SealedProject) -> dict[str, str]:
+def _of_line(summary: Summary | SealedProject) -> dict[str, str]:
     return {
-        _("Name of the project"): line.name,
-        _("Project location"): line.places,
-        _("Office in charge"): line.leads,
-        _("Ministry funding"): line.ministries,
-        _("Total (baht)"): format_baht(line.satang),
+        _("Name of the project"): summary.name,
+        _("Project location"): summary.places,
+        _("Office in charge"): summary.leads,
+        _("Ministry funding"): summary.ministries,
+        _("Total (baht)"): format_baht(summary.satang),
     }
 
 
 def _facts(content: Content, uid: str, offer: Offer | None = None) -> dict[str, str]:
     project, money = content.items[uid], content.money(uid)
-    line = content.of_projects(summary_of)[uid]
+    summary = content.of_projects(summary_of)[uid]
     facts: dict[str, str] = {
-        **_of_line(line),
-        _("Provinces that it serves"): province_words((*line.areas, *(offer.provinces.split() if offer else ()))),
+        **_of_line(summary),
+        _("Provinces that it serves"): province_words((*summary.areas, *(offer.provinces.split() if offer else ()))),
         _("Amounts that could not be read"): str(unread_amounts(content, uid) or ""),
         _("Budget by year"): "\n".join(f"{year_words(year)}: {format_baht(satang)}" for year, satang in money.items()),
         _("Main activity"): "\n".join(map(name_of, content.parts(uid, Activity))),
@@ -179,19 +222,21 @@ def _facts(content: Content, uid: str, offer: Offer | None = None) -> dict[str, 
 
 
 def read_of(
-    read: Reading, space: Workspace, plan: Document, uids: Sequence[str]
+    read: Reading, workspace: Workspace, plan: Document, uids: Sequence[str]
 ) -> tuple[dict[str, Summary | SealedProject], int | None]:
-    """Return some projects of another plan, from the newest edition that the signed-in person reads, and its number."""
-    among = {key: one for key, one in _sources(read, space.place["cycle"]).items() if one.document.id == plan.id}
-    lines = {one.uid: one.line for one in _sealed(read, among, SealedProject.uid.in_(uids))}
-    return lines, next((one.edition for one in among.values()), None)
+    """Return projects from the newest edition of another plan that the user may read, and its number."""
+    sources = {
+        key: source for key, source in _sources(read, workspace.place["cycle"]).items() if source.document.id == plan.id
+    }
+    projects = {candidate.uid: candidate.line for candidate in _sealed(read, sources, SealedProject.uid.in_(uids))}
+    return projects, next((source.edition for source in sources.values()), None)
 
 
 def _sources(read: Reading, cycle: str) -> dict[str, Source]:
     return searched_by(read.session, sight(), current_user.actor.capacity, cycle=cycle).sources
 
 
-def _sealed(read: Reading, among: Mapping[str, Source], *only: ColumnElement[bool]) -> Iterator[Other]:
-    wanted = select(SealedProject).where(SealedProject.sha256.in_(among), *only)
-    found = read.session.scalars(wanted.order_by(SealedProject.sha256, SealedProject.position)) if among else ()
-    return (Other(one, source=among[one.sha256]) for one in found)
+def _sealed(read: Reading, sources: Mapping[str, Source], *conditions: ColumnElement[bool]) -> Iterator[Other]:
+    query = select(SealedProject).where(SealedProject.sha256.in_(sources), *conditions)
+    projects = read.session.scalars(query.order_by(SealedProject.sha256, SealedProject.position)) if sources else ()
+    return (Other(project, source=sources[project.sha256]) for project in projects)

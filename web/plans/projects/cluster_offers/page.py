@@ -1,4 +1,4 @@
-"""What the pages of offers get: a province's, a cluster's, and that of one offer."""
+"""Builds the template variables for a province's offers, a cluster's offers and a single offer."""
 
 from __future__ import annotations
 
@@ -82,128 +82,187 @@ WORDS: Final = {"states": STATES, "looks": LOOKS, "near": NEAR}
 
 
 def offers_title(level: str) -> str:
-    """Return what the page of offers is called in a plan of this level."""
+    """Return the title of the offers page in a plan of this level."""
     return str(_("Offers from provinces") if level == Level.CLUSTER else _("Offers to the cluster"))
 
 
 def sent(read: Reading, space: Workspace) -> dict[str, Any]:
-    """Return a province's offers, and a page of the projects that the cluster does not have as they stand."""
+    """Return a province's offers, and a page of the projects whose current version the cluster lacks."""
     cluster = find_offer_holder(read.session, space.document, read.now)
     content, unit = space.content, space.document.unit
     if cluster is None:
         return {"cluster": None}
-    every = offers_to(read.session, cluster, Offer.province == unit)
-    made = {one.row.uid: one for one in counting(every).values()}
-    changed = {uid for uid, one in made.items() if has_changed(content, one)}
-    there = {uid for uid, one in made.items() if one.waits or one.state in IN_THE_PLAN} - changed
-    words, only = sought_words(request.args.get("q", "")), request.args.get("project", "")
-    found = [
-        one
-        for one in (content.of_projects(summary_of).values() if space.may_write else ())
-        if one.uid not in there and only in ("", one.uid) and all(word in one.words for word in words)
+    all_offers = offers_to(read.session, cluster, Offer.province == unit)
+    current_offers = {offer.row.uid: offer for offer in counting(all_offers).values()}
+    changed = {uid for uid, offer in current_offers.items() if has_changed(content, offer)}
+    already_offered = {
+        uid for uid, offer in current_offers.items() if offer.waits or offer.state in IN_THE_PLAN
+    } - changed
+    words, selected_uid = sought_words(request.args.get("q", "")), request.args.get("project", "")
+    offerable = [
+        project
+        for project in (content.of_projects(summary_of).values() if space.may_write else ())
+        if project.uid not in already_offered
+        and selected_uid in ("", project.uid)
+        and all(word in project.words for word in words)
     ]
-    part, of_offers = offset_page("page", len(found)), offset_page("offers", len(made))
-    lines = part.slice(found)
-    duplicates = Duplicates.of_province(read, space, cluster) if lines and cluster is not space.document else None
-    alike = {
-        one.uid: [(other, near, lines_beside(one, other)) for other, near in duplicates.of(one.uid)]
-        for one in lines
+    project_page, offer_page = offset_page("page", len(offerable)), offset_page("offers", len(current_offers))
+    projects = project_page.slice(offerable)
+    duplicates = Duplicates.of_province(read, space, cluster) if projects and cluster is not space.document else None
+    likely_duplicates = {
+        project.uid: [
+            (candidate, similarity, lines_beside(project, candidate))
+            for candidate, similarity in duplicates.of(project.uid)
+        ]
+        for project in projects
         if duplicates is not None
     }
     return {
-        "cluster": cluster, "is_external": cluster is space.document,
-        "is_late": takes_only_addenda(cluster), "is_signed": is_signed(cluster),
-        "offers": of_offers.slice(list(made.values())), "of_offers": of_offers,
+        "cluster": cluster,
+        "is_external": cluster is space.document,
+        "is_late": takes_only_addenda(cluster),
+        "is_signed": is_signed(cluster),
+        "offers": offer_page.slice(list(current_offers.values())),
+        "of_offers": offer_page,
         "has_taken": bool(in_cluster(read, space.document).keys() & content.items.keys()),
-        "changed": changed, "lines": lines, "part": part, "is_narrowed": bool(words or only),
-        **_of_merged(read, cluster, every), "has_offered_all": bool(there & content.items.keys()),
-        "duplicates": duplicates, "alike": alike, "resized": _resized(read, space, cluster, list(made.values())),
-        "budgets": {line.uid: _budget(content, line.uid) for line in lines},
+        "changed": changed,
+        "lines": projects,
+        "part": project_page,
+        "is_narrowed": bool(words or selected_uid),
+        **_of_merged(read, cluster, all_offers),
+        "has_offered_all": bool(already_offered & content.items.keys()),
+        "duplicates": duplicates,
+        "alike": likely_duplicates,
+        "resized": _resized(read, space, cluster, list(current_offers.values())),
+        "budgets": {project.uid: _budget(content, project.uid) for project in projects},
         "neighbours": [code for code in member_provinces(cluster) if code != unit],
         "task": next(iter(_tasks(read, space, "cluster_input")), None),
-    }  # fmt: skip
+    }
 
 
-def received(read: Reading, space: Workspace) -> dict[str, Any]:
-    """Return a page of a cluster's offers, those that wait first, each with its likeliest duplicate."""
-    every = offers_to(read.session, space.document)
-    counts = list(counting(every).values())
-    offers = sorted(counts, key=lambda one: (not one.waits, one.row.province))
-    part, lines = offset_page("page", len(offers)), lines_of(read.session, offers)
-    shown = part.slice(offers)
+def received(read: Reading, workspace: Workspace) -> dict[str, Any]:
+    """Return a page of a cluster's offers, unanswered ones first, each with its likeliest duplicate."""
+    all_offers = offers_to(read.session, workspace.document)
+    current_offers = list(counting(all_offers).values())
+    offers = sorted(current_offers, key=lambda offer: (not offer.waits, offer.row.province))
+    page, offered_projects = offset_page("page", len(offers)), lines_of(read.session, offers)
+    page_offers = page.slice(offers)
     return {
-        "offers": shown, "part": part, "lines": lines, "waiting": sum(one.waits for one in offers),
-        "duplicates": Duplicates.of_offers(read, space, counts, lines) if any(one.waits for one in shown) else None,
-        "budgets": {offer.row.id: _budget(sealed_with(read.session, offer.row), offer.row.uid) for offer in shown},
-        **_of_merged(read, space.document, every), "resized": _resized(read, space, space.document, shown),
-        "silent": {one.province for one in inputs_to(read.session, space.document) if one.received_at is None},
-    }  # fmt: skip
+        "offers": page_offers,
+        "part": page,
+        "lines": offered_projects,
+        "waiting": sum(offer.waits for offer in offers),
+        "duplicates": Duplicates.of_offers(read, workspace, current_offers, offered_projects)
+        if any(offer.waits for offer in page_offers)
+        else None,
+        "budgets": {
+            offer.row.id: _budget(sealed_with(read.session, offer.row), offer.row.uid) for offer in page_offers
+        },
+        **_of_merged(read, workspace.document, all_offers),
+        "resized": _resized(read, workspace, workspace.document, page_offers),
+        "silent": {
+            member.province for member in inputs_to(read.session, workspace.document) if member.received_at is None
+        },
+    }
 
 
-def one_offer(read: Reading, space: Workspace, offer_id: int) -> dict[str, Any]:
-    """Return an offer to its province or to its cluster; raises PlanNotFound for that of others."""
-    is_cluster = space.document.level == Level.CLUSTER
-    cluster = space.document if is_cluster else get_offer_holder(read.session, space.document, read.now)
-    own = () if is_cluster else (Offer.province == space.document.unit,)
-    offered, every = with_its_others(read.session, cluster, offer_id, *own)
-    sealed, counts = sealed_with(read.session, offered.row), counting(every)[offered.key]
-    shown = {
-        "offered": offered, "counts": counts, "others": [one for one in reversed(every) if one is not offered],
-        "project": told(sealed, sealed.items[offered.row.uid]), "is_cluster": is_cluster,
-        **_of_merged(read, cluster, every), "may_come_again": offered.is_kept and not is_signed(cluster),
-        "resized": _resized(read, space, cluster, [offered]),
+def one_offer(read: Reading, workspace: Workspace, offer_id: int) -> dict[str, Any]:
+    """Return an offer for its province or its cluster. Raises `PlanNotFound` for any other unit."""
+    is_cluster = workspace.document.level == Level.CLUSTER
+    cluster = workspace.document if is_cluster else get_offer_holder(read.session, workspace.document, read.now)
+    conditions = () if is_cluster else (Offer.province == workspace.document.unit,)
+    offered, all_offers = with_its_others(read.session, cluster, offer_id, *conditions)
+    sealed, current_offer = sealed_with(read.session, offered.row), counting(all_offers)[offered.key]
+    context = {
+        "offered": offered,
+        "counts": current_offer,
+        "others": [offer for offer in reversed(all_offers) if offer is not offered],
+        "project": told(sealed, sealed.items[offered.row.uid]),
+        "is_cluster": is_cluster,
+        **_of_merged(read, cluster, all_offers),
+        "may_come_again": offered.is_kept and not is_signed(cluster),
+        "resized": _resized(read, workspace, cluster, [offered]),
         "budget": _budget(sealed, offered.row.uid),
-    }  # fmt: skip
+    }
     if not is_cluster:
-        return shown | {"has_changed": has_changed(space.content, offered)}
-    return shown | _to_answer(read, space, offered, sealed)
+        return context | {"has_changed": has_changed(workspace.content, offered)}
+    return context | _to_answer(read, workspace, offered, sealed)
 
 
-def offers_at(read: Reading, space: Workspace, uid: str) -> dict[str, Any] | None:
-    """Return for the page of a project what went into it, or how its offer stands; None without a cluster."""
-    if space.document.level == Level.CLUSTER:
-        return {"held": held_in(read.session, space.document, [space.content.items[uid]])}
-    if (cluster := find_offer_holder(read.session, space.document, read.now)) is None:
+def offers_at(read: Reading, workspace: Workspace, uid: str) -> dict[str, Any] | None:
+    """Return the offers that a cluster's project contains, or the offer made of a province's project.
+
+    The result is None for a province without a cluster.
+    """
+    if workspace.document.level == Level.CLUSTER:
+        return {"held": held_in(read.session, workspace.document, [workspace.content.items[uid]])}
+    if (cluster := find_offer_holder(read.session, workspace.document, read.now)) is None:
         return None
-    key = space.document.unit, uid
-    own = counting(offers_of(read.session, cluster, key)).get(key)
-    return {"own": own, "has_changed": own is not None and has_changed(space.content, own)}
+    key = workspace.document.unit, uid
+    offer = counting(offers_of(read.session, cluster, key)).get(key)
+    return {"own": offer, "has_changed": offer is not None and has_changed(workspace.content, offer)}
 
 
 def in_cluster(read: Reading, province: Document) -> dict[str, Offered]:
-    """Return by uid the offers of a province's projects that stand in its cluster's plan."""
+    """Return a province's offers that are in its cluster's plan, by project UID."""
     cluster = find_offer_holder(read.session, province, read.now) if province.level == Level.PROVINCE else None
     offers = offers_to(read.session, cluster, Offer.province == province.unit, Offer.into != "") if cluster else []
-    return {uid: one for uid, one in {one.row.uid: one for one in offers}.items() if one.state in IN_THE_PLAN}
+    return {
+        uid: offer for uid, offer in {offer.row.uid: offer for offer in offers}.items() if offer.state in IN_THE_PLAN
+    }
 
 
 def has_changed(content: Content, offered: Offered) -> bool:
-    """Tell whether a province's project says something else than its offer."""
+    """Return whether a province's project has changed since it was offered."""
     row = offered.row
     return offered.state not in VOID and row.uid in content.items and hash_of(content, row.uid) != row.sha256
 
 
-def _to_answer(read: Reading, space: Workspace, offered: Offered, sealed: Content) -> dict[str, Any]:
-    every, content, row = offers_to(read.session, space.document), space.content, offered.row
-    offers, home = list(counting(every).values()), homes_in(content, every).get(offered.key)
-    is_sought = offered.state not in VOID and any(one.row is row for one in offers)
-    duplicates = Duplicates.of_offers(read, space, offers, lines_of(read.session, offers)) if is_sought else None
-    alike = duplicates.of(row.uid, but=row.into) if duplicates is not None else []
-    first = [*filter(None, [home]), *(one.uid for one, _near in alike if one.uid in content.items)]
-    tasks = _tasks(read, space, "settle_addendum") if offered.state is State.LATE else ()
-    made, own = copies_in(content).get(offered.key), content.of_projects(summary_of)
-    replaces = home and offered.state not in IN_THE_PLAN and (made or parts_from(content, home, row, every))
-    staying = [*strays_of(read.session, content, [one for one in every if one.key == offered.key])]
-    left = (_left(content, uid, row, every) for uid in dict.fromkeys([*staying, request.args.get("left", "")]))
+def _to_answer(read: Reading, workspace: Workspace, offered: Offered, sealed: Content) -> dict[str, Any]:
+    """Return the template variables that a cluster needs to answer an offer."""
+    all_offers, content, row = offers_to(read.session, workspace.document), workspace.content, offered.row
+    offers, host_uid = list(counting(all_offers).values()), homes_in(content, all_offers).get(offered.key)
+    is_searched = offered.state not in VOID and any(offer.row is row for offer in offers)
+    duplicates = Duplicates.of_offers(read, workspace, offers, lines_of(read.session, offers)) if is_searched else None
+    likely_duplicates = duplicates.of(row.uid, but=row.into) if duplicates is not None else []
+    suggested_uids = [
+        *filter(None, [host_uid]),
+        *(candidate.uid for candidate, _near in likely_duplicates if candidate.uid in content.items),
+    ]
+    tasks = _tasks(read, workspace, "settle_addendum") if offered.state is State.LATE else ()
+    copied_project, summaries = copies_in(content).get(offered.key), content.of_projects(summary_of)
+    replaces = (
+        host_uid
+        and offered.state not in IN_THE_PLAN
+        and (copied_project or parts_from(content, host_uid, row, all_offers))
+    )
+    uids_with_leftovers = [
+        *strays_of(read.session, content, [offer for offer in all_offers if offer.key == offered.key])
+    ]
+    leftovers = (
+        _left(content, uid, row, all_offers)
+        for uid in dict.fromkeys([*uids_with_leftovers, request.args.get("left", "")])
+    )
     return {
-        "replaces": bool(replaces or staying), "stays_unasked": row.into in staying,
-        "alike": [(one, near, beside(read, space, (sealed, row), one)) for one, near in alike], "home": home,
-        "duplicates": duplicates, "own_copy": made, "left": list(filter(None, left)),
-        "projects": {uid: _choice(own[uid]) for uid in (*first, *own) if made is None or uid != made.uid},
-        "may_take": offered.is_admitted and not is_signed(space.document),
-        "sealed_edition": sealed_last(read.session, space.document),
-        "task": next((one for one in tasks if sender_of(one) == row.province), None),
-    }  # fmt: skip
+        "replaces": bool(replaces or uids_with_leftovers),
+        "stays_unasked": row.into in uids_with_leftovers,
+        "alike": [
+            (candidate, similarity, beside(read, workspace, (sealed, row), candidate))
+            for candidate, similarity in likely_duplicates
+        ],
+        "home": host_uid,
+        "duplicates": duplicates,
+        "own_copy": copied_project,
+        "left": list(filter(None, leftovers)),
+        "projects": {
+            uid: _choice(summaries[uid])
+            for uid in (*suggested_uids, *summaries)
+            if copied_project is None or uid != copied_project.uid
+        },
+        "may_take": offered.is_admitted and not is_signed(workspace.document),
+        "sealed_edition": sealed_last(read.session, workspace.document),
+        "task": next((task for task in tasks if sender_of(task) == row.province), None),
+    }
 
 
 def _budget(content: Content, uid: str) -> dict[str, int]:
@@ -211,42 +270,50 @@ def _budget(content: Content, uid: str) -> dict[str, int]:
 
 
 def _choice(project: Summary) -> tuple[str, str]:
-    """Return the name of a project, and what tells it from another of that name."""
+    """Return a project's name, and details that distinguish it from projects with the same name."""
     facts = province_words(project.areas), _("%(baht)s baht", baht=format_baht(project.satang))
     return project.name or _("Project"), " · ".join(filter(None, facts))
 
 
 def _left(content: Content, uid: str, row: Offer, offers: Sequence[Offered]) -> dict[str, Any] | None:
-    """Return what of an offer stays in a project that it has left, or that is to be without its parts."""
+    """Return the parts and provinces of an offer that remain in a project that should no longer have them."""
     if uid not in content.of_projects(summary_of):
         return None
     parts, provinces = left_in(content, uid, row, offers)
-    named = [(name_of(one), sum(content.money(one.uid).values())) for one in parts]
-    return {"project": content.items[uid], "parts": named, "provinces": provinces} if parts or provinces else None
+    part_budgets = [(name_of(part), sum(content.money(part.uid).values())) for part in parts]
+    return (
+        {"project": content.items[uid], "parts": part_budgets, "provinces": provinces} if parts or provinces else None
+    )
 
 
 def _resized(
-    read: Reading, space: Workspace, cluster: Document, offers: Sequence[Offered]
+    read: Reading, workspace: Workspace, cluster: Document, offers: Sequence[Offered]
 ) -> dict[int, tuple[int, int, int | None]]:
-    """Return by their ids the satang of taken offers and of their copies, where these differ, and the copy's edition.
+    """Return the accepted offers whose copy has a different budget, by offer ID.
 
-    The cluster reads its working copy; a province only the newest edition that is open to it.
+    Each value holds the satang of the offer, the satang of its copy, and the copy's edition.
+
+    The cluster reads its working copy. A province sees only the newest edition that it may read.
     """
-    if cluster.level != Level.CLUSTER or not (taken := [one for one in offers if one.state is State.TAKEN]):
+    if cluster.level != Level.CLUSTER or not (accepted := [offer for offer in offers if offer.state is State.TAKEN]):
         return {}
     copies: Mapping[str, Summary | SealedProject]
-    if space.document.level == Level.CLUSTER:
-        copies, edition = space.content.of_projects(summary_of), None
+    if workspace.document.level == Level.CLUSTER:
+        copies, edition = workspace.content.of_projects(summary_of), None
     else:
-        copies, edition = read_of(read, space, cluster, [one.row.into for one in taken])
-    lines = lines_of(read.session, taken)
-    pairs = ((one.row.id, lines.get(one.row.sha256), copies.get(one.row.into)) for one in taken)
+        copies, edition = read_of(read, workspace, cluster, [offer.row.into for offer in accepted])
+    offered_projects = lines_of(read.session, accepted)
+    pairs = ((offer.row.id, offered_projects.get(offer.row.sha256), copies.get(offer.row.into)) for offer in accepted)
     return {key: (was, now, edition) for key, a, b in pairs if a and b and (was := a.satang) != (now := b.satang)}
 
 
 def _of_merged(read: Reading, cluster: Document, offers: Sequence[Offered]) -> dict[str, Any]:
-    """Return by their ids the merged offers of which no part stands in the cluster's project, and whence that came."""
-    if not (merged := [one.row for one in offers if one.state is State.MERGED]):
+    """Return the template variables about merged offers.
+
+    `bare` holds the IDs of the offers that have no part in the cluster's project. `into_from` maps each offer's ID to
+    the province from which that project came.
+    """
+    if not (merged := [offer.row for offer in offers if offer.state is State.MERGED]):
         return {"bare": set(), "into_from": {}}
     content = content_of(read.session, cluster)
     merged = [row for row in merged if row.into in content.items]
@@ -256,7 +323,9 @@ def _of_merged(read: Reading, cluster: Document, offers: Sequence[Offered]) -> d
     }
 
 
-def _tasks(read: Reading, space: Workspace, element_id: str) -> Sequence[Task]:
-    """Return the open tasks of a step to the writers of its plan."""
-    found = read.tasks.find(TaskFilter(business_key=space.key, element_id=element_id)) if space.may_write else ()
-    return [read.tasks.get(one.id) for one in found]
+def _tasks(read: Reading, workspace: Workspace, element_id: str) -> Sequence[Task]:
+    """Return the open tasks of a step, or none if the user may not edit the plan."""
+    tasks = (
+        read.tasks.find(TaskFilter(business_key=workspace.key, element_id=element_id)) if workspace.may_write else ()
+    )
+    return [read.tasks.get(task.id) for task in tasks]

@@ -1,4 +1,4 @@
-"""Offers to the cluster: a province sends and withdraws them, the cluster answers each, and both read them."""
+"""Views in which a province sends and withdraws offers, and its cluster answers them."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ blueprint.record_once(lambda state: state.app.jinja_env.globals.update(offer_wor
 @blueprint.get("/offers")
 @signed_in
 def offers(cycle: str, unit: str) -> str:
-    """List what a cluster was offered; to a province what it has offered, and what it could."""
+    """List the offers that a cluster received, or the projects that a province has offered or could offer."""
     with reading() as read:
         space = workspace(read, cycle, unit)
         if space.document.level == Level.CLUSTER:
@@ -46,7 +46,7 @@ def offers(cycle: str, unit: str) -> str:
 @signed_in
 @background
 def duplicates_progress(cycle: str, unit: str) -> Response:
-    """Tell a page that waits for likely duplicates when their search is over."""
+    """Answer a page's poll, with an event once the search for duplicates has finished."""
     with reading() as read:
         document = workspace(read, cycle, unit).document
         progress = progress_of(read.session, document.id, request.args.get("of", ""))
@@ -56,7 +56,10 @@ def duplicates_progress(cycle: str, unit: str) -> Response:
 @blueprint.post("/offers/duplicates")
 @signed_in
 def seek_duplicates(cycle: str, unit: str) -> Response:
-    """Order the search for a page's script; for its button do it at once, where no worker does or it has failed."""
+    """Queue the search for duplicates.
+
+    A request from the page's button also runs it at once, in case no worker is running or the job has failed.
+    """
     with reading() as read:
         duplicates = duplicates_of(read, workspace(read, cycle, unit))
     is_script = bool(request.headers.get("HX-Request"))
@@ -76,12 +79,16 @@ def send_offers(cycle: str, unit: str) -> Response:
     """Offer the ticked projects."""
     key, form = _key(cycle, unit), request.form
     uids, note, provinces = form.getlist("uid"), form.get("note", ""), form.getlist("province")
-    late = transact(lambda uow: [bool(one.input_id) for one in offer(uow, key, uids, note=note, provinces=provinces)])
-    if late and _external_partners(key):
+    late_flags = transact(
+        lambda uow: [bool(sent_offer.input_id) for sent_offer in offer(uow, key, uids, note=note, provinces=provinces)]
+    )
+    if late_flags and _external_partners(key):
         flash(_("The offers are saved. The cluster gets them when you send it a sealed file."), "done")
-    elif any(late):
-        flash(_("Projects that were offered after the closing, as an addendum: %(count)s", count=len(late)), "done")
-    elif count := len(late):
+    elif any(late_flags):
+        flash(
+            _("Projects that were offered after the closing, as an addendum: %(count)s", count=len(late_flags)), "done"
+        )
+    elif count := len(late_flags):
         flash(_("Projects that were sealed and offered to the cluster: %(count)s", count=count), "done")
     else:
         flash(_("The cluster already has the current versions of these projects."), "due")
@@ -91,40 +98,50 @@ def send_offers(cycle: str, unit: str) -> Response:
 @blueprint.get("/offers/<int:offer_id>")
 @signed_in
 def show_offer(cycle: str, unit: str, offer_id: int) -> str:
-    """Show an offer as it was sealed, with its answer; to the cluster beside its likely duplicates."""
+    """Show an offer as it was sealed, with its answer. The cluster also sees its likely duplicates."""
     with reading() as read:
         space = workspace(read, cycle, unit)
-        shown = one_offer(read, space, offer_id)
-        return render_template("projects/offer.html", space=space, longest=LONGEST_TEXT, answers=ANSWER_WORDS, **shown)
+        context = one_offer(read, space, offer_id)
+        return render_template(
+            "projects/offer.html", space=space, longest=LONGEST_TEXT, answers=ANSWER_WORDS, **context
+        )
 
 
 @blueprint.post("/offers/<int:offer_id>")
 @signed_in
 def answer_offer(cycle: str, unit: str, offer_id: int) -> Response:
-    """Take, merge or decline an offer, and go back to the others, unless some of it stays where it was."""
+    """Accept, merge or decline an offer.
+
+    Returns to the list, or to the offer if parts of it remain in the project that contained it before.
+    """
     key, form = _key(cycle, unit), request.form
     reply = Reply(
-        outcome=form.get("outcome", ""), reason=form.get("reason", ""), turn=form.get("turn", 0, type=int),
-        into=form.get("into", ""), with_parts="with_parts" in form,
-    )  # fmt: skip
-    left = transact(lambda uow: answer(uow, key, offer_id, reply))
+        outcome=form.get("outcome", ""),
+        reason=form.get("reason", ""),
+        turn=form.get("turn", 0, type=int),
+        into=form.get("into", ""),
+        with_parts="with_parts" in form,
+    )
+    leftover_uid = transact(lambda uow: answer(uow, key, offer_id, reply))
     with reading() as read:
         province = read.session.get_one(Offer, offer_id).province
     if province in _external_partners(key):
-        told = _("The answer is saved. The province gets it when you send it a sealed file.")
+        message = _("The answer is saved. The province gets it when you send it a sealed file.")
     else:
-        told = _("The province is notified of the answer.")
-    following = _("On the project page, choose what it supports in this plan.")
-    flash(f"{told} {following}" if reply.outcome == State.TAKEN else told, "done")
-    if left:
-        return redirect(url_for("projects.show_offer", cycle=cycle, unit=unit, offer_id=offer_id, left=left), code=303)
+        message = _("The province is notified of the answer.")
+    next_step_hint = _("On the project page, choose what it supports in this plan.")
+    flash(f"{message} {next_step_hint}" if reply.outcome == State.TAKEN else message, "done")
+    if leftover_uid:
+        return redirect(
+            url_for("projects.show_offer", cycle=cycle, unit=unit, offer_id=offer_id, left=leftover_uid), code=303
+        )
     return redirect(url_for("projects.offers", cycle=cycle, unit=unit), code=303)
 
 
 @blueprint.post("/offers/<int:offer_id>/withdraw")
 @signed_in
 def withdraw_offer(cycle: str, unit: str, offer_id: int) -> Response:
-    """Take back an offer that has no answer."""
+    """Withdraw an offer that has not been answered."""
     key = _key(cycle, unit)
     transact(lambda uow: withdraw(uow, key, offer_id))
     if _external_partners(key):

@@ -31,8 +31,14 @@ class BulkForm:
     """The options of each field, and the change that the submitted values describe."""
 
     def __init__(self, session: Session, content: Content, *, is_office: bool) -> None:
-        issues = {one.uid: label_of(content, one) or _("Development issue") for one in content.every(Issue)}
-        sets = {} if is_office else {one.uid: one.body.name or _("Project set") for one in content.every(ProjectSet)}
+        issues = {issue.uid: label_of(content, issue) or _("Development issue") for issue in content.every(Issue)}
+        sets = (
+            {}
+            if is_office
+            else {
+                project_set.uid: project_set.body.name or _("Project set") for project_set in content.every(ProjectSet)
+            }
+        )
         self.options: dict[str, dict[str, str]] = {
             "year": {"": _("Every year"), **{str(year): year_words(year) for year in content.frame.years}},
             "step": {"1": _("the nearest satang"), "100": _("the nearest baht"), "10000": _("the nearest 100 baht")},
@@ -66,8 +72,8 @@ class BulkForm:
         return self._scale(is_cut=kind == "cut")
 
     def _scale(self, *, is_cut: bool) -> Scale | FieldError:
-        found = _PERCENT.fullmatch(canonical(self.values["percent"]))
-        if not found or not (percent := Decimal(found[1])) or (is_cut and percent > _WHOLE):
+        match = _PERCENT.fullmatch(canonical(self.values["percent"]))
+        if not match or not (percent := Decimal(match[1])) or (is_cut and percent > _WHOLE):
             message = _(
                 "Enter a percentage above 0, such as 10 or 2.5. The limit is 100 for a cut and 999 for a raise."
             )

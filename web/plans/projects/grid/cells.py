@@ -42,7 +42,7 @@ class Cell(NamedTuple):
 
 
 class Row(NamedTuple):
-    """A project or an activity."""
+    """The grid's row for a project or an activity."""
 
     uid: str
     name: str
@@ -53,7 +53,7 @@ class Row(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Refused:
-    """What a refused form returns to the grid."""
+    """The edits and errors of a rejected form, which the grid shows again."""
 
     edits: Sequence[Edit] = ()
     problems: Mapping[Edit, Problem] = field(default_factory=dict)
@@ -68,8 +68,8 @@ def submitted_edits() -> list[Edit]:
         if kind == "cell":
             uid, _colon, column = key.rpartition(":")
             edits.append(Edit(uid, column, request.form.get(f"base:{key}", ""), text))
-    edited = {one.uid for one in edits if one.text != one.base}
-    return [one for one in edits if one.uid in edited]
+    edited = {edit.uid for edit in edits if edit.text != edit.base}
+    return [edit for edit in edits if edit.uid in edited]
 
 
 class Grid:
@@ -77,14 +77,18 @@ class Grid:
 
     def __init__(self, content: Content, years: Sequence[int], refused: Refused) -> None:
         self._content, self._refused = content, refused
-        edits = [*(one for one in refused.edits if one.text != one.base), *refused.problems]
-        self._edits = {(one.uid, one.column): one for one in edits}
-        columns = {one.column for one in edits}
+        edits = [*(edit for edit in refused.edits if edit.text != edit.base), *refused.problems]
+        self._edits = {(edit.uid, edit.column): edit for edit in edits}
+        columns = {edit.column for edit in edits}
         self.years = sorted({*years, *(year for year in YEARS if columns and str(year) in columns)})
-        edited = [content.items[one.uid] for one in refused.edits if one.uid in content.items]
-        parents = {one.parent or "" for one in edited if isinstance(one.body, Activity)}
-        self.edited = parents | {one.uid for one in edited}
-        self._expanded = parents | {one.uid for one, why in refused.problems.items() if why is Problem.WHICH_ACTIVITY}
+        edited = [content.items[edit.uid] for edit in refused.edits if edit.uid in content.items]
+        parents = {
+            content_object.parent or "" for content_object in edited if isinstance(content_object.body, Activity)
+        }
+        self.edited = parents | {content_object.uid for content_object in edited}
+        self._expanded = parents | {
+            edit.uid for edit, problem in refused.problems.items() if problem is Problem.WHICH_ACTIVITY
+        }
 
     def rows(self, uid: str) -> list[Row]:
         """Return a project's row, followed by those of its activities if they are shown."""
@@ -93,7 +97,7 @@ class Grid:
         return [self._row(self._content.items[uid]), *map(self._row, activities)]
 
     def errors(self) -> list[FieldError]:
-        """Return the errors with the typed text, which a row that is gone can no longer show."""
+        """Return the errors. Each quotes the entered text, because a removed row can no longer show it."""
         errors = [self._refused.bulk_error] if self._refused.bulk_error else []
         for edit, problem in self._refused.problems.items():
             if problem is Problem.UNAVAILABLE or (item := self._content.items.get(edit.uid)) is None:
@@ -105,17 +109,19 @@ class Grid:
 
     def _row(self, item: Item[Body]) -> Row:
         stored = cells_of(self._content, item)
-        amounts = [one for one in stored.values() if isinstance(one, int)]
+        amounts = [cell_value for cell_value in stored.values() if isinstance(cell_value, int)]
         office, *years = (self._cell(item.uid, str(column), stored) for column in (OFFICE, *self.years))
         return Row(item.uid, item.body.name, office, years, format_baht(sum(amounts)) if amounts else "")
 
     def _cell(self, uid: str, column: str, stored: Mapping[str, int | str]) -> Cell:
         key, value = f"{uid}:{column}", stored.get(column, "")
-        present = format_baht(value) if isinstance(value, int) else value
+        stored_text = format_baht(value) if isinstance(value, int) else value
         if (edit := self._edits.get((uid, column))) is None:
-            return Cell(key, present, present, "")
+            return Cell(key, stored_text, stored_text, "")
         problem = self._refused.problems.get(edit)
         if problem is Problem.CONFLICT:
-            message = _("A colleague has changed this to “%(value)s”. Save again to replace it.", value=present or "-")
-            return Cell(key, present, edit.text, message)
+            message = _(
+                "A colleague has changed this to “%(value)s”. Save again to replace it.", value=stored_text or "-"
+            )
+            return Cell(key, stored_text, edit.text, message)
         return Cell(key, edit.base, edit.text, str(_MESSAGES[problem]) if problem else "")

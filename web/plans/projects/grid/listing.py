@@ -27,23 +27,23 @@ _YEARS: Final = {str(year): year for year in YEARS}
 
 
 class Facets(NamedTuple):
-    """What a project can be filtered by."""
+    """The values by which a project can be filtered."""
 
     issues: tuple[str, ...]  # IDs, or typed names that are not matched yet
-    offices: Mapping[str, str]  # names by code
+    offices: Mapping[str, str]  # The offices' names by code.
 
 
 def grid_url(endpoint: str = "projects.index", **changed: object) -> str:
-    """Return an address in the current plan that keeps the grid's filters, order and page."""
+    """Return a URL in the current plan that keeps the grid's filters, order and page."""
     query: dict[str, Any] = {name: request.args.get(name) or None for name in _VIEW}
     return url_for(endpoint, **(request.view_args or {}), **(query | changed))
 
 
 def facets_of(content: Content, project: Item[Project]) -> Facets:
     """Return a project's issues, and the offices that lead it or one of its activities."""
-    leads = leads_in(project.body, *(one.body for one in content.parts(project.uid, Activity)))
-    issues = tuple(one if isinstance(one, str) else one.uid for one in issues_of(content, project))
-    return Facets(issues, {office_key(one): office_name(one) for one in leads})
+    leads = leads_in(project.body, *(activity.body for activity in content.parts(project.uid, Activity)))
+    issues = tuple(issue if isinstance(issue, str) else issue.uid for issue in issues_of(content, project))
+    return Facets(issues, {office_key(office): office_name(office) for office in leads})
 
 
 def issue_name(content: Content, key: str) -> str:
@@ -58,7 +58,7 @@ class Listing:
         self._content = space.whole
         self.summaries, self._facets = space.whole.of_projects(summary_of), space.whole.of_projects(facets_of)
         if office is not None:
-            self.summaries = {uid: one for uid, one in self.summaries.items() if uid in office.reads.projects}
+            self.summaries = {uid: project for uid, project in self.summaries.items() if uid in office.reads.projects}
             self._facets = {uid: self._facets[uid] for uid in self.summaries}
         self.is_filtered = any(request.args.get(name) for name in FILTERS)
         self.found = self._matching() if self.is_filtered else list(self.summaries.values())
@@ -68,14 +68,14 @@ class Listing:
 
     def issues(self) -> dict[str, str]:
         """Return the issues that have projects, in the plan's order."""
-        used, places = {key for one in self._facets.values() for key in one.issues}, self._content.places
-        ordered = sorted(used, key=lambda key: (places.get(key, len(places)), issue_number(key), key))
+        used, positions = {key for facets in self._facets.values() for key in facets.issues}, self._content.places
+        ordered = sorted(used, key=lambda key: (positions.get(key, len(positions)), issue_number(key), key))
         return {key: issue_name(self._content, key) for key in ordered}
 
     def offices(self) -> dict[str, str]:
         """Return the offices that have projects, in alphabetical order."""
-        used = {key: name for one in self._facets.values() for key, name in one.offices.items()}
-        return dict(sorted(used.items(), key=lambda one: name_order(one[1])))
+        used = {key: name for facets in self._facets.values() for key, name in facets.offices.items()}
+        return dict(sorted(used.items(), key=lambda office: name_order(office[1])))
 
     def issues_of(self, uid: str) -> str:
         """Return the names of a project's issues."""
@@ -85,21 +85,21 @@ class Listing:
         text, parent, issue, office = (request.args.get(name, "") for name in FILTERS)
         words = sought_words(text)
         return [
-            one
-            for one in self.summaries.values()
-            if parent in ("", one.parent or NONE)
-            and (not issue or issue in (self._facets[one.uid].issues or (NONE,)))
-            and (not office or office in (self._facets[one.uid].offices or (NONE,)))
-            and all(word in one.words for word in words)
+            project
+            for project in self.summaries.values()
+            if parent in ("", project.parent or NONE)
+            and (not issue or issue in (self._facets[project.uid].issues or (NONE,)))
+            and (not office or office in (self._facets[project.uid].offices or (NONE,)))
+            and all(word in project.words for word in words)
         ]
 
 
 def _order(column: str) -> Callable[[Summary], Any] | None:
     if column in _YEARS:
-        return lambda one: one.money.get(_YEARS[column], 0)
+        return lambda project: project.money.get(_YEARS[column], 0)
     orders: dict[str, Callable[[Summary], Any]] = {
-        "name": lambda one: name_order(one.name),
-        "office": lambda one: name_order(one.leads),
-        "total": lambda one: one.satang,
+        "name": lambda project: name_order(project.name),
+        "office": lambda project: name_order(project.leads),
+        "total": lambda project: project.satang,
     }
     return orders.get(column)

@@ -9,5 +9,5 @@ from workflows.plans.content.imports.workbook import Table
 
 
 def as_sheets(tables: Iterable[Table]) -> list[Sheet]:
-    """Return tables with what is locked and offered in them."""
-    return [Sheet(one.name, one.headings, one.rows, one.locked, one.offered) for one in tables]
+    """Convert tables to sheets, keeping their locked cells and drop-down choices."""
+    return [Sheet(table.name, table.headings, table.rows, table.locked, table.offered) for table in tables]

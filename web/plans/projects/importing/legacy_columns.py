@@ -1,4 +1,4 @@
-"""Translates the column form of earlier releases into choices. The preview has taken the place of its page."""
+"""Converts the column form of earlier releases into import choices. The preview has replaced its page."""
 
 from __future__ import annotations
 
@@ -36,8 +36,8 @@ def list_map(cycle: str, unit: str, sent_id: int) -> tuple[str, int] | Response:
     importer = ListImporter.at(cycle, unit)
     try:
         _map_columns(importer, sent_id)
-    except flow.ReadingRefused as refused:
-        return pages.import_page(importer, sent_id, errors=refused.args), 422
+    except flow.ReadingRefused as error:
+        return pages.import_page(importer, sent_id, errors=error.args), 422
     return redirect(importer.url(sent_id), code=303)
 
 
@@ -70,8 +70,11 @@ def _map_columns(importer: ListImporter, import_id: int) -> None:
 
 
 def _choices(source: Opened, proposal: Interpretation) -> dict[str, str]:
-    """The form numbers the visible columns of all tables, counting each heading once."""
-    layouts, hidden = header_layouts(source, proposal), {one.name: one.hidden_columns for one in source.sheets}
+    """Convert the submitted `column-N` fields into import choices.
+
+    The form numbers the visible columns of all tables, counting each heading once.
+    """
+    layouts, hidden = header_layouts(source, proposal), {sheet.name: sheet.hidden_columns for sheet in source.sheets}
     numbers: dict[str, int] = {}
     choices = {}
     for table in proposal.tables:

@@ -1,4 +1,4 @@
-"""The permission that the imports of lists and of text into a plan share."""
+"""The base class that checks permissions for imports of lists and of text into a plan."""
 
 from __future__ import annotations
 

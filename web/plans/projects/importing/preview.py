@@ -1,4 +1,4 @@
-"""What the preview of a list shows: each line with what becomes of it, and every doubt at its cell."""
+"""Prepares the preview of a list import: the effect of each row, and the warnings for each cell."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ from workflows.plans.content.projects.budget_totals import unread_by_project
 from workflows.plans.states import is_action_key
 
 ODD: Final = "odd"
-"""Doubtful for more than a name that is still to be matched: most lines of a first list have such a name."""
+"""The filter for rows with a warning other than an unmatched name, which most rows of a first list have."""
 EDITED: Final = "edited"
 SHOWN: Final = (
     EDITED,
@@ -56,57 +56,64 @@ _AREA: Final = re.compile(r"TH-[0-9]{2}|[0-9]{4}|[0-9]{6}")
 
 @dataclass(frozen=True, slots=True)
 class ShownCell:
-    """One cell in words."""
+    """One cell of the preview, formatted for display."""
 
     title: str
     state: State
-    old: str  # empty unless it gives way to another value
+    old: str  # Empty unless the import replaces this value.
     new: str
     doubts: Sequence[str]
-    is_unmatched: bool = False  # and nothing else is doubtful about it
+    is_unmatched: bool = False  # True if an unmatched name is the cell's only warning.
 
 
 @dataclass(frozen=True, slots=True)
 class Held:
-    """Some projects with their satang."""
+    """A set of projects with their total budget in satang."""
 
     projects: Sequence[Item[Project]]
     satang: int
-    unread: int  # amounts that it leaves out
+    unread: int  # The number of amounts that could not be parsed, which the total omits.
 
 
 def _held(content: Content, *, but: Collection[str] = ()) -> Held:
-    """Return what a plan, or an office's share of it, has; or has beyond some projects."""
-    listed, unread = set(but), unread_by_project(content)
-    projects = [one for one in content.every(Project) if one.uid not in listed]
-    satang = sum(sum(content.money(one.uid).values()) for one in projects)
-    return Held(projects, satang, sum(unread[one.uid] for one in projects))
+    """Return the projects and total of a plan or of an office's share, without the UIDs in `excluding`."""
+    excluded_uids, unread = set(but), unread_by_project(content)
+    projects = [project for project in content.every(Project) if project.uid not in excluded_uids]
+    satang = sum(sum(content.money(project.uid).values()) for project in projects)
+    return Held(projects, satang, sum(unread[project.uid] for project in projects))
 
 
-def totals(content: Content, meant: Collection[str] | None, added: int) -> dict[str, Held | None]:
-    """Return all projects after an import that adds some, and those that its list lacks.
+def totals(content: Content, listed_uids: Collection[str] | None, added_count: int) -> dict[str, Held | None]:
+    """Return all projects after an import, and the projects that are missing from the imported list.
 
-    A list lacks projects only if it is a new version of the whole, which names at least half of the earlier ones.
+    Projects count as missing only if the list is a new version of the whole, meaning that it names at least half of the
+    existing projects.
     """
-    if meant is None:
+    if listed_uids is None:
         return {"total": None, "lacking": None}
-    total, others = _held(content), _held(content, but=meant)
-    return {"total": total, "lacking": others if 0 < 2 * len(others.projects) <= len(total.projects) - added else None}
+    total, unlisted = _held(content), _held(content, but=listed_uids)
+    return {
+        "total": total,
+        "lacking": unlisted if 0 < 2 * len(unlisted.projects) <= len(total.projects) - added_count else None,
+    }
 
 
 class Review:
-    """A proposal with the reader's findings at their lines."""
+    """A proposed list import, with the file reader's findings grouped by row."""
 
     def __init__(self, proposal: Proposal) -> None:
         self.proposal = proposal
         self._odd: defaultdict[Place | None, list[Finding]] = defaultdict(list)
         places = {line.at for line in proposal.lines}
         self._numbers = {line.at: str(number) for number, line in enumerate(proposal.lines)}
-        for finding in (one for one in proposal.findings if one.code not in (Code.QUESTION, Code.ASSUMED)):
+        for finding in (finding for finding in proposal.findings if finding.code not in (Code.QUESTION, Code.ASSUMED)):
             self._odd[finding.at if finding.at in places and finding.code is not Code.JOINED else None].append(finding)
 
     def lines(self, state: str = "") -> list[ProposedLine]:
-        """Return the lines that are in a state, or have a cell that is doubtful or left; all for none."""
+        """Return the rows that match a state or filter, or all rows if `state` is empty.
+
+        `DOUBTFUL` and `LEFT` match the rows that have a cell in that state.
+        """
         if state == EDITED:
             return list(filter(self.is_edited, self.proposal.lines))
         if state == ODD:
@@ -118,38 +125,38 @@ class Review:
         return [line for line in self.proposal.lines if state in ("", line.state)]
 
     def is_edited(self, line: ProposedLine) -> bool:
-        """Tell whether a line differs from what somebody has done in the plan."""
+        """Return whether a row differs from an edit that somebody made in the plan."""
         return any(cell.doubt in OF_PEOPLE for cell in line.cells)
 
     def number(self, line: ProposedLine) -> str:
-        """Return what a form calls a line."""
+        """Return the value that identifies a row in the form."""
         return self._numbers[line.at]
 
     def ticked(self, numbers: Collection[str], state: str = "") -> set[Place]:
-        """Return where those lines of a state stand that a form names."""
+        """Return the locations of the rows in a state that are ticked in the form."""
         return {line.at for line in self.lines(state) if self.number(line) in numbers or "all" in numbers}
 
     def counts(self) -> Mapping[str, int]:
-        """Return how many lines each state has."""
+        """Return the number of rows for each filter."""
         return {state: len(self.lines(state)) for state in SHOWN}
 
     def elsewhere(self) -> str:
-        """Return that the list seems to be another province's; nothing where it does not."""
-        return next((finding_words(one) for one in self._odd[None] if one.code is Code.OTHER_PROVINCE), "")
+        """Return a warning if the list seems to belong to another province, or else ""."""
+        return next((finding_words(finding) for finding in self._odd[None] if finding.code is Code.OTHER_PROVINCE), "")
 
     def headline(self) -> str:
-        """Return why nothing is imported from a table of other areas; otherwise nothing."""
-        if self.proposal.lines or all(one.code is not Code.OTHER_AREAS for one in self._odd[None]):
+        """Return the reason why nothing is imported if the table covers only other areas, or else ""."""
+        if self.proposal.lines or all(finding.code is not Code.OTHER_AREAS for finding in self._odd[None]):
             return ""
         return str(_("Nothing goes into the plan: this table has only values for the whole country or other areas."))
 
     def incomplete_years(self) -> str:
-        """Return which years are left out because they lack some months."""
-        return next((finding_words(one) for one in self._odd[None] if one.code is Code.INCOMPLETE_YEAR), "")
+        """Return the notice about years that are skipped because they lack some months."""
+        return next((finding_words(finding) for finding in self._odd[None] if finding.code is Code.INCOMPLETE_YEAR), "")
 
     def other_years(self) -> str:
-        """Return which rows an action plan leaves out because they have money only in other years."""
-        return next((finding_words(one) for one in self._odd[None] if one.code is Code.OTHER_YEARS), "")
+        """Return the notice about rows that an action plan skips because their money is in other years."""
+        return next((finding_words(finding) for finding in self._odd[None] if finding.code is Code.OTHER_YEARS), "")
 
     def total_words(self) -> str:
         """Return the list's total, and say which years it covers."""
@@ -158,42 +165,54 @@ class Review:
         if not is_action_key(frame.plan) or years != {f"{MONEY}.{frame.fiscal_year}"}:
             return str(_("The total for all years is %(baht)s baht.", baht=total))
         year = to_buddhist_year(frame.fiscal_year)
-        words = _("The total for fiscal year %(year)s only is %(baht)s baht.", year=year, baht=total)
-        if self.totals_without_year() or any(one.code is Code.NO_YEAR for one in self.proposal.findings):
-            return str(words)
-        return " ".join((words, _("It includes any amounts without a year.")))
+        message = _("The total for fiscal year %(year)s only is %(baht)s baht.", year=year, baht=total)
+        if self.totals_without_year() or any(finding.code is Code.NO_YEAR for finding in self.proposal.findings):
+            return str(message)
+        return " ".join((message, _("It includes any amounts without a year.")))
 
     def on_total(self) -> list[tuple[str, list[Place]]]:
-        """Return by kind what can change the total, each with its rows."""
+        """Return each kind of warning that can affect the total, with the locations of its rows."""
         lines = [line for line in self.proposal.lines if line.kind is not ListKind.INDICATORS]
-        found: list[tuple[str | None, Place]] = [(cell.doubt, line.at) for line in lines for cell in _to_mend(line)]
-        gone = {line.at for line in self.proposal.lines if not _to_mend(line) or line.kind is ListKind.INDICATORS}
-        found += [(one.code, one.at) for one in self.proposal.findings if lines and one.at and one.at not in gone]
-        rows = {kind: sorted({at for its, at in found if its == kind}) for kind in ON_A_LISTS_TOTAL}
+        warnings: list[tuple[str | None, Place]] = [(cell.doubt, line.at) for line in lines for cell in _to_mend(line)]
+        irrelevant_rows = {
+            line.at for line in self.proposal.lines if not _to_mend(line) or line.kind is ListKind.INDICATORS
+        }
+        warnings += [
+            (finding.code, finding.at)
+            for finding in self.proposal.findings
+            if lines and finding.at and finding.at not in irrelevant_rows
+        ]
+        rows = {
+            kind: sorted({place for warning_kind, place in warnings if warning_kind == kind})
+            for kind in ON_A_LISTS_TOTAL
+        }
         return [(str(ON_A_LISTS_TOTAL[kind]), places) for kind, places in rows.items() if places]
 
     def causes(self) -> list[str]:
-        """Return for each column with unknown names how many lines it makes doubtful, the most first."""
+        """Return a message for each column with unknown names, the one that affects most rows first."""
         cells = ((line.kind, cell) for line in self.proposal.lines for cell in _to_mend(line))
-        found = Counter((cell.field, kind) for kind, cell in cells if cell.doubt is Doubt.KEPT_AS_TYPED)
-        return [unknown_words(field, kind, lines) for (field, kind), lines in found.most_common()]
+        counts = Counter((cell.field, kind) for kind, cell in cells if cell.doubt is Doubt.KEPT_AS_TYPED)
+        return [unknown_words(field, kind, row_count) for (field, kind), row_count in counts.most_common()]
 
     def questions(self) -> list[tuple[int, ProposedLine]]:
-        """Return the lines that may be a namesake, each with its number in the list; those without an answer first."""
-        asked = [(number, line) for number, line in enumerate(self.proposal.lines) if line.namesakes]
-        return sorted(asked, key=lambda one: one[1].same_as is not None)
+        """Return the rows that may be an existing object of the same name, unanswered ones first.
+
+        Each row comes with its index in the list.
+        """
+        ambiguous_rows = [(number, line) for number, line in enumerate(self.proposal.lines) if line.namesakes]
+        return sorted(ambiguous_rows, key=lambda numbered_row: numbered_row[1].same_as is not None)
 
     def guesses(self) -> list[tuple[str, str, str, str, int]]:
-        """Return the guesses that are asked about: key, column, as typed, as proposed, and in how many lines."""
-        asked = self.proposal.guesses()[:_MOST_GUESSES]
-        return [(one.key, *guess_words(one, lines[0].kind), len(lines)) for one, lines in asked]
+        """Return the name matches to confirm: key, column, typed name, proposed name and row count."""
+        guesses = self.proposal.guesses()[:_MOST_GUESSES]
+        return [(guess.key, *guess_words(guess, lines[0].kind), len(lines)) for guess, lines in guesses]
 
     def unanswered(self) -> int:
-        """Return how many of them are still to be answered."""
+        """Return the number of `questions` that have no answer yet."""
         return sum(line.same_as is None for _number, line in self.questions())
 
     def satang(self) -> int:
-        """Return the money that the list names in its years, but for rows that ask for removal."""
+        """Return the sum of the list's yearly amounts, without the rows that are marked for removal."""
         if any(line.kind is ListKind.ACTIVITIES for line in self.proposal.lines):
             return 0  # Edited activities outdate the sums on the project sheet, so only the plan's total is shown.
         return sum(cell.new for cell in self._of_years() if isinstance(cell.new, int))
@@ -206,58 +225,73 @@ class Review:
         return [total for total in totals if isinstance(total, int) and total > 0]
 
     def unread(self) -> int:
-        """Count the cells of its years that hold something else than a number."""
+        """Count the yearly amount cells that do not contain a number."""
         return sum(isinstance(cell.new, str) for cell in self._of_years())
 
     def meant(self, *, or_asked_about: bool = False) -> list[str] | None:
-        """Return the objects that a list of projects is, or may be, about; None for a list of indicators alone."""
+        """Return the UIDs of the objects that the list refers to, or None if it has only indicators.
+
+        `or_asked_about` adds the possible matches of unanswered `questions`.
+        """
         has_projects = any(line.kind is not ListKind.INDICATORS for line in self.proposal.lines)
-        asked = (
-            one.uid for line in self.proposal.lines if or_asked_about and line.same_as is None for one in line.namesakes
+        possible_uids = (
+            namesake.uid
+            for line in self.proposal.lines
+            if or_asked_about and line.same_as is None
+            for namesake in line.namesakes
         )
-        return sorted({*self.proposal.meant, *asked}) if has_projects else None
+        return sorted({*self.proposal.meant, *possible_uids}) if has_projects else None
 
     def notices(self) -> list[str]:
-        """Return what was found outside of the lines: rows, columns and sheets that were not read, wrong totals."""
+        """Return the notices about the whole file: skipped rows, columns and sheets, and wrong totals."""
         return notices(self._outside_lines())
 
     def row_notices(self) -> list[str]:
-        """Return the same with one notice for each row, for the workbook."""
+        """Return the `notices` ungrouped, with one for each row, for the workbook."""
         return [notice_words([finding]) for finding in self._outside_lines()]
 
     def _outside_lines(self) -> list[Finding]:
-        return [one for one in self._odd[None] if one.code not in (Code.OTHER_PROVINCE, Code.OTHER_YEARS)]
+        return [finding for finding in self._odd[None] if finding.code not in (Code.OTHER_PROVINCE, Code.OTHER_YEARS)]
 
     def cells(self, line: ProposedLine) -> list[ShownCell]:
-        """Return the cells of a line."""
-        shown = [self._cell(line, cell) for cell in line.cells]
-        known = {cell.field for cell in line.cells}
-        others = (one for one in self._odd[line.at] if field_of(one, line.kind) not in known)
-        return shown + [
-            ShownCell(cell_title(field_of(one, line.kind), line.kind), State.DOUBTFUL, "", "", [finding_words(one)])
-            for one in others
+        """Return the cells of a row, plus one for each finding on a field that has no cell."""
+        cells = [self._cell(line, cell) for cell in line.cells]
+        fields = {cell.field for cell in line.cells}
+        other_findings = (finding for finding in self._odd[line.at] if field_of(finding, line.kind) not in fields)
+        return cells + [
+            ShownCell(
+                cell_title(field_of(finding, line.kind), line.kind), State.DOUBTFUL, "", "", [finding_words(finding)]
+            )
+            for finding in other_findings
         ]
 
     def reasons(self, line: ProposedLine) -> str:
-        """Return where a line stood, and all its doubts."""
-        return "\n".join([place_words(line.at), *(words for cell in self.cells(line) for words in cell.doubts)])
+        """Return a row's location in the file, followed by all its warnings."""
+        return "\n".join([place_words(line.at), *(warning for cell in self.cells(line) for warning in cell.doubts)])
 
     def stamp(self) -> str:
-        """Return what tells whether the list still does what was shown; new projects, beside the same others."""
-        said = [(line.state, [(cell.state, cell.old, cell.taken_for) for cell in line.cells]) for line in self.lines()]
-        beside = sorted(one.body.name for one in self.proposal.after.every(Project)) if self.adds_projects() else []
-        return hashlib.sha256(ascii((said, self.guesses(), beside)).encode()).hexdigest()
+        """Return a hash that detects whether the import would still do what the preview showed.
+
+        If the list adds projects, the hash also covers the names of all projects in the plan.
+        """
+        row_states = [
+            (line.state, [(cell.state, cell.old, cell.taken_for) for cell in line.cells]) for line in self.lines()
+        ]
+        project_names = (
+            sorted(project.body.name for project in self.proposal.after.every(Project)) if self.adds_projects() else []
+        )
+        return hashlib.sha256(ascii((row_states, self.guesses(), project_names)).encode()).hexdigest()
 
     def new(self) -> set[Place]:
-        """Return where the lines stand that add something."""
+        """Return the locations of the rows that add an object."""
         return {line.at for line in self.lines(State.NEW)}
 
     def done(self) -> Mapping[str, int]:
-        """Return how many lines are new, changed and as they were."""
+        """Return the number of rows in each state, such as new, changed and unchanged."""
         return Counter(str(line.state) for line in self.proposal.lines)
 
     def adds_projects(self) -> bool:
-        """Tell whether a line adds a project."""
+        """Return whether any row adds a project."""
         return any(line.kind is ListKind.PROJECTS for line in self.lines(State.NEW))
 
     def without_set(self) -> int:
@@ -265,7 +299,7 @@ class Review:
         return sum(cell.doubt is Doubt.OTHER_SET for line in self.proposal.lines for cell in line.cells)
 
     def in_part(self) -> int:
-        """Count the lines that add or change something, and come back for a cell."""
+        """Count the rows that are imported in part, because one of their cells is rejected."""
         return sum(line.state in (State.NEW, State.CHANGED) for line in self.lines(State.LEFT))
 
     def _of_years(self) -> list[Cell]:
@@ -274,40 +308,45 @@ class Review:
 
     def _cell(self, line: ProposedLine, cell: Cell) -> ShownCell:
         doubts = [cell_words(cell, line.kind)] if cell.doubt else []
-        found = [finding_words(one) for one in self._odd[line.at] if field_of(one, line.kind) == cell.field]
-        if _is_money(cell) and any(one.doubt is Doubt.EDITED for one in filter(_is_money, line.cells)):
-            found = [
-                _("Based on the list's figures, excluding changes in the plan: %(finding)s", finding=one)
-                for one in found
+        finding_messages = [
+            finding_words(finding) for finding in self._odd[line.at] if field_of(finding, line.kind) == cell.field
+        ]
+        if _is_money(cell) and any(money_cell.doubt is Doubt.EDITED for money_cell in filter(_is_money, line.cells)):
+            finding_messages = [
+                _("Based on the list's figures, excluding changes in the plan: %(finding)s", finding=message)
+                for message in finding_messages
             ]
-        doubts += found
-        follows = cell.new is None or cell.state is State.UNCHANGED
-        if cell.field == TOTAL and follows and line.state is State.CHANGED and line.uid:
+        doubts += finding_messages
+        is_derived = cell.new is None or cell.state is State.UNCHANGED
+        if cell.field == TOTAL and is_derived and line.state is State.CHANGED and line.uid:
             after = self.proposal.after
             total = project_cells(after, cast("Item[Project]", after.items[line.uid]))[TOTAL]
             cell = cell if total == cell.old else replace(cell, new=total, state=State.CHANGED)
         old, new = cell_text(cell.field, cell.old), cell_text(cell.field, cell.new)
-        if line.state is State.CONFLICT and cell.doubt is None and cell.new and old != new:  # it waits with its line
+        # A conflict elsewhere in the row holds this cell back too.
+        if line.state is State.CONFLICT and cell.doubt is None and cell.new and old != new:
             return ShownCell(cell_title(cell.field, line.kind), State.LEFT, old if cell.old else "", new, doubts)
         if cell.doubt in (Doubt.EDITED, Doubt.OTHER_YEAR) or (
             cell.doubt is Doubt.CONFLICT and cell.field != REMOVE
         ):  # what stays, as the total counts it
             return ShownCell(cell_title(cell.field, line.kind), State.DOUBTFUL, "", old, doubts)
-        if cell.state is State.UNCHANGED:  # an empty text says nothing
+        if cell.state is State.UNCHANGED:  # An empty cell in the file does not clear the stored value.
             return ShownCell(cell_title(cell.field, line.kind), cell.state, "", old if cell.old else new, doubts)
-        plain = cell.doubt is Doubt.KEPT_AS_TYPED and len(doubts) == 1
-        gives_way = bool(cell.old) and old != new and cell.state is not State.LEFT
-        return ShownCell(cell_title(cell.field, line.kind), cell.state, old if gives_way else "", new, doubts, plain)
+        is_only_unmatched = cell.doubt is Doubt.KEPT_AS_TYPED and len(doubts) == 1
+        is_replaced = bool(cell.old) and old != new and cell.state is not State.LEFT
+        return ShownCell(
+            cell_title(cell.field, line.kind), cell.state, old if is_replaced else "", new, doubts, is_only_unmatched
+        )
 
 
 def cell_text(field: str, value: Value) -> str:
     """Return the value of a cell, with an area's name in place of its code."""
-    words = value_words(value)
-    return full_name(words) if field == "place" and _AREA.fullmatch(words) else words
+    text = value_words(value)
+    return full_name(text) if field == "place" and _AREA.fullmatch(text) else text
 
 
 def _to_mend(line: ProposedLine) -> list[Cell]:
-    """Return the cells that its sender could mend; none of a project that somebody has removed."""
+    """Return the cells of a row that the uploader could fix. A removed project has none."""
     is_removed = any(cell.doubt is Doubt.REMOVED for cell in line.cells)
     return [] if is_removed else [cell for cell in line.cells if cell.doubt not in NOT_TO_MEND]
 

@@ -42,11 +42,11 @@ class ListReader(TableReader):
 
     def __init__(self, frame: Frame, kind: str | None) -> None:
         self.frame, self.kind = frame, next((one for one in FILE_KINDS if one == kind), None)
-        self.kinds = [one.value for one in FILE_KINDS if self.kind in (None, one)]
+        self.kinds = [file_kind.value for file_kind in FILE_KINDS if self.kind in (None, file_kind)]
 
     @override
     def read(self, opened: Opened, kind: str, choices: Choices, /) -> Parsed:
-        is_export = is_ours(opened)  # It may hold both kinds, and has nothing to correct.
+        is_export = is_ours(opened)  # An export may hold both kinds, and has nothing to correct.
         listed = (
             read_list(opened, self.frame, self.kind)
             if is_export
@@ -61,67 +61,78 @@ class ListReader(TableReader):
 
 
 def dump_list(listed: Listed) -> str:
-    """Return a list as the content of an import."""
+    """Serialise a list for storage as the content of an import."""
     return dump({"lines": listed.lines, "findings": listed.findings, "confirmed": sorted(listed.confirmed)})
 
 
 def load_list(content: str) -> Listed:
-    """Return the list in the content of an import."""
+    """Deserialise a list from the content of a stored import."""
     return build(parse(content), Listed)
 
 
 def apply_list(
-    uow: UnitOfWork, stored: StoredImport, plan_key: str, listed: Listed, *, review: Review | None = None,
-    skipped: Collection[Place] = (), overriding: Collection[Place] = (), only_sure: bool = False,
-) -> Proposal:  # fmt: skip
+    uow: UnitOfWork,
+    stored: StoredImport,
+    plan_key: str,
+    listed: Listed,
+    *,
+    review: Review | None = None,
+    skipped: Collection[Place] = (),
+    overriding: Collection[Place] = (),
+    only_sure: bool = False,
+) -> Proposal:
     """Import a list and record the outcome. To leave rows out, pass the `review` of the whole list."""
-    held = {line.at for line in review.lines(State.DOUBTFUL)} if review and only_sure else set()
+    doubtful_rows = {line.at for line in review.lines(State.DOUBTFUL)} if review and only_sure else set()
     with recording_content(uow, stored, plan_key):
-        taken = Review(take(uow, plan_key, listed, without={*held, *skipped}, overriding=overriding))
-    review = review or taken
-    left = rejected_lines(listed, review, also=State.DOUBTFUL if held else State.LEFT)
+        applied = Review(take(uow, plan_key, listed, without={*doubtful_rows, *skipped}, overriding=overriding))
+    review = review or applied
+    rejected_rows = rejected_lines(listed, review, also=State.DOUBTFUL if doubtful_rows else State.LEFT)
     outcome = {
-        "done": taken.done(),
-        "reasons": [why for _line, why in left],
+        "done": applied.done(),
+        "reasons": [reason for _line, reason in rejected_rows],
         "notices": review.notices(),
         "row_notices": review.row_notices(),
-        "without_set": taken.without_set(),
-        "in_part": taken.in_part(),
-        "as_typed": sum(one.key not in listed.confirmed for one, _lines in taken.proposal.guesses()),
-        "meant": taken.meant() or review.meant(),
+        "without_set": applied.without_set(),
+        "in_part": applied.in_part(),
+        "as_typed": sum(guess.key not in listed.confirmed for guess, _lines in applied.proposal.guesses()),
+        "meant": applied.meant() or review.meant(),
     }
-    rejected = dump_list(replace(listed, lines=[line for line, _why in left]))
-    keys = [line.uid for line in taken.lines() if line.uid]
+    rejected = dump_list(replace(listed, lines=[line for line, _reason in rejected_rows]))
+    keys = [line.uid for line in applied.lines() if line.uid]
     mark_applied(stored, outcome=outcome, rejected=rejected, now=uow.now, item_keys=keys)
-    return taken.proposal
+    return applied.proposal
 
 
 def rejected_lines(listed: Listed, review: Review, *, also: State) -> list[tuple[Line, str]]:
-    """Return the lines that cannot be imported, and those in a further state, with their reasons."""
-    back = {line.at for state in (State.LEFT, also) for line in review.lines(state)}
+    """Return the rows that cannot be imported or are in the state `also`, with their reasons."""
+    rejected_places = {line.at for state in (State.LEFT, also) for line in review.lines(state)}
     pairs = zip(listed.lines, review.lines(), strict=True)
-    return [(line, review.reasons(proposed)) for line, proposed in pairs if line.at in back]
+    return [(line, review.reasons(proposed)) for line, proposed in pairs if line.at in rejected_places]
 
 
 def dump_text(text: Text) -> str:
-    """Return a document as the content of an import. Its images are stored separately, with `store_images`."""
-    passages = [{field.name: plain(getattr(one, field.name)) for field in fields(one)} for one in text.passages]
+    """Serialise a document as the content of an import. `store_images` stores its images separately."""
+    passages = [
+        {field.name: plain(getattr(passage, field.name)) for field in fields(passage)} for passage in text.passages
+    ]
     return orjson.dumps({"text": {"passages": passages, "notes": text.notes, "leading": plain(text.leading)}}).decode()
 
 
 def load_text(content: str) -> Text:
-    """Return the document in the content of an import."""
+    """Deserialise a document from the content of a stored import."""
     stored = orjson.loads(content)["text"]
-    notes = [Note(**one | {"code": Odd(one["code"])}) for one in stored["notes"]]
-    return Text(list(map(_passage, stored["passages"])), notes, [read(Block, one) for one in stored.get("leading", ())])
+    notes = [Note(**note | {"code": Odd(note["code"])}) for note in stored["notes"]]
+    return Text(
+        list(map(_passage, stored["passages"])), notes, [read(Block, block) for block in stored.get("leading", ())]
+    )
 
 
 def _passage(stored: dict[str, Any]) -> Passage:
     built: dict[str, Any] = {
         "shape": Shape(stored["shape"]),
-        "pieces": [Piece(*one) for one in stored["pieces"]],
+        "pieces": [Piece(*piece) for piece in stored["pieces"]],
         "form": read(Block, stored.get("form", {})),
-        "attached": [read(Block, one) for one in stored.get("attached", ())],
+        "attached": [read(Block, block) for block in stored.get("attached", ())],
     }
     return Passage(**stored | built)
 
@@ -142,6 +153,6 @@ def apply_text(
 ) -> chapters.TextProposal:
     """Import a document and record the outcome."""
     with recording_content(uow, stored, plan_key):
-        taken = take_text(uow, plan_key, text, choices)
-    mark_applied(stored, outcome=word_preview.told_of(taken), rejected=dump_text(Text((), ())), now=uow.now)
-    return taken
+        applied = take_text(uow, plan_key, text, choices)
+    mark_applied(stored, outcome=word_preview.told_of(applied), rejected=dump_text(Text((), ())), now=uow.now)
+    return applied

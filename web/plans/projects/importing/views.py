@@ -87,10 +87,12 @@ class ListImporter(PlanImporter, TableImporter):
 
     @override
     def refusal(self, error: FileUnreadable, name: str, /) -> list[str]:
-        words = super().refusal(error, name)
+        messages = super().refusal(error, name)
         if error.facts.get("kind") == "document":
-            words.insert(-1, _("If it is the text of a chapter, open that chapter and choose “Import text from Word”."))
-        return words
+            messages.insert(
+                -1, _("If it is the text of a chapter, open that chapter and choose “Import text from Word”.")
+            )
+        return messages
 
     @override
     def carry_over(self, _read: Reading, parsed: Parsed, previous: StoredImport | None, /) -> Parsed:
@@ -107,39 +109,53 @@ class ListImporter(PlanImporter, TableImporter):
     def preview(self, read: Reading, stored: StoredImport, /) -> Page:
         review = self._review(read, load_list(stored.content))
         proposal, share = review.proposal, self.share
-        show = next((state for state in SHOWN if state == request.args.get("show")), "")
-        lines = review.lines(show)
-        part = offset_page("page", len(lines))
+        row_filter = next((state for state in SHOWN if state == request.args.get("show")), "")
+        lines = review.lines(row_filter)
+        page = offset_page("page", len(lines))
         context = {
-            "review": review, "show": show, "part": part, "lines": part.slice(lines), "states": STATES,
-            "home": proposal.after.linked(share.home) if share and share.home else None, "place_words": place_words,
-            "ticks": saved_ticks(stored, review), "on_page": set(map(review.number, part.slice(lines))),
+            "review": review,
+            "show": row_filter,
+            "part": page,
+            "lines": page.slice(lines),
+            "states": STATES,
+            "home": proposal.after.linked(share.home) if share and share.home else None,
+            "place_words": place_words,
+            "ticks": saved_ticks(stored, review),
+            "on_page": set(map(review.number, page.slice(lines))),
             "not_in_plan": lacking_words(proposal.lacking) if proposal.lacking else "",
             "headline": review.headline(),
             **totals(proposal.after, review.meant(or_asked_about=True), len(review.lines(State.NEW))),
-        }  # fmt: skip
+        }
         return Page("projects/list_review.html", self.context | context)
 
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        listed, act = load_list(stored.content), request.form.get("act")
+        listed, action = load_list(stored.content), request.form.get("act")
         review = self._review(uow, listed)
         if review.stamp() != request.form.get("seen"):
             raise PreviewOutdated(target=True)
         answered = _answered(listed, review)
-        is_open = answered.lines != list(listed.lines) or review.unanswered() or act in ("answer", "others")
-        shown, listed = review, replace(answered, confirmed=_confirmed(review))
-        if listed.confirmed != answered.confirmed and not is_open:
+        has_open_questions = (
+            answered.lines != list(listed.lines) or review.unanswered() or action in ("answer", "others")
+        )
+        previewed, listed = review, replace(answered, confirmed=_confirmed(review))
+        if listed.confirmed != answered.confirmed and not has_open_questions:
             review = self._review(uow, listed)
-        if is_open or review.new() != shown.new():  # what follows from the answers is shown first
-            _save(uow, stored, listed, shown)
+        if has_open_questions or review.new() != previewed.new():  # Show the effect of the answers first.
+            _save(uow, stored, listed, previewed)
             return
         if overriding := _overriding(review):
             review = Review(preview(uow, self.plan_key, listed, overriding=overriding))
         apply_list(
-            uow, stored, self.plan_key, listed, review=review, skipped=review.ticked(request.form.getlist("skip")),
-            overriding=overriding, only_sure=act == "sure",
-        )  # fmt: skip
+            uow,
+            stored,
+            self.plan_key,
+            listed,
+            review=review,
+            skipped=review.ticked(request.form.getlist("skip")),
+            overriding=overriding,
+            only_sure=action == "sure",
+        )
 
     @override
     def result(self, read: Reading, stored: StoredImport, /) -> Page:
@@ -147,26 +163,29 @@ class ListImporter(PlanImporter, TableImporter):
         content = share.to_choose_from(space.whole) if share and not office else space.content
         typed = [] if share else typed_names(content)
         context = {
-            "outcome": outcome, "states": STATES, "place_words": place_words, "without_issue": without_issue(typed),
-            "names": sum(one.field != Kind.INDICATOR for one in typed),
+            "outcome": outcome,
+            "states": STATES,
+            "place_words": place_words,
+            "without_issue": without_issue(typed),
+            "names": sum(typed_name.field != Kind.INDICATOR for typed_name in typed),
             "causes": 0 if share else len(kinds_among(waiting_in(content))),
             **totals(content, outcome.get("meant"), outcome["done"].get(State.NEW, 0)),
-        }  # fmt: skip
+        }
         return Page("projects/list_taken.html", self.context | context)
 
     @override
     def rejected(self, read: Reading, stored: StoredImport, /) -> bytes:
-        """Include the doubtful rows of a preview."""
+        """Return a workbook of the rejected rows. For a preview, it includes the rows with warnings."""
         listed, outcome = load_list(stored.content), outcome_of(stored)
         if stored.is_preview:
             review = self._review(read, listed)
-            left, notices = rejected_lines(listed, review, also=State.DOUBTFUL), review.row_notices()
+            rejected_rows, notices = rejected_lines(listed, review, also=State.DOUBTFUL), review.row_notices()
         else:
-            left = list(zip(listed.lines, outcome["reasons"], strict=True))
+            rejected_rows = list(zip(listed.lines, outcome["reasons"], strict=True))
             notices = outcome.get("row_notices", outcome["notices"])  # Earlier releases stored only the latter.
-        tables = returned_tables(left, heading=_("What to check"))
+        tables = returned_tables(rejected_rows, heading=_("What to check"))
         if notices or not tables:
-            tables.append(Table(_("About the file"), [_("What to check")], [[words] for words in notices]))
+            tables.append(Table(_("About the file"), [_("What to check")], [[notice] for notice in notices]))
         return as_workbook(as_sheets(tables))
 
     def _review(self, read: Reading, listed: Listed) -> Review:
@@ -176,7 +195,7 @@ class ListImporter(PlanImporter, TableImporter):
 @blueprint.get("/import")
 @signed_in
 def list_form(cycle: str, unit: str) -> str:
-    """Ask for a list."""
+    """Show the form for uploading a list."""
     return pages.upload_page(ListImporter.at(cycle, unit))
 
 
@@ -196,7 +215,7 @@ def list_submit(cycle: str, unit: str) -> tuple[str, int] | Response:
 @blueprint.get("/import/<int:sent_id>")
 @signed_in
 def list_show(cycle: str, unit: str, sent_id: int) -> str:
-    """Show what a list would do, or what it has done."""
+    """Show the preview or the result of a list import."""
     return pages.import_page(ListImporter.at(cycle, unit), sent_id)
 
 
@@ -210,19 +229,19 @@ def list_take(cycle: str, unit: str, sent_id: int) -> Response:
 @blueprint.get("/import/<int:sent_id>/returned")
 @signed_in
 def list_returned(cycle: str, unit: str, sent_id: int) -> Response:
-    """Send the rows to fix."""
+    """Download a workbook of the rows to fix."""
     return pages.rejected_rows(ListImporter.at(cycle, unit), sent_id)
 
 
 @blueprint.get("/export")
 @signed_in
 def list_export(cycle: str, unit: str) -> Response:
-    """Give the projects and indicators of the working copy as a workbook that can come back."""
+    """Download the working copy's projects and indicators as a workbook that can be imported again."""
     with reading() as read:
         space, office = project_space(read, cycle, unit)
-        own = {uid for uid in space.content.items if office.reads.has(space.content, uid)} if office else None
+        readable_uids = {uid for uid in space.content.items if office.reads.has(space.content, uid)} if office else None
         offices = [office.reads.office.name] if office else office_names(read, space.document.unit)
-        sheets = as_sheets(tables_of(space.content, only=own, offices=offices))
+        sheets = as_sheets(tables_of(space.content, only=readable_uids, offices=offices))
         return download(as_workbook(sheets), f"{space.document.title}.xlsx", XLSX)
 
 
@@ -234,51 +253,52 @@ def _save(uow: UnitOfWork, stored: StoredImport, listed: Listed, review: Review)
 
 
 def _overriding(review: Review) -> set[Place]:
+    """Return the rows that the user allowed to overwrite the plan. "all" does not cover conflicts."""
     ticks = set(request.form.getlist("override"))
     return review.ticked(ticks, EDITED) | review.ticked(ticks - {"all"}, State.CONFLICT)
 
 
 def _answered(listed: Listed, review: Review) -> Listed:
-    """Return a list with what the form says of its namesakes."""
-    lines, of_the_rest = list(listed.lines), "" if request.form.get("act") == "others" else None
+    """Return the list with the form's answers on which rows are existing objects of the same name."""
+    lines, default_answer = list(listed.lines), "" if request.form.get("act") == "others" else None
     for number, line in review.questions():
-        said = request.form.get(f"same-{number}", of_the_rest if line.same_as is None else None)
-        if said in ("", *(one.uid for one in line.namesakes)):
-            lines[number] = replace(lines[number], same_as=said)
+        answer = request.form.get(f"same-{number}", default_answer if line.same_as is None else None)
+        if answer in ("", *(namesake.uid for namesake in line.namesakes)):
+            lines[number] = replace(lines[number], same_as=answer)
     return replace(listed, lines=lines)
 
 
 def _confirmed(review: Review) -> frozenset[str]:
-    """Return those of the guesses that were shown to which the form says yes."""
+    """Return the keys of the proposed name matches that the form confirms."""
     ticks = request.form.getlist("confirm")
     return frozenset(key for key, *_words in review.guesses() if key in ticks or "all" in ticks)
 
 
 @blueprint.app_template_test()
 def a_list(file: ReturnFile) -> bool:
-    """Tell whether a file is a table."""
+    """Return whether a file's name has a spreadsheet extension."""
     return file.name.lower().endswith((".xlsx", ".xlsm", ".xls", ".ods", ".csv"))
 
 
 @blueprint.app_template_global()
 def way_into_plan(key: str, file: ReturnFile) -> str:
-    """Return where the signed-in person takes an attached list into a plan; empty where they cannot."""
-    may: dict[str, bool] = g.setdefault("takes_lists", {})
-    if key not in may:
+    """Return the URL for importing an attached list into a plan, or "" if the user may not."""
+    may_import: dict[str, bool] = g.setdefault("takes_lists", {})
+    if key not in may_import:
         with reading_at_hand() as read:
             try:
-                may[key] = bool(plan_for_lists(read, **place_of(key)))
+                may_import[key] = bool(plan_for_lists(read, **place_of(key)))
             except (NotAuthorized, PlanClosed, PlanNotFound):
-                may[key] = False
-    return url_for("projects.list_form", **place_of(key), attached=file.id) if may[key] else ""
+                may_import[key] = False
+    return url_for("projects.list_form", **place_of(key), attached=file.id) if may_import[key] else ""
 
 
 def attached_list(read: Reading, cycle: str, unit: str) -> ReturnFile | None:
-    """Return the attached file that a request names; raises PlanNotFound where it is not for the person."""
-    named = request.values.get("attached", "")
-    if not named.isdecimal() or len(named) > _LONGEST_ID:
+    """Return the attached file that the request names. Raises `PlanNotFound` if the user may not read it."""
+    file_id = request.values.get("attached", "")
+    if not file_id.isdecimal() or len(file_id) > _LONGEST_ID:
         return None
-    file = readable_file(read.session, plan_for_lists(read, cycle, unit)[0], int(named), current_user.actor)
+    file = readable_file(read.session, plan_for_lists(read, cycle, unit)[0], int(file_id), current_user.actor)
     read.session.expunge(file)
     return file
 
@@ -295,7 +315,9 @@ def open_attached(file: ReturnFile) -> Iterator[IO[bytes]]:
 def save_ticks(stored: StoredImport, review: Review, **ticked: Collection[Place]) -> None:
     """Store the rows to `skip` and to `override`."""
     boxes = _boxes(review)
-    update_draft(stored, **{name: [key for at, key in boxes[name].items() if at in ticked[name]] for name in ticked})
+    update_draft(
+        stored, **{name: [key for place, key in boxes[name].items() if place in ticked[name]] for name in ticked}
+    )
 
 
 def saved_ticks(stored: StoredImport, review: Review) -> Mapping[str, list[str]]:
@@ -324,7 +346,7 @@ def with_answers(parsed: Parsed, previous: StoredImport) -> Parsed:
 
 
 def _boxes(review: Review) -> Mapping[str, Mapping[Place, str]]:
-    """Return a key for each box. Consent to overwrite covers only the edits that the user saw."""
+    """Return a key for each checkbox. Consent to overwrite covers only the edits that the user saw."""
     skip, override, lines = {}, {}, review.lines()
     for key, line in zip(record_keys(line.at for line in lines), lines, strict=True):
         if line.state in (State.CHANGED, State.REMOVED):

@@ -45,7 +45,7 @@ class TextImporter(PlanImporter):
 
     @override
     def url(self, import_id: int | None = None, /) -> str:
-        """Carry the form's target chapters to the preview."""
+        """Return the URL of the upload form, or of a preview with the chosen target chapters."""
         if import_id is None:
             return url_for("projects.text_form", **self.place)
         into = request.form.get("into") or None
@@ -76,7 +76,7 @@ class TextImporter(PlanImporter):
     def preview(self, read: Reading, stored: StoredImport, /) -> Page:
         choices = Choices(into=request.args.get("into"), targets=_targets(request.args.getlist("target")))
         proposal = preview_text(read, self.plan_key, load_text(stored.content), choices, actor=current_user.actor)
-        texts = {one.at: one.text for one in proposal.chapters}
+        texts = {chapter.at: chapter.text for chapter in proposal.chapters}
         return self._page(told=word_preview.told_of(proposal), proposal=proposal, texts=texts, targets=choices.targets)
 
     @override
@@ -86,19 +86,19 @@ class TextImporter(PlanImporter):
         has_moved = targets != _targets(form.getlist("seen_target"))
         if has_moved or form.get("into", "") != form.get("seen_into", "") or form.get("act") == "show":
             self._skipped = form.getlist("skip")
-            return  # another target chapter is shown first
-        shown = preview_text(
+            return  # Preview the new target chapters before importing.
+        proposal = preview_text(
             uow, self.plan_key, load_text(stored.content), Choices(into=form.get("into"), targets=targets)
         )
-        if shown.stamp != form.get("seen"):
+        if proposal.stamp != form.get("seen"):
             self._skipped = form.getlist("skip")  # Ticks that overwrite text were meant for the outdated preview only.
             raise PreviewOutdated(target=True)
         skipped, overriding = (
-            {one.at for one in shown.chapters if str(one.at) in ticked}
+            {one.at for one in proposal.chapters if str(one.at) in ticked}
             for ticked in (set(form.getlist(name)) for name in ("skip", "override"))
         )
-        choices = Choices(into=shown.into, without=skipped, overriding=overriding, targets=targets)
-        apply_text(uow, stored, self.plan_key, shown.text, choices)
+        choices = Choices(into=proposal.into, without=skipped, overriding=overriding, targets=targets)
+        apply_text(uow, stored, self.plan_key, proposal.text, choices)
 
     @override
     def result(self, _read: Reading, stored: StoredImport, /) -> Page:
@@ -110,13 +110,13 @@ class TextImporter(PlanImporter):
 
 def _targets(values: Sequence[str]) -> dict[int, str]:
     """Read choices of the form `position:chapter`."""
-    return {int(found[1]): found[2] for value in values if (found := re.fullmatch(r"([0-9]{1,7}):(.+)", value))}
+    return {int(match[1]): match[2] for value in values if (match := re.fullmatch(r"([0-9]{1,7}):(.+)", value))}
 
 
 @blueprint.get("/import/text")
 @signed_in
 def text_form(cycle: str, unit: str) -> str:
-    """Ask for a document."""
+    """Show the form for uploading a document."""
     return pages.upload_page(TextImporter.at(cycle, unit))
 
 
@@ -131,7 +131,7 @@ def text_submit(cycle: str, unit: str) -> tuple[str, int] | Response:
 @blueprint.get("/import/text/<int:sent_id>")
 @signed_in
 def text_show(cycle: str, unit: str, sent_id: int) -> str:
-    """Show what a document would do, or what it has done."""
+    """Show the preview or the result of a document import."""
     return pages.import_page(TextImporter.at(cycle, unit), sent_id)
 
 

@@ -1,4 +1,4 @@
-"""What is told of a document and a plan, before and after it is taken: as values that can be kept, and in words."""
+"""Summarises a Word import for its preview and result pages, as storable values and as sentences."""
 
 from __future__ import annotations
 
@@ -32,58 +32,63 @@ _MOST_UNFOLDED: Final = 5
 
 
 def told_of(proposal: TextProposal) -> dict[str, Any]:
-    """Return the chapters, the text before the first, and the notes on the file."""
+    """Return the chapters, the text before the first chapter, and the notices about the file."""
     return {
         "chapters": list(map(_chapter, proposal.chapters)),
-        "opening": [line for one in proposal.opening for line in _lines(one)],
+        "opening": [line for passage in proposal.opening for line in _lines(passage)],
         "notices": notices_of(proposal.text),
     }
 
 
 def shown_and_folded(chapters: Sequence[Mapping[str, Any]]) -> tuple[Sequence[object], Sequence[object]]:
-    """Return the chapters that are to be seen at once, and those of which nothing is to be said, if they are many."""
-    same = {one["at"]: one for one in chapters if one["state"] == State.UNCHANGED and not one["spared"]}
-    if len(same) <= _MOST_UNFOLDED:
+    """Split chapters into visible and collapsed ones. Unchanged chapters collapse if there are many."""
+    unchanged = {
+        chapter["at"]: chapter for chapter in chapters if chapter["state"] == State.UNCHANGED and not chapter["spared"]
+    }
+    if len(unchanged) <= _MOST_UNFOLDED:
         return chapters, ()
-    return [one for one in chapters if one["at"] not in same], list(same.values())
+    return [chapter for chapter in chapters if chapter["at"] not in unchanged], list(unchanged.values())
 
 
 def added_blocks(text: Rewritten) -> list[Block]:
     """Return the new and changed blocks. List items show the labels that they have in the whole chapter."""
-    added, labelled = {one.id for one in text.added}, zip(text.blocks, list_labels(text.blocks), strict=True)
-    return [replace(one, pattern=label) for one, label in labelled if one.id in added]
+    added, labelled = {block.id for block in text.added}, zip(text.blocks, list_labels(text.blocks), strict=True)
+    return [replace(block, pattern=label) for block, label in labelled if block.id in added]
 
 
-def chapter_words(told: Mapping[str, Any]) -> Iterator[str]:
-    """Yield what becomes of a chapter's text, a sentence each."""
-    if told["is_of_others"]:
+def chapter_words(chapter: Mapping[str, Any]) -> Iterator[str]:
+    """Yield sentences that describe what the import does to a chapter's text."""
+    if chapter["is_of_others"]:
         yield _("This chapter is not assigned to your office.")
-    if told["old_name"] is not None:
-        yield _("Its name was “%(name)s”", name=told["old_name"])
-    if told["is_too_long"]:
+    if chapter["old_name"] is not None:
+        yield _("Its name was “%(name)s”", name=chapter["old_name"])
+    if chapter["is_too_long"]:
         yield _("Its text is too long for one chapter; divide it by headings, and send it again.")
-    for count, words in (
-        (len(told["added"]), _("Paragraphs from the document: %(count)s", count=len(told["added"]))),
-        (len(told["replaced"]), _("Paragraphs that it replaces: %(count)s", count=len(told["replaced"]))),
-        (len(told["spared"]), _("Paragraphs typed in the plan, which stay: %(count)s", count=len(told["spared"]))),
+    for count, sentence in (
+        (len(chapter["added"]), _("Paragraphs from the document: %(count)s", count=len(chapter["added"]))),
+        (len(chapter["replaced"]), _("Paragraphs that it replaces: %(count)s", count=len(chapter["replaced"]))),
+        (
+            len(chapter["spared"]),
+            _("Paragraphs typed in the plan, which stay: %(count)s", count=len(chapter["spared"])),
+        ),
     ):
         if count:
-            yield words
-    if told["tables"] and told["added"]:
-        yield _("Tables: %(count)s", count=told["tables"])
-    if told.get("images"):
-        yield _("Images: %(count)s", count=told["images"])
-    if told.get("renumbered"):
+            yield sentence
+    if chapter["tables"] and chapter["added"]:
+        yield _("Tables: %(count)s", count=chapter["tables"])
+    if chapter.get("images"):
+        yield _("Images: %(count)s", count=chapter["images"])
+    if chapter.get("renumbered"):
         yield _("Captions, and mentions of them in the text, get the plan's numbers.")
-    if told.get("references"):
+    if chapter.get("references"):
         yield _(
             "Tables and figures get new numbers. Check where the text mentions %(numbers)s.",
-            numbers=", ".join(told["references"]),
+            numbers=", ".join(chapter["references"]),
         )
 
 
 def opening_words(opening: Sequence[str]) -> list[str]:
-    """Return that the text before the first heading is left out, and the remedy; nothing where there is none."""
+    """Return a warning and a remedy if there is text before the first heading, which is skipped."""
     if not opening:
         return []
     return [
@@ -98,7 +103,7 @@ def opening_words(opening: Sequence[str]) -> list[str]:
 
 def _lines(passage: Passage) -> Iterator[str]:
     yield from filter(None, passage.lines or [passage.text])
-    yield from (_summary(one) for one in passage.attached if one.image or one.table or one.runs)
+    yield from (_summary(block) for block in passage.attached if block.image or block.table or block.runs)
 
 
 def _summary(block: Block) -> str:
@@ -107,26 +112,28 @@ def _summary(block: Block) -> str:
     return text_of(block) or (_("Live data") if block.live else _("Table") if block.table else _("Image"))
 
 
-def _chapter(one: Chapter) -> dict[str, Any]:
-    replaced = {block.id for block in one.text.replaced}
-    mentions = one.mentions() if one.text.added else {}
-    added = "\n".join(map(text_of, one.text.added))
+def _chapter(chapter: Chapter) -> dict[str, Any]:
+    replaced = {block.id for block in chapter.text.replaced}
+    mentions = chapter.mentions() if chapter.text.added else {}
+    added = "\n".join(map(text_of, chapter.text.added))
     return {
-        "at": one.at,
-        "heading": one.heading,
-        "state": one.state,
-        "is_exact": one.is_exact,
-        "uid": one.item.uid if one.item and one.number else None,
-        "number": one.number,
-        "name": one.item.body.name if one.item else "",
-        "old_name": one.old_name,
-        "added": list(map(_summary, one.text.added)),
-        "replaced": list(map(_summary, one.text.replaced)),
-        "spared": [_summary(block) for block in one.text.typed if block.id not in replaced],
-        "tables": sum(bool(passage.cells) for passage in one.passages),
-        "images": len(images(one.text.added)),
-        "references": [words for words, label in mentions.items() if label not in one.captions and words in added],
-        "renumbered": any(label in one.captions for label in mentions.values()),
-        "is_too_long": one.is_too_long,
-        "is_of_others": one.item is None,
+        "at": chapter.at,
+        "heading": chapter.heading,
+        "state": chapter.state,
+        "is_exact": chapter.is_exact,
+        "uid": chapter.item.uid if chapter.item and chapter.number else None,
+        "number": chapter.number,
+        "name": chapter.item.body.name if chapter.item else "",
+        "old_name": chapter.old_name,
+        "added": list(map(_summary, chapter.text.added)),
+        "replaced": list(map(_summary, chapter.text.replaced)),
+        "spared": [_summary(block) for block in chapter.text.typed if block.id not in replaced],
+        "tables": sum(bool(passage.cells) for passage in chapter.passages),
+        "images": len(images(chapter.text.added)),
+        "references": [
+            mention for mention, label in mentions.items() if label not in chapter.captions and mention in added
+        ],
+        "renumbered": any(label in chapter.captions for label in mentions.values()),
+        "is_too_long": chapter.is_too_long,
+        "is_of_others": chapter.item is None,
     }

@@ -61,7 +61,10 @@ class Preview:
 
 
 def may_see(space: Workspace, live: Live | None) -> bool:
-    """Tell whether the person sees a query's result. An office that writes one part does not see the other projects."""
+    """Return whether the user may see a query's result.
+
+    An office that writes one part may not see the plan's other projects.
+    """
     return live is None or live.query not in PLAN_QUERIES or space.content is space.whole
 
 
@@ -104,20 +107,23 @@ class Picker:
 
     def _sources(self) -> dict[str, str]:
         readable = Measure.catalogue.in_(usable_catalogues(self._unit))
-        words = [Measure.name.icontains(word, autoescape=True) for word in self.search.split()[:_MAX_WORDS]]
-        chosen = Measure.id == id_parameter(live_of("", "", measure=self._asked.get("measure")), "measure")
+        word_conditions = [Measure.name.icontains(word, autoescape=True) for word in self.search.split()[:_MAX_WORDS]]
+        is_selected = Measure.id == id_parameter(live_of("", "", measure=self._asked.get("measure")), "measure")
         measures = [
-            *list_measures(self._session, readable, *words, limit=_MAX_OPTIONS),
-            *list_measures(self._session, readable, *words, chosen, limit=1),
+            *list_measures(self._session, readable, *word_conditions, limit=_MAX_OPTIONS),
+            *list_measures(self._session, readable, *word_conditions, is_selected, limit=1),
         ]
-        has_plan = self._space.content is self._space.whole and not words
+        has_plan = self._space.content is self._space.whole and not word_conditions
         sources = {_PLAN: _("Projects and budget of this plan")} if has_plan else {}
-        return sources | {str(one.id): f"{one.name} ({one.unit})" if one.unit else one.name for one in measures}
+        return sources | {
+            str(measure.id): f"{measure.name} ({measure.unit})" if measure.unit else measure.name
+            for measure in measures
+        }
 
     def _of_plan(self) -> Live:
         query, view = self._query_and_view({query: plan_views(query, self._unit) for query in PLAN_QUERIES})
         issues = {"": _("All")} | {
-            one.uid: label_of(self._space.whole, one) for one in self._space.content.every(Issue)
+            issue.uid: label_of(self._space.whole, issue) for issue in self._space.content.every(Issue)
         }
         return live_of(query, view, issue=self._choose("issue", _("Development issue"), issues))
 
@@ -126,9 +132,11 @@ class Picker:
         dataset = current_dataset(self._session, cited)
         if dataset is None:
             return None
-        every = {str(one.series_id): one for one in own_first(dataset, self._unit)}
-        listed = [*list(every)[:_MAX_OPTIONS], *every.keys() & {self._asked.get("series", "")}]
-        main = every[self._choose("series", _("Area and category"), {key: every[key].label for key in listed})]
+        series_by_id = {str(series.series_id): series for series in own_first(dataset, self._unit)}
+        listed_ids = [*list(series_by_id)[:_MAX_OPTIONS], *series_by_id.keys() & {self._asked.get("series", "")}]
+        main = series_by_id[
+            self._choose("series", _("Area and category"), {key: series_by_id[key].label for key in listed_ids})
+        ]
         formulas = {formula.code: formula_label(formula) for formula in yearly_formulas(dataset, cited.measure, main)}
         calculation = self._choose("calculation", _("Calculation"), {"": _("None (the recorded values)"), **formulas})
         if calculation:
@@ -136,16 +144,19 @@ class Picker:
             main = next(series for series in dataset.series if series.series_id == main.series_id)
         query, view = self._query_and_view(offered(dataset, self._unit, main))
         values = dataset.values(compared(dataset, self._unit, main, query)[:_MAX_OPTIONS])
-        periods = sorted({one.period for one in values}, reverse=True)[:_MAX_OPTIONS]
-        options = {"": _("Always the latest")} | {one: period_label(one, main.period_kind) for one in periods}
+        periods = sorted({data_value.period for data_value in values}, reverse=True)[:_MAX_OPTIONS]
+        options = {"": _("Always the latest")} | {
+            period_code: period_label(period_code, main.period_kind) for period_code in periods
+        }
         period = self._choose("period", _("Last period shown"), options)
         return live_of(query, view, measure=measure_id, series=main.series_id, calculation=calculation, period=period)
 
     def _query_and_view(self, views: Mapping[str, Sequence[View]]) -> tuple[str, str]:
-        query = self._choose("query", _("What to show"), {one: str(LIVE_QUERIES[one]) for one in views})
-        return query, self._choose("view", _("Show as"), {one.value: str(LIVE_VIEWS[one]) for one in views[query]})
+        query = self._choose("query", _("What to show"), {code: str(LIVE_QUERIES[code]) for code in views})
+        return query, self._choose("view", _("Show as"), {view.value: str(LIVE_VIEWS[view]) for view in views[query]})
 
     def _choose(self, name: str, label: str, options: Mapping[str, str]) -> str:
+        """Add a select box and return its value: the requested option if it is valid, or else the first."""
         value = self._asked.get(name, "")
         self.choices[name] = Choice(label, options, value if value in options else next(iter(options)))
         return self.choices[name].value
@@ -155,12 +166,12 @@ class Picker:
 @signed_in
 def live_block(cycle: str, unit: str) -> Response:
     """Return the preview of a query for the editor. With `pick`, return the picker's choices too."""
-    asked = request.args
+    arguments = request.args
     with reading() as read:
         space = workspace(read, cycle, unit, or_parts=True)
-        picker = Picker(read.session, space, asked) if "pick" in asked else None
-        parameters = {name: asked.get(name) for name in _PARAMETERS}
-        live = picker.live if picker else live_of(asked.get("query", ""), asked.get("view", ""), **parameters)
+        picker = Picker(read.session, space, arguments) if "pick" in arguments else None
+        parameters = {name: arguments.get(name) for name in _PARAMETERS}
+        live = picker.live if picker else live_of(arguments.get("query", ""), arguments.get("view", ""), **parameters)
         return jsonify(_rendered(read.session, space, live, picker))
 
 
@@ -211,11 +222,11 @@ def draft_chapters(cycle: str, unit: str) -> Response:
 @blueprint.app_template_global()
 def resolved_blocks(plan_key: str, blocks: Sequence[Block]) -> Sequence[Block]:
     """Return blocks of a working copy as an edition would show them, without those that the person may not see."""
-    if not any(one.live for one in blocks):
+    if not any(block.live for block in blocks):
         return blocks
     with reading_at_hand() as read:
         space = workspace(read, **place_of(plan_key), or_parts=True)
-        return resolve(read.session, space.whole, (one for one in blocks if may_see(space, one.live)))
+        return resolve(read.session, space.whole, (block for block in blocks if may_see(space, block.live)))
 
 
 @blueprint.app_template_global()
@@ -223,8 +234,8 @@ def drafts_on_offer(space: Workspace, chapter: Section | None) -> list[str]:
     """Return which of `data` and `tasks` have something new for a chapter, or for the whole plan."""
     purpose, offers = drafting.purpose_of(space.whole.frame, chapter) if chapter else None, []
     with reading_at_hand() as read:
-        of_data = purpose in {None, "data", "profile", "comparison"}
-        if of_data and list_measures(read.session, drafting.not_shown(space.whole), limit=1):
+        takes_data = purpose in {None, "data", "profile", "comparison"}
+        if takes_data and list_measures(read.session, drafting.not_shown(space.whole), limit=1):
             offers.append("data")
         if purpose in {None, "analysis", "survey"} and waiting_answers(read, space.document, space.whole):
             offers.append("tasks")
@@ -235,9 +246,9 @@ def drafts_on_offer(space: Workspace, chapter: Section | None) -> list[str]:
 def measures_to_release(unit: str, chapter: Section) -> list[Measure]:
     """Return the measures of a chapter's live blocks whose current data is not released."""
     with reading_at_hand() as read:
-        cited = cited_measures(read.session, unit, {measure_of(one.live) for one in chapter.blocks})
-    waiting = (one.measure for _id, one in sorted(cited.items()) if not one.is_current)
-    return [one for one in waiting if one.catalogue in usable_catalogues(unit)]
+        cited = cited_measures(read.session, unit, {measure_of(block.live) for block in chapter.blocks})
+    unreleased = (citation.measure for _id, citation in sorted(cited.items()) if not citation.is_current)
+    return [measure for measure in unreleased if measure.catalogue in usable_catalogues(unit)]
 
 
 @blueprint.app_template_global()
