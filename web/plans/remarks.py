@@ -70,7 +70,8 @@ def carry(cycle: str, unit: str, observation_id: int) -> AnyResponse:
             problems = [
                 UploadProblem(f"reason-{observation_id}", _("Say why this edition does not answer the remark."))
             ]
-            view, closing = PlanView(read, current_user, document), Closing(observation_id, carries=True)
+            view = PlanView(read, current_user, document)
+            closing = Closing(observation_id, carries=True)
             page = render_page(read, document, view, tab="observations", closing=closing, problems=problems)
             return make_response(page, 422)
     transact(lambda uow: commands.carry_observation(uow, observation_id, plan_key=key, reason=reason))

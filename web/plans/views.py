@@ -39,7 +39,8 @@ from workflows.plans.schedule.cycle_permissions import may_open_cycle
 from workflows.plans.schedule.cycles import plan_key
 from workflows.plans.states import DocumentState, FileRole
 
-LATE, CAME_LATE = "late", "came_late"
+LATE = "late"
+CAME_LATE = "came_late"
 LATENESS = (LATE, CAME_LATE)
 """The values that the state filter accepts in addition to the states of plans."""
 STATES = (*LATENESS, *DocumentState, *SKIPPED_STATES)
@@ -142,7 +143,9 @@ class PlanListView:
 
 def read_list(read: Reading, criteria: Wish) -> PlanListView:
     """Return the page of the plan list that matches the criteria."""
-    session, people, visibility = read.session, directory(), sight()
+    session = read.session
+    people = directory()
+    visibility = sight()
     plans = list_plans(session, visibility, criteria.as_filter(), now=read.now, page=criteria.page)
     if criteria.state not in LATENESS:  # These filters show the overdue task, even if it is a side task.
         plans = on_main_line(read, plans)

@@ -96,7 +96,7 @@ def workspace(
         content=content,
         whole=whole,
         may_write=may_draft(current_user, document) and document.state not in FINAL_STATES,
-        edition=last_edition + (not is_draft),
+        edition=last_edition if is_draft else last_edition + 1,
         sealed=last_edition if last_edition and not is_draft else None,
     )
 
@@ -118,12 +118,14 @@ def _ensure_reads_copy(read: Reading, document: Document) -> None:
 
 def content_address(plan: Content, uid: str, field: str = "") -> str:
     """Return the URL at which an object's field is edited, or the workspace's URL if the object is gone."""
-    url_arguments, item = place_of(plan.frame.plan), plan.items.get(uid)
+    url_arguments = place_of(plan.frame.plan)
+    item = plan.items.get(uid)
     if item is None or item.body.kind is Kind.ANNUAL_BASIS:
         return url_for("writing.index", **url_arguments)
     parent = plan.above(item)
     if parent is not None and item.body.kind is Kind.INDICATOR and parent.body.kind in OF_PROJECTS:
-        item, field = parent, Kind.INDICATOR
+        item = parent
+        field = Kind.INDICATOR
     if item.body.kind is Kind.PROJECT_SET:
         return url_for("projects.index", **url_arguments, set=item.uid)
     endpoint = "projects.show" if item.body.kind in OF_PROJECTS else "writing.part"

@@ -150,7 +150,8 @@ def _keys(components: Sequence[Mapping[str, object]]) -> Iterator[object]:
 
 def _describe(read: Reading, command: TaskLetter) -> Description:
     """Describe a recorded letter to the person who must confirm it."""
-    task, kind = read.tasks.get(command.task_id), type(command)
+    task = read.tasks.get(command.task_id)
+    kind = type(command)
     answered = task_form(read, task, kind).answered({**task.variables, **command.variables})
     facts = [(_("Task"), title_of(read, task, kind)), *told(answered, recorded=True)]
     effect = _("When you confirm, the task is completed from this letter.")

@@ -50,7 +50,8 @@ def _slots(read: Reading, task: Task) -> Contribution | None:
         and latest_request.state == RequestState.REFUSED
         and latest_request.asked_by == current_user.person_id
     ):
-        title, url = _("Correct the record that was returned"), url_for("confirmations.show", number=latest_request.id)
+        title = _("Correct the record that was returned")
+        url = url_for("confirmations.show", number=latest_request.id)
     replaces_form = (task.process_id, task.element_id) == RECORD_LETTER
     context = {"url": url, "is_main": task.element_id in LETTER_TASKS, "replaces_form": replaces_form}
     return Contribution("paper_records/slots/link.html", context, title)
@@ -58,7 +59,8 @@ def _slots(read: Reading, task: Task) -> Contribution | None:
 
 def _link(read: Reading, task: Task, document: Document) -> tuple[str, str, str] | None:
     """Return the text and URL of the link, and the subject of its approval requests."""
-    key, groups = document.plan_key, current_user.actor.groups
+    key = document.plan_key
+    groups = current_user.actor.groups
     kind = command_for(task, document, groups)
     if kind is not None and (kind is not RecordSignature or are_allowed(read.session, document, read.now)):
         return _("Record the letter"), plan_url("paper_records.record", key, task.id), subject_of(task.id)

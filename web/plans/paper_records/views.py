@@ -50,7 +50,8 @@ blueprint = Blueprint("paper_records", __name__, url_prefix="/plans/<cycle>/<uni
 def index(cycle: str, unit: str) -> str:
     """List what the signed-in person can record for a plan, and what is on record."""
     with reading() as read:
-        document, actor = _plan(read, cycle, unit), current_user.actor
+        document = _plan(read, cycle, unit)
+        actor = current_user.actor
         allowed = wet_signatures.are_allowed(read.session, document, read.now)
         options = [
             (task_letter_form.title_of(read, task, kind), plan_url(".record", document.plan_key, task.id))
@@ -89,9 +90,12 @@ def allow_signatures(cycle: str, unit: str) -> ResponseReturnValue:
 def record(cycle: str, unit: str, task_id: str) -> ResponseReturnValue:
     """Record the letter that completes a task."""
     with reading() as read:
-        document, task = _plan(read, cycle, unit), read.tasks.get(task_id)
+        document = _plan(read, cycle, unit)
+        task = read.tasks.get(task_id)
         belongs_to_plan = task.business_key == document.plan_key
-        kind = (command_for(task, document, current_user.actor.groups) if belongs_to_plan else None) or abort(404)
+        kind = command_for(task, document, current_user.actor.groups) if belongs_to_plan else None
+        if not kind:
+            abort(404)
         if request.method != "POST" and task.ended_at is not None:
             return redirect(url_for(".index", cycle=cycle, unit=unit), code=303)
         if waiting := _to_waiting(read, subject_of(task.id)):

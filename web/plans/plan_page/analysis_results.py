@@ -28,7 +28,8 @@ class Findings:
 
 def findings_of(read: Reading, document: Document, page: PlanPage) -> Findings | None:
     """Return the results from the audit log, or None if the user may not read the plan-level files."""
-    reader, instance_id = reader_of(current_user.actor.capacity, document), page.summary.instance_id
+    reader = reader_of(current_user.actor.capacity, document)
+    instance_id = page.summary.instance_id
     if instance_id is None or not (
         reader is Reader.OWN or reader in READS[reached(read.session, document).stage_of_plan()]
     ):
@@ -40,9 +41,9 @@ def findings_of(read: Reading, document: Document, page: PlanPage) -> Findings |
     )
     swot = (f"{title}\n{text(analysis, name)}" for name, title in SWOT.items() if text(analysis, name))
     return Findings(
-        "\n\n".join((text(analysis, "summary"), *swot)) if reader in KNOWS_MATERIAL else "",
-        text(survey, "summary"),
-        number(survey, "respondents"),
-        text(consolidation, "duplicates"),
-        text(consolidation, "note"),
+        analysis="\n\n".join((text(analysis, "summary"), *swot)) if reader in KNOWS_MATERIAL else "",
+        survey=text(survey, "summary"),
+        respondents=number(survey, "respondents"),
+        duplicates=text(consolidation, "duplicates"),
+        consolidation=text(consolidation, "note"),
     )

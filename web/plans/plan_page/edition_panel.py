@@ -29,17 +29,26 @@ class Decided:
     number: int
     edition: EditionView | None  # None if the user may not read the edition.
     others: tuple[EditionView, ...]
-    explained: tuple[SendingView, ...]  # why it went on without files, or in the place of the resolved one
-    resolution: DecisionView | None  # the committee's last one, where that is on another edition or a skip went past it
-    passed_over: DecisionView | None  # the committee was skipped on this edition, or on the last that came to it
-    unchanged: SendingView | None  # it comes to an added step once more with the very same files
-    unamended: int  # opinions that were accepted in a consultation on the very draft of this edition
-    unheard: dict[int, list[Sector]]  # for whoever signs the submission
-    unsigned: DecisionView | None  # its signature was skipped
-    wanted_back: tuple[str, dt.date] | None  # the body that has returned the plan, and by when
+    explained: tuple[SendingView, ...]
+    """The submissions that explain why files were missing, or why the committee's edition was replaced."""
+    resolution: DecisionView | None
+    """The committee's last resolution, if it is on another edition or was bypassed by skipping the committee."""
+    passed_over: DecisionView | None
+    """The record that the committee was skipped, on this edition or on the last one that reached it."""
+    unchanged: SendingView | None
+    """The submission that brought identical files to a custom step again."""
+    unamended: int
+    """The number of opinions accepted in consultations on the same draft that this edition still has."""
+    unheard: dict[int, list[Sector]]
+    """The sectors that were not consulted, by round. Only the signer of the submission sees them."""
+    unsigned: DecisionView | None
+    """The record that the edition's signature was skipped."""
+    wanted_back: tuple[str, dt.date] | None
+    """The body that returned the plan, and the deadline for the corrections."""
     signed_at: dt.datetime | None
     ended_at: dt.datetime | None
-    has_gone_on: bool  # it was decided on after the task
+    has_gone_on: bool
+    """Whether a decision was made on the edition after the task ended."""
 
 
 def decided_in(page: PlanPage, task: Task, number: int) -> Decided:
@@ -98,11 +107,8 @@ def decided_in(page: PlanPage, task: Task, number: int) -> Decided:
 
 def sent_without(sendings: Sequence[SendingView], number: int) -> list[SendingView]:
     """Return the submissions that lacked required files in an edition's last pass towards signing."""
-    return [
-        decision
-        for decision in _last_way([decision for decision in sendings if decision.edition == number])
-        if decision.missing
-    ]
+    edition_sendings = [sending for sending in sendings if sending.edition == number]
+    return [sending for sending in _last_way(edition_sendings) if sending.missing]
 
 
 def short_notices(consultations: Sequence[ConsultationView], number: int) -> list[MeetingNotice]:

@@ -89,7 +89,9 @@ def history_of(
         for event in events
     ]
     # One request enters several paper records at the same moment, each in chronological order.
-    events = [*reversed([one for one in events if one.paper_id]), *(one for one in events if not one.paper_id)]
+    paper_events = [event for event in events if event.paper_id]
+    online_events = [event for event in events if not event.paper_id]
+    events = [*reversed(paper_events), *online_events]
     return sorted(events, key=lambda event: (event.at, event.paper_id or 0), reverse=True)
 
 
@@ -213,9 +215,8 @@ def _steps(
             text=translated(step.name),
             actor=step.actor or "",
             capacity=step.capacity or "",
-            outcome=""
-            if step.outcome in {None, Outcome.SIGN}
-            else str(step.outcome),  # its name says that it is signed
+            # The name of a signing step already says that it was signed.
+            outcome="" if step.outcome in {None, Outcome.SIGN} else str(step.outcome),
             late_days=step.working_days_late,
             came_late=step.came_late,
             word=outcome_label,

@@ -37,11 +37,14 @@ def stuck_notice(read: Reading, document: Document, *, has_tasks: bool) -> Stuck
     stuck = stuck_run(read, document.plan_key, has_tasks=has_tasks or is_elsewhere)
     if stuck is None:
         return None
-    process, incident = read.deployments.process(stuck.instance.definition_id), stuck.incident
+    process = read.deployments.process(stuck.instance.definition_id)
+    incident = stuck.incident
     return StuckNotice(
-        element_names(process).get(stuck.element_id) or process.name or process.id,
-        trouble_of(incident) if incident else "",
-        sorted({one.name for one in holders_of_any(read.session, {ADMIN}, read.now)})[:_NAMED],
-        url_for("operations.show", incident_id=incident.id) if incident and opens("operations.show") else "",
-        rescue_url(read, stuck.instance),
+        step=element_names(process).get(stuck.element_id) or process.name or process.id,
+        cause=trouble_of(incident) if incident else "",
+        administrators=sorted({holder.name for holder in holders_of_any(read.session, {ADMIN}, read.now)})[:_NAMED],
+        incident_url=url_for("operations.show", incident_id=incident.id)
+        if incident and opens("operations.show")
+        else "",
+        rescue_url=rescue_url(read, stuck.instance),
     )

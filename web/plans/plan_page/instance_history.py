@@ -40,18 +40,23 @@ def told_by_runs(read: Reading, document: Document, page: PlanPage, reader: Read
 
     The events of each kind are listed newest first.
     """
-    runs = {str(one) for one in (page.summary.instance_id, *(one.instance_id for one in page.rounds)) if one}
-    touched = sorted(read.history.latest_of(runs, kinds=(REOPENED, KEPT_CHANGED, MIGRATED)))
+    stored_ids = (page.summary.instance_id, *(round_.instance_id for round_ in page.rounds))
+    instance_ids = {str(instance_id) for instance_id in stored_ids if instance_id}
+    affected_ids = sorted(read.history.latest_of(instance_ids, kinds=(REOPENED, KEPT_CHANGED, MIGRATED)))
     kinds = (DONE, REOPENED, KEPT_CHANGED, MIGRATED, UNDONE, CANCELLED)
-    entries = [entry for run in touched for entry in read_lines(read, run, kinds)]
-    acts = withholdings_of(read.session, document)
-    withheld = {sha256 for sha256, one in {one.sha256: one for one in reversed(acts)}.items() if one.withholds}
-    changes = kept_changes(entries, reader, withheld) if page.files or reader is Reader.OWN else []
-    if reader not in KNOWS_SPEAKERS:  # they would name who gave an opinion
+    entries = [entry for instance_id in affected_ids for entry in read_lines(read, instance_id, kinds)]
+    withholdings = withholdings_of(read.session, document)
+    latest_by_file = {withholding.sha256: withholding for withholding in reversed(withholdings)}
+    withheld = {sha256 for sha256, withholding in latest_by_file.items() if withholding.withholds}
+    file_events = kept_changes(entries, reader, withheld) if page.files or reader is Reader.OWN else []
+    if reader not in KNOWS_SPEAKERS:  # The entries of opinion tasks would reveal who gave an opinion.
         entries = [entry for entry in entries if entry.element_id != OPINING[1]]
     step_names = {step.task_id: translated(step.name) for step in page.steps}
-    steps = [*taken_back(entries, step_names), *(() if reader is Reader.PARTNER else migrations(entries, step_names))]
-    return [*(_withholdings(acts, page) if reader in KNOWS_SPEAKERS else ()), *changes, *steps]
+    step_events = taken_back(entries, step_names)
+    if reader is not Reader.PARTNER:
+        step_events += migrations(entries, step_names)
+    withholding_events = _withholdings(withholdings, page) if reader in KNOWS_SPEAKERS else []
+    return [*withholding_events, *file_events, *step_events]
 
 
 def _withholdings(withholdings: Iterable[Withholding], page: PlanPage) -> list[Happening]:

@@ -119,8 +119,12 @@ class PlanView:
     """Everything that the templates show of a plan to one user. Each part is read at its first use."""
 
     def __init__(self, read: Reading, user: SignedIn, document: Document) -> None:
-        self._read, self._user, self._document = read, user, document
-        session, people, capacity = read.session, directory(), user.actor.capacity
+        self._read = read
+        self._user = user
+        self._document = document
+        session = read.session
+        people = directory()
+        capacity = user.actor.capacity
         hides_drafts = is_kept_from_drafts(user, document)
         self._whole = PlanPage(session, document, now=read.now, working_days=people.working_days)
         find_task_editions = partial(in_hand, read, user, document)
@@ -138,7 +142,8 @@ class PlanView:
     @lazy_property
     def submissions(self) -> list[HandedIn]:
         """The plan's submissions, each with the number of its letter as printed."""
-        session, document = self._read.session, self._document
+        session = self._read.session
+        document = self._document
         return [
             replace(
                 submission,
@@ -389,7 +394,12 @@ def _waits(read: Reading, user: SignedIn, document: Document, page: PlanPage) ->
     side_steps = {(task.process_id, task.element_id) for task in examples if task.id in side_ids}
     side_steps |= _early_closings(page, read.now)
     context = Onlooker(
-        read.now, describe_group, count_working_days, _holders(read, assigned_tasks), user_task_ids, side_steps
+        now=read.now,
+        title_of=describe_group,
+        days=count_working_days,
+        holders=_holders(read, assigned_tasks),
+        doable=user_task_ids,
+        side_steps=side_steps,
     )
     return pressing_first([*waits_of(page.waiting, context), *owed_waits(page, context)], context.now)
 

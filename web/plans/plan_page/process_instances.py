@@ -23,9 +23,11 @@ class Run:
     """A process instance, for its diagram and list of steps. Its position is read only when needed."""
 
     def __init__(self, read: Reading, instance: Instance) -> None:
-        self._read, self._instance = read, instance
+        self._read = read
+        self._instance = instance
         self._process = read.deployments.process(instance.definition_id)
-        self.id, self.definition_id = instance.id, instance.definition_id
+        self.id = instance.id
+        self.definition_id = instance.definition_id
         self.name = translated(self._process.name or "") or instance.process_id
         self.is_running = instance.state is InstanceState.ACTIVE
 

@@ -26,7 +26,8 @@ class Objection:
 
 def open_objection(read: Reading, page: PlanPage) -> Objection | None:
     """Return the objection on which no body has decided yet."""
-    last_decision, plan = last_word(page.decisions, NATIONAL), page.summary
+    last_decision = last_word(page.decisions, NATIONAL)
+    plan = page.summary
     if (
         last_decision is None
         or last_decision.outcome != Outcome.REJECT

@@ -81,7 +81,8 @@ def owed_waits(page: PlanPage, context: Onlooker) -> Iterator[Wait]:
     owing = (member for member in page.inputs if member.received_at is None or member.state == InputState.OFFERED)
     members = tuple(f"province_strategy@{member.province}" for member in owing)
     for pending in page.pending:
-        groups, since = members if pending.step == INTAKE else pending.groups, pending.counted_from
+        groups = members if pending.step == INTAKE else pending.groups
+        since = pending.counted_from
         if pending.step == WINDOW or (pending.step and groups):
             yield Wait(
                 stage=pending.stage,
@@ -133,7 +134,8 @@ def _sentence_at_rest(page: PlanPage) -> str:
         placeholders = {"body": labels.label(labels.BODIES, rejection.body), "date": long_date(rejection.day)}
         sentence = _("%(body)s did not approve the plan on %(date)s; it has ended in this cycle.", **placeholders)
         return labels.closed_up(sentence, rejection.body)
-    state, submitted_on = page.summary.state, long_date(page.sent_at)
+    state = page.summary.state
+    submitted_on = long_date(page.sent_at)
     final_step_id = {DocumentState.ANNOUNCED: "announce", DocumentState.UNCHANGED: "sign_unchanged"}.get(
         DocumentState(state)
     )

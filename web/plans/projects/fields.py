@@ -34,7 +34,8 @@ PERIOD: Final = ("first_year", "last_year")
 LINKED: Final = (Kind.GUIDELINE, Kind.INDICATOR, Kind.ISSUE, Kind.PROGRAMME)
 PARTIES: Final = {"unit": Part.LEADS, "partners": Part.TAKES_PART}
 CODES: Final = {f"code.{scheme}": scheme for scheme in SCHEMES}
-PLACE, SET = "place", "set"
+PLACE = "place"
+SET = "set"
 SERVED: Final = "province."
 """The prefix of a province's checkbox, which is ticked if a cluster's project serves that province."""
 OF_MONEY: Final = (SOURCE, EXPENSE)
@@ -68,9 +69,9 @@ def fields_of(content: Content, project: Item[Project], *, blank: str = "") -> d
     for activity in activities:
         fields |= {f"{activity.uid}:{name}": text for name, text in _of_activity(activity.body).items()}
     first_activity_uid = activities[0].uid if activities else blank
-    fields |= {
-        one.field if one.field in _OF_PROJECT else f"{first_activity_uid}:{one.field}": one.text for one in body.typed
-    }
+    for unparsed in body.typed:
+        field_name = unparsed.field if unparsed.field in _OF_PROJECT else f"{first_activity_uid}:{unparsed.field}"
+        fields[field_name] = unparsed.text
     return {name: spelt(name, text.split("\n")) for name, text in fields.items() if text and is_field(name)}
 
 
@@ -84,7 +85,8 @@ def is_field(name: str) -> bool:
 
 def spelt(name: str, entries: Iterable[str]) -> str:
     """Return entered text as the form shows it, with money in baht and years in the Buddhist Era."""
-    field, texts = name.rpartition(":")[2], [entry and clean(entry) for entry in entries]
+    field = name.rpartition(":")[2]
+    texts = [entry and clean(entry) for entry in entries]
     if field in TEXTS or not any(texts):
         return "\n".join(texts).strip()
     texts = [" ".join(text.split()) for text in texts]
@@ -162,13 +164,15 @@ def _of_both(body: Project | Activity) -> dict[str, str]:
 
 
 def _of_activity(body: Activity) -> Mapping[str, str]:
-    asked = [one for one in body.money if one.stage is Stage.ASKED]
-    money = {
-        f"{MONEY}.{one.year}": "\n".join(format_baht(its.satang) for its in asked if its.year == one.year)
-        for one in asked
-    }
-    of_all = {name: " · ".join(dict.fromkeys(filter(None, (getattr(one, name) for one in asked)))) for name in OF_MONEY}
-    return _of_both(body) | money | of_all | {one.field: one.text for one in body.typed}
+    requested = [amount for amount in body.money if amount.stage is Stage.ASKED]
+    money: dict[str, str] = {}
+    for year in dict.fromkeys(amount.year for amount in requested):
+        money[f"{MONEY}.{year}"] = "\n".join(format_baht(amount.satang) for amount in requested if amount.year == year)
+    funding: dict[str, str] = {}
+    for name in OF_MONEY:
+        texts = (getattr(amount, name) for amount in requested)
+        funding[name] = " · ".join(dict.fromkeys(filter(None, texts)))
+    return _of_both(body) | money | funding | {unparsed.field: unparsed.text for unparsed in body.typed}
 
 
 def _lines(entries: Iterable[str]) -> str:

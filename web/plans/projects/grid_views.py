@@ -51,7 +51,8 @@ from workflows.plans.content.projects.cell_edits import Edit, Problem, implausib
 @takes_long_form
 def save_grid(cycle: str, unit: str) -> Response | tuple[str, int]:
     """Save the edited cells, or return all of them to the grid with their errors."""
-    key, edits = plan_of(cycle, unit), submitted_edits()
+    key = plan_of(cycle, unit)
+    edits = submitted_edits()
     if GO_BACK in request.form:
         return grid_page(cycle, unit, Refused(edits)), HTTPStatus.UNPROCESSABLE_ENTITY
     _ask_about_amounts(cycle, unit, edits)
@@ -126,12 +127,17 @@ def _to_grid(saved: Saved | None) -> Response:
 
 def describe(preview: Preview, change: Change) -> dict[str, Any]:
     """Return the variables of the preview's template."""
-    sides, years = (preview.before, preview.after), preview.before.frame.years
-    before, after, outside = Counter[int](), Counter[int](), Counter[str]()
-    for uid in preview.selected if isinstance(change, Scale | Shift) else ():
-        before.update(preview.before.money(uid))
-        after.update(money := preview.after.money(uid))
-        outside[uid] = sum(satang for year, satang in money.items() if year not in years)
+    sides = (preview.before, preview.after)
+    years = preview.before.frame.years
+    before = Counter[int]()
+    after = Counter[int]()
+    outside = Counter[str]()
+    if isinstance(change, Scale | Shift):
+        for uid in preview.selected:
+            before.update(preview.before.money(uid))
+            money = preview.after.money(uid)
+            after.update(money)
+            outside[uid] = sum(satang for year, satang in money.items() if year not in years)
     unread = unread_by_project(preview.before) if isinstance(change, Scale) else Counter()
     unchanged = set(preview.selected) - set(preview.changed)
     scaled_year = change.year if isinstance(change, Scale) else None

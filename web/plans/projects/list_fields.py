@@ -62,7 +62,9 @@ def slots_in(keys: Iterable[str]) -> Slots:
         name = key.partition("/")[0]
         if not is_field(name):
             raise ContentRefused(f"Expected a field of a project, but got {key[:60]!a}.", field="base")
-        slots[name] += [] if key.endswith(POINT) else [key]
+        field_inputs = slots[name]  # Registers the field even if only its second input was sent.
+        if not key.endswith(POINT):
+            field_inputs.append(key)
     return dict(slots)
 
 
@@ -78,10 +80,13 @@ def spread(slots: Slots, fields: Mapping[str, str], typed: Mapping[str, str] | N
     """
     inputs: dict[str, str] = {}
     for name, keys in slots.items():
-        text, has_two_inputs = fields.get(name, ""), _has_halves(name)
+        text = fields.get(name, "")
+        has_two_inputs = _has_halves(name)
         entries = [text] if keys == [name] else text.splitlines()
-        if len(keys) > 1 and MONEY not in name and spelt(name, own := _entries(name, keys, typed or {})) == text:
-            entries = [one and spelt(name, [one]) for one in own]
+        if len(keys) > 1 and MONEY not in name:
+            typed_entries = _entries(name, keys, typed or {})
+            if spelt(name, typed_entries) == text:
+                entries = [spelt(name, [typed_entry]) if typed_entry else "" for typed_entry in typed_entries]
         for key, entry in zip(keys, [*entries, *[""] * len(keys)], strict=False):
             if has_two_inputs:
                 inputs[key], inputs[key + POINT] = halves(entry)

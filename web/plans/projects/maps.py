@@ -60,7 +60,8 @@ def middle_of(province: str, marks: Sequence[Mark], unit: float) -> Position:
     edges = [(ax + bx, ay + by, ax * by - bx * ay) for (ax, ay), (bx, by) in pairwise((*ring, ring[0]))]
     weight = 3 * sum(edge[2] for edge in edges)
     x, y = (round(sum(edge[axis] * edge[2] for edge in edges) / weight, 1) for axis in (0, 1))
-    inside = [(x, at) for lines in (0, -1, 1, -2, 2) if _holds(ring, (x, at := round(y + lines * 4 * unit, 1)))]
+    candidates = [(x, round(y + offset * 4 * unit, 1)) for offset in (0, -1, 1, -2, 2)]
+    inside = [candidate for candidate in candidates if _holds(ring, candidate)]
 
     def count_covered_marks(at: Position) -> int:
         return sum(abs(mark.at[0] - at[0]) < 8 * unit and abs(mark.at[1] - at[1]) < 3 * unit for mark in marks)

@@ -26,32 +26,55 @@ def done_words(done: Done, content: Content) -> str:
     """Describe how others have changed a project or an indicator."""
     amount = format_baht(abs(done.satang))
     if done.is_removed:
-        return " · ".join([_("removed from the plan"), *([_("%(baht)s baht", baht=amount)] if done.satang else [])])
+        removed = str(_("removed from the plan"))
+        return " · ".join([removed, _("%(baht)s baht", baht=amount)]) if done.satang else removed
     if done.is_anothers:
         return str(_("now with another office"))
-    less, more = _("budget cut by %(baht)s baht", baht=amount), _("budget raised by %(baht)s baht", baht=amount)
-    phrases = [less if done.satang < 0 else more] if done.satang else []
-    activity_names = {activity.uid: activity.body.name for activity in content.parts(done.uid, Activity)}
-    year_changes = [
-        f"{year_words(year)}{f' ({activity_names[uid]})' if len(activity_names) > 1 and activity_names.get(uid) else ''}: "
-        f"{format_baht(before)} → {format_baht(after)}"
-        for (year, uid), (before, after) in sorted(done.amounts.items())
-        if before != after
-    ]
+    phrases: list[str] = []
+    if done.satang < 0:
+        phrases.append(_("budget cut by %(baht)s baht", baht=amount))
+    elif done.satang > 0:
+        phrases.append(_("budget raised by %(baht)s baht", baht=amount))
+    year_changes = _describe_changed_amounts(done, content)
     phrases += year_changes
-    for cell, (old, new) in sorted(done.figures.items()):
-        phrases += [f"{field_title(cell)}: {value_words(old)} → {value_words(new)}"] if old != new else []
-    phrases += [_("formerly “%(name)s”", name=done.former_name)] if done.former_name not in ("", done.name) else []
-    fields = sorted(done.fields - {"name"} if done.former_name else done.fields)
-    if done.is_indicator:
-        phrases += [_("added to the plan")] if "" in fields else []
-        field_labels = [_("indicator details")] if set(fields) - {"", "values"} else []
-    else:
-        field_labels = [label_of(_CALLED.get(name, name)) for name in fields if name in LABELS or name in _CALLED]
-        field_labels += [_("Links to the plan")] if "links" in fields else []
-        field_labels += [_("This year's request")] if "request" in fields else []
-        field_labels += [_("Main activity")] if "activities" in fields and not year_changes else []
-    return " · ".join([*phrases, *([_("changed: %(fields)s", fields=", ".join(field_labels))] if field_labels else [])])
+    phrases += [
+        f"{field_title(cell)}: {value_words(old)} → {value_words(new)}"
+        for cell, (old, new) in sorted(done.figures.items())
+        if old != new
+    ]
+    if done.former_name not in ("", done.name):
+        phrases.append(_("formerly “%(name)s”", name=done.former_name))
+    if done.is_indicator and "" in done.fields:
+        phrases.append(_("added to the plan"))
+    if field_labels := _changed_field_labels(done, has_year_changes=bool(year_changes)):
+        phrases.append(_("changed: %(fields)s", fields=", ".join(field_labels)))
+    return " · ".join(phrases)
+
+
+def _describe_changed_amounts(change: Done, content: Content) -> list[str]:
+    """Describe each changed yearly amount, naming its activity if the project has several."""
+    activity_names = {activity.uid: activity.body.name for activity in content.parts(change.uid, Activity)}
+    phrases: list[str] = []
+    for (year, uid), (before, after) in sorted(change.amounts.items()):
+        if before != after:
+            suffix = f" ({activity_names[uid]})" if len(activity_names) > 1 and activity_names.get(uid) else ""
+            phrases.append(f"{year_words(year)}{suffix}: {format_baht(before)} → {format_baht(after)}")
+    return phrases
+
+
+def _changed_field_labels(change: Done, *, has_year_changes: bool) -> list[str]:
+    """Return the labels of the changed fields that no other phrase describes."""
+    fields = sorted(change.fields - {"name"} if change.former_name else change.fields)
+    if change.is_indicator:
+        return [_("indicator details")] if set(fields) - {"", "values"} else []
+    labels = [label_of(_CALLED.get(name, name)) for name in fields if name in LABELS or name in _CALLED]
+    if "links" in fields:
+        labels.append(_("Links to the plan"))
+    if "request" in fields:
+        labels.append(_("This year's request"))
+    if "activities" in fields and not has_year_changes:
+        labels.append(_("Main activity"))
+    return labels
 
 
 def alike_elsewhere(space: Workspace, office: Office | None) -> dict[str, list[Summary]]:

@@ -94,7 +94,8 @@ def choices(content: Content, kind: Kind) -> dict[str, str]:
     """
     labels = {}
     for target in content.every(BODIES[kind]):
-        parent, place = content.above(target), getattr(target.body, "place", None)
+        parent = content.above(target)
+        place = getattr(target.body, "place", None)
         if parent is None or not isinstance(parent.body, Project | Activity):
             parent_name = name_of(parent, content) if parent is not None and place is None else ""
             label = f"{name_of(target, content)} ({parent_name})" if parent_name else name_of(target, content)
@@ -141,18 +142,23 @@ def whereabouts(content: Content, project: Item[Project]) -> Whereabouts:
         project.body,
         *(activity.body for activity in content.parts(project.uid, Activity)),
     )
-    marks, questions = [], []
+    marks: list[Mark] = []
+    questions: list[str] = []
     for place in dict.fromkeys(place for body in bodies for place in body.places):
         if place.latitude is None or place.longitude is None:
-            marks += [Mark(at, place_line(place), size=2) for at in [seat_of(place.area or "")] if at]
+            if seat := seat_of(place.area or ""):
+                marks.append(Mark(seat, place_line(place), size=2))
             continue
-        latitude, longitude = float(place.latitude), float(place.longitude)
+        latitude = float(place.latitude)
+        longitude = float(place.longitude)
         question = _question(place, plan_provinces, latitude, longitude)
         is_swapped = lies_in(plan_provinces, longitude, latitude)
         point = point_of(longitude, latitude) if is_swapped else point_of(latitude, longitude)
         is_near = not question or is_swapped or lies_in(provinces(), latitude, longitude)
-        marks += [Mark(point, place_line(place), size=1.6, kind="doubt" if question else "point")] if is_near else []
-        questions += [question] if question else []
+        if is_near:
+            marks.append(Mark(point, place_line(place), size=1.6, kind="doubt" if question else "point"))
+        if question:
+            questions.append(question)
     return Whereabouts(
         drawing({code: (0, area_name(code)) for code in plan_provinces}, marks, with_strays=True), questions
     )

@@ -117,7 +117,8 @@ def page(
     **context: Any,
 ) -> str:
     """Render a project's page. After a conflicting save, the form has the values from `save_outcome`."""
-    content, plan_provinces = space.content, provinces_around(space.document.unit)
+    content = space.content
+    plan_provinces = provinces_around(space.document.unit)
     options = {kind: choices(content, kind) for kind in (*LINKED, Kind.PROJECT_SET)}
     if office is not None:
         space = replace(space, may_write=office.writes is not None and project.uid in office.writes.projects)
@@ -130,7 +131,9 @@ def page(
         slots = slots_for(fields, activities, years_of(content, fields), members)
         values = base = spread(slots, fields)
     else:
-        slots, values, base = slots_in(left.base), left.values, left.base
+        slots = slots_in(left.base)
+        values = left.values
+        base = left.base
     return render_template(
         template,
         **context,

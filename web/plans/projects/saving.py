@@ -69,12 +69,11 @@ _Around = Callable[[], Surroundings]  # Called only if a place or an office was 
 @takes_long_form
 def save(cycle: str, unit: str, uid: str) -> Response:
     """Save the form. The page's script gets the result as JSON, and a plain form submission gets the page."""
-    key, submitted = plan_of(cycle, unit), Sent.of(request.form)
+    key = plan_of(cycle, unit)
+    submitted = Sent.of(request.form)
     outcome, now = transact(lambda uow: (_saved(uow, key, uid, submitted), uow.now))
-    is_script, message = (
-        request.accept_mimetypes.best == "application/json",
-        _("Saved at %(time)s", time=clock_time(now)),
-    )
+    is_script = request.accept_mimetypes.best == "application/json"
+    message = _("Saved at %(time)s", time=clock_time(now))
     if outcome is None:
         return gone(cycle, unit, submitted, is_script=is_script)
     questions_html = ""
@@ -100,11 +99,13 @@ def _saved(uow: UnitOfWork, plan_key: str, uid: str, submitted: Sent) -> Outcome
         item = copy.find(uid)
         if item is None or not isinstance(item.body, Project):
             return None
-        project, slots = cast("Item[Project]", item), slots_in(submitted.base)
+        project = cast("Item[Project]", item)
+        slots = slots_in(submitted.base)
         content = copy.part(uid)
         blank = next((name.partition(":")[0] for name in slots if ":" in name), "")
         theirs = dict.fromkeys(slots, "") | fields_of(content, project, blank=blank)
-        base, yours = gathered(slots, submitted.base), gathered(slots, submitted.values)
+        base = gathered(slots, submitted.base)
+        yours = gathered(slots, submitted.values)
         for name in _names(slots):  # Typing over a name that was copied from the project is no conflict.
             if not base[name] and yours[name] and theirs[name] == theirs.get("name"):
                 base[name] = theirs[name]
@@ -143,7 +144,9 @@ def _merge(
     An activity whose money has moved between years gets one question for all years.
     """
     merged = merge(base, yours, theirs, chosen)
-    merged_fields, unsaved, questions = merged.kept, [], merged.clashes
+    merged_fields = merged.kept
+    unsaved = []
+    questions = merged.clashes
     for key in dict.fromkeys(name.rpartition(".")[0] for name in base if ":money." in name):
         names = sorted(name for name in theirs if name.startswith(f"{key}."))
         original, submitted, saved = ({name: side.get(name, "") for name in names} for side in (base, yours, theirs))
@@ -248,7 +251,9 @@ def _project(body: Project, fields: Mapping[str, str]) -> Project:
         existing_links = {token_of(link): link for link in body.links if link.kind is kind}
         links = (existing_links.get(token) or _link(kind, token) for token in fields[kind].splitlines())
         body = replace(body, links=(*(link for link in body.links if link.kind is not kind), *links))
-    for name, scheme in ((name, its) for name, its in CODES.items() if name in fields):
+    for name, scheme in CODES.items():
+        if name not in fields:
+            continue
         lines = fields[name].splitlines()
         codes = (code for line in lines if (code := code_in(scheme, line)).value)
         body = body.keeping(name, "" if all(map(has_its_day, lines)) else fields[name])
@@ -265,7 +270,8 @@ def _activity(body: Activity, fields: Mapping[str, str]) -> Activity:
     requested = [amount for amount in body.money if amount.stage is Stage.ASKED]
     funding: dict[str, Any] = {name: fields.get(name, _known(body, name, requested)) for name in OF_MONEY}
     for name in (name for name in fields if name.startswith(MONEY)):
-        year, amounts = int(name.partition(".")[2]), [read_amount(text) for text in fields[name].splitlines()]
+        year = int(name.partition(".")[2])
+        amounts = [read_amount(text) for text in fields[name].splitlines()]
         body = body.keeping(name, fields[name] if None in amounts else "")
         existing = [amount for amount in requested if amount.year == year]
         if None in amounts and len(existing) > 1:

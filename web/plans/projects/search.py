@@ -98,7 +98,11 @@ def _found(read: Reading) -> Found:
     office = visibility.seat if query.get("whose") != "all" else ""
     criteria = Wish(text=query.get("q", ""), area=area, office=office, least=money.get("least"), most=money.get("most"))
     search = Search(read.session, sources, criteria)
-    province = f"TH-{area[:PROVINCE]}" if area else searched_provinces[0] if len(searched_provinces) == 1 else ""
+    province = ""
+    if area:
+        province = f"TH-{area[:PROVINCE]}"
+    elif len(searched_provinces) == 1:
+        province = searched_provinces[0]
     province = province if province in provinces() else ""
     form = {
         "asked": query,
@@ -126,7 +130,8 @@ def _drawing(results: Found, tallies: Mapping[str, Tally], points: Sequence[tupl
             code: (math.ceil(_SHADES * count / max_count), f"{area_name(code)}: {count}")
             for code, count in counts.items()
         }
-        map_drawing, labelled_codes = drawing(shades, marks), counts if len(counts) <= _MOST_NAMED else ()
+        map_drawing = drawing(shades, marks)
+        labelled_codes = counts if len(counts) <= _MOST_NAMED else ()
         return replace(
             map_drawing, names=[(middle_of(code, marks, map_drawing.unit), area_name(code)) for code in labelled_codes]
         )

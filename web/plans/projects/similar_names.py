@@ -35,7 +35,8 @@ def similar_elsewhere() -> str:
 
     The search page sends its text as `q`.
     """
-    name, excluded_unit = request.args.get("name") or request.args.get("q", ""), request.args.get("but")
+    name = request.args.get("name") or request.args.get("q", "")
+    excluded_unit = request.args.get("but")
     with reading() as read:
         sources = searched_by(read.session, sight(), current_user.actor.capacity).sources
         other_sources = {sha256: source for sha256, source in sources.items() if source.document.unit != excluded_unit}

@@ -54,16 +54,21 @@ def grid_page(cycle: str, unit: str, refused: Refused, assignment: AssignmentFor
     with reading() as read:
         space, office = project_space(read, cycle, unit)
         sets = {project_set.uid: project_set for project_set in space.content.every(ProjectSet)}
-        listing, selected_set = Listing(space, office), request.args.get("set", "")
+        listing = Listing(space, office)
+        selected_set = request.args.get("set", "")
         projects = listing.found
         by_year, by_set = _sums(projects, space.content.frame.years)
         unread = unread_by_project(space.whole)
         unread_count = sum(unread[project.uid] for project in projects) if unread else 0
-        project_page, set_page = offset_page("page", len(projects)), offset_page("sets", len(by_set))
+        project_page = offset_page("page", len(projects))
+        set_page = offset_page("sets", len(by_set))
         shares = [(sets[uid].body.name if uid in sets else None, satang) for uid, satang in by_set.most_common()]
         changes_by_others = done_by_others(read.session, space.document, space.whole, office.reads) if office else []
-        page_projects, grid = project_page.slice(projects), Grid(space.content, list(by_year), refused)
-        ticked, first, last = set(request.form.getlist("uid")), int_cursor("first"), int_cursor("last")
+        page_projects = project_page.slice(projects)
+        grid = Grid(space.content, list(by_year), refused)
+        ticked = set(request.form.getlist("uid"))
+        first = int_cursor("first")
+        last = int_cursor("last")
         moved = sorted((grid.edited | ticked) - {project.uid for project in page_projects})
         page_projects += [listing.summaries[uid] for uid in moved if uid in listing.summaries]
         marks = _marks(space.content, [project.uid for project in page_projects if project.uid in space.content.items])
@@ -123,12 +128,11 @@ def _marks(content: Content, project_uids: list[str]) -> dict[str, Any]:
     counts: Counter[str] = Counter()
     duplicate_uids: set[str | None] = set()
     blocked: set[str] = set()
-    for open_finding in (
-        open_finding
-        for open_finding in waiting_in(content, among=project_uids)
-        if open_finding.finding.code not in OF_THE_PLAN
-    ):
-        finding, owner = open_finding.finding, content.items[open_finding.finding.uid]
+    for open_finding in waiting_in(content, among=project_uids):
+        if open_finding.finding.code in OF_THE_PLAN:
+            continue
+        finding = open_finding.finding
+        owner = content.items[open_finding.finding.uid]
         while not isinstance(owner.body, Project) and (parent := content.above(owner)) is not None:
             owner = parent
         counts[owner.uid] += 1
@@ -154,7 +158,8 @@ def _giving(read: Reading, space: Workspace, uid: str, rejected_form: Assignment
 @signed_in
 def add(cycle: str, unit: str) -> Response:
     """Add a project and redirect to its page, or add a set."""
-    name, is_set = request.form.get("name", "").strip(), request.form.get("kind") == Kind.PROJECT_SET
+    name = request.form.get("name", "").strip()
+    is_set = request.form.get("kind") == Kind.PROJECT_SET
 
     def add_object(uow: UnitOfWork) -> str:
         space, _office = project_space(uow, cycle, unit, _SETS)
@@ -173,7 +178,8 @@ def add(cycle: str, unit: str) -> Response:
 @signed_in
 def change_set(cycle: str, unit: str) -> Response:
     """Rename a set, or remove one that has no projects."""
-    uid, revision = request.form.get("uid", ""), request.form.get("revision", 0, type=int)
+    uid = request.form.get("uid", "")
+    revision = request.form.get("revision", 0, type=int)
     removes = request.form.get("act") == "remove"
 
     def rename_or_remove(uow: UnitOfWork) -> None:

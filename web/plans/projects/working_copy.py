@@ -54,13 +54,11 @@ def project_space(
         if assignment.task and document.state not in FINAL_STATES
     }
     reads = Share.of(read.session, space.whole, assignments)
-    writes = (
-        reads
-        if open_assignments == assignments
-        else Share.of(read.session, space.whole, open_assignments)
-        if open_assignments
-        else None
-    )
+    writes: Share | None = None
+    if open_assignments == assignments:
+        writes = reads
+    elif open_assignments:
+        writes = Share.of(read.session, space.whole, open_assignments)
     space = replace(space, content=reads.to_choose_from(space.whole), may_write=writes is not None)
     return space, Office(reads, writes, list(open_assignments.values()))
 

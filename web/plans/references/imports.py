@@ -75,7 +75,8 @@ class TreeImporter(TableImporter):
 
     @override
     def form(self, read: Reading, /) -> Page:
-        versions, shipped = all_versions(read.session), shipped_trees().values()
+        versions = all_versions(read.session)
+        shipped = shipped_trees().values()
         kinds = {"nesd": _("the national economic and social development plan")}
         kinds[_REGIONAL] = _("the targets of the region")
         trees = [
@@ -104,12 +105,14 @@ class TreeImporter(TableImporter):
     def preview(self, read: Reading, stored: StoredImport, /) -> Page:
         tree = load_tree(stored.content)
         current = current_version(read.session, tree.heading)
-        before, after = nodes_of(read.session, current), {node.code: node for node in tree.nodes}
+        before = nodes_of(read.session, current)
+        after = {node.code: node for node in tree.nodes}
         rows = [(node, "dropped") for code, node in before.items() if code not in after]
-        rows += [
-            (one, "new" if code not in before else "same" if one == before[code] else "changed")
-            for code, one in after.items()
-        ]
+        for code, node in after.items():
+            if code not in before:
+                rows.append((node, "new"))
+            else:
+                rows.append((node, "same" if node == before[code] else "changed"))
         page = offset_page("page", len(rows))
         context = {
             "tree": tree.heading,
@@ -159,13 +162,16 @@ def tree_form() -> str:
 @requires_role(ADMINISTRATOR)
 def upload_tree() -> Response | tuple[str, int]:
     """Preview an uploaded file, or import the preview that the form names."""
-    importer, import_id = TreeImporter(), request.form.get("import_id", type=int)
+    importer = TreeImporter()
+    import_id = request.form.get("import_id", type=int)
     return flow.apply(importer, import_id) if import_id else flow.upload(importer)
 
 
 def _heading(form: Mapping[str, str]) -> Heading:
-    code, area = (form.get("other", "").strip() or form.get("tree", "")).lower(), form.get("area", NATION)
-    title, source = tidy(form.get("title", "")), tidy(form.get("source", ""))
+    code = (form.get("other", "").strip() or form.get("tree", "")).lower()
+    area = form.get("area", NATION)
+    title = tidy(form.get("title", ""))
+    source = tidy(form.get("source", ""))
     year = read_typed_year(form.get("year", ""))
     errors = []
     if not TREE_CODE.fullmatch(code):
@@ -174,7 +180,11 @@ def _heading(form: Mapping[str, str]) -> Heading:
         errors.append(_("Enter the title and the source, each with at most %(most)s characters.", most=_LONGEST))
     if year is None:
         errors.append(_("Enter the first fiscal year, such as 2571."))
-    allowed = [*([] if code == _REGIONAL else [NATION]), *([] if code in shipped_trees() else regions())]
+    allowed: list[str] = []
+    if code != _REGIONAL:
+        allowed.append(NATION)
+    if code not in shipped_trees():
+        allowed.extend(regions())
     if area not in allowed:
         errors.append(_("Choose a region for regional goals, and the whole country for national goals."))
     if errors or year is None:

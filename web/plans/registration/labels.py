@@ -23,7 +23,8 @@ _MOST_ROWS: Final = 20
 
 def total_facts(command: RegisterPlan) -> Iterator[tuple[str, str]]:
     """Yield the counts and totals to compare with the plan book."""
-    lists, period = command.lists, command.period
+    lists = command.lists
+    period = command.period
     yield _("Number of projects"), f"{lists.projects:,}"
     yield _("Number of indicators"), f"{lists.indicators:,}"
     if lists.projects:

@@ -41,7 +41,8 @@ def registration_view(plan_key: str) -> RegistrationView:
     with reading_at_hand() as read:
         registration = find_registered(read.session, plan_key)
         assert registration is not None
-        request, successor = registration.request, successor_of(read.session, registration.document)
+        request = registration.request
+        successor = successor_of(read.session, registration.document)
         command = command_of(request)
         assert isinstance(command, RegisterPlan)
         names = directory().names_then(read.session, {request.asked_by, request.answered_by or ""})

@@ -31,10 +31,12 @@ class ListQuestions:
         """Read the answers in the form. An invalid one is dropped, so that its question is asked again."""
         prefix = self.name("")
         for name, values in request.form.lists():
-            key, value = name.removeprefix(prefix), next(filter(None, map(str.strip, reversed(values))), "")
+            key = name.removeprefix(prefix)
+            value = next(filter(None, map(str.strip, reversed(values))), "")
             if name.startswith(prefix) and value:
                 with suppress(InvalidChoice):
-                    key, value = normalize(key, (key.startswith(Aspect.AREA) and find_area(value)) or value)
+                    area = find_area(value) if key.startswith(Aspect.AREA) else None
+                    key, value = normalize(key, area or value)
                     self.answers[key] = value
 
     @property

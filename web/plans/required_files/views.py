@@ -72,7 +72,8 @@ def index() -> str:
 def save() -> Response | tuple[str, int]:
     """Save the requirements. Only changed ones are written, so that concurrent edits are not undone."""
     command = _command(request.form)
-    unsaved, reason = {(rule.step, FileRole(rule.code)): rule.demand for rule in command.rules}, command.reason
+    unsaved = {(rule.step, FileRole(rule.code)): rule.demand for rule in command.rules}
+    reason = command.reason
     if (command.relaxes or reason) and (problem := reason_problem(reason)):
         return _page(unsaved, reason=reason, problem=problem), 422
     try:
@@ -88,15 +89,15 @@ def save() -> Response | tuple[str, int]:
 
 
 def _command(form: Mapping[str, str]) -> ChangeRequiredFiles:
-    rules = tuple(
-        RuleChange(step, str(role), Demand(before), Demand(after))
-        for step in STEPS
-        for role in UPLOADED
-        if (after := form.get(name := f"ask:{_key(step)}:{role}", "")) in set(Demand)
-        and (before := form.get(f"was:{name}", "")) in set(Demand)
-        and after != before
-    )
-    return ChangeRequiredFiles(rules, form.get("reason", "").strip())
+    rules: list[RuleChange] = []
+    for step in STEPS:
+        for role in UPLOADED:
+            name = f"ask:{_key(step)}:{role}"
+            before = form.get(f"was:{name}", "")
+            after = form.get(name, "")
+            if after in set(Demand) and before in set(Demand) and after != before:
+                rules.append(RuleChange(step, str(role), Demand(before), Demand(after)))
+    return ChangeRequiredFiles(tuple(rules), form.get("reason", "").strip())
 
 
 @converts("enclosures.save")
@@ -128,7 +129,16 @@ def _asked(read: Reading) -> list[Asked]:
         changed = [(rule.changed_by, rule.changed_at, rule.request_id) for rule in rules.values() if rule.changed_at]
         last_change = max(changed, key=lambda change: (change[1], change[2] or 0)) if changed else None
         changed_at, changed_by = (last_change[1], authors[last_change]) if last_change else (None, "")
-        steps.append(Asked(_key(step), PROCESSES[step.process_id], names_by_step[step], rules, changed_at, changed_by))
+        steps.append(
+            Asked(
+                key=_key(step),
+                process=PROCESSES[step.process_id],
+                name=names_by_step[step],
+                rules=rules,
+                changed_at=changed_at,
+                changed_by=changed_by,
+            )
+        )
     return steps
 
 

@@ -34,10 +34,8 @@ if TYPE_CHECKING:
 @signed_in
 def begin(cycle: str, unit: str) -> Response:
     """Start a plan from last year's content or from the template's chapters."""
-    key, create_content = (
-        plan_of(cycle, unit),
-        carry_over if request.form.get("from") == "last_year" else begin_with_chapters,
-    )
+    key = plan_of(cycle, unit)
+    create_content = carry_over if request.form.get("from") == "last_year" else begin_with_chapters
     count = transact(lambda uow: create_content(uow, key))
     flash(ngettext("The plan has %(num)d part to review.", "The plan has %(num)d parts to review.", count), "done")
     return _to(cycle, unit, None)
@@ -47,11 +45,10 @@ def begin(cycle: str, unit: str) -> Response:
 @signed_in
 def add(cycle: str, unit: str) -> Response:
     """Add an object with a name. Submitting the same form twice adds only one."""
-    key, form = plan_of(cycle, unit), request.form
-    kind, parent = (
-        next((editable_kind for editable_kind in form_fields.OWN if editable_kind == form.get("kind")), None),
-        form.get("parent") or None,
-    )
+    key = plan_of(cycle, unit)
+    form = request.form
+    kind = next((editable_kind for editable_kind in form_fields.OWN if editable_kind == form.get("kind")), None)
+    parent = form.get("parent") or None
     name = form_fields.normal("name", form.get("name", ""))
     uid = uid_of(key, form.get("ticket"), kind, parent, name)
 
@@ -70,8 +67,11 @@ def add(cycle: str, unit: str) -> Response:
 @signed_in
 def arrange(cycle: str, unit: str) -> Response:
     """Move an object before another, or to the end of a parent's children."""
-    key, form = plan_of(cycle, unit), request.form
-    uid, parent, before = form.get("uid", ""), form.get("parent") or None, form.get("before") or None
+    key = plan_of(cycle, unit)
+    form = request.form
+    uid = form.get("uid", "")
+    parent = form.get("parent") or None
+    before = form.get("before") or None
     transact(lambda uow: commands.move(uow, key, uid, parent=parent, before=before))
     return _to(cycle, unit, form.get("page"), anchor=f"part-{uid}")
 
@@ -80,7 +80,8 @@ def arrange(cycle: str, unit: str) -> Response:
 @signed_in
 def remove(cycle: str, unit: str) -> Response:
     """Remove an object with its descendants, unless they have changed since the user saw them."""
-    key, form = plan_of(cycle, unit), request.form
+    key = plan_of(cycle, unit)
+    form = request.form
     uid = form.get("uid", "")
     try:
         transact(lambda uow: remove_as_seen(uow, key, uid))
@@ -120,7 +121,8 @@ def assign(cycle: str, unit: str) -> Response:
 @signed_in
 def take_back(cycle: str, unit: str) -> Response:
     """Withdraw the assignment of a part from an office."""
-    key, uid = plan_of(cycle, unit), request.form.get("uid", "")
+    key = plan_of(cycle, unit)
+    uid = request.form.get("uid", "")
     transact(lambda uow: assign_parts.take_back(uow, key, uid, position=request.form.get("position")))
     flash(_("The office no longer has this part. What it wrote stays."), "done")
     return _to(cycle, unit, uid)
@@ -130,5 +132,6 @@ def _to(cycle: str, unit: str, uid: str | None, *, anchor: str | None = None) ->
     """Redirect to a part's page or, without a UID, to the list from which the form was sent."""
     if uid:
         return redirect(url_for(".part", cycle=cycle, unit=unit, uid=uid, _anchor=anchor), code=303)
-    list_name, page = request.form.get("list") or None, request.form.get("at") or None
+    list_name = request.form.get("list") or None
+    page = request.form.get("at") or None
     return redirect(url_for(".index", cycle=cycle, unit=unit, list=list_name, page=page, _anchor=anchor), code=303)

@@ -121,7 +121,8 @@ def _offer(session: Session, unit: str, body: Indicator) -> _Offer:
         latest = choices.first_choices(session, page.slice(measures), area)
         return _Offer("measures", page, choices.fitted(session, [(body, value) for value in latest]))
     series = choices.ranked_series(session, measure.id, area)
-    if (series_id := series[0] if len(series) == 1 else id_asked("series")) in series:
+    series_id = series[0] if len(series) == 1 else id_asked("series")
+    if series_id in series:
         by_formula = choices.values_by_formula(session, measure, series_id)
         by_code = {formula.code if formula else "published": values for formula, values in by_formula.items()}
         values = by_code.get(request.args.get("calculation", "")) or next(iter(by_formula.values()))

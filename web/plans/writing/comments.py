@@ -17,7 +17,7 @@ from web.plans.working_copy import workspace
 from web.plans.writing.presence import office_share
 from web.plans.writing.views import blueprint, id_asked
 from workflows.core.thai import shortened
-from workflows.plans.content.editing import comments as verbs
+from workflows.plans.content.editing import comments as commenting
 from workflows.plans.content.editing.anchors import cell_anchor, figures_in, find_anchor
 from workflows.plans.content.models import ContentComment
 from workflows.plans.content.objects.kinds import Body, Section
@@ -28,23 +28,25 @@ from workflows.plans.states import FINAL_STATES
 @signed_in
 def comments(cycle: str, unit: str) -> str:
     """List the comments, open ones first. With `about`, list one object's and show the form for a new one."""
-    actor, about = current_user.actor, request.args.get("about", "")
+    actor = current_user.actor
+    about = request.args.get("about", "")
     with reading() as read:
         space = workspace(read, cycle, unit, or_parts=True)
-        whole, share = space.whole, office_share(read, space)
+        whole = space.whole
+        share = office_share(read, space)
         visible_objects = {
             uid: content_object for uid, content_object in whole.items.items() if share is None or share.has(whole, uid)
         }
         query = select(ContentComment).filter_by(document_id=space.document.id)
-        query = query.where(verbs.seen_by(actor.groups if share else None))
+        query = query.where(commenting.seen_by(actor.groups if share else None))
         if item := visible_objects.get(about):
             commented_objects = [item] if isinstance(item.body, Section) else whole.within(about)
             query = query.where(ContentComment.uid.in_([content_object.uid for content_object in commented_objects]))
         page = offset_page("page", read.session.scalar(select(func.count()).select_from(query.subquery())) or 0)
-        order = (verbs.IS_OPEN.desc(), ContentComment.id.desc())
+        order = (commenting.IS_OPEN.desc(), ContentComment.id.desc())
         rows = read.session.scalars(query.order_by(*order).offset(page.offset).limit(PAGE_SIZE)).all()
         is_open = space.document.state not in FINAL_STATES
-        owners = verbs.owners_for(read, space.document, whole, about, of=actor if share else None) if item else []
+        owners = commenting.owners_for(read, space.document, whole, about, of=actor if share else None) if item else []
         people = {person_id for row in rows for person_id in (row.owner, row.asked_by, row.settled_by) if person_id}
         return render_template(
             "writing/comments.html",
@@ -58,9 +60,9 @@ def comments(cycle: str, unit: str) -> str:
             titles=directory().group_titles(read.session, {owner.position for owner in owners}),
             names=directory().names_of(read.session, people),
             is_office=share is not None,
-            longest=verbs.LONGEST,
-            settles={row.id for row in rows if verbs.may_settle(row, space.document, actor.id, actor.groups)},
-            quote=shortened(clean_text(request.args.get("quote", "")), verbs.LONGEST_QUOTE),
+            longest=commenting.LONGEST,
+            settles={row.id for row in rows if commenting.may_settle(row, space.document, actor.id, actor.groups)},
+            quote=shortened(clean_text(request.args.get("quote", "")), commenting.LONGEST_QUOTE),
             places={
                 row.id: _place(visible_objects[row.uid].body, row.anchor) for row in rows if row.uid in visible_objects
             },
@@ -76,11 +78,12 @@ def comment(cycle: str, unit: str) -> Response:
     position, _gap, owner = request.form.get("owner", "").partition(" ")
 
     def write(uow: Reading) -> None:
-        space, anchor = workspace(uow, cycle, unit, or_parts=True), request.form.get("anchor", "")
+        space = workspace(uow, cycle, unit, or_parts=True)
+        anchor = request.form.get("anchor", "")
         if uid in space.content.items and (request.form.get("row") or request.form.get("column")):
             body = space.content.items[uid].body
             anchor = cell_anchor(body, anchor.partition("/")[0], id_asked("row"), id_asked("column"))
-        verbs.comment(uow, space.key, uid, text, owner=owner, position=position, quote=quote, anchor=anchor)
+        commenting.comment(uow, space.key, uid, text, owner=owner, position=position, quote=quote, anchor=anchor)
 
     transact(write)
     flash(_("The comment is saved, and its owner is notified."), "done")
@@ -93,7 +96,7 @@ def settle(cycle: str, unit: str) -> Response:
     """Resolve a comment, optionally with a reply."""
     comment_id = id_asked("comment")
     answer = clean_text(request.form.get("answer", ""))
-    transact(lambda uow: verbs.settle(uow, workspace(uow, cycle, unit, or_parts=True).key, comment_id, answer))
+    transact(lambda uow: commenting.settle(uow, workspace(uow, cycle, unit, or_parts=True).key, comment_id, answer))
     flash(_("The comment is resolved."), "done")
     return redirect(url_for(".comments", cycle=cycle, unit=unit, about=request.form.get("about") or None), code=303)
 

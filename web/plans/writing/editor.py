@@ -40,5 +40,9 @@ def editor_facts(content: Content, uid: str) -> EditorFacts:
 @blueprint.app_template_global()
 def submitted_plan_url(task: Task, *, seals: bool) -> str:
     """Return the URL of the plan whose content a task submits, or "". The browser stores unsaved text by URL."""
-    key = text(task.variables, "plan") if task.process_id == PART_OF_A_PLAN else task.business_key if seals else None
+    key: str | None = None
+    if task.process_id == PART_OF_A_PLAN:
+        key = text(task.variables, "plan")
+    elif seals:
+        key = task.business_key
     return url_for("plans.plan", **place_of(key)) if key else ""

@@ -88,7 +88,8 @@ def refusal_text(error: ImageRefused) -> str:
 
 def _may_see(read: Reading, cycle: str, unit: str, sha256: str) -> bool:
     """Return whether an image is in a working copy or an edition that the user may read."""
-    (document, has_parts), actor = written_plan(read, cycle, unit), current_user.actor
+    document, has_parts = written_plan(read, cycle, unit)
+    actor = current_user.actor
     parts = whole_and_parts(read, document.plan_key, actor)[1].items if has_parts else None
     if (has_parts or reads_working_copy(read, document)) and is_in_working_copy(
         read.session, document, sha256, actor, parts

@@ -60,8 +60,10 @@ def members(cycle: str, unit: str) -> str:
 def copy_project(cycle: str, unit: str) -> Response:
     """Copy a province's project with its activities, and redirect to the copy."""
     with reading() as read:
-        key, form = plan_to_write(read, cycle, unit).plan_key, request.form
-    plan, number = clean_text(form.get("plan", "")), form.get("edition", 0, type=int)
+        key = plan_to_write(read, cycle, unit).plan_key
+        form = request.form
+    plan = clean_text(form.get("plan", ""))
+    number = form.get("edition", 0, type=int)
     origin = Origin(plan=plan, edition=number, uid=form.get("uid", ""))
     uid = transact(lambda uow: derive(uow, key, origin))
     flash(_("The project is copied. Choose what it serves in this plan; that of the province stays as it is."), "done")

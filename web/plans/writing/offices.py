@@ -104,7 +104,8 @@ def said_on_handing_in(read: Reading, assignment: Assigned | None) -> str:
 
 def part_slots(read: Reading, task: Task) -> Contribution | None:
     """Show an office what its task asks it to write, with links to that part."""
-    plan, uid = text(task.variables, "plan"), text(task.variables, "part")
+    plan = text(task.variables, "plan")
+    uid = text(task.variables, "part")
     if task.process_id != PART_OF_A_PLAN or not plan or not uid or find_document(read.session, plan) is None:
         return None
     context: dict[str, object] = {"address": url_for("writing.part", **place_of(plan), uid=uid)}

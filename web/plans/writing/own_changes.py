@@ -60,7 +60,8 @@ def changes(cycle: str, unit: str) -> str:
     with reading() as read:
         writable_share(read, written_plan(read, cycle, unit)[0].plan_key, actor=actor)
         space = workspace(read, cycle, unit, or_parts=True)
-        whole, share = space.whole, office_share(read, space)
+        whole = space.whole
+        share = office_share(read, space)
         visible_content = share.to_choose_from(whole) if share else whole
         item = visible_content.items.get(request.args.get("about", ""))
         about = [part.uid for part in visible_content.within(item.uid)] if item else None
@@ -84,7 +85,9 @@ def changes(cycle: str, unit: str) -> str:
 @signed_in
 def undo(cycle: str, unit: str) -> Response:
     """Undo a change. If anybody has made later changes on top of it, ask for confirmation first."""
-    key, first, last = plan_of(cycle, unit), id_asked("first"), id_asked("last")
+    key = plan_of(cycle, unit)
+    first = id_asked("first")
+    last = id_asked("last")
     result = transact(lambda uow: undoing.undo(uow, key, first, last, answer=request.form.get("answer", "")))
     return_url = url_for(".changes", cycle=cycle, unit=unit, about=request.form.get("about") or None)
     if isinstance(result, undoing.Question):
@@ -146,12 +149,14 @@ def _versions(content: Content, obstacle: undoing.Obstacle) -> Sequence[str]:
 
 def _budget(content: Content, bodies: Sequence[Body]) -> str:
     """Describe the yearly amounts of a project and its activities, with their total."""
-    lines, total = [], 0
+    lines: list[str] = []
+    total = 0
     for body in bodies:
         budget = body_of(body.kind, budget_of(plain(body)))
         if isinstance(budget, Activity):
             total += sum(amount.satang for amount in budget.money)
-            lines += [body.name] if body.name != bodies[0].name else []
+            if body.name != bodies[0].name:
+                lines.append(body.name)
         lines += said_by(content, budget)
     title = _("Total (baht)")
     return "\n".join([*lines, f"{title}: {format_baht(total)}"])
@@ -160,7 +165,8 @@ def _budget(content: Content, bodies: Sequence[Body]) -> str:
 def _told(whole: Content, visible_content: Content, touched: Touched) -> Told:
     item = visible_content.items.get(touched.uid)
     url = content_address(whole, touched.uid) if item else ""
-    if (subject := item or (item_in(touched.whole) if touched.whole else None)) is None:
+    subject = item or (item_in(touched.whole) if touched.whole else None)
+    if subject is None:
         return Told(touched.act, _("a part that is no longer here"))
     name = f"{KINDS[subject.body.kind]}: {name_of(subject)}" if subject.body.name.strip() else name_of(subject)
     return Told(touched.act, name, url, *_both(visible_content, subject.body.kind, touched.old, touched.new))
@@ -171,13 +177,17 @@ def _both(content: Content, kind: Kind, old: Mapping[str, Any], new: Mapping[str
     tables = [
         key for key in old if key.startswith("blocks/") and all("table" in (side.get(key) or ()) for side in (old, new))
     ]
-    cells = list(titled_differences(*([read_value(Block, side[key]) for key in tables] for side in (old, new))))
+    old_tables = [read_value(Block, old[key]) for key in tables]
+    new_tables = [read_value(Block, new[key]) for key in tables]
+    cells = list(titled_differences(old_tables, new_tables))
     if cells:
-        old, new = ({key: side[key] for key in side if key not in tables} for side in (old, new))
-    first, second = (said_by(content, body_of(kind, side)) if side else [] for side in (old, new))
-    removed, added = (
-        [line for line in side if line not in rest] for side, rest in ((first, {*second}), (second, {*first}))
-    )
+        old = {key: old[key] for key in old if key not in tables}
+        new = {key: new[key] for key in new if key not in tables}
+    old_lines = said_by(content, body_of(kind, old)) if old else []
+    new_lines = said_by(content, body_of(kind, new)) if new else []
+    shared_lines = set(old_lines) & set(new_lines)
+    removed = [line for line in old_lines if line not in shared_lines]
+    added = [line for line in new_lines if line not in shared_lines]
     removed += [f"{title}: {cell.old}" for title, cell in cells if cell.old]
     added += [f"{title}: {cell.new}" for title, cell in cells if cell.new]
     return "\n".join(removed)[:_LONGEST_SHOWN], "\n".join(added)[:_LONGEST_SHOWN]

@@ -32,7 +32,9 @@ class Desk:
     """A working copy, prepared for the templates of one request."""
 
     def __init__(self, read: Reading, space: Workspace) -> None:
-        self.space, self.content, self.now = space, space.content, read.now
+        self.space = space
+        self.content = space.content
+        self.now = read.now
         self.title = translated(subjects(read.session, [space.key])[space.key].title)
         self.is_office = space.content is not space.whole
         self.is_closed = space.document.state in FINAL_STATES

@@ -50,12 +50,14 @@ def others_at(space: Workspace, uids: Collection[str] | None = None, *, is_offic
 @background
 def present(cycle: str, unit: str) -> Response:
     """Record where the user is editing, or that they have left. Respond with where others are editing."""
-    uid, spot = request.form.get("uid", ""), None if "left" in request.form else clean(request.form.get("spot", ""))
+    uid = request.form.get("uid", "")
+    spot = None if "left" in request.form else clean(request.form.get("spot", ""))
     with reading() as read:
         space = workspace(read, cycle, unit, or_parts=True)
         share = office_share(read, space)
         activity = _together(read, space, is_office=share is not None)
-    if share.has(space.whole, uid) if share else space.may_write and uid in space.whole.items:
+    may_report = share.has(space.whole, uid) if share else space.may_write and uid in space.whole.items
+    if may_report:
         transact(lambda uow: note_presence(uow, space.document.id, uid, spot))
     marks = [
         {"uid": writer.uid, "spot": writer.spot, "words": _("%(names)s is writing here", names=writer.name)}

@@ -96,7 +96,8 @@ class PartForm:
 
 def whole_form(content: Content, whole: Content, item: Item[Body], conflict: Outcome | None) -> PartForm:
     """Return the form with all fields of an object. After a conflicting save, it has that save's values."""
-    body, ticks = item.body, _ticks(content, whole, item)
+    body = item.body
+    ticks = _ticks(content, whole, item)
     keys = [*form_fields.OWN[body.kind], *(checkbox.key for checkbox in ticks if checkbox.key)]
     if isinstance(body, Indicator):
         fiscal_year = content.frame.fiscal_year
@@ -121,7 +122,14 @@ def _form(
     if isinstance(item.body, Section) and BLOCKS in keys:
         stored[BLOCKS] = chapter_text.as_json(chapter_text.tidied(item.body.blocks))
     values, base = ({key: side.get(key, stored[key]) for key in stored} for side in _sides(conflict))
-    return PartForm(item, prefix, values, dumps(base), ticks, conflict.clashes if conflict else ())
+    return PartForm(
+        item=item,
+        prefix=prefix,
+        values=values,
+        base=dumps(base),
+        ticks=ticks,
+        clashes=conflict.clashes if conflict else (),
+    )
 
 
 def _sides(conflict: Outcome | None) -> tuple[Mapping[str, str], Mapping[str, str]]:
@@ -205,7 +213,8 @@ def part(cycle: str, unit: str, uid: str) -> Response:
 @takes_long_form
 def save(cycle: str, unit: str, uid: str) -> Response:
     """Save a form. The page's script gets the result as JSON, and a plain form submission gets the page."""
-    key, submitted = plan_of(cycle, unit), merging_save.Sent.of(request.form)
+    key = plan_of(cycle, unit)
+    submitted = merging_save.Sent.of(request.form)
     is_script = request.accept_mimetypes.best == "application/json"
     try:
         outcome, now = transact(lambda uow: (merging_save.save(uow, key, uid, submitted), uow.now))
@@ -262,7 +271,8 @@ def part_page(
         space = workspace(read, cycle, unit, or_parts=True)
         basis = basis_of(space.whole)
         desk = Desk(read, replace(space, may_write=False) if basis and basis.source_plan else space)
-        content, item = desk.content, desk.content.items.get(uid)
+        content = desk.content
+        item = desk.content.items.get(uid)
         if item is None or item.body is basis or not desk.is_written_here(item):
             if item is None:
                 flash(_("This part has been removed, or is not given to your office."), "due")

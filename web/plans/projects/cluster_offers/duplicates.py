@@ -92,7 +92,8 @@ class Duplicates:
         uncopied = (
             candidate for candidate in offered if candidate.offered and candidate.offered.state is not State.TAKEN
         )
-        sources, offered_uids = _sources(read, workspace.place["cycle"]), {one.uid for one in offered}
+        sources = _sources(read, workspace.place["cycle"])
+        offered_uids = {candidate.uid for candidate in offered}
         province_sources = {key: source for key, source in sources.items() if source.document.level == Level.PROVINCE}
         sealed = (candidate for candidate in _sealed(read, province_sources) if candidate.uid not in offered_uids)
         return cls._of(
@@ -109,7 +110,8 @@ class Duplicates:
 
         The candidates are the cluster's projects and the ministry-funded projects of the cluster's provinces.
         """
-        projects, sources = list(workspace.content.of_projects(summary_of).values()), _sources(read, "")
+        projects = list(workspace.content.of_projects(summary_of).values())
+        sources = _sources(read, "")
         neighbours = set(provinces_around(cluster.unit)) - {workspace.document.unit}
         candidates = [
             *_sealed(read, {key: source for key, source in sources.items() if source.document.unit == cluster.unit}),
@@ -132,10 +134,14 @@ class Duplicates:
         candidates: Sequence[Other],
     ) -> Duplicates:
         """Read the progress and results of the search that compares `projects` with `candidates`."""
-        sides = ([Sited.of(unit, one) for one in side] for side in (projects, [one.line for one in candidates]))
-        question = Question.of(workspace.document.id, *sides)
-        if not projects or not {one.uid for one in candidates} - ({projects[0].uid} if len(projects) == 1 else set()):
-            return cls(Progress.READY, question, {}, {})  # there is no pair
+        sited_projects = [Sited.of(unit, project) for project in projects]
+        sited_candidates = [Sited.of(unit, candidate.line) for candidate in candidates]
+        question = Question.of(workspace.document.id, sited_projects, sited_candidates)
+        candidate_uids = {candidate.uid for candidate in candidates}
+        if len(projects) == 1:
+            candidate_uids.discard(projects[0].uid)
+        if not projects or not candidate_uids:
+            return cls(Progress.READY, question, {}, {})  # There is no pair to compare.
         progress = progress_of(read.session, question.document_id, question.sha256)
         return cls(
             progress,
@@ -207,7 +213,8 @@ def _of_line(summary: Summary | SealedProject) -> dict[str, str]:
 
 
 def _facts(content: Content, uid: str, offer: Offer | None = None) -> dict[str, str]:
-    project, money = content.items[uid], content.money(uid)
+    project = content.items[uid]
+    money = content.money(uid)
     summary = content.of_projects(summary_of)[uid]
     facts: dict[str, str] = {
         **_of_line(summary),

@@ -89,7 +89,8 @@ def offers_title(level: str) -> str:
 def sent(read: Reading, space: Workspace) -> dict[str, Any]:
     """Return a province's offers, and a page of the projects whose current version the cluster lacks."""
     cluster = find_offer_holder(read.session, space.document, read.now)
-    content, unit = space.content, space.document.unit
+    content = space.content
+    unit = space.document.unit
     if cluster is None:
         return {"cluster": None}
     all_offers = offers_to(read.session, cluster, Offer.province == unit)
@@ -98,7 +99,8 @@ def sent(read: Reading, space: Workspace) -> dict[str, Any]:
     already_offered = {
         uid for uid, offer in current_offers.items() if offer.waits or offer.state in IN_THE_PLAN
     } - changed
-    words, selected_uid = sought_words(request.args.get("q", "")), request.args.get("project", "")
+    words = sought_words(request.args.get("q", ""))
+    selected_uid = request.args.get("project", "")
     offerable = [
         project
         for project in (content.of_projects(summary_of).values() if space.may_write else ())
@@ -106,7 +108,8 @@ def sent(read: Reading, space: Workspace) -> dict[str, Any]:
         and selected_uid in ("", project.uid)
         and all(word in project.words for word in words)
     ]
-    project_page, offer_page = offset_page("page", len(offerable)), offset_page("offers", len(current_offers))
+    project_page = offset_page("page", len(offerable))
+    offer_page = offset_page("offers", len(current_offers))
     projects = project_page.slice(offerable)
     duplicates = Duplicates.of_province(read, space, cluster) if projects and cluster is not space.document else None
     likely_duplicates = {
@@ -145,7 +148,8 @@ def received(read: Reading, workspace: Workspace) -> dict[str, Any]:
     all_offers = offers_to(read.session, workspace.document)
     current_offers = list(counting(all_offers).values())
     offers = sorted(current_offers, key=lambda offer: (not offer.waits, offer.row.province))
-    page, offered_projects = offset_page("page", len(offers)), lines_of(read.session, offers)
+    page = offset_page("page", len(offers))
+    offered_projects = lines_of(read.session, offers)
     page_offers = page.slice(offers)
     return {
         "offers": page_offers,
@@ -172,7 +176,8 @@ def one_offer(read: Reading, workspace: Workspace, offer_id: int) -> dict[str, A
     cluster = workspace.document if is_cluster else get_offer_holder(read.session, workspace.document, read.now)
     conditions = () if is_cluster else (Offer.province == workspace.document.unit,)
     offered, all_offers = with_its_others(read.session, cluster, offer_id, *conditions)
-    sealed, current_offer = sealed_with(read.session, offered.row), counting(all_offers)[offered.key]
+    sealed = sealed_with(read.session, offered.row)
+    current_offer = counting(all_offers)[offered.key]
     context = {
         "offered": offered,
         "counts": current_offer,
@@ -207,9 +212,8 @@ def in_cluster(read: Reading, province: Document) -> dict[str, Offered]:
     """Return a province's offers that are in its cluster's plan, by project UID."""
     cluster = find_offer_holder(read.session, province, read.now) if province.level == Level.PROVINCE else None
     offers = offers_to(read.session, cluster, Offer.province == province.unit, Offer.into != "") if cluster else []
-    return {
-        uid: offer for uid, offer in {offer.row.uid: offer for offer in offers}.items() if offer.state in IN_THE_PLAN
-    }
+    latest_by_uid = {offer.row.uid: offer for offer in offers}
+    return {uid: offer for uid, offer in latest_by_uid.items() if offer.state in IN_THE_PLAN}
 
 
 def has_changed(content: Content, offered: Offered) -> bool:
@@ -220,8 +224,11 @@ def has_changed(content: Content, offered: Offered) -> bool:
 
 def _to_answer(read: Reading, workspace: Workspace, offered: Offered, sealed: Content) -> dict[str, Any]:
     """Return the template variables that a cluster needs to answer an offer."""
-    all_offers, content, row = offers_to(read.session, workspace.document), workspace.content, offered.row
-    offers, host_uid = list(counting(all_offers).values()), homes_in(content, all_offers).get(offered.key)
+    all_offers = offers_to(read.session, workspace.document)
+    content = workspace.content
+    row = offered.row
+    offers = list(counting(all_offers).values())
+    host_uid = homes_in(content, all_offers).get(offered.key)
     is_searched = offered.state not in VOID and any(offer.row is row for offer in offers)
     duplicates = Duplicates.of_offers(read, workspace, offers, lines_of(read.session, offers)) if is_searched else None
     likely_duplicates = duplicates.of(row.uid, but=row.into) if duplicates is not None else []
@@ -230,7 +237,8 @@ def _to_answer(read: Reading, workspace: Workspace, offered: Offered, sealed: Co
         *(candidate.uid for candidate, _near in likely_duplicates if candidate.uid in content.items),
     ]
     tasks = _tasks(read, workspace, "settle_addendum") if offered.state is State.LATE else ()
-    copied_project, summaries = copies_in(content).get(offered.key), content.of_projects(summary_of)
+    copied_project = copies_in(content).get(offered.key)
+    summaries = content.of_projects(summary_of)
     replaces = (
         host_uid
         and offered.state not in IN_THE_PLAN
@@ -299,12 +307,18 @@ def _resized(
         return {}
     copies: Mapping[str, Summary | SealedProject]
     if workspace.document.level == Level.CLUSTER:
-        copies, edition = workspace.content.of_projects(summary_of), None
+        copies = workspace.content.of_projects(summary_of)
+        edition = None
     else:
         copies, edition = read_of(read, workspace, cluster, [offer.row.into for offer in accepted])
     offered_projects = lines_of(read.session, accepted)
-    pairs = ((offer.row.id, offered_projects.get(offer.row.sha256), copies.get(offer.row.into)) for offer in accepted)
-    return {key: (was, now, edition) for key, a, b in pairs if a and b and (was := a.satang) != (now := b.satang)}
+    changes: dict[int, tuple[int, int, int | None]] = {}
+    for offer in accepted:
+        original = offered_projects.get(offer.row.sha256)
+        copy = copies.get(offer.row.into)
+        if original and copy and original.satang != copy.satang:
+            changes[offer.row.id] = (original.satang, copy.satang, edition)
+    return changes
 
 
 def _of_merged(read: Reading, cluster: Document, offers: Sequence[Offered]) -> dict[str, Any]:

@@ -131,13 +131,13 @@ def _lines(province_input: InputView, offers: Sequence[Offered], sealed: Edition
             displayed_offer = replace(offer, state=State.REPLACED) if is_superseded else current_offers[key]
             offers_by_name.setdefault(offer.row.name, []).append(displayed_offer)
     for line in filter(str.strip, province_input.projects.splitlines()):
-        offered = matches.pop(0) if (matches := offers_by_name.get(line.strip())) else None
+        matches = offers_by_name.get(line.strip())
+        offered = matches.pop(0) if matches else None
         answered_at = offered.row.answered_at if offered and offered.state not in VOID else None
-        yield (
-            line,
-            offered,
-            sealed.number if sealed and sealed.sealed_at and answered_at and answered_at > sealed.sealed_at else 0,
-        )
+        if sealed and sealed.sealed_at and answered_at and answered_at > sealed.sealed_at:
+            yield line, offered, sealed.number
+        else:
+            yield line, offered, 0
 
 
 def _offered_now(read: Reading, task: Task) -> Mapping[str, object]:

@@ -77,8 +77,11 @@ def seek_duplicates(cycle: str, unit: str) -> Response:
 @signed_in
 def send_offers(cycle: str, unit: str) -> Response:
     """Offer the ticked projects."""
-    key, form = _key(cycle, unit), request.form
-    uids, note, provinces = form.getlist("uid"), form.get("note", ""), form.getlist("province")
+    key = _key(cycle, unit)
+    form = request.form
+    uids = form.getlist("uid")
+    note = form.get("note", "")
+    provinces = form.getlist("province")
     late_flags = transact(
         lambda uow: [bool(sent_offer.input_id) for sent_offer in offer(uow, key, uids, note=note, provinces=provinces)]
     )
@@ -114,7 +117,8 @@ def answer_offer(cycle: str, unit: str, offer_id: int) -> Response:
 
     Returns to the list, or to the offer if parts of it remain in the project that contained it before.
     """
-    key, form = _key(cycle, unit), request.form
+    key = _key(cycle, unit)
+    form = request.form
     reply = Reply(
         outcome=form.get("outcome", ""),
         reason=form.get("reason", ""),

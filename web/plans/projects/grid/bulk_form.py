@@ -43,7 +43,7 @@ class BulkForm:
             "year": {"": _("Every year"), **{str(year): year_words(year) for year in content.frame.years}},
             "step": {"1": _("the nearest satang"), "100": _("the nearest baht"), "10000": _("the nearest 100 baht")},
             "to_issue": issues,
-            "to_set": sets and {**sets, NONE: _("Not in a set")},
+            "to_set": {**sets, NONE: _("Not in a set")} if sets else {},
             "to_office": {} if is_office else meanings(session, content, OFFICE),
         }
         self.options["change"] = {name: str(title) for name, title in CHANGES.items() if self.options.get(name, True)}

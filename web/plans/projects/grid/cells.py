@@ -76,7 +76,8 @@ class Grid:
     """The stored cells, overlaid with the edits of a refused form."""
 
     def __init__(self, content: Content, years: Sequence[int], refused: Refused) -> None:
-        self._content, self._refused = content, refused
+        self._content = content
+        self._refused = refused
         edits = [*(edit for edit in refused.edits if edit.text != edit.base), *refused.problems]
         self._edits = {(edit.uid, edit.column): edit for edit in edits}
         columns = {edit.column for edit in edits}
@@ -114,7 +115,8 @@ class Grid:
         return Row(item.uid, item.body.name, office, years, format_baht(sum(amounts)) if amounts else "")
 
     def _cell(self, uid: str, column: str, stored: Mapping[str, int | str]) -> Cell:
-        key, value = f"{uid}:{column}", stored.get(column, "")
+        key = f"{uid}:{column}"
+        value = stored.get(column, "")
         stored_text = format_baht(value) if isinstance(value, int) else value
         if (edit := self._edits.get((uid, column))) is None:
             return Cell(key, stored_text, stored_text, "")

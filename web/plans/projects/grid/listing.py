@@ -56,7 +56,8 @@ class Listing:
 
     def __init__(self, space: Workspace, office: Office | None) -> None:
         self._content = space.whole
-        self.summaries, self._facets = space.whole.of_projects(summary_of), space.whole.of_projects(facets_of)
+        self.summaries = space.whole.of_projects(summary_of)
+        self._facets = space.whole.of_projects(facets_of)
         if office is not None:
             self.summaries = {uid: project for uid, project in self.summaries.items() if uid in office.reads.projects}
             self._facets = {uid: self._facets[uid] for uid in self.summaries}
@@ -68,7 +69,8 @@ class Listing:
 
     def issues(self) -> dict[str, str]:
         """Return the issues that have projects, in the plan's order."""
-        used, positions = {key for facets in self._facets.values() for key in facets.issues}, self._content.places
+        used = {key for facets in self._facets.values() for key in facets.issues}
+        positions = self._content.places
         ordered = sorted(used, key=lambda key: (positions.get(key, len(positions)), issue_number(key), key))
         return {key: issue_name(self._content, key) for key in ordered}
 

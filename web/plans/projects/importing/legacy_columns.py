@@ -46,7 +46,8 @@ def _map_columns(importer: ListImporter, import_id: int) -> None:
         stored = importer.find(read, import_id)
         if (source := source_of(stored)) is None:
             return
-        kind, revision = request.args.get("kind", stored.table_kind), stored.revision
+        kind = request.args.get("kind", stored.table_kind)
+        revision = stored.revision
         choices = _choices(source, flow.read_again(read, importer, stored, {}, kind=kind).interpretation)
         parsed = flow.read_again(read, importer, stored, choices, kind=kind)
     if not parsed.rows:
@@ -74,7 +75,8 @@ def _choices(source: Opened, proposal: Interpretation) -> dict[str, str]:
 
     The form numbers the visible columns of all tables, counting each heading once.
     """
-    layouts, hidden = header_layouts(source, proposal), {sheet.name: sheet.hidden_columns for sheet in source.sheets}
+    layouts = header_layouts(source, proposal)
+    hidden = {sheet.name: sheet.hidden_columns for sheet in source.sheets}
     numbers: dict[str, int] = {}
     choices = {}
     for table in proposal.tables:

@@ -21,8 +21,11 @@ class PlanImporter(Importer):
 
     def __init__(self, read: Reading, cycle: str, unit: str) -> None:
         document, self.share = plan_for_lists(read, cycle, unit)
-        self.scope, self.only_own, self.province = str(document.id), self.share is not None, document.unit
-        self.plan_key, self.place = document.plan_key, place_of(document.plan_key)
+        self.scope = str(document.id)
+        self.only_own = self.share is not None
+        self.province = document.unit
+        self.plan_key = document.plan_key
+        self.place = place_of(document.plan_key)
         self.frame = frame_of(read.session, document)
         self.context = {"plan_title": document.title, "place": self.place, "is_office": self.only_own}
 

@@ -77,7 +77,8 @@ class Held:
 
 def _held(content: Content, *, but: Collection[str] = ()) -> Held:
     """Return the projects and total of a plan or of an office's share, without the UIDs in `excluding`."""
-    excluded_uids, unread = set(but), unread_by_project(content)
+    excluded_uids = set(but)
+    unread = unread_by_project(content)
     projects = [project for project in content.every(Project) if project.uid not in excluded_uids]
     satang = sum(sum(content.money(project.uid).values()) for project in projects)
     return Held(projects, satang, sum(unread[project.uid] for project in projects))
@@ -91,7 +92,8 @@ def totals(content: Content, listed_uids: Collection[str] | None, added_count: i
     """
     if listed_uids is None:
         return {"total": None, "lacking": None}
-    total, unlisted = _held(content), _held(content, but=listed_uids)
+    total = _held(content)
+    unlisted = _held(content, but=listed_uids)
     return {
         "total": total,
         "lacking": unlisted if 0 < 2 * len(unlisted.projects) <= len(total.projects) - added_count else None,
@@ -106,8 +108,10 @@ class Review:
         self._odd: defaultdict[Place | None, list[Finding]] = defaultdict(list)
         places = {line.at for line in proposal.lines}
         self._numbers = {line.at: str(number) for number, line in enumerate(proposal.lines)}
-        for finding in (finding for finding in proposal.findings if finding.code not in (Code.QUESTION, Code.ASSUMED)):
-            self._odd[finding.at if finding.at in places and finding.code is not Code.JOINED else None].append(finding)
+        for finding in proposal.findings:
+            if finding.code not in (Code.QUESTION, Code.ASSUMED):
+                belongs_to_row = finding.at in places and finding.code is not Code.JOINED
+                self._odd[finding.at if belongs_to_row else None].append(finding)
 
     def lines(self, state: str = "") -> list[ProposedLine]:
         """Return the rows that match a state or filter, or all rows if `state` is empty.
@@ -160,7 +164,8 @@ class Review:
 
     def total_words(self) -> str:
         """Return the list's total, and say which years it covers."""
-        frame, total = self.proposal.after.frame, format_baht(self.satang())
+        frame = self.proposal.after.frame
+        total = format_baht(self.satang())
         years = {cell.field for cell in self._of_years() if cell.new}
         if not is_action_key(frame.plan) or years != {f"{MONEY}.{frame.fiscal_year}"}:
             return str(_("The total for all years is %(baht)s baht.", baht=total))
@@ -322,13 +327,14 @@ class Review:
             after = self.proposal.after
             total = project_cells(after, cast("Item[Project]", after.items[line.uid]))[TOTAL]
             cell = cell if total == cell.old else replace(cell, new=total, state=State.CHANGED)
-        old, new = cell_text(cell.field, cell.old), cell_text(cell.field, cell.new)
+        old = cell_text(cell.field, cell.old)
+        new = cell_text(cell.field, cell.new)
         # A conflict elsewhere in the row holds this cell back too.
         if line.state is State.CONFLICT and cell.doubt is None and cell.new and old != new:
+            # A conflict elsewhere in the row holds this cell back too.
             return ShownCell(cell_title(cell.field, line.kind), State.LEFT, old if cell.old else "", new, doubts)
-        if cell.doubt in (Doubt.EDITED, Doubt.OTHER_YEAR) or (
-            cell.doubt is Doubt.CONFLICT and cell.field != REMOVE
-        ):  # what stays, as the total counts it
+        if cell.doubt in (Doubt.EDITED, Doubt.OTHER_YEAR) or (cell.doubt is Doubt.CONFLICT and cell.field != REMOVE):
+            # Show the value that stays in the plan, because the total counts that value.
             return ShownCell(cell_title(cell.field, line.kind), State.DOUBTFUL, "", old, doubts)
         if cell.state is State.UNCHANGED:  # An empty cell in the file does not clear the stored value.
             return ShownCell(cell_title(cell.field, line.kind), cell.state, "", old if cell.old else new, doubts)

@@ -41,7 +41,8 @@ class ListReader(TableReader):
     """Reads projects or indicators for a plan. Without a valid `kind`, it tries both."""
 
     def __init__(self, frame: Frame, kind: str | None) -> None:
-        self.frame, self.kind = frame, next((one for one in FILE_KINDS if one == kind), None)
+        self.frame = frame
+        self.kind = next((file_kind for file_kind in FILE_KINDS if file_kind == kind), None)
         self.kinds = [file_kind.value for file_kind in FILE_KINDS if self.kind in (None, file_kind)]
 
     @override

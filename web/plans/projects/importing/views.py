@@ -108,7 +108,8 @@ class ListImporter(PlanImporter, TableImporter):
     @override
     def preview(self, read: Reading, stored: StoredImport, /) -> Page:
         review = self._review(read, load_list(stored.content))
-        proposal, share = review.proposal, self.share
+        proposal = review.proposal
+        share = self.share
         row_filter = next((state for state in SHOWN if state == request.args.get("show")), "")
         lines = review.lines(row_filter)
         page = offset_page("page", len(lines))
@@ -130,7 +131,8 @@ class ListImporter(PlanImporter, TableImporter):
 
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        listed, action = load_list(stored.content), request.form.get("act")
+        listed = load_list(stored.content)
+        action = request.form.get("act")
         review = self._review(uow, listed)
         if review.stamp() != request.form.get("seen"):
             raise PreviewOutdated(target=True)
@@ -138,7 +140,8 @@ class ListImporter(PlanImporter, TableImporter):
         has_open_questions = (
             answered.lines != list(listed.lines) or review.unanswered() or action in ("answer", "others")
         )
-        previewed, listed = review, replace(answered, confirmed=_confirmed(review))
+        previewed = review
+        listed = replace(answered, confirmed=_confirmed(review))
         if listed.confirmed != answered.confirmed and not has_open_questions:
             review = self._review(uow, listed)
         if has_open_questions or review.new() != previewed.new():  # Show the effect of the answers first.
@@ -159,7 +162,9 @@ class ListImporter(PlanImporter, TableImporter):
 
     @override
     def result(self, read: Reading, stored: StoredImport, /) -> Page:
-        outcome, (space, office), share = outcome_of(stored), project_space(read, **self.place), self.share
+        outcome = outcome_of(stored)
+        space, office = project_space(read, **self.place)
+        share = self.share
         content = share.to_choose_from(space.whole) if share and not office else space.content
         typed = [] if share else typed_names(content)
         context = {
@@ -176,10 +181,12 @@ class ListImporter(PlanImporter, TableImporter):
     @override
     def rejected(self, read: Reading, stored: StoredImport, /) -> bytes:
         """Return a workbook of the rejected rows. For a preview, it includes the rows with warnings."""
-        listed, outcome = load_list(stored.content), outcome_of(stored)
+        listed = load_list(stored.content)
+        outcome = outcome_of(stored)
         if stored.is_preview:
             review = self._review(read, listed)
-            rejected_rows, notices = rejected_lines(listed, review, also=State.DOUBTFUL), review.row_notices()
+            rejected_rows = rejected_lines(listed, review, also=State.DOUBTFUL)
+            notices = review.row_notices()
         else:
             rejected_rows = list(zip(listed.lines, outcome["reasons"], strict=True))
             notices = outcome.get("row_notices", outcome["notices"])  # Earlier releases stored only the latter.
@@ -205,7 +212,8 @@ def list_form(cycle: str, unit: str) -> str:
 def list_submit(cycle: str, unit: str) -> tuple[str, int] | Response:
     """Read an uploaded list, or one that an office has attached to its task."""
     with reading() as read:
-        importer, attached = ListImporter(read, cycle, unit), attached_list(read, cycle, unit)
+        importer = ListImporter(read, cycle, unit)
+        attached = attached_list(read, cycle, unit)
     if attached is None or flow.uploaded_file():
         return flow.upload(importer)
     with open_attached(attached) as stream:
@@ -260,7 +268,8 @@ def _overriding(review: Review) -> set[Place]:
 
 def _answered(listed: Listed, review: Review) -> Listed:
     """Return the list with the form's answers on which rows are existing objects of the same name."""
-    lines, default_answer = list(listed.lines), "" if request.form.get("act") == "others" else None
+    lines = list(listed.lines)
+    default_answer = "" if request.form.get("act") == "others" else None
     for number, line in review.questions():
         answer = request.form.get(f"same-{number}", default_answer if line.same_as is None else None)
         if answer in ("", *(namesake.uid for namesake in line.namesakes)):
@@ -347,7 +356,9 @@ def with_answers(parsed: Parsed, previous: StoredImport) -> Parsed:
 
 def _boxes(review: Review) -> Mapping[str, Mapping[Place, str]]:
     """Return a key for each checkbox. Consent to overwrite covers only the edits that the user saw."""
-    skip, override, lines = {}, {}, review.lines()
+    skip = {}
+    override = {}
+    lines = review.lines()
     for key, line in zip(record_keys(line.at for line in lines), lines, strict=True):
         if line.state in (State.CHANGED, State.REMOVED):
             skip[line.at] = key

@@ -93,10 +93,10 @@ class TextImporter(PlanImporter):
         if proposal.stamp != form.get("seen"):
             self._skipped = form.getlist("skip")  # Ticks that overwrite text were meant for the outdated preview only.
             raise PreviewOutdated(target=True)
-        skipped, overriding = (
-            {one.at for one in proposal.chapters if str(one.at) in ticked}
-            for ticked in (set(form.getlist(name)) for name in ("skip", "override"))
-        )
+        skip_ticks = set(form.getlist("skip"))
+        override_ticks = set(form.getlist("override"))
+        skipped = {chapter.at for chapter in proposal.chapters if str(chapter.at) in skip_ticks}
+        overriding = {chapter.at for chapter in proposal.chapters if str(chapter.at) in override_ticks}
         choices = Choices(into=proposal.into, without=skipped, overriding=overriding, targets=targets)
         apply_text(uow, stored, self.plan_key, proposal.text, choices)
 

@@ -52,7 +52,8 @@ def shown_and_folded(chapters: Sequence[Mapping[str, Any]]) -> tuple[Sequence[ob
 
 def added_blocks(text: Rewritten) -> list[Block]:
     """Return the new and changed blocks. List items show the labels that they have in the whole chapter."""
-    added, labelled = {block.id for block in text.added}, zip(text.blocks, list_labels(text.blocks), strict=True)
+    added = {block.id for block in text.added}
+    labelled = zip(text.blocks, list_labels(text.blocks), strict=True)
     return [replace(block, pattern=label) for block, label in labelled if block.id in added]
 
 
@@ -109,7 +110,11 @@ def _lines(passage: Passage) -> Iterator[str]:
 def _summary(block: Block) -> str:
     if block.kind is BlockKind.SECTION_BREAK:
         return str(_("Landscape pages") if block.landscape else _("Portrait pages"))
-    return text_of(block) or (_("Live data") if block.live else _("Table") if block.table else _("Image"))
+    if text := text_of(block):
+        return text
+    if block.live:
+        return str(_("Live data"))
+    return str(_("Table") if block.table else _("Image"))
 
 
 def _chapter(chapter: Chapter) -> dict[str, Any]:

@@ -72,7 +72,8 @@ def preview_of(session: Session, space: Workspace, live: Live) -> Preview:
     """Run a query for the signed-in person."""
     if not may_see(space, live):
         return Preview(None)
-    unit, block = space.document.unit, Block(kind=BlockKind.LIVE, live=live)
+    unit = space.document.unit
+    block = Block(kind=BlockKind.LIVE, live=live)
     cited = cited_measures(session, unit, [measure_of(live)]).get(measure_of(live))
     gap = live_gap(session, space.whole, live, cited)
     if cited and cited.measure.catalogue not in usable_catalogues(unit):
@@ -94,7 +95,9 @@ class Picker:
     """The select boxes for a request, and the query that they describe."""
 
     def __init__(self, session: Session, space: Workspace, asked: Mapping[str, str]) -> None:
-        self._session, self._space, self._asked = session, space, asked
+        self._session = session
+        self._space = space
+        self._asked = asked
         self._unit = space.document.unit
         self.choices: dict[str, Choice] = {}
         self.search = asked.get("q", "")
@@ -232,7 +235,8 @@ def resolved_blocks(plan_key: str, blocks: Sequence[Block]) -> Sequence[Block]:
 @blueprint.app_template_global()
 def drafts_on_offer(space: Workspace, chapter: Section | None) -> list[str]:
     """Return which of `data` and `tasks` have something new for a chapter, or for the whole plan."""
-    purpose, offers = drafting.purpose_of(space.whole.frame, chapter) if chapter else None, []
+    purpose = drafting.purpose_of(space.whole.frame, chapter) if chapter else None
+    offers = []
     with reading_at_hand() as read:
         takes_data = purpose in {None, "data", "profile", "comparison"}
         if takes_data and list_measures(read.session, drafting.not_shown(space.whole), limit=1):
