@@ -1,4 +1,4 @@
-"""Who has a draft of a process open (web_draft_presence), and the comments at its steps (web_draft_comment)."""
+"""The tables that record who has a process draft open and the comments on a draft's steps."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from workflows.core.database.columns import Key, Moment, Ref, Txt
 
 
 class DraftPresence(Base):
-    """A person with a draft open; the page renews the row, and one that is not renewed counts no more."""
+    """Records that a person has a draft open. The row expires unless the page renews it."""
 
     __tablename__ = "web_draft_presence"
     __table_args__ = (Index(None, "draft_id", "person_id"), Index(None, "seen_at"))
@@ -22,15 +22,15 @@ class DraftPresence(Base):
 
 
 class DraftComment(Base):
-    """What somebody asks or says about one step of a draft, and the answer to it."""
+    """A question or comment about one step of a draft, with its answer."""
 
     __tablename__ = "web_draft_comment"
-    __table_args__ = (Index("ix_web_draft_comment_draft_id", "draft_id", "id"),)  # read with their draft
+    __table_args__ = (Index("ix_web_draft_comment_draft_id", "draft_id", "id"),)  # Comments are read by draft.
 
     id: Mapped[Key]
     draft_id: Mapped[Ref] = mapped_column(ForeignKey("bpm_draft.id"))
     element_id: Mapped[Txt]
-    step: Mapped[Txt]  # as it was called then: it may be taken out
+    step: Mapped[Txt]  # The step's name at the time, because the step may be removed later.
     text: Mapped[Txt]
     asked_by: Mapped[Txt]
     asked_at: Mapped[Moment]

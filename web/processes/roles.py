@@ -49,7 +49,7 @@ _NAMES: Final = ("name_th", "name_en", "title_th", "title_en")
 
 @dataclass(frozen=True, slots=True)
 class Use:
-    """Something that uses a role, the way there, and what in it does."""
+    """A process, draft or rule that uses a role, with its URL and the parts that name the role."""
 
     name: str
     url: str
@@ -77,7 +77,7 @@ class NewRoleForm(RoleFields):
 
     level = Choice(
         _l("Where the role exists"),
-        {level.value: words for level, words in LEVELS.items()},
+        {level.value: label for level, label in LEVELS.items()},
         default=UnitKind.PROVINCE.value,
     )
 
@@ -126,7 +126,7 @@ class RenameRoleForm(RoleFields, EditForm[Mapping[str, str]]):
 @blueprint.get("/processes/roles")
 @requires_role(ADMINISTRATOR)
 def roles() -> str:
-    """List the roles as they are called now."""
+    """List the roles with their current names."""
     return _list_page(NewRoleForm())
 
 
@@ -147,7 +147,7 @@ def create_role() -> Response | tuple[str, int]:
 @blueprint.get("/processes/roles/<role>")
 @requires_role(ADMINISTRATOR)
 def role(role: str) -> str | Response:
-    """Show a role with all that uses it, to be renamed. With `unit`, open the role's position in that unit."""
+    """Show a role's uses and the form that renames it. With `unit`, open its position in that unit."""
     with reading() as read:
         form = RenameRoleForm(read, role)
         if (unit := request.args.get("unit", "")) and unit in _vacant_units(read, role):
@@ -173,30 +173,30 @@ def name_role(role: str) -> Response | tuple[str, int]:
 
 
 def role_error_words(error: RoleInvalid | RoleNameTaken) -> str:
-    """Say why a role cannot be saved."""
+    """Explain why a role cannot be saved."""
     if isinstance(error, RoleNameTaken):
         return str(_("Another role already has this name. Enter a different one."))
     return str(_("Enter a role name of at most 120 characters without braces, and choose where the role exists."))
 
 
 def vacancy_words(read: Reading, code: str) -> str:
-    """Say where nobody holds an added role. The result is empty if it is held everywhere."""
+    """Describe where nobody holds an added role. The result is empty if it is held everywhere."""
     units = list(_vacant_units(read, code).values())
     if not units:
         return ""
     if len(units) > _NAMED_UNITS:
-        words = _(
+        message = _(
             "Nobody holds the role “%(role)s” in %(number)s units, so its tasks would wait there.",
             role=role_words(code),
             number=len(units),
         )
     else:
-        words = _(
+        message = _(
             "Nobody holds the role “%(role)s” in %(units)s, so its tasks would wait there.",
             role=role_words(code),
             units=", ".join(units),
         )
-    return str(words)
+    return str(message)
 
 
 def _vacant_units(read: Reading, code: str) -> dict[str, str]:
@@ -219,14 +219,18 @@ def _page(read: Reading, code: str, form: Form) -> str:
     renamings = renamings_of(read.session, code, limit=MOST_SHOWN)
     drafts = read.drafts.find(states=(DraftState.EDITING, DraftState.PROPOSED), limit=MOST_SHOWN + 1)
     in_force = [
-        Use(translated(one.name) or one.key, url_for("processes.version", definition_id=one.id), parts)
-        for one in read.deployments.find(latest_only=True, limit=MOST_CHOICES)
-        if (parts := list(_parts(read.deployments.process(one.id), code)))
+        Use(
+            translated(definition.name) or definition.key,
+            url_for("processes.version", definition_id=definition.id),
+            parts,
+        )
+        for definition in read.deployments.find(latest_only=True, limit=MOST_CHOICES)
+        if (parts := list(_parts(read.deployments.process(definition.id), code)))
     ]
     drafted = [
-        Use(one.title, url_for("processes.draft", draft_id=one.id), parts)
-        for one in drafts[:MOST_SHOWN]
-        if (parts := [part for bundle in read.drafts.bundles(one.id) for part in _parts(bundle.process, code)])
+        Use(draft.title, url_for("processes.draft", draft_id=draft.id), parts)
+        for draft in drafts[:MOST_SHOWN]
+        if (parts := [part for bundle in read.drafts.bundles(draft.id) for part in _parts(bundle.process, code)])
     ]
     return render_template(
         "processes/role.html",
@@ -243,12 +247,12 @@ def _page(read: Reading, code: str, form: Form) -> str:
         vacant_units=_vacant_units(read, code),
         more_drafts=len(drafts) > MOST_SHOWN,
         renamings=renamings,
-        people=directory().names_then(read.session, {one.saved_by for one in renamings}),
+        people=directory().names_then(read.session, {renaming.saved_by for renaming in renamings}),
     )
 
 
 def _parts(process: Process, code: str) -> Iterator[str]:
-    """Yield the lanes that are called by a role, and the steps that it does or that hand it on to another process."""
+    """Yield the lanes named after a role, and the steps that it performs or that pass it to another process."""
     for lane in dict.fromkeys(element.lane for element in process.elements.values() if element.lane):
         if role_named(lane, present_names()) == code:
             yield _("the lane “%(name)s”", name=lane_words(lane))
@@ -258,16 +262,16 @@ def _parts(process: Process, code: str) -> Iterator[str]:
 
 
 def _ladders(read: Reading, code: str) -> Iterator[Use]:
-    book = read_ladders(read.session)
-    own = {name for use, name in book.uses.items() if use.role == code}
-    for ladder in book.ladders.values():
-        if ladder.name in own or any(
-            ROLE + code in (*rung.tells, *(act.value for act in rung.acts)) for rung in ladder.rungs
+    policies = read_ladders(read.session)
+    role_policy_names = {name for use, name in policies.uses.items() if use.role == code}
+    for policy in policies.ladders.values():
+        if policy.name in role_policy_names or any(
+            ROLE + code in (*level.tells, *(action.value for action in level.acts)) for level in policy.rungs
         ):
-            yield Use(translated(ladder.title), url_for("ladders.show", name=ladder.name))
+            yield Use(translated(policy.title), url_for("ladders.show", name=policy.name))
 
 
 def _acting(read: Reading, code: str) -> Iterator[Use]:
-    for other, able in substitutes_at(read.session, present_names().roles, read.now).items():
-        if code in (*able.office, *able.above):
-            yield Use(_("For %(role)s", role=role_words(other)), url_for("substitutes.show", role=other))
+    for other_role, substitutes in substitutes_at(read.session, present_names().roles, read.now).items():
+        if code in (*substitutes.office, *substitutes.above):
+            yield Use(_("For %(role)s", role=role_words(other_role)), url_for("substitutes.show", role=other_role))

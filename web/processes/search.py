@@ -67,6 +67,7 @@ def _steps_in_english(search: Search, definition: ProcessDefinition) -> dict[str
 
 
 def _with_english_steps(search: Search, named: Named) -> Named:
+    """Add to a search word the steps whose English names contain it."""
     if not named.word.isascii() or not named.word[0].isalpha():
         return named
     names = (_steps_in_english(search, definition) for definition in search.shared(_definitions))
@@ -83,11 +84,11 @@ def _tasks(search: Search) -> list[Task]:
     read = search.read
     text = _text(search)
     named = tuple(_with_english_steps(search, word) for word in named_by(read.session, text))
-    wanted = replace(task_filter(present_user()), groups=present_user().all_groups, text=text, named=named)
+    criteria = replace(task_filter(present_user()), groups=present_user().all_groups, text=text, named=named)
     tasks: dict[str, Task] = {}
     for task_list in (TaskList.TO_DO, TaskList.WAITING, TaskList.DONE):
         if len(tasks) < search.limit:
-            page = read.inbox.page(task_list, wanted, limit=search.limit)
+            page = read.inbox.page(task_list, criteria, limit=search.limit)
             tasks |= {task.id: task for task in page.items if not hides_giver(task)}
     return list(tasks.values())
 
@@ -120,7 +121,10 @@ def _describe_tasks(search: Search, tasks: Sequence[Task]) -> Iterator[Result]:
 
 
 def _case_urls(search: Search) -> dict[int, str]:
-    """Administrators and auditors open every case. Others reach a custom case through one of its tasks."""
+    """Return the URLs of the matching cases, by instance ID.
+
+    Administrators and auditors open every case. Others reach a custom case through one of its tasks.
+    """
     if not opens("processes.instance"):
         tasks = (task for task in search.shared_matches(_tasks) if is_matter(task.process_id, task.business_key))
         first_tasks = {task.business_key: task for task in reversed(list(tasks))}.values()
@@ -170,7 +174,7 @@ def _step_names(search: Search, definition: ProcessDefinition) -> list[str]:
 
 
 def _find_processes(search: Search) -> Iterator[tuple[Rank, ProcessDefinition]]:
-    """Find processes by name. Readers of diagrams also find them by their steps, those with most matches first."""
+    """Find processes by name and, for users who may read diagrams, by steps, most matches first."""
     reads_all = opens("processes.version")
     terms = _name_terms(search)
     by_steps = []

@@ -1,4 +1,4 @@
-"""Somebody starts a process of the installation's own: for a unit, and under a subject that its tasks show."""
+"""The pages on which a user starts a custom process for a unit, with a subject that its tasks show."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ from workflows.organization.translations.catalogue import is_generated_subject
 
 @dataclass(frozen=True, slots=True)
 class Startable:
-    """A process that the present person may start, with the names of the areas for which, by their codes."""
+    """A process that the current user may start, with the names of the permitted areas by code."""
 
     definition: ProcessDefinition
     process: Process
@@ -48,112 +48,117 @@ class Startable:
 @blueprint.get("/start")
 @signed_in
 def new_matter() -> str:
-    """List what somebody may start; with a process and its area, ask what it is about."""
+    """List the processes that the user may start or, given a process and an area, ask for the subject."""
     with reading() as read:
-        every = _all(read)
+        available = _all(read)
         if not request.args.get("process"):
-            return _list(every)
-        found, area = _chosen(every, request.args)
-        if found is None:
+            return _list(available)
+        selected, area = _chosen(available, request.args)
+        if selected is None:
             abort(404)
         if not area:
-            return _list([found])
-        form, known = _form(read, found, area)
-        return _page(found, area, form.open(known))
+            return _list([selected])
+        form, variables = _form(read, selected, area)
+        return _page(selected, area, form.open(variables))
 
 
 @blueprint.post("/start")
 @signed_in
 def start() -> Response | tuple[str, int]:
-    """Start it, and lead to its first task where that is the person's own."""
+    """Start a case, and open its first task if that task is for the user."""
     with reading() as read:
-        every = _all(read)
-        found, area = _chosen(every, request.form)
-        if found is None or not area:
+        available = _all(read)
+        selected, area = _chosen(available, request.form)
+        if selected is None or not area:
             flash(_("Choose one of the processes that you may start."), "late")
-            return _list(every), 422
-        form, known = _form(read, found, area)
-        bound = form.submit(known, request.form.to_dict(flat=False))
+            return _list(available), 422
+        form, variables = _form(read, selected, area)
+        bound = form.submit(variables, request.form.to_dict(flat=False))
         if bound.errors:
-            return _page(found, area, bound), 422
-    matter = Matter(found.definition.key, str(bound.values["subject"]), area, str(bound.values.get("office") or ""))
-    once = key_of(current_user.person_id, request.form.get("once"), matter)
+            return _page(selected, area, bound), 422
+    case = Matter(selected.definition.key, str(bound.values["subject"]), area, str(bound.values.get("office") or ""))
+    idempotency_key = key_of(current_user.person_id, request.form.get("once"), case)
 
-    def begin(uow: UnitOfWork) -> str:
-        run = start_matter(uow, matter, once=once)
-        for first in uow.tasks.find(TaskFilter(instance_id=run.id, actor=uow.actor), limit=1):
-            if uow.tasks.refusal("claim", first, uow.actor) is None:
-                uow.tasks.claim(first.id)
-        return run.id
+    def start_and_claim(uow: UnitOfWork) -> str:
+        instance = start_matter(uow, case, once=idempotency_key)
+        for first_task in uow.tasks.find(TaskFilter(instance_id=instance.id, actor=uow.actor), limit=1):
+            if uow.tasks.refusal("claim", first_task, uow.actor) is None:
+                uow.tasks.claim(first_task.id)
+        return instance.id
 
-    run = transact(begin)
+    instance_id = transact(start_and_claim)
     with reading() as read:
-        own = read.tasks.find(TaskFilter(instance_id=run, actor=current_user.actor), limit=1)
-    number = _("case %(id)s", id=run)
-    if own:
+        user_tasks = read.tasks.find(TaskFilter(instance_id=instance_id, actor=current_user.actor), limit=1)
+    number = _("case %(id)s", id=instance_id)
+    if user_tasks:
         flash(f"{_('Started. Its first task is yours.')} ({number})", "done")
-        return redirect(url_for("tasks.show", task_id=own[0].id), code=303)
+        return redirect(url_for("tasks.show", task_id=user_tasks[0].id), code=303)
     flash(f"{_('Started. Its first task has gone to whoever is responsible.')} ({number})", "done")
     return redirect(url_for("processes.new_matter"), code=303)
 
 
 def startable(read: Reading, definition: ProcessDefinition) -> Startable | None:
-    """Return for which areas the present person may start a version; None where for none."""
+    """Return a version with the areas for which the current user may start it, or None if there are none."""
     process = read.deployments.process(definition.id)
     areas = set(areas_for(process, current_user.actor.groups))
     names = dict(served_choices(clusters_too=True)) if areas else {}
-    named = {code: name for code, name in names.items() if code in areas}
-    if NATION in named:
-        named[NATION] = names.get(starters_area(process, current_user.actor.groups), named[NATION])
-    return Startable(definition, process, named) if named else None
+    area_names = {code: name for code, name in names.items() if code in areas}
+    if NATION in area_names:
+        area_names[NATION] = names.get(starters_area(process, current_user.actor.groups), area_names[NATION])
+    return Startable(definition, process, area_names) if area_names else None
 
 
 @blueprint.app_template_global()
 def may_start_cases() -> bool:
-    """Tell whether the present person may start any process."""
+    """Return whether the current user may start any process."""
     with reading_at_hand() as read:
         return bool(_all(read))
 
 
 def name_matters(_read: Reading, keys: Sequence[str], /, *, linked: bool) -> Mapping[str, Subject]:  # noqa: ARG001
-    """Name matters by their subjects (web.panels.SubjectFinder)."""
-    return {key: _subject(*found) for key in keys if (found := read_key(key))}
+    """Return the subjects of cases by business key. This implements `SubjectFinder`."""
+    return {key: _subject(*title_and_unit) for key in keys if (title_and_unit := read_key(key))}
 
 
 def _subject(title: str, unit: str) -> Subject:
-    """Translate a title that the application generated. One that somebody typed stays as it is."""
+    """Build a subject. A generated title is translated, and a title that a user typed is not."""
     return Subject(translated(title) if is_generated_subject(title) else title, translated(unit))
 
 
 def _all(read: Reading) -> list[Startable]:
     definitions = read.deployments.find(latest_only=True, limit=MOST_CHOICES)
-    found = (startable(read, definition) for definition in definitions if definition.key not in SHIPPED)
-    return [one for one in found if one is not None]
+    candidates = (startable(read, definition) for definition in definitions if definition.key not in SHIPPED)
+    return [candidate for candidate in candidates if candidate is not None]
 
 
-def _chosen(every: Sequence[Startable], sent: Mapping[str, str]) -> tuple[Startable | None, str]:
-    """Return the process that is asked for, and the area: the only one, else the one that is named, if it can be."""
-    found = next((one for one in every if one.definition.key == sent.get("process")), None)
-    if found is None:
+def _chosen(available: Sequence[Startable], parameters: Mapping[str, str]) -> tuple[Startable | None, str]:
+    """Return the requested process and area.
+
+    The area defaults to the only permitted one, and is empty if it is not permitted.
+    """
+    selected = next(
+        (candidate for candidate in available if candidate.definition.key == parameters.get("process")), None
+    )
+    if selected is None:
         return None, ""
-    area = sent.get("unit") or (next(iter(found.areas)) if len(found.areas) == 1 else "")
-    return found, area if area in found.areas else ""
+    area = parameters.get("unit") or (next(iter(selected.areas)) if len(selected.areas) == 1 else "")
+    return selected, area if area in selected.areas else ""
 
 
-def _form(read: Reading, found: Startable, area: str) -> tuple[TaskForm, dict[str, object]]:
+def _form(read: Reading, selected: Startable, area: str) -> tuple[TaskForm, dict[str, object]]:
     hint = _("Every task of this case shows it.")
     fields = [text_field("subject", _("Subject of the case"), hint=hint, longest=LONGEST_SUBJECT)]
-    known: dict[str, object] = {}
-    offices = offices_for(read.session, found.process, current_user.actor.groups, area)
+    variables: dict[str, object] = {}
+    offices = offices_for(read.session, selected.process, current_user.actor.groups, area)
     if offices is not None:
         fields.append(choice_field("office", _("Office that owns the case"), valuesKey="offices"))
-        known["offices"] = choices([(one.code, translated(one.name_th)) for one in offices])
-        known["office"] = offices[0].code if len(offices) == 1 else None
-    return page_form(read, schema("matter", *fields)), known
+        variables["offices"] = choices([(office.code, translated(office.name_th)) for office in offices])
+        variables["office"] = offices[0].code if len(offices) == 1 else None
+    return page_form(read, schema("matter", *fields)), variables
 
 
-def _list(every: Sequence[Startable]) -> str:
-    return render_template("processes/matters.html", every=every)
+def _list(available: Sequence[Startable]) -> str:
+    return render_template("processes/matters.html", every=available)
 
 
 def _page(found: Startable, area: str, form: BoundForm) -> str:

@@ -1,4 +1,4 @@
-"""Above a finished task of a matter: what has become of the matter, and whether this step was done again."""
+"""The panel above a completed task of a case: the case's status, and whether the step was redone."""
 
 from __future__ import annotations
 
@@ -18,24 +18,30 @@ _LOOKED_AT: Final = 50
 
 
 def standing_slots(read: Reading, task: Task) -> Contribution | None:
-    """Tell how a matter stands now: the finished task below shows only how it stood then."""
+    """Describe the current status of a case, because a completed task shows only an earlier state."""
     if task.state is not TaskState.COMPLETED or not is_matter(task.process_id, task.business_key):
         return None
-    part = read.instances.get(task.instance_id)
-    run = part if part.parent_id is None else read.instances.get(part.root_id)
-    done = read.history.latest(part.id, limit=_LOOKED_AT, kinds=("task_completed",))
-    again = any(one.element_id == task.element_id and int(str(one.details["task"])) > int(task.id) for one in done)
-    is_replaced = again and not is_done_by_several(read.deployments.process(task.definition_id), task.element_id)
-    last = ""
-    if run.ended_at is None:
+    instance = read.instances.get(task.instance_id)
+    root = instance if instance.parent_id is None else read.instances.get(instance.root_id)
+    completions = read.history.latest(instance.id, limit=_LOOKED_AT, kinds=("task_completed",))
+    was_repeated = any(
+        entry.element_id == task.element_id and int(str(entry.details["task"])) > int(task.id) for entry in completions
+    )
+    is_replaced = was_repeated and not is_done_by_several(read.deployments.process(task.definition_id), task.element_id)
+    last_outcome = ""
+    if root.ended_at is None:
         title = _("This case is under way.")
-    elif run.state is InstanceState.CANCELLED:
-        title = _("This case was cancelled on %(when)s.", when=date_time(run.ended_at))
+    elif root.state is InstanceState.CANCELLED:
+        title = _("This case was cancelled on %(when)s.", when=date_time(root.ended_at))
     else:
-        title = _("This case ended on %(when)s.", when=date_time(run.ended_at))
-        steps = done if run is part else read.history.latest(run.id, limit=_LOOKED_AT, kinds=("task_completed",))
-        if decided := next((one for one in steps if one.details.get("outcome")), None):
-            step = element_names(read.deployments.process(run.definition_id)).get(decided.element_id or "", "")
-            last = ": ".join(filter(None, (step, outcome_word(decided.details, step))))
-    context = {"last": last, "is_replaced": is_replaced}
+        title = _("This case ended on %(when)s.", when=date_time(root.ended_at))
+        root_completions = (
+            completions
+            if root is instance
+            else read.history.latest(root.id, limit=_LOOKED_AT, kinds=("task_completed",))
+        )
+        if decision := next((entry for entry in root_completions if entry.details.get("outcome")), None):
+            step = element_names(read.deployments.process(root.definition_id)).get(decision.element_id or "", "")
+            last_outcome = ": ".join(filter(None, (step, outcome_word(decision.details, step))))
+    context = {"last": last_outcome, "is_replaced": is_replaced}
     return Contribution("processes/slots/matter.html", context, title)

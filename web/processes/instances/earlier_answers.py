@@ -1,7 +1,7 @@
-"""Shows above a task what earlier steps answered and what was corrected.
+"""The panel above a task that shows the answers of earlier steps and any repairs.
 
-In a plan, it shows only what the office has added to the shipped process: steps of its own, and fields in the shipped
-forms.
+For a plan, the panel shows only what the office has added to the shipped process: extra steps, and extra fields in the
+shipped forms.
 """
 
 from __future__ import annotations
@@ -36,20 +36,23 @@ _DONE, _REPAIRED = "task_completed", "instance_repaired"
 
 @dataclass(frozen=True, slots=True)
 class Earlier:
-    """One step with its answers, or one repair with what it did."""
+    """An earlier step with its answers, or a repair with its changes."""
 
     title: str
     who: str
     at: dt.datetime
     data: ToldData
-    mark: str = ""  # that it is of an earlier round
+    mark: str = ""  # A label for answers from an earlier round.
 
 
 def earlier_slots(read: Reading, task: Task) -> Contribution | None:
-    """Tell whoever does a task what came before it; plans have panels of their own for all that is shipped."""
+    """Return the panel of earlier answers for a user who may do the task or has done it.
+
+    The shipped steps of a plan are left out, because they have their own panels.
+    """
     person = current_user.person_id
-    does_it = task.is_offered_to(person, current_user.actor.groups) or person in (task.assignee, task.completed_by)
-    if not does_it:
+    is_involved = task.is_offered_to(person, current_user.actor.groups) or person in (task.assignee, task.completed_by)
+    if not is_involved:
         return None
     process, is_shipped = read.deployments.process(task.definition_id), task.process_id in ORDER
     if is_shipped and not added_steps(process):
@@ -57,40 +60,53 @@ def earlier_slots(read: Reading, task: Task) -> Contribution | None:
     entries = read.history.latest(
         task.instance_id, limit=MOST_SHOWN + 1, kinds=(_DONE,) if is_shipped else (_DONE, _REPAIRED)
     )
-    before = list(_before(read, task, entries[:MOST_SHOWN]))
-    shown = (of_the_office(process, task, before) if is_shipped else before)[::-1]
-    if not shown:
+    earlier_entries = list(_before(read, task, entries[:MOST_SHOWN]))
+    shown_entries = (of_the_office(process, task, earlier_entries) if is_shipped else earlier_entries)[::-1]
+    if not shown_entries:
         return None
-    words = words_in(read.deployments.bundle(task.definition_id))
+    known_values = words_in(read.deployments.bundle(task.definition_id))
     names = element_names(process)
-    latest = {one.element_id: one for one in entries[::-1] if one.kind == _DONE}
-    people = directory().names_then(read.session, sorted({one.actor for one in shown}))
+    latest = {entry.element_id: entry for entry in entries[::-1] if entry.kind == _DONE}
+    people = directory().names_then(read.session, sorted({entry.actor for entry in shown_entries}))
     steps: list[Earlier] = []
-    own: list[Earlier] = []
-    past: list[Earlier] = []
-    for entry in shown:
-        given = added_answers(process, entry) if is_shipped else entry.details.get("variables")
+    previous_round: list[Earlier] = []
+    replaced_steps: list[Earlier] = []
+    for entry in shown_entries:
+        answers = added_answers(process, entry) if is_shipped else entry.details.get("variables")
         if entry.kind == _REPAIRED:
             title = history_words(entry.kind, entry.actor)
-            said = RunValues(words.everywhere(), {}).said
-            done = ToldLine(_("Repairs made"), [done_words(entry.details, names, said)])
-            lines = [done, ToldLine(_("Reason"), [str(entry.details.get("reason") or "–")])]
+            describe_value = RunValues(known_values.everywhere(), {}).said
+            repairs_line = ToldLine(_("Repairs made"), [done_words(entry.details, names, describe_value)])
+            lines = [repairs_line, ToldLine(_("Reason"), [str(entry.details.get("reason") or "–")])]
         else:
             title = names.get(entry.element_id or "", "")
-            lines = list(told_data(given if isinstance(given, Mapping) else {}, words.asked_at(entry.element_id)).lines)
-        where, mark = steps, ""
+            lines = list(
+                told_data(
+                    answers if isinstance(answers, Mapping) else {}, known_values.asked_at(entry.element_id)
+                ).lines
+            )
+        section, mark = steps, ""
         if entry.kind == _DONE and not is_done_by_several(process, entry.element_id or ""):
             if latest[entry.element_id] is not entry:
-                where, mark = past, _("replaced since")
+                section, mark = replaced_steps, _("replaced since")
             elif entry.element_id == task.element_id:
-                where, mark = own, _("previous round")
+                section, mark = previous_round, _("previous round")
         if lines:
-            where.append(Earlier(title, people.at(entry.actor, entry.at), entry.at, ToldData(lines, ()), mark))
-    last = shown[-1]
-    is_returned = last is before[0] and last.details.get("outcome") == "return"
-    context = {"steps": [*steps, *own], "past": past, "is_cut": len(entries) > MOST_SHOWN, "is_returned": is_returned}
-    title = _title(last if last is before[0] else None, people.at(last.actor, last.at), names)
-    return Contribution("processes/slots/earlier.html", context, title) if steps or own or past else None
+            section.append(Earlier(title, people.at(entry.actor, entry.at), entry.at, ToldData(lines, ()), mark))
+    last = shown_entries[-1]
+    is_returned = last is earlier_entries[0] and last.details.get("outcome") == "return"
+    context = {
+        "steps": [*steps, *previous_round],
+        "past": replaced_steps,
+        "is_cut": len(entries) > MOST_SHOWN,
+        "is_returned": is_returned,
+    }
+    title = _title(last if last is earlier_entries[0] else None, people.at(last.actor, last.at), names)
+    return (
+        Contribution("processes/slots/earlier.html", context, title)
+        if steps or previous_round or replaced_steps
+        else None
+    )
 
 
 def _title(last: HistoryEntry | None, who: str, names: Mapping[str, str]) -> str:
@@ -101,42 +117,52 @@ def _title(last: HistoryEntry | None, who: str, names: Mapping[str, str]) -> str
 
 
 def _before(read: Reading, task: Task, entries: Sequence[HistoryEntry]) -> Iterator[HistoryEntry]:
-    """Yield repairs, and of each task that was done when this one came its last answer; the latest first."""
-    tasks = read.tasks.named({str(one.details["task"]) for one in entries if one.kind == _DONE})
+    """Yield the repairs and the last answer of each task completed before `task` began, newest first."""
+    tasks = read.tasks.named({str(entry.details["task"]) for entry in entries if entry.kind == _DONE})
     for entry in entries:
         if entry.kind == _REPAIRED:
             if task.ended_at is None or entry.at <= task.ended_at:
                 yield entry
             continue
-        done = tasks.pop(str(entry.details["task"]), None)
-        if done and done.state is TaskState.COMPLETED and int(done.id) < int(task.id) and entry.at <= task.created_at:
+        earlier_task = tasks.pop(str(entry.details["task"]), None)
+        if (
+            earlier_task
+            and earlier_task.state is TaskState.COMPLETED
+            and int(earlier_task.id) < int(task.id)
+            and entry.at <= task.created_at
+        ):
             yield entry
 
 
 def added_steps(process: Process) -> frozenset[str]:
-    """Return the ids of the steps for people that the shipped process does not have."""
+    """Return the IDs of the user tasks that the shipped process does not have."""
     shipped = _shipped_steps(process.id)
-    return frozenset(key for key, one in process.elements.items() if one.user_task is not None and key not in shipped)
+    return frozenset(
+        element_id
+        for element_id, element in process.elements.items()
+        if element.user_task is not None and element_id not in shipped
+    )
 
 
 def of_the_office(process: Process, task: Task, done: Sequence[HistoryEntry]) -> list[HistoryEntry]:
-    """Return of the answers before a task, the latest first, those that no panel of the plan shows.
+    """Return the entries before a task that no panel of the plan shows, newest first.
 
-    A shipped step gets the added steps that have led to it; an added one all of them, and the added fields.
+    A shipped step gets the added steps that directly precede it. An added step gets every entry with answers from an
+    added step or an added field.
     """
     added = added_steps(process)
     if task.element_id not in added:
-        return list(takewhile(lambda one: one.element_id in added, done))
-    return [one for one in done if added_answers(process, one)]
+        return list(takewhile(lambda entry: entry.element_id in added, done))
+    return [entry for entry in done if added_answers(process, entry)]
 
 
 def added_answers(process: Process, entry: HistoryEntry) -> Mapping[str, object]:
-    """Return what a step has answered in fields that the shipped form of it does not have."""
-    given, element = entry.details.get("variables"), process.elements.get(entry.element_id or "")
-    if not isinstance(given, Mapping) or element is None or element.user_task is None:
+    """Return a step's answers in the fields that its shipped form does not have."""
+    answers, element = entry.details.get("variables"), process.elements.get(entry.element_id or "")
+    if not isinstance(answers, Mapping) or element is None or element.user_task is None:
         return {}
     shipped = _shipped_fields(element.user_task.form_id or "") if element.id in _shipped_steps(process.id) else ()
-    return {name: value for name, value in given.items() if name not in shipped}
+    return {name: value for name, value in answers.items() if name not in shipped}
 
 
 @cache

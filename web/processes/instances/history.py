@@ -1,4 +1,7 @@
-"""The history of a run in words: who did what for whom, and why; what says nothing to people is folded."""
+"""Describes the history of an instance: who did what, for whom and why.
+
+Technical details are kept apart, so that the page can collapse them.
+"""
 
 from __future__ import annotations
 
@@ -35,7 +38,7 @@ from workflows.plans.queries.provenance import paper_ids_in
 from workflows.plans.signing.document_evidence import DECIDED
 
 _QUIET: Final = frozenset({"lines", "outcome", "comment", "reason", "task", "words", "job", "incident", "child"})
-"""What stands in the line itself, and numbers of rows, which tell people nothing."""
+"""The details that are not listed: those that the row already shows, and database IDs."""
 _LABELS: Final[Mapping[str, LazyString]] = {
     "due_at": _l("Due date"),
     "previous": _l("Before"),
@@ -44,12 +47,13 @@ _LABELS: Final[Mapping[str, LazyString]] = {
     "groups": _l("Offered to"),
 }
 _LARGEST_ID: Final = 2**31 - 1
-_ENTRY_CHARACTERS: Final = 6_000  # of the details of one entry in a list; its comment or reason is never shortened
+# Limits the details of one listed entry. Its comment or reason is never shortened.
+_ENTRY_CHARACTERS: Final = 6_000
 
 
 @dataclass(frozen=True, slots=True)
 class RunLine:
-    """One line of the history in words."""
+    """An audit entry, described for display."""
 
     seq: int
     at: dt.datetime
@@ -59,12 +63,12 @@ class RunLine:
     comment: str
     more: ToldData
     hash: str
-    alike: str  # with the lines that repeat it for other offices
+    alike: str  # The title shared with rows that repeat this one for other offices.
 
 
 @dataclass(frozen=True, slots=True)
 class RunHistory:
-    """A page of the history, the oldest line first."""
+    """A page of an instance's history, oldest entry first."""
 
     lines: Sequence[RunLine]
     pagination: CursorPage
@@ -72,17 +76,17 @@ class RunHistory:
 
 @dataclass(frozen=True, slots=True)
 class _Known:
-    """What the ids in lines stand for, asked for all at once."""
+    """The names for the IDs in a page of audit entries, loaded in bulk."""
 
     steps: Mapping[str, str]
     then: NamesThen
     people: Mapping[str, str]
     offices: Mapping[str, str]
-    holders: Mapping[str, Sequence[str]]  # the offices that could take a task, by its id
+    holders: Mapping[str, Sequence[str]]  # The groups that could claim a task, by task ID.
     words: KnownValues
     capacities: Mapping[str, str]
-    skipped: Mapping[tuple[str, int], str]  # by whom, of the lines by which skipped tasks ended
-    instead: Callable[[HistoryEntry], str]  # the same, of a line that attests or tells a decision
+    skipped: Mapping[tuple[str, int], str]  # Says who skipped a task, for each entry that ended a skipped task.
+    instead: Callable[[HistoryEntry], str]  # Says the same for an entry that attests or reports a decision.
 
 
 def run_history(
@@ -94,119 +98,127 @@ def run_history(
     process_id: str,
     limit: int,
 ) -> RunHistory:
-    """Return a page of the history in words; one entry more than the page holds tells that there is another."""
-    shown, pagination = cursor_page("after", entries, limit, lambda entry: entry.seq)
-    shown = [replace(one, details=masked_variables(process_id, one.details)) for one in shown]
-    tasks = read.tasks.named({str(one.details["task"]) for one in shown if "task" in one.details})
+    """Describe a page of the history. An entry beyond `limit` shows that another page follows."""
+    page_entries, pagination = cursor_page("after", entries, limit, lambda entry: entry.seq)
+    page_entries = [replace(entry, details=masked_variables(process_id, entry.details)) for entry in page_entries]
+    tasks = read.tasks.named({str(entry.details["task"]) for entry in page_entries if "task" in entry.details})
     holders = {task.id: task.candidate_groups for task in tasks.values()}
-    offered = [group for one in shown for group in _texts(one.details.get("groups"))]
-    groups = {*offered, *(group for found in holders.values() for group in found)}
-    told = [one.details.get(name) for one in shown for name in ("asked_by", "assignee", "previous")]
-    then = directory().names_then(read.session, {one.actor for one in shown} | {*_texts(told)})
-    acted_as = {one.capacity for one in shown if one.actor != SYSTEM.id}
-    known = _Known(
+    offered = [group for entry in page_entries for group in _texts(entry.details.get("groups"))]
+    groups = {*offered, *(group for task_groups in holders.values() for group in task_groups)}
+    mentioned_people = [
+        entry.details.get(name) for entry in page_entries for name in ("asked_by", "assignee", "previous")
+    ]
+    former_names = directory().names_then(
+        read.session, {entry.actor for entry in page_entries} | {*_texts(mentioned_people)}
+    )
+    capacities = {entry.capacity for entry in page_entries if entry.actor != SYSTEM.id}
+    lookups = _Known(
         steps=names,
-        then=then,
-        people={person: one.name for person, one in then.people.items()},
+        then=former_names,
+        people={person: person_record.name for person, person_record in former_names.people.items()},
         offices=directory().group_titles(read.session, groups) if groups else {},
         holders=holders,
-        capacities={one: directory().capacity_title(read.session, one) for one in acted_as},
+        capacities={capacity: directory().capacity_title(read.session, capacity) for capacity in capacities},
         words=words,
-        skipped=skipped_lines(read, shown),
+        skipped=skipped_lines(read, page_entries),
         instead=partial(skipped_outcome, read),
     )
-    lines = [_line(entry, known) for entry in shown]
-    sources = (staff_provenance(read, paper_id) for paper_id in paper_ids_in(read.session, shown))
-    lines = [
-        replace(line, who=source, alike="") if source else line for line, source in zip(lines, sources, strict=True)
-    ]
-    return RunHistory([_flagged(read, *pair) for pair in zip(lines, shown, strict=True)], pagination)
+    rows = [_line(entry, lookups) for entry in page_entries]
+    sources = (staff_provenance(read, paper_id) for paper_id in paper_ids_in(read.session, page_entries))
+    rows = [replace(row, who=source, alike="") if source else row for row, source in zip(rows, sources, strict=True)]
+    return RunHistory([_flagged(read, *pair) for pair in zip(rows, page_entries, strict=True)], pagination)
 
 
-def _flagged(read: Reading, line: RunLine, entry: HistoryEntry) -> RunLine:
-    """Add the warning about its confirmation to a registration, or to a project change's decision from paper."""
+def _flagged(read: Reading, row: RunLine, entry: HistoryEntry) -> RunLine:
+    """Add any confirmation warning to the row of a registration or of a project change decided on paper."""
     paper = mapping(mapping(entry.details.get("variables")).get("paper"))
     request_id = (entry.details if "confirmed_by" in entry.details else paper).get("request")
     if not isinstance(request_id, int) or not 0 < request_id <= _LARGEST_ID:
-        return line
+        return row
     warning = confirmation_warning_in(read, request_id)
-    return line if warning in line.who else replace(line, who=f"{line.who} · {warning}", alike="")
+    return row if warning in row.who else replace(row, who=f"{row.who} · {warning}", alike="")
 
 
-def _line(entry: HistoryEntry, known: _Known) -> RunLine:
+def _line(entry: HistoryEntry, lookups: _Known) -> RunLine:
     text = labels.history_words(entry.kind, entry.actor, KINDS, reason=entry.details.get("reason"))
-    text = known.skipped.get((entry.instance_id, entry.seq), text)
-    about = _BY_HAND[entry.kind](entry.details, known) if entry.kind in _BY_HAND else _place(entry, known)
+    text = lookups.skipped.get((entry.instance_id, entry.seq), text)
+    subject = _BY_HAND[entry.kind](entry.details, lookups) if entry.kind in _BY_HAND else _place(entry, lookups)
     if entry.kind == DECIDED and entry.details.get("outcome") == Outcome.SKIPPED:
-        text, about = _("Papers at the time of a skip"), labels.label(labels.BODIES, str(entry.details.get("body")))
-    ended_so = entry.kind == "instance_completed"  # then the reason is a word of the engine's
+        text, subject = _("Papers at the time of a skip"), labels.label(labels.BODIES, str(entry.details.get("body")))
+    # The reason is then an engine code, not a comment.
+    has_internal_reason = entry.kind == "instance_completed"
     if entry.kind == "instance_cancelled" and labels.is_left_by_caller(reason := entry.details.get("reason")):
-        text, ended_so = labels.end_words("cancelled", str(reason)), True
-    step = known.steps.get(entry.element_id or "", "")
-    is_plain = "task" in entry.details and not any(entry.details.get(said) for said in ("outcome", "comment", "reason"))
+        text, has_internal_reason = labels.end_words("cancelled", str(reason)), True
+    step = lookups.steps.get(entry.element_id or "", "")
+    is_plain = "task" in entry.details and not any(entry.details.get(name) for name in ("outcome", "comment", "reason"))
     excerpt = Excerpt(_ENTRY_CHARACTERS)
-    title = f"{text}: {about}" if about else text
+    title = f"{text}: {subject}" if subject else text
     if entry.kind not in _BY_HAND:  # a repair's title quotes what an administrator typed, such as its basis
         title = excerpt.text(title)
-    outcome = excerpt.text(known.instead(entry) or labels.outcome_word(entry.details, step))
-    comment = "" if ended_so else str(entry.details.get("comment") or entry.details.get("reason") or "")
-    more = _more(entry, known, excerpt)
+    outcome = excerpt.text(lookups.instead(entry) or labels.outcome_word(entry.details, step))
+    comment = "" if has_internal_reason else str(entry.details.get("comment") or entry.details.get("reason") or "")
+    details = _more(entry, lookups, excerpt)
     if excerpt.is_cut:
         url = url_for("processes.download_data", instance_id=entry.instance_id, entry=entry.seq)
-        more = replace(more, complete_url=url)
+        details = replace(details, complete_url=url)
     return RunLine(
         seq=entry.seq,
         at=entry.at,
         text=title,
-        who=" · ".join(part for part in (_who(entry, known.then), _capacity(entry, known)) if part),
+        who=" · ".join(part for part in (_who(entry, lookups.then), _capacity(entry, lookups)) if part),
         outcome=outcome,
         comment=comment,
-        more=more,
+        more=details,
         hash=entry.hash,
         alike=f"{text}: {step}" if step and is_plain else "",
     )
 
 
-def _place(entry: HistoryEntry, known: _Known) -> str:
-    """Return the step, and whose task it is unless they wrote the line: side by side several have one name."""
-    step = known.steps.get(entry.element_id or "", entry.element_id or "")
-    groups = known.holders.get(str(entry.details.get("task")), ())
-    offices = "" if split_capacity(entry.capacity)[0] in groups else ", ".join(known.offices[group] for group in groups)
+def _place(entry: HistoryEntry, lookups: _Known) -> str:
+    """Return the step's name and, unless the actor belongs to them, the offices that have the task.
+
+    The offices distinguish parallel tasks that have the same name.
+    """
+    step = lookups.steps.get(entry.element_id or "", entry.element_id or "")
+    groups = lookups.holders.get(str(entry.details.get("task")), ())
+    offices = (
+        "" if split_capacity(entry.capacity)[0] in groups else ", ".join(lookups.offices[group] for group in groups)
+    )
     return " · ".join(part for part in (step, offices) if part)
 
 
-def _more(entry: HistoryEntry, known: _Known, excerpt: Excerpt) -> ToldData:
+def _more(entry: HistoryEntry, lookups: _Known, excerpt: Excerpt) -> ToldData:
     if entry.kind in _BY_HAND:
-        told = history_details(entry.details, known.steps, known.people, by=entry.actor)
-        return ToldData([ToldLine(label, excerpt.texts(texts)) for label, texts in told], [])
+        labelled_texts = history_details(entry.details, lookups.steps, lookups.people, by=entry.actor)
+        return ToldData([ToldLine(label, excerpt.texts(texts)) for label, texts in labelled_texts], [])
     values = {name: value for name, value in entry.details.items() if name not in _QUIET and value}
-    typed = values.pop("variables", None)
+    variables = values.pop("variables", None)
     values = excerpt.variables(values)
     data = ToldData([], [])
-    if isinstance(typed, Mapping):
-        typed = excerpt.variables(typed)
-        data = told_data(typed, known.words.asked_at(entry.element_id), lambda _name: known.instead(entry))
-    lines = [ToldLine(str(_LABELS[name]), _words(value, known)) for name, value in values.items() if name in _LABELS]
-    rest = described({name: value for name, value in values.items() if name not in _LABELS})
-    return ToldData([*lines, *data.lines], [*rest, *data.rest])
+    if isinstance(variables, Mapping):
+        variables = excerpt.variables(variables)
+        data = told_data(variables, lookups.words.asked_at(entry.element_id), lambda _name: lookups.instead(entry))
+    lines = [ToldLine(str(_LABELS[name]), _words(value, lookups)) for name, value in values.items() if name in _LABELS]
+    unlabelled = described({name: value for name, value in values.items() if name not in _LABELS})
+    return ToldData([*lines, *data.lines], [*unlabelled, *data.rest])
 
 
-def _words(value: object, known: _Known) -> list[str]:
+def _words(value: object, lookups: _Known) -> list[str]:
     if isinstance(value, dt.datetime):
         return [date_time(value)]
-    return [known.people.get(one) or known.offices.get(one) or one for one in _texts(value)]
+    return [lookups.people.get(text) or lookups.offices.get(text) or text for text in _texts(value)]
 
 
 def _texts(value: object) -> list[str]:
-    """Return the texts among the entries of a list, or a text alone."""
-    return [one for one in (value if isinstance(value, list | tuple) else [value]) if isinstance(one, str)]
+    """Return the strings in a list, or a single string as a list."""
+    return [member for member in (value if isinstance(value, list | tuple) else [value]) if isinstance(member, str)]
 
 
-def _repaired(details: Mapping[str, Any], known: _Known) -> str:
-    return done_words(details, known.steps, RunValues(known.words.everywhere(), {}).said)
+def _repaired(details: Mapping[str, Any], lookups: _Known) -> str:
+    return done_words(details, lookups.steps, RunValues(lookups.words.everywhere(), {}).said)
 
 
-def _versions(details: Mapping[str, Any], _known: _Known) -> str:
+def _versions(details: Mapping[str, Any], _lookups: _Known) -> str:
     return str(_("From version %(old)s to version %(new)s", old=details.get("from"), new=details.get("to")))
 
 
@@ -215,7 +227,7 @@ _BY_HAND: Final[Mapping[str, Callable[[Mapping[str, Any], _Known], str]]] = {
     "instance_migrated": _versions,
     "migration_undone": _versions,
 }
-"""Lines that tell what an administrator has done with a run, and why."""
+"""The functions that describe an administrator's manual action on an instance, by entry kind."""
 
 
 def _who(entry: HistoryEntry, names: NamesThen) -> str:
@@ -227,5 +239,5 @@ def _who(entry: HistoryEntry, names: NamesThen) -> str:
     return names.at(entry.actor, entry.at) or entry.actor
 
 
-def _capacity(entry: HistoryEntry, known: _Known) -> str:
-    return "" if entry.actor == SYSTEM.id else known.capacities[entry.capacity]
+def _capacity(entry: HistoryEntry, lookups: _Known) -> str:
+    return "" if entry.actor == SYSTEM.id else lookups.capacities[entry.capacity]

@@ -1,4 +1,4 @@
-"""Work that nobody has to do: those who would do it begin what a diagram leaves to choice, or say that it is done."""
+"""The view with which users start the optional work of an ad-hoc sub-process, or mark it as done."""
 
 from __future__ import annotations
 
@@ -20,41 +20,45 @@ from workflows.plans.process.action_preview import own_ended
 @blueprint.post("/processes/runs/<instance_id>/choose")
 @signed_in
 def choose(instance_id: str) -> Response:
-    """Begin one piece of optional work, or say that all of it is done where no piece is named.
+    """Start one optional step or, if the form names no step, mark all optional work as done.
 
-    The form names the line of history that it was made after: it counts once. Tasks that would end are shown first.
+    The form names the audit entry that was the latest when it was rendered, so a repeated submission counts once. The
+    user first sees which tasks would end.
     """
     if not may("activate", current_user.actor.groups) and not _has_a_part(instance_id):
         abort(403)
-    ad_hoc, element, seen = (request.form.get(name, "") for name in ("ad_hoc", "element", "seen"))
-    key = key_of(instance_id, ad_hoc, element, seen)
-    back = url_for("tasks.inbox", tab=TaskList.TO_DO.value)
+    ad_hoc, element, seen_entry = (request.form.get(name, "") for name in ("ad_hoc", "element", "seen"))
+    key = key_of(instance_id, ad_hoc, element, seen_entry)
+    back_url = url_for("tasks.inbox", tab=TaskList.TO_DO.value)
     if opens("processes.instance") and not request.form.get("inbox"):
-        back = url_for("processes.instance", instance_id=instance_id)
+        back_url = url_for("processes.instance", instance_id=instance_id)
 
-    def act(uow: UnitOfWork) -> None:
+    def apply_choice(uow: UnitOfWork) -> None:
         if element:
             uow.optional_work.activate(instance_id, ad_hoc, [element], idempotency_key=key)
         else:
             uow.optional_work.conclude(instance_id, ad_hoc, idempotency_key=key)
 
-    question = Question(str(_("End this part, and withdraw its open tasks?")), str(_("End this part")), back)
+    question = Question(str(_("End this part, and withdraw its open tasks?")), str(_("End this part")), back_url)
     try:
-        transact_with_what_follows(act, further=own_ended, question=question)
+        transact_with_what_follows(apply_choice, further=own_ended, question=question)
     except (InstanceNotActive, InvalidArgument, StateConflict):
         flash(_("Nothing was started: this work can no longer be chosen."), "late")
     else:
-        begun = _("Started. Your choice is recorded in the history.")
-        flash(begun if element else _("Marked as done and recorded in the history."), "done")
-    return redirect(back, code=303)
+        started_message = _("Started. Your choice is recorded in the history.")
+        flash(started_message if element else _("Marked as done and recorded in the history."), "done")
+    return redirect(back_url, code=303)
 
 
 def _has_a_part(instance_id: str) -> bool:
-    """Tell whether optional work of a run is for the present position; others do not learn that there is such a run."""
+    """Return whether the user's current position may choose optional work in an instance.
+
+    An unknown instance also gives False, so that other users cannot learn which instances exist.
+    """
     with reading() as read:
         try:
-            run = read.instances.get(instance_id)
+            instance = read.instances.get(instance_id)
         except InstanceNotFound:
             return False
-        process = read.deployments.process(run.definition_id)
-    return may_choose(current_user.actor.groups, process, process.id, run.variables)
+        process = read.deployments.process(instance.definition_id)
+    return may_choose(current_user.actor.groups, process, process.id, instance.variables)

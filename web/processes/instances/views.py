@@ -1,4 +1,7 @@
-"""One run: where it stands, what it knows, what has happened; administrators pause or end it, auditors read."""
+"""The page of an instance, with its state, data and history.
+
+Administrators can pause or end the instance. Auditors can only read the page.
+"""
 
 from __future__ import annotations
 
@@ -62,14 +65,14 @@ _LAST_ENTRY: Final = 2**31 - 1  # the largest number that the column holds
 
 @dataclass(frozen=True, slots=True)
 class RunPage:
-    """Everything that the page of a run shows."""
+    """Everything that the page of an instance shows."""
 
     instance: Instance
     subject: Subject | None
     process_name: str
     started_by: str
     parent: Instance | None
-    children: Sequence[tuple[RunLine, str]]  # with the name of its process
+    children: Sequence[tuple[RunLine, str]]  # Each child instance with the name of its process.
     steps: Sequence[Step]
     step_names: Mapping[str, str]
     tokens: Sequence[Mapping[str, object]]
@@ -83,47 +86,47 @@ class RunPage:
     ]  # with who has it, and working days to or since its due date
     jobs: Sequence[Job]
     incidents: Sequence[Incident]
-    choices: Sequence[AdHocChoice]  # ad-hoc sub-processes, with what somebody may begin in them
-    seen: str  # the latest line of history when the page was made
+    choices: Sequence[AdHocChoice]  # The ad-hoc sub-processes, with the steps that can be started.
+    seen: str  # The latest audit entry when the page was rendered.
     history: RunHistory
     job_kinds: Mapping[str, LazyString]
     job_states: Mapping[str, LazyString]
 
     @property
     def is_running(self) -> bool:
-        """Tell whether it goes on."""
+        """Whether the instance is active."""
         return self.instance.state is InstanceState.ACTIVE
 
     @property
     def is_paused(self) -> bool:
-        """Tell whether somebody has paused it."""
+        """Whether the instance is suspended."""
         return self.instance.state is InstanceState.SUSPENDED
 
 
 @dataclass(frozen=True, slots=True)
 class Act:
-    """What an administrator may do with a run, and the words for having done it."""
+    """An administrator's action on an instance, with its success message."""
 
     do: Callable[[UnitOfWork, str, str], object]
-    kind: str  # of its line of history
+    kind: str  # The kind of audit entry that the action writes.
     done: LazyString
     needs_reason: bool = True
 
 
 ACTS: Final[dict[str, Act]] = {
     "suspend": Act(
-        lambda uow, run, reason: uow.instances.suspend(run, reason=reason),
+        lambda uow, instance_id, reason: uow.instances.suspend(instance_id, reason=reason),
         "instance_suspended",
         _l("Paused: nobody can finish a step, and no time limit takes effect, until you resume it."),
     ),
     "resume": Act(
-        lambda uow, run, _reason: uow.instances.resume(run),
+        lambda uow, instance_id, _reason: uow.instances.resume(instance_id),
         "instance_resumed",
         _l("Resumed. Anything that fell due during the pause is processed now."),
         needs_reason=False,
     ),
     "cancel": Act(
-        lambda uow, run, reason: uow.instances.cancel(run, reason=reason),
+        lambda uow, instance_id, reason: uow.instances.cancel(instance_id, reason=reason),
         "instance_cancelled",
         _l("Ended permanently. What was done is kept in the history."),
     ),
@@ -133,7 +136,7 @@ ACTS: Final[dict[str, Act]] = {
 @blueprint.get("/processes/runs/<instance_id>")
 @oversees
 def instance(instance_id: str) -> str:
-    """Show one run."""
+    """Show the page of an instance."""
     with reading() as read:
         return _render(read, instance_id)
 
@@ -144,53 +147,53 @@ def download_data(instance_id: str) -> Response:
     """Send an instance's complete variables, or with `entry` the complete details of one history entry."""
     number = int_cursor("entry", strict=True)
     with reading() as read:
-        found = read.instances.get(instance_id)
-        values = found.variables
+        process_instance = read.instances.get(instance_id)
+        values = process_instance.variables
         if number is not None:
             entries = read.history.of_instance(instance_id, limit=1, after=min(number, _LAST_ENTRY) - 1)
-            entry = next((one for one in entries if one.seq == number), None) or abort(404)
+            entry = next((candidate for candidate in entries if candidate.seq == number), None) or abort(404)
             values = entry.details
-    content = write_variables(masked_variables(found.process_id, values))
-    return download(content, f"instance-{found.id}.json", "application/json")
+    content = write_variables(masked_variables(process_instance.process_id, values))
+    return download(content, f"instance-{process_instance.id}.json", "application/json")
 
 
 @blueprint.post("/processes/runs/<instance_id>/<any(suspend, resume, cancel):act>")
 @requires_role(ADMINISTRATOR)
 def act_on_instance(instance_id: str, act: str) -> str | tuple[str, int] | Response:
-    """Pause a run, let it go on, or end it; the reason is kept in its history."""
+    """Pause, resume or end an instance, and record the reason in its history."""
     reason = request.form.get("reason", "").strip()
-    chosen = ACTS.get(act) or abort(404)
-    problem = reason_problem(reason) if chosen.needs_reason else ""
+    action = ACTS.get(act) or abort(404)
+    problem = reason_problem(reason) if action.needs_reason else ""
     if not problem:
         plan = RepairPlan(instance_id, (RepairStep(RepairAct.END),))
         with reading() as read:
-            asks = act == "cancel" and needs_second(read.session, plan)
-        if asks:
-            asked = ask_second_person(plan, reason)
-            return redirect(url_for("processes.repair_request", request_id=asked.id), code=303)
+            needs_approval = act == "cancel" and needs_second(read.session, plan)
+        if needs_approval:
+            approval_request = ask_second_person(plan, reason)
+            return redirect(url_for("processes.repair_request", request_id=approval_request.id), code=303)
         try:
             if act == "resume":
-                transact(lambda uow: chosen.do(uow, instance_id, reason))
+                transact(lambda uow: action.do(uow, instance_id, reason))
             else:
                 transact_with_what_follows(
-                    lambda uow: chosen.do(uow, instance_id, reason), question=_question(act, instance_id)
+                    lambda uow: action.do(uow, instance_id, reason), question=_question(act, instance_id)
                 )
         except InstanceNotActive:
-            said = {"reason": reason} if chosen.needs_reason else {}
-            if not was_done(instance_id, chosen.kind, **said):
+            details = {"reason": reason} if action.needs_reason else {}
+            if not was_done(instance_id, action.kind, **details):
                 raise
-        flash(str(chosen.done), "done")
+        flash(str(action.done), "done")
         return redirect(url_for("processes.instance", instance_id=instance_id), code=303)
     with reading() as read:
         return _render(read, instance_id, refused=act, reason=reason, problem=problem), 422
 
 
-def _question(act: str, instance_id: str) -> Question:
-    """Return what is asked before others lose their work, or cannot finish it."""
-    back = url_for("processes.instance", instance_id=instance_id)
-    if act == "cancel":
-        return Question(str(_("End this case permanently?")), str(_("End permanently")), back)
-    return Question(str(_("Pause this case?")), str(_("Pause")), back)
+def _question(action: str, instance_id: str) -> Question:
+    """Return the question that is asked before other users' work is cancelled or paused."""
+    back_url = url_for("processes.instance", instance_id=instance_id)
+    if action == "cancel":
+        return Question(str(_("End this case permanently?")), str(_("End permanently")), back_url)
+    return Question(str(_("Pause this case?")), str(_("Pause")), back_url)
 
 
 def _render(read: Reading, instance_id: str, *, refused: str = "", reason: str = "", problem: str = "") -> str:
@@ -202,51 +205,55 @@ def _render(read: Reading, instance_id: str, *, refused: str = "", reason: str =
 
 
 def build_page(read: Reading, instance_id: str, *, after: int, every_line: bool) -> RunPage:
-    """Return what the page of a run shows.
+    """Collect the data for the page of an instance.
 
     Raises:
-        InstanceNotFound: There is none with this id.
+        InstanceNotFound: No instance has this ID.
     """
-    found = read.instances.get(instance_id)
-    definition = read.deployments.get(found.definition_id)
-    steps = steps_of(read.deployments.xml(found.definition_id), found.process_id)
+    process_instance = read.instances.get(instance_id)
+    definition = read.deployments.get(process_instance.definition_id)
+    steps = steps_of(read.deployments.xml(process_instance.definition_id), process_instance.process_id)
     incidents = read.incidents.find(instance_id=instance_id, limit=MOST_SHOWN)
-    standing = standing_of(read, instance_id, late=stuck_elements(incidents))
-    process = read.deployments.process(found.definition_id)
+    progress = standing_of(read, instance_id, late=stuck_elements(incidents))
+    process = read.deployments.process(process_instance.definition_id)
     names = element_names(process)
-    key, words = found.business_key, words_in(read.deployments.bundle(found.definition_id))
-    lines = _lines(read, instance_id, after, every_line=every_line)
+    key, known_values = process_instance.business_key, words_in(read.deployments.bundle(process_instance.definition_id))
+    entries = _lines(read, instance_id, after, every_line=every_line)
     return RunPage(
-        instance=found,
+        instance=process_instance,
         subject=composition().panels.subjects(read, [key]).get(key) if key else None,
         process_name=translated(definition.name) or definition.key,
-        started_by=directory().names_of(read.session, [found.started_by]).get(found.started_by, ""),
-        parent=read.instances.get(found.parent_id) if found.parent_id else None,
+        started_by=directory()
+        .names_of(read.session, [process_instance.started_by])
+        .get(process_instance.started_by, ""),
+        parent=read.instances.get(process_instance.parent_id) if process_instance.parent_id else None,
         children=_parts(read, instance_id),
         steps=steps,
         step_names=names,
-        tokens=standing.marks,
+        tokens=progress.marks,
         stages=labelled_stages(process),
-        done=standing.done,
-        skipped=standing.skipped,
-        here=standing.here,
-        data=instance_data(found, words.everywhere(), partial(skipped_value, read, found)),
+        done=progress.done,
+        skipped=progress.skipped,
+        here=progress.here,
+        data=instance_data(process_instance, known_values.everywhere(), partial(skipped_value, read, process_instance)),
         tasks=_open_tasks(read, instance_id),
         jobs=read.jobs.find(instance_id=instance_id, limit=MOST_SHOWN),
         incidents=incidents,
         choices=read.optional_work.choices(instance_id),
         seen=latest_line(read, instance_id),
-        history=run_history(read, lines, names, words, process_id=found.process_id, limit=LINES_OF_PAGE),
+        history=run_history(
+            read, entries, names, known_values, process_id=process_instance.process_id, limit=LINES_OF_PAGE
+        ),
         job_kinds=JOB_KINDS,
         job_states=JOB_STATES,
     )
 
 
 def _parts(read: Reading, instance_id: str) -> list[tuple[RunLine, str]]:
-    parts = run_lines(read, read.instances.find(parent_id=instance_id, limit=MOST_SHOWN))
-    found = {part.instance.definition_id for part in parts}
-    names = {version: translated(read.deployments.get(version).name) for version in found}
-    return [(part, names[part.instance.definition_id] or part.instance.process_id) for part in parts]
+    children = run_lines(read, read.instances.find(parent_id=instance_id, limit=MOST_SHOWN))
+    definition_ids = {child.instance.definition_id for child in children}
+    names = {definition_id: translated(read.deployments.get(definition_id).name) for definition_id in definition_ids}
+    return [(child, names[child.instance.definition_id] or child.instance.process_id) for child in children]
 
 
 def _lines(read: Reading, instance_id: str, after: int, *, every_line: bool) -> list[HistoryEntry]:
@@ -256,10 +263,11 @@ def _lines(read: Reading, instance_id: str, after: int, *, every_line: bool) -> 
 
 def _open_tasks(read: Reading, instance_id: str) -> list[tuple[Task, str, int | None, dt.datetime]]:
     count_days = directory().day_counter(read.session, read.now)
-    found = read.tasks.find(TaskFilter(instance_id=instance_id), limit=MOST_SHOWN)
-    holders = holders_of(read, found)
-    came = when_they_came(read.session, found)
+    tasks = read.tasks.find(TaskFilter(instance_id=instance_id), limit=MOST_SHOWN)
+    holders = holders_of(read, tasks)
+    arrival_times = when_they_came(read.session, tasks)
     days = {
-        task.id: count_days(late_from(task.due_at, came[task.id]), unit_of(task.candidate_groups)) for task in found
+        task.id: count_days(late_from(task.due_at, arrival_times[task.id]), unit_of(task.candidate_groups))
+        for task in tasks
     }
-    return [(task, holders[task.id], days[task.id], came[task.id]) for task in found]
+    return [(task, holders[task.id], days[task.id], arrival_times[task.id]) for task in tasks]

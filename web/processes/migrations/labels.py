@@ -1,4 +1,4 @@
-"""Migrations in words: why a plan cannot go over to another version, and what can become of a time that runs."""
+"""Texts for migrations: why a plan cannot be migrated, and what happens to its steps and deadlines."""
 
 from __future__ import annotations
 
@@ -109,28 +109,31 @@ def step_lines(verdict: MigrationVerdict, old: Mapping[str, str], new: Mapping[s
             name = f"{new[change.calls[0]]}: {translated(change.name)}"
         else:
             name = (old if change.outlook is StepOutlook.LOST else new)[change.element_id]
-        words = _NEW if change.is_new else _AGAIN if change.again else "“%(step)s”"
-        lines[change.outlook].steps.append(str(words) % {"step": name})
-    resumes = StepLine("resumes", str(_RESUMES), [f"“{new[one]}”" for one in verdict.resumes_at])
-    left = StepLine("cancelled", str(_CANCELLED), [f"“{old[one]}”" for one, _to in verdict.redirected])
-    starts = StepLine("starts", str(_STARTS), [f"“{new[to]}”" for _one, to in verdict.redirected])
-    return [line for line in (left, starts, resumes, *lines.values()) if line.steps]
+        template = _NEW if change.is_new else _AGAIN if change.again else "“%(step)s”"
+        lines[change.outlook].steps.append(str(template) % {"step": name})
+    resumes = StepLine("resumes", str(_RESUMES), [f"“{new[step_id]}”" for step_id in verdict.resumes_at])
+    cancelled = StepLine(
+        "cancelled", str(_CANCELLED), [f"“{old[step_id]}”" for step_id, _target_id in verdict.redirected]
+    )
+    starts = StepLine("starts", str(_STARTS), [f"“{new[target_id]}”" for _step_id, target_id in verdict.redirected])
+    return [line for line in (cancelled, starts, resumes, *lines.values()) if line.steps]
 
 
 def reason(obstacle: Obstacle, old: Mapping[str, str], new: Mapping[str, str]) -> str:
-    """Return an obstacle in words; `old` and `new` are the names of the steps of both versions.
+    """Describe an obstacle. `old` and `new` are the step names of the two versions.
 
-    A step is called as where the plan stands now, a time as where it is chosen what becomes of it: in the new version.
+    A step has its name from the plan's current version. A deadline has its name from the new version, as in the field
+    where the user chooses how to handle it.
     """
-    standing, going = old.get(obstacle.element_id), new.get(obstacle.to)
-    step = going or standing if obstacle.code in _OF_TIMES else standing or going
+    old_name, new_name = old.get(obstacle.element_id), new.get(obstacle.to)
+    step = new_name or old_name if obstacle.code in _OF_TIMES else old_name or new_name
     return str(OBSTACLES[obstacle.code]) % {"step": step or obstacle.element_id}
 
 
 def told_times(times: Iterable[TimeMove], new: Mapping[str, str]) -> list[str]:
-    """Return what becomes of each time, one sentence each."""
-    told = []
+    """Describe what happens to each deadline, in one sentence each."""
+    sentences = []
     for time in times:
-        words = time_words(new.get(time.element_id, time.element_id), time.before, time.after)
-        told.append(str(_AT_ONCE) % {"time": words} if time.at_once and time.after != time.before else words)
-    return told
+        sentence = time_words(new.get(time.element_id, time.element_id), time.before, time.after)
+        sentences.append(str(_AT_ONCE) % {"time": sentence} if time.at_once and time.after != time.before else sentence)
+    return sentences

@@ -1,4 +1,4 @@
-"""Which values the steps of a new version need that a run does not have, and will not be asked for any more."""
+"""Finds values that a new version needs, but that an instance lacks and no later step supplies."""
 
 from __future__ import annotations
 
@@ -16,31 +16,34 @@ from workflows.processes.deploy_rules.lost_results import Given, expressions_rea
 
 
 class Lacking:
-    """What a version reads to find people, ways and due dates, where the version before did not."""
+    """Checks the variables that only the new version reads to choose assignees, paths and due dates."""
 
     def __init__(self, read: Reading, source: int, target: int) -> None:
         self._process, files = _version(read, target)
-        before = {(at, place, text) for at, _line, place, text in expressions_read(*_version(read, source))}
-        given = Given(self._process, files)
-        self._gives = given.outwards
+        old_expressions = {
+            (element_id, place, text) for element_id, _line, place, text in expressions_read(*_version(read, source))
+        }
+        supplied = Given(self._process, files)
+        self._gives = supplied.outwards
         labels = {value.name: value.label for value in words_in(read.deployments.bundle(target)).everywhere()}
-        self._labels = {name: labels.get(name, name) for name in given.everywhere}
+        self._labels = {name: labels.get(name, name) for name in supplied.everywhere}
         self._labels[OFFICE] = _("Office that owns the case")
         self._names = element_names(self._process)
         flows = self._process.flows
         self._needs = [
-            (flows[at].source if at in flows else at, name)
-            for at, _line, place, text in expressions_read(self._process, files)
-            if not place.startswith("output") and ((at, place, text) not in before or place == "called decision")
+            (flows[element_id].source if element_id in flows else element_id, name)
+            for element_id, _line, place, text in expressions_read(self._process, files)
+            if not place.startswith("output")
+            and ((element_id, place, text) not in old_expressions or place == "called decision")
             for name in sorted(names_read(text) & self._labels.keys())
         ]
 
     def of(self, read: Reading, verdict: MigrationVerdict) -> list[str]:
-        """Return in words what a run that can go over would lack."""
+        """Describe the values that an instance would lack, if it can be migrated."""
         if not (self._needs and verdict.moves):
             return []
         ahead = _ahead(self._process, (place for _step, place in verdict.steps))
-        coming = {name for step in ahead for name in self._gives[step]}
+        supplied_later = {name for step in ahead for name in self._gives[step]}
         variables = read.instances.variables(verdict.instance_id)
         return [
             _(
@@ -50,11 +53,11 @@ class Lacking:
                 name=self._labels[name],
             )
             for step, name in dict.fromkeys(self._needs)
-            if step in ahead and name not in coming and variables.get(name) is None
+            if step in ahead and name not in supplied_later and variables.get(name) is None
         ]
 
     def promise(self, verdict: MigrationVerdict) -> MigrationPromise:
-        """Return what a preview promises, including the needed values that steps ahead of the case supply."""
+        """Return the preview's promise, including the needed values that the case's later steps supply."""
         if not self._needs:
             return verdict.promise
         ahead = _ahead(self._process, (place for _step, place in verdict.steps))
@@ -69,18 +72,18 @@ def _version(read: Reading, definition_id: int) -> tuple[Process, dict[str, byte
 
 
 def _ahead(process: Process, places: Iterable[str]) -> set[str]:
-    """Return the steps to which a run may still come from some places, these included."""
-    found, waiting = set[str](), [(place, True) for place in places]
+    """Return the steps that an instance can still reach from `places`, including those places."""
+    reachable, pending = set[str](), [(place, True) for place in places]
     entered = set[str]()
-    while waiting:
-        name, from_its_start = waiting.pop()
+    while pending:
+        name, is_entering = pending.pop()
         element = process.elements.get(name)
-        if element is None or name in (entered if from_its_start else found):
+        if element is None or name in (entered if is_entering else reachable):
             continue
-        found.add(name)
-        if from_its_start:
+        reachable.add(name)
+        if is_entering:
             entered.add(name)
-            waiting += [(inner, True) for inner in process.children.get(name, ())]
-        waiting += [(process.flows[way].target, True) for way in element.outgoing]
-        waiting += [*((event, True) for event in element.boundary), (element.scope, False)]
-    return found
+            pending += [(inner, True) for inner in process.children.get(name, ())]
+        pending += [(process.flows[flow_id].target, True) for flow_id in element.outgoing]
+        pending += [*((event, True) for event in element.boundary), (element.scope, False)]
+    return reachable

@@ -1,4 +1,4 @@
-"""What migrating to a draft would do to each running plan, checked one page at a time."""
+"""Previews the migration of each running plan to a draft, one batch of plans per request."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from web.processes.text.instance_rows import RunLine, run_lines
 from workflows.organization.roles import ADMINISTRATOR
 
 AT_ONCE: Final = 25
-"""Plans that one request tries out; the page asks on by itself until all are."""
+"""The number of plans that one request checks. The page requests more until all are checked."""
 _GOING: Final = (InstanceState.ACTIVE, InstanceState.SUSPENDED)
 
 
@@ -34,62 +34,66 @@ class HeldBack:
 
 @dataclass(frozen=True, slots=True)
 class Stretch:
-    """What has been found so far, and the plans that the last stretch has found."""
+    """The totals of the preview so far, and the affected plans of the latest batch."""
 
     total: int
     tried: int
-    count: int  # of those that could not go over, from the first stretch on
+    count: int  # The number of plans that could not be migrated, in all batches so far.
     plans: Sequence[HeldBack]
-    next: str  # the address of the next stretch; empty when all are tried out
+    next: str  # The URL of the next batch, or empty when all plans are checked.
 
 
 @blueprint.get("/processes/drafts/<int:draft_id>/held-back")
 @requires_role(ADMINISTRATOR)
 def held_back(draft_id: int) -> str:
-    """Tell which running plans could not go over to a draft; nothing of them is changed."""
+    """Show which running plans could not be migrated to a draft, without changing them."""
     with reading() as read:
         draft = read.drafts.get(draft_id)
         return render_template("processes/held_back.html", draft=draft, stretch=_stretch(read, draft))
 
 
 def _stretch(read: Reading, draft: Draft) -> Stretch:
-    """Try out the next plans; the address says where the one before has ended, and what was found until then."""
+    """Check the next plans. The URL holds the position and totals of the previous batch."""
     migrations = read.drafts.migrations(draft.id)
     lists = [(migration, state) for migration in migrations for state in _GOING]
-    place, last = max(0, request.args.get("list", 0, type=int)), request.args.get("after")
+    list_index, last_id = max(0, request.args.get("list", 0, type=int)), request.args.get("after")
     tried, count = (max(0, request.args.get(name, 0, type=int)) for name in ("tried", "found"))
-    found: list[HeldBack] = []
-    room = AT_ONCE
-    while place < len(lists) and room:
-        migration, state = lists[place]
-        runs = read.instances.find(process_id=migration.process.id, state=state, limit=room, after=last)
-        verdicts = [(run, migration.try_out(run)) for run in runs]
+    affected_plans: list[HeldBack] = []
+    remaining = AT_ONCE
+    while list_index < len(lists) and remaining:
+        migration, state = lists[list_index]
+        instances = read.instances.find(process_id=migration.process.id, state=state, limit=remaining, after=last_id)
+        verdicts = [(instance, migration.try_out(instance)) for instance in instances]
         names = element_names(migration.process)
-        found += _told(
+        affected_plans += _told(
             read,
-            [(run, one) for run, one in verdicts if one.obstacles or one.changes or one.resumes_at or one.redirected],
+            [
+                (instance, verdict)
+                for instance, verdict in verdicts
+                if verdict.obstacles or verdict.changes or verdict.resumes_at or verdict.redirected
+            ],
             names,
         )
-        tried += len(runs)
-        is_full = len(runs) == room
-        place, last = (place, runs[-1].id) if is_full else (place + 1, None)
-        room -= len(runs)
-    count += sum(bool(one.reasons) for one in found)
-    goes_on: dict[str, Any] = {"list": place, "after": last, "tried": tried, "found": count}
+        tried += len(instances)
+        is_full = len(instances) == remaining
+        list_index, last_id = (list_index, instances[-1].id) if is_full else (list_index + 1, None)
+        remaining -= len(instances)
+    count += sum(bool(plan.reasons) for plan in affected_plans)
+    next_arguments: dict[str, Any] = {"list": list_index, "after": last_id, "tried": tried, "found": count}
     return Stretch(
-        total=max(tried, sum(sum(under_way(read, one.process.id).values()) for one in migrations)),
+        total=max(tried, sum(sum(under_way(read, migration.process.id).values()) for migration in migrations)),
         tried=tried,
         count=count,
-        plans=found,
-        next=url_for("processes.held_back", draft_id=draft.id, **goes_on) if place < len(lists) else "",
+        plans=affected_plans,
+        next=url_for("processes.held_back", draft_id=draft.id, **next_arguments) if list_index < len(lists) else "",
     )
 
 
-def _told(read: Reading, tried: Sequence[tuple[Instance, MigrationVerdict]], new: dict[str, str]) -> list[HeldBack]:
-    lines = run_lines(read, [run for run, _verdict in tried])
-    found = []
-    for line, (run, verdict) in zip(lines, tried, strict=True):
-        old = element_names(read.deployments.process(run.definition_id))
-        reasons = list(dict.fromkeys(reason(each, old, new) for each in verdict.obstacles))
-        found.append(HeldBack(line, reasons, step_lines(verdict, old, new)))
-    return found
+def _told(read: Reading, verdicts: Sequence[tuple[Instance, MigrationVerdict]], new: dict[str, str]) -> list[HeldBack]:
+    rows = run_lines(read, [instance for instance, _verdict in verdicts])
+    plans = []
+    for row, (instance, verdict) in zip(rows, verdicts, strict=True):
+        old = element_names(read.deployments.process(instance.definition_id))
+        reasons = list(dict.fromkeys(reason(obstacle, old, new) for obstacle in verdict.obstacles))
+        plans.append(HeldBack(row, reasons, step_lines(verdict, old, new)))
+    return plans

@@ -1,4 +1,4 @@
-"""Plans on their way to another version: how far an act has come, what became of each plan, and taking all back."""
+"""The page of a migration batch: its progress, the result for each plan, and undoing the batch."""
 
 from __future__ import annotations
 
@@ -43,12 +43,12 @@ STATES: Final[dict[MigrationState, LazyString]] = {
 
 @dataclass(frozen=True, slots=True)
 class MovedPlan:
-    """What became of one plan; `reasons` say why it stays."""
+    """The result for one plan. `reasons` explain why it was not migrated."""
 
     run: RunLine
     state: MigrationState
     reasons: Sequence[str]
-    can_preview: bool  # it has stayed, and still runs on the old version
+    can_preview: bool  # The plan was not migrated and still runs on the old version.
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,43 +61,43 @@ class MovedPage:
     asked_by: str
     counts: Mapping[MigrationState, int]
     plans: Sequence[MovedPlan]
-    state: str  # of the plans that are listed; empty for all
+    state: str  # The state by which the plans are filtered, or empty for all.
     pagination: CursorPage
     others: Sequence[MigrationBatch]
 
     @property
     def total(self) -> int:
-        """How many plans it is about."""
+        """The number of plans in the batch."""
         return sum(self.counts.values())
 
     @property
     def done(self) -> int:
-        """How many have had their turn."""
+        """The number of plans that have been processed."""
         return self.total - self.counts.get(MigrationState.WAITING, 0)
 
     @property
     def staying(self) -> int:
-        """How many were left as they were."""
+        """The number of plans that were left unchanged."""
         return self.counts.get(MigrationState.STAYS, 0)
 
     @property
     def can_go_back(self) -> bool:
-        """Tell whether there is something that can be taken back in one act."""
+        """Whether the batch has migrations that can be undone together."""
         return self.batch.undoes is None and bool(self.counts.get(MigrationState.MOVED))
 
 
 @blueprint.get("/processes/<int:definition_id>/moved")
 @requires_role(ADMINISTRATOR)
 def moved(definition_id: int) -> str:
-    """Show what has become of the plans that were moved away from a version: by the latest act, or a chosen one."""
+    """Show the results of the latest, or a chosen, migration batch from a version."""
     state = request.args.get("state", "")
     if state and state not in set(MigrationState):
         abort(404)
     with reading() as read:
         source = read.deployments.get(definition_id)
         batches = read.migration_batches.find(definition_id)
-        chosen = request.args.get("batch", type=int)
-        batch = next((one for one in batches if chosen in (None, one.id)), None)
+        batch_id = request.args.get("batch", type=int)
+        batch = next((candidate for candidate in batches if batch_id in (None, candidate.id)), None)
         page = _page(read, source, batch, batches, state) if batch is not None else None
         return render_template("processes/moved.html", page=page, source=source, states=STATES)
 
@@ -105,10 +105,10 @@ def moved(definition_id: int) -> str:
 @blueprint.post("/processes/<int:definition_id>/moved/back")
 @requires_role(ADMINISTRATOR)
 def move_back(definition_id: int) -> Response:
-    """Take back all moves of an act, except of plans that have moved on since."""
+    """Undo the migrations of a batch, except for plans that have advanced since."""
     batch = request.form.get("batch", 0, type=int)
     with reading() as read:
-        read.deployments.get(definition_id)  # told alike wherever there is none
+        read.deployments.get(definition_id)  # An unknown version gives the same error as on other pages.
     try:
         transact(lambda uow: uow.migration_batches.undo(batch))
         flash(_("All cases that have not moved on since go back to the previous version."), "done")
@@ -120,13 +120,13 @@ def move_back(definition_id: int) -> Response:
 def _page(
     read: Reading, source: ProcessDefinition, batch: MigrationBatch, batches: Sequence[MigrationBatch], state: str
 ) -> MovedPage:
-    found = read.migration_batches.items(
+    batch_items = read.migration_batches.items(
         batch.id,
         state=MigrationState(state) if state else None,
         limit=ITEMS_OF_PAGE + 1,
         after=request.args.get("after"),
     )
-    shown, pagination = cursor_page("after", found, ITEMS_OF_PAGE, lambda item: item.instance_id)
+    page_items, pagination = cursor_page("after", batch_items, ITEMS_OF_PAGE, lambda item: item.instance_id)
     target = read.deployments.get(batch.target)
     names = directory().names_of(read.session, [batch.asked_by])
     return MovedPage(
@@ -135,10 +135,10 @@ def _page(
         target=target,
         asked_by=names.get(batch.asked_by, batch.asked_by),
         counts=read.migration_batches.count(batch.id),
-        plans=_plans(read, shown, source, target),
+        plans=_plans(read, page_items, source, target),
         state=state,
         pagination=pagination,
-        others=[one for one in batches if one.id != batch.id],
+        others=[other for other in batches if other.id != batch.id],
     )
 
 
@@ -146,16 +146,16 @@ def _plans(
     read: Reading, items: Sequence[MigrationItem], source: ProcessDefinition, target: ProcessDefinition
 ) -> list[MovedPlan]:
     old, new = (element_names(read.deployments.process(version.id)) for version in (source, target))
-    runs = run_lines(read, [read.instances.get(item.instance_id) for item in items])
+    rows = run_lines(read, [read.instances.get(item.instance_id) for item in items])
     return [
-        MovedPlan(run, item.state, list(dict.fromkeys(_reasons(item, old, new))), _can_preview(item, run, source))
-        for run, item in zip(runs, items, strict=True)
+        MovedPlan(row, item.state, list(dict.fromkeys(_reasons(item, old, new))), _can_preview(item, row, source))
+        for row, item in zip(rows, items, strict=True)
     ]
 
 
-def _can_preview(item: MigrationItem, run: RunLine, source: ProcessDefinition) -> bool:
-    is_under_way = run.instance.state in (InstanceState.ACTIVE, InstanceState.SUSPENDED)
-    return item.state is MigrationState.STAYS and is_under_way and run.instance.definition_id == source.id
+def _can_preview(item: MigrationItem, row: RunLine, source: ProcessDefinition) -> bool:
+    is_under_way = row.instance.state in (InstanceState.ACTIVE, InstanceState.SUSPENDED)
+    return item.state is MigrationState.STAYS and is_under_way and row.instance.definition_id == source.id
 
 
 def _reasons(item: MigrationItem, old: Mapping[str, str], new: Mapping[str, str]) -> Iterator[str]:

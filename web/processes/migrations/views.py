@@ -1,4 +1,7 @@
-"""Running plans go on by another version: places are picked, times decided, each is tried out, then they may go."""
+"""The pages that migrate running plans to another version.
+
+The administrator maps steps, chooses how to handle deadlines, sees a preview for each plan and then confirms.
+"""
 
 from __future__ import annotations
 
@@ -53,7 +56,7 @@ _GOING: Final = (InstanceState.ACTIVE, InstanceState.SUSPENDED)
 
 @dataclass(frozen=True, slots=True)
 class Pick:
-    """A step of the old version, or a time of the new one, for which something is to be chosen."""
+    """A field that chooses the target of an old step, or the handling of a deadline in the new version."""
 
     field: str
     name: str
@@ -62,21 +65,21 @@ class Pick:
 
     @property
     def stays_put(self) -> bool:
-        """Tell whether a step goes to the one of the same name, so that there is nothing to think about."""
+        """Whether the step is mapped to a step of the same name, and so needs no attention."""
         return self.options.get(self.chosen) == self.name
 
 
 @dataclass(frozen=True, slots=True)
 class Verdict:
-    """What becomes of one running plan, in words."""
+    """Describes what the migration would do to one running plan."""
 
     run: RunLine
     moves: bool
     reasons: Sequence[str] = ()
     times: Sequence[str] = ()
     steps: Sequence[StepLine] = ()
-    asks: bool = False  # nothing is in its way but questions that are not answered yet
-    lacks: Sequence[str] = ()  # values that steps of the new version need
+    asks: bool = False  # Only unanswered questions prevent the migration.
+    lacks: Sequence[str] = ()  # The missing values that steps of the new version need.
     promise: str = ""  # what this preview says, which the confirmation sends back
 
 
@@ -90,25 +93,25 @@ class MigrationPage:
     places: Sequence[Pick] = ()
     times: Sequence[Pick] = ()
     verdicts: Sequence[Verdict] = ()
-    rest: int = 0  # plans of this version that are not shown
-    seen: int = 0  # the latest act: a form that is sent again still names it
+    rest: int = 0  # The number of plans on this version that are not shown.
+    seen: int = 0  # The ID of the latest batch. A resubmitted form has the same ID, so it counts once.
     suggested: Sequence[tuple[str, str]] = ()  # the preselected fields, which the confirmation must send too
 
     @property
     def moving(self) -> int:
-        """How many can go over."""
+        """The number of plans that can be migrated."""
         return sum(verdict.moves for verdict in self.verdicts)
 
     @property
     def asking(self) -> int:
-        """How many wait for an answer."""
+        """The number of plans that wait for the administrator's choice."""
         return sum(verdict.asks for verdict in self.verdicts)
 
 
 @blueprint.get("/processes/<int:definition_id>/migrate")
 @requires_role(ADMINISTRATOR)
 def migration(definition_id: int) -> str:
-    """Choose where the running plans of a version go, and see for each whether it can."""
+    """Show the migration choices for a version, and whether each running plan can be migrated."""
     with reading() as read:
         page = _build(read, read.deployments.get(definition_id), request.args)
         return render_template("processes/migration.html", page=page, sent=_sent(request.args), problem="", reason="")
@@ -117,24 +120,42 @@ def migration(definition_id: int) -> str:
 @blueprint.post("/processes/<int:definition_id>/migrate")
 @requires_role(ADMINISTRATOR)
 def migrate(definition_id: int) -> Response | tuple[str, int]:
-    """Let the chosen plans go over, however many they are: a worker moves one after another."""
-    runs, shown, rest = request.form.getlist("run"), request.form.getlist("shown"), bool(request.form.get("rest"))
-    why = request.form.get("reason", "").strip()
+    """Queue any number of chosen plans for migration. A worker migrates them one by one."""
+    chosen_ids, shown_ids, includes_rest = (
+        request.form.getlist("run"),
+        request.form.getlist("shown"),
+        bool(request.form.get("rest")),
+    )
+    justification = request.form.get("reason", "").strip()
     with reading() as read:
         source = read.deployments.get(definition_id)
         target = _target(read, source, request.form)
-        problem = _problem(target, why, is_any=rest or bool(runs))
+        problem = _problem(target, justification, is_any=includes_rest or bool(chosen_ids))
         if target is None or problem:
             page = _build(read, source, request.form)
-            sent = _sent(request.form)
-            return render_template("processes/migration.html", page=page, sent=sent, problem=problem, reason=why), 422
+            choices = _sent(request.form)
+            return render_template(
+                "processes/migration.html", page=page, sent=choices, problem=problem, reason=justification
+            ), 422
         plan = _plan(read, source, target, request.form)
-        promises = _promises(read, plan, runs, request.form)
-    key = key_of("migrate", current_user.person_id, plan.id, sorted(runs), rest, why, request.form.get("seen", ""))
-    chosen: dict[str, Any] = {"without": set(shown) - set(runs)} if rest else {"only": runs}
-    chosen["promises"] = promises
+        promises = _promises(read, plan, chosen_ids, request.form)
+    key = key_of(
+        "migrate",
+        current_user.person_id,
+        plan.id,
+        sorted(chosen_ids),
+        includes_rest,
+        justification,
+        request.form.get("seen", ""),
+    )
+    batch_options: dict[str, Any] = (
+        {"without": set(shown_ids) - set(chosen_ids)} if includes_rest else {"only": chosen_ids}
+    )
+    batch_options["promises"] = promises
     try:
-        transact(lambda uow: uow.migration_batches.begin(plan, **chosen, reason=why, idempotency_key=key))
+        transact(
+            lambda uow: uow.migration_batches.begin(plan, **batch_options, reason=justification, idempotency_key=key)
+        )
     except (InstanceNotFound, StateConflict):
         flash(_("None of these cases runs on this version any more: nothing was changed."), "due")
     return redirect(url_for("processes.moved", definition_id=definition_id), code=303)
@@ -143,7 +164,7 @@ def migrate(definition_id: int) -> Response | tuple[str, int]:
 @blueprint.post("/processes/runs/<instance_id>/undo-migration")
 @requires_role(ADMINISTRATOR)
 def undo_migration(instance_id: str) -> Response:
-    """Bring a plan back to the version before, while it has not moved on."""
+    """Return a plan to its previous version, unless it has advanced since the migration."""
     try:
         transact(lambda uow: uow.migrations.undo(instance_id))
         flash(_("The case is back in the previous version, with all its dates."), "done")
@@ -155,86 +176,86 @@ def undo_migration(instance_id: str) -> Response:
 
 
 def _problem(target: ProcessDefinition | None, why: str, *, is_any: bool) -> str:
-    """Return what is wrong with what was sent; empty when nothing is."""
-    found = {
+    """Return the first error in the submitted form, or an empty string."""
+    checks = {
         _("Choose a different target version."): target is None,
         _("Choose at least one case that can be migrated."): not is_any,
     }
-    return next((str(words) for words, is_so in found.items() if is_so), reason_problem(why))
+    return next((str(message) for message, has_failed in checks.items() if has_failed), reason_problem(why))
 
 
 # -- the plan -------------------------------------------------------------------------------------------------------
 
 
-def _target(read: Reading, source: ProcessDefinition, sent: MultiDict[str, str]) -> ProcessDefinition | None:
-    """Return the version that was chosen, else the newest; None where that is the same."""
-    chosen = sent.get("to", type=int)
-    found = read.deployments.latest(source.key) if chosen is None else read.deployments.get(chosen)
-    if found.key != source.key:
+def _target(read: Reading, source: ProcessDefinition, form: MultiDict[str, str]) -> ProcessDefinition | None:
+    """Return the chosen version, by default the newest, or None if that is the source version."""
+    target_id = form.get("to", type=int)
+    target = read.deployments.latest(source.key) if target_id is None else read.deployments.get(target_id)
+    if target.key != source.key:
         abort(404)
-    return None if found.id == source.id else found
+    return None if target.id == source.id else target
 
 
 def _plan(
-    read: Reading, source: ProcessDefinition, target: ProcessDefinition, sent: MultiDict[str, str]
+    read: Reading, source: ProcessDefinition, target: ProcessDefinition, form: MultiDict[str, str]
 ) -> MigrationPlan:
-    """Return the plan as it is proposed, with what was picked and decided on the page."""
+    """Return the proposed migration plan with the user's choices applied."""
     old, new = read.deployments.process(source.id), read.deployments.process(target.id)
     places = {
         name.removeprefix(_PLACE): value or None
-        for name, value in sent.items()
+        for name, value in form.items()
         if name.removeprefix(_PLACE) in old.elements and name.startswith(_PLACE) and value in {"", *new.elements}
     }
     times = {
         name.removeprefix(_TIME): TimeChoice(value)
-        for name, value in sent.items()
+        for name, value in form.items()
         if name.startswith(_TIME) and name.removeprefix(_TIME) in new.elements and value in set(TimeChoice)
     }
     return read.migrations.propose(source.id, target.id).edited(places, times)
 
 
 def _promises(
-    read: Reading, plan: MigrationPlan, runs: Iterable[str], sent: MultiDict[str, str]
+    read: Reading, plan: MigrationPlan, instance_ids: Iterable[str], form: MultiDict[str, str]
 ) -> dict[str, MigrationPromise]:
-    """Return what the page promised for each chosen case. For a form without promises, the present preview counts."""
+    """Return the previewed result of each chosen case. If the form has none, use a fresh preview."""
     promises = {}
-    for run in runs:
-        if text := sent.get(f"{_PROMISE}{run}"):
+    for instance_id in instance_ids:
+        if text := form.get(f"{_PROMISE}{instance_id}"):
             try:
-                promises[run] = MigrationPromise.from_text(text)
+                promises[instance_id] = MigrationPromise.from_text(text)
             except InvalidArgument:
                 abort(400)
             continue
         with suppress(InstanceNotFound):
-            verdict = read.migrations.try_out(plan, run)
+            verdict = read.migrations.try_out(plan, instance_id)
             if verdict.moves:
-                promises[run] = verdict.promise
+                promises[instance_id] = verdict.promise
     return promises
 
 
-def _sent(sent: MultiDict[str, str]) -> list[tuple[str, str]]:
-    """Return what was chosen, to be sent along."""
-    return [(name, value) for name, value in sent.items() if name in ("to", "only") or name.startswith((_PLACE, _TIME))]
+def _sent(form: MultiDict[str, str]) -> list[tuple[str, str]]:
+    """Return the user's choices, which the next form must submit again."""
+    return [(name, value) for name, value in form.items() if name in ("to", "only") or name.startswith((_PLACE, _TIME))]
 
 
 # -- the page -------------------------------------------------------------------------------------------------------
 
 
-def _build(read: Reading, source: ProcessDefinition, sent: MultiDict[str, str]) -> MigrationPage:
+def _build(read: Reading, source: ProcessDefinition, form: MultiDict[str, str]) -> MigrationPage:
     versions = read.deployments.find(process_id=source.key, limit=VERSIONS_SHOWN)
     others = [version for version in versions if version.id != source.id]
-    target = _target(read, source, sent)
+    target = _target(read, source, form)
     if target is None:
         return MigrationPage(source, None, others)
-    plan = _plan(read, source, target, sent)
-    runs = _runs(read, source, sent.get("only", ""))
-    verdicts = [read.migrations.try_out(plan, run.id) for run in runs]
-    steps = list(_asked_steps(plan, verdicts, sent))
+    plan = _plan(read, source, target, form)
+    instances = _runs(read, source, form.get("only", ""))
+    verdicts = [read.migrations.try_out(plan, instance.id) for instance in instances]
+    steps = list(_asked_steps(plan, verdicts, form))
     following = read.migrations.successors(source.id, target.id)
     destinations = read.migrations.suggested_destinations(plan, verdicts)
-    if suggested := {one: to for one, to in destinations.items() if f"{_PLACE}{one}" not in sent}:
+    if suggested := {step: destination for step, destination in destinations.items() if f"{_PLACE}{step}" not in form}:
         plan = plan.edited(suggested)
-        verdicts = [read.migrations.try_out(plan, run.id) for run in runs]
+        verdicts = [read.migrations.try_out(plan, instance.id) for instance in instances]
     old, new = read.deployments.process(source.id), read.deployments.process(target.id)
     same = read.migrations.propose(source.id, target.id).elements
     return MigrationPage(
@@ -242,30 +263,30 @@ def _build(read: Reading, source: ProcessDefinition, sent: MultiDict[str, str]) 
         target,
         others,
         _places((old, new), plan, steps, same=same, following=following),
-        _times(new, plan, verdicts, sent),
+        _times(new, plan, verdicts, form),
         _told(
             read,
-            runs,
+            instances,
             verdicts,
             (element_names(old), element_names(new)),
-            sent,
+            form,
             lacking=Lacking(read, source.id, target.id),
         ),
-        rest=max(0, under_way(read, source.key).get(source.id, 0) - len(runs)),
+        rest=max(0, under_way(read, source.key).get(source.id, 0) - len(instances)),
         seen=next((batch.id for batch in read.migration_batches.find(source.id, limit=1)), 0),
-        suggested=[(f"{_PLACE}{step}", to) for step, to in suggested.items()],
+        suggested=[(f"{_PLACE}{step}", destination) for step, destination in suggested.items()],
     )
 
 
-def _runs(read: Reading, source: ProcessDefinition, only: str) -> list[Instance]:
+def _runs(read: Reading, source: ProcessDefinition, only_id: str) -> list[Instance]:
     """Return the running plans of a version, or only the one whose page has linked here."""
-    if only:
-        run = read.instances.get(only)
-        if run.process_id != source.key:
+    if only_id:
+        instance = read.instances.get(only_id)
+        if instance.process_id != source.key:
             abort(404)
-        return [run]
+        return [instance]
     pages = (read.instances.find(definition_id=source.id, state=state, limit=RUNS_SHOWN) for state in _GOING)
-    return [run for page in pages for run in page][:RUNS_SHOWN]
+    return [instance for page in pages for instance in page][:RUNS_SHOWN]
 
 
 def _places(
@@ -279,60 +300,66 @@ def _places(
     """Return the choices for these steps. Only a removed step can go to another step that both versions have."""
     old, new = versions
     names, targets, existing = picked_names(old), picked_names(new), set(same.values())
-    picks = []
-    for step in (old.elements[one] for one in dict.fromkeys(steps) if one in old.elements):
+    choices = []
+    for step in (old.elements[step_id] for step_id in dict.fromkeys(steps) if step_id in old.elements):
         chosen = plan.elements.get(step.id, "")
         offered = {
-            one.id: targets[one.id]
-            for one in new.elements.values()
-            if one.id in (chosen, same.get(step.id), following.get(step.id))
-            or (one.kind is step.kind and one.id not in existing)
-            or (one.kind is step.kind is ElementKind.USER_TASK and step.id not in same)
+            element.id: targets[element.id]
+            for element in new.elements.values()
+            if element.id in (chosen, same.get(step.id), following.get(step.id))
+            or (element.kind is step.kind and element.id not in existing)
+            or (element.kind is step.kind is ElementKind.USER_TASK and step.id not in same)
         }
         options = {"": _("nowhere: do not migrate cases at this step"), **offered}
-        picks.append(Pick(f"{_PLACE}{step.id}", names[step.id], chosen, options))
-    return picks
+        choices.append(Pick(f"{_PLACE}{step.id}", names[step.id], chosen, options))
+    return choices
 
 
-def _asked_steps(plan: MigrationPlan, verdicts: Iterable[MigrationVerdict], sent: MultiDict[str, str]) -> Iterator[str]:
+def _asked_steps(plan: MigrationPlan, verdicts: Iterable[MigrationVerdict], form: MultiDict[str, str]) -> Iterator[str]:
     """Yield the steps that already have a choice, so that a refused one can be changed, and those where plans wait."""
-    yield from (name.removeprefix(_PLACE) for name in sent if name.startswith(_PLACE))
+    yield from (name.removeprefix(_PLACE) for name in form if name.startswith(_PLACE))
     for verdict in verdicts:
         yield from (step for step, _place in verdict.steps if step in plan.elements)
-        yield from (each.element_id for each in verdict.obstacles if each.code in _UNPLACED)
+        yield from (obstacle.element_id for obstacle in verdict.obstacles if obstacle.code in _UNPLACED)
 
 
 def _times(
-    new: Process, plan: MigrationPlan, verdicts: Iterable[MigrationVerdict], sent: MultiDict[str, str]
+    new: Process, plan: MigrationPlan, verdicts: Iterable[MigrationVerdict], form: MultiDict[str, str]
 ) -> list[Pick]:
-    """Return the times that run in these plans and that the new version says otherwise; all others are kept."""
-    asked = {
-        each.to: None for verdict in verdicts for each in verdict.obstacles if each.code is ObstacleCode.TIME_UNDECIDED
+    """Return a choice for each running deadline that the new version changes. All others are kept."""
+    element_ids = {
+        obstacle.to: None
+        for verdict in verdicts
+        for obstacle in verdict.obstacles
+        if obstacle.code is ObstacleCode.TIME_UNDECIDED
     }
-    asked |= dict.fromkeys(one for one in plan.times if f"{_TIME}{one}" in sent)
+    element_ids |= dict.fromkeys(element_id for element_id in plan.times if f"{_TIME}{element_id}" in form)
     names = element_names(new)
-    options = {str(choice): words for choice, words in CHOICES.items()}
-    return [Pick(f"{_TIME}{one}", names[one], str(plan.times.get(one, "")), options) for one in asked]
+    options = {str(choice): label for choice, label in CHOICES.items()}
+    return [
+        Pick(f"{_TIME}{element_id}", names[element_id], str(plan.times.get(element_id, "")), options)
+        for element_id in element_ids
+    ]
 
 
 def _told(
     read: Reading,
-    runs: Sequence[Instance],
+    instances: Sequence[Instance],
     verdicts: Sequence[MigrationVerdict],
     names: tuple[Mapping[str, str], Mapping[str, str]],
-    sent: MultiDict[str, str],
+    form: MultiDict[str, str],
     *,
     lacking: Lacking,
 ) -> list[Verdict]:
     old, new = names
 
-    def is_question(found: Obstacle) -> bool:
-        is_unplaced = found.code is ObstacleCode.NO_PLACE and f"{_PLACE}{found.element_id}" not in sent
-        return is_unplaced or found.code is ObstacleCode.TIME_UNDECIDED
+    def is_question(obstacle: Obstacle) -> bool:
+        is_unplaced = obstacle.code is ObstacleCode.NO_PLACE and f"{_PLACE}{obstacle.element_id}" not in form
+        return is_unplaced or obstacle.code is ObstacleCode.TIME_UNDECIDED
 
     return [
         Verdict(
-            line,
+            row,
             verdict.moves,
             list(dict.fromkeys(reason(obstacle, old, new) for obstacle in verdict.obstacles)),
             told_times(verdict.times, new),
@@ -341,5 +368,5 @@ def _told(
             lacks=lacking.of(read, verdict),
             promise=lacking.promise(verdict).to_text() if verdict.moves else "",
         )
-        for line, verdict in zip(run_lines(read, runs), verdicts, strict=True)
+        for row, verdict in zip(run_lines(read, instances), verdicts, strict=True)
     ]

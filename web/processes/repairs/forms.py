@@ -1,4 +1,4 @@
-"""The form with which a run is put right: what was chosen and typed, and the repair that it says."""
+"""The form that repairs an instance, and its conversion to a repair plan."""
 
 from __future__ import annotations
 
@@ -23,61 +23,61 @@ _LARGEST_ID: Final = 2**63 - 1
 
 @dataclass(slots=True, kw_only=True)
 class TypedRun(TypedRepair):
-    """A repair of a run as it was chosen and typed."""
+    """The choices and text that an administrator entered to repair an instance."""
 
     act: RepairAct | None = None
     tokens: Sequence[str] = ()
     to: str = ""
     incident: int = 0
     times: dict[str, TimeChoice] = field(default_factory=dict)
-    usual: TimeChoice | None = None  # for every time that has no choice of its own
-    said: Mapping[str, object] = field(default_factory=dict)  # what a skipped step is taken to have said
-    basis: str = ""  # the law or rule by which a decision is left out
-    leaves_out: bool = False  # somebody decides at the step that is skipped
+    usual: TimeChoice | None = None  # The default for deadlines that have no choice of their own.
+    said: Mapping[str, object] = field(default_factory=dict)  # The answers to record for a skipped step.
+    basis: str = ""  # The law or rule that allows a decision to be skipped.
+    leaves_out: bool = False  # The skipped step is a decision step.
 
     @classmethod
     def sent(cls, form: MultiDict[str, str]) -> TypedRun:
-        """Return what a form says."""
-        typed = cls()
-        typed.take(form)
-        typed.act = RepairAct(form["act"]) if form.get("act") in set(RepairAct) else None
-        typed.entry = typed.entry if typed.act is RepairAct.SET else ""
-        typed.tokens = tuple(dict.fromkeys(form.getlist("token")))
-        typed.to = form.get("to", "")
-        typed.basis = form.get("basis", "").strip()
-        if typed.act is RepairAct.LEAVE_OUT:
-            typed.act = RepairAct.SKIP
-        typed.usual = TimeChoice(form["times"]) if form.get("times") in set(TimeChoice) else None
-        typed.incident = min(form.get("incident", 0, type=int), _LARGEST_ID)
-        typed.times = {
+        """Read a submitted form."""
+        repair = cls()
+        repair.take(form)
+        repair.act = RepairAct(form["act"]) if form.get("act") in set(RepairAct) else None
+        repair.entry = repair.entry if repair.act is RepairAct.SET else ""
+        repair.tokens = tuple(dict.fromkeys(form.getlist("token")))
+        repair.to = form.get("to", "")
+        repair.basis = form.get("basis", "").strip()
+        if repair.act is RepairAct.LEAVE_OUT:
+            repair.act = RepairAct.SKIP
+        repair.usual = TimeChoice(form["times"]) if form.get("times") in set(TimeChoice) else None
+        repair.incident = min(form.get("incident", 0, type=int), _LARGEST_ID)
+        repair.times = {
             name.removeprefix(TIME): TimeChoice(value)
             for name, value in form.items()
             if name.startswith(TIME) and value in set(TimeChoice)
         }
-        return typed
+        return repair
 
     @classmethod
-    def again(cls, request: RepairRequested, standing: Iterable[Token]) -> TypedRun:
-        """Return what somebody has asked for, to be asked for anew; `standing` are the tokens of today."""
+    def again(cls, request: RepairRequested, current_tokens: Iterable[Token]) -> TypedRun:
+        """Fill in the form from an earlier request, matching its steps to the instance's current tokens."""
         step = request.plan.steps[0]
         places = {request.places.get(token) for token in step.tokens}
-        here = tuple(token.id for token in standing if (token.element_id, *token.items) in places)
-        typed = cls(act=step.act, tokens=here, to=step.to, incident=step.incident, reason=request.reason)
+        token_ids = tuple(token.id for token in current_tokens if (token.element_id, *token.items) in places)
+        repair = cls(act=step.act, tokens=token_ids, to=step.to, incident=step.incident, reason=request.reason)
         if step.act is RepairAct.LEAVE_OUT:
-            typed.act, typed.basis = RepairAct.SKIP, step.basis
+            repair.act, repair.basis = RepairAct.SKIP, step.basis
         elif step.act is RepairAct.SKIP:
-            typed.said = step.variables
+            repair.said = step.variables
         else:
-            typed.name = next(iter(step.variables), "")
-        return typed
+            repair.name = next(iter(step.variables), "")
+        return repair
 
-    def look_at(self, standing: Iterable[Token], decided: Collection[str]) -> None:
-        """See whether a step is to be skipped at which somebody decides; `decided` are all such steps."""
-        chosen = (one.element_id for one in standing if one.id in self.tokens)
-        self.leaves_out = self.act is RepairAct.SKIP and any(one in decided for one in chosen)
+    def look_at(self, current_tokens: Iterable[Token], decided: Collection[str]) -> None:
+        """Set `leaves_out` if the repair skips one of the `decision_steps`."""
+        chosen_steps = (token.element_id for token in current_tokens if token.id in self.tokens)
+        self.leaves_out = self.act is RepairAct.SKIP and any(step in decided for step in chosen_steps)
 
     def check(self) -> None:
-        """Say what is missing, or cannot be read."""
+        """Record an error for each missing or invalid input."""
         if self.act is None:
             self.refuse("act", _("Choose an action."))
         if self.act in ENDS_SOMETHING and not self.tokens:
@@ -96,17 +96,19 @@ class TypedRun(TypedRepair):
             self.refuse("incident", _("Choose what is to be tried again."))
 
     def answer(self, asked: Mapping[str, Unsaid]) -> None:
-        """Take over what was answered for the chosen steps, `asked` by the ids of those where the run stands."""
+        """Copy the answers and errors from the forms of the skipped steps, which are keyed by step ID."""
         if self.act is not RepairAct.SKIP:
             return
-        self.errors += [EntryError(one.html_id, one.message) for unsaid in asked.values() for one in unsaid.form.errors]
-        answered = [unsaid.said for unsaid in asked.values() if unsaid.said]
+        self.errors += [
+            EntryError(error.html_id, error.message) for step_form in asked.values() for error in step_form.form.errors
+        ]
+        answered = [step_form.said for step_form in asked.values() if step_form.said]
         if len(answered) > 1:
             self.refuse("token", _("You have answered for several steps: skip them one after the other."))
         self.said = next(iter(answered), {})
 
     def plan(self, instance_id: str, revision: int | None = None) -> RepairPlan:
-        """Return the repair; only after `check` has found nothing."""
+        """Return the repair plan. Call this only after `check` has found no errors."""
         assert self.act is not None
         if self.leaves_out:
             left_out = RepairStep(RepairAct.LEAVE_OUT, tuple(self.tokens), basis=self.basis)
@@ -126,5 +128,5 @@ class TypedRun(TypedRepair):
         )
 
     def seal(self, instance_id: str) -> str:
-        """Return what names the repair whose preview somebody has seen."""
+        """Return a key that identifies the repair, to check that it is the one that was previewed."""
         return key_of(self.plan(instance_id).written())

@@ -1,4 +1,4 @@
-"""What the page of a repair shows: where the run stands, its values and times, and what has failed."""
+"""Builds the repair page from an instance's current steps, values, deadlines and incidents."""
 
 from __future__ import annotations
 
@@ -43,16 +43,16 @@ from workflows.processes.repairs import needs_second
 
 @dataclass(frozen=True, slots=True)
 class TokenLine:
-    """A place where a run stands, as one picks it."""
+    """A token of the instance, as an option that the administrator can select."""
 
     token: Token
-    name: str  # the step, and for which of several
-    more: Sequence[str]  # the part of the process in which it stands, who has the task there, since when
+    name: str  # The step and, for a multi-instance step, the item.
+    more: Sequence[str]  # The enclosing sub-process, who has the task, and since when.
 
 
 @dataclass(frozen=True, slots=True)
 class RepairPage:
-    """Everything that the page shows beside what was typed."""
+    """Everything that the page shows apart from the user's input."""
 
     instance: Instance
     title: str
@@ -68,38 +68,38 @@ class RepairPage:
     told: Told | None
     revision: int
     asks_second: bool
-    is_alone: bool  # and there is none to ask
-    decided: Sequence[str]  # the names of steps where it stands at which somebody decides
+    is_alone: bool  # No second administrator is available.
+    decided: Sequence[str]  # The names of the current steps that are decision steps.
     signers: Sequence[Signer]
 
 
-def title_of(read: Reading, found: Instance) -> str:
-    """Return what a run is called: its plan, else its process."""
-    subject = composition().panels.subjects(read, [found.business_key]) if found.business_key else {}
-    if found.business_key and found.business_key in subject:
-        return subject[found.business_key].title
-    definition = read.deployments.get(found.definition_id)
-    return found.business_key or definition.name or definition.key
+def title_of(read: Reading, instance: Instance) -> str:
+    """Return the title of an instance's plan, or else its business key or the name of its process."""
+    subjects = composition().panels.subjects(read, [instance.business_key]) if instance.business_key else {}
+    if instance.business_key and instance.business_key in subjects:
+        return subjects[instance.business_key].title
+    definition = read.deployments.get(instance.definition_id)
+    return instance.business_key or definition.name or definition.key
 
 
 def repair_page(read: Reading, instance_id: str, typed: TypedRun, verdict: RepairVerdict | None = None) -> str:
-    """Return the page of a repair as it was typed; with a verdict, also what would come of it."""
-    found = read.instances.get(instance_id)
-    process = read.deployments.process(found.definition_id)
+    """Render the repair page with the user's input and, given a verdict, the preview."""
+    instance = read.instances.get(instance_id)
+    process = read.deployments.process(instance.definition_id)
     names, tokens = picked_names(process), read.instances.tokens(instance_id)
     incidents = read.incidents.find(instance_id=instance_id, limit=MOST_SHOWN)
     tasks = read.tasks.named([token.task for token in tokens if token.task])
     page = RepairPage(
-        instance=found,
-        title=title_of(read, found),
+        instance=instance,
+        title=title_of(read, instance),
         names=names,
         places=_places(_token_lines(process, tokens, holders_of(read, list(tasks.values())), names)),
         unsaid=unsaid_in(read, instance_id, typed),
-        steps=steps_of(read.deployments.xml(found.definition_id), found.process_id),
+        steps=steps_of(read.deployments.xml(instance.definition_id), instance.process_id),
         standing=standing_of(read, instance_id, late=stuck_elements(incidents)),
         incidents=_failed(read.jobs.find(instance_id=instance_id, limit=MOST_SHOWN), incidents, tokens, names),
-        variables=described(masked_variables(found.process_id, found.variables)),
-        values=RunValues.of(read, found).lines(read, typed),
+        variables=described(masked_variables(instance.process_id, instance.variables)),
+        values=RunValues.of(read, instance).lines(read, typed),
         times=_times(typed, verdict, names),
         told=told(read, typed.plan(instance_id), verdict) if verdict is not None else None,
         revision=verdict.revision if verdict is not None else 0,
@@ -107,10 +107,10 @@ def repair_page(read: Reading, instance_id: str, typed: TypedRun, verdict: Repai
         is_alone=acts_alone(read.session, current_user.person_id),
         signers=awaited_signers(read, instance_id),
         decided=[
-            names[one] for one in sorted(deciding_steps(read, instance_id) & {token.element_id for token in tokens})
+            names[step] for step in sorted(deciding_steps(read, instance_id) & {token.element_id for token in tokens})
         ],
     )
-    seen = typed.seal(instance_id) if verdict is not None else ""
+    previewed_key = typed.seal(instance_id) if verdict is not None else ""
     return render_template(
         "processes/repair.html",
         page=page,
@@ -118,7 +118,7 @@ def repair_page(read: Reading, instance_id: str, typed: TypedRun, verdict: Repai
         acts=ACTS,
         kinds=KIND_NAMES,
         time_choices=CHOICES,
-        seen=seen,
+        seen=previewed_key,
         now=read.now,
         legal_bases=legal_bases(),
     )
@@ -127,70 +127,78 @@ def repair_page(read: Reading, instance_id: str, typed: TypedRun, verdict: Repai
 def _failed(
     jobs: Sequence[Job], incidents: Sequence[Incident], tokens: Sequence[Token], names: Mapping[str, str]
 ) -> list[tuple[Incident, str]]:
-    """Return the cases whose work can be tried again, each with the step, for which of several, and what is wrong."""
-    items = {token.id: token.items for token in tokens}
-    at = {job.id: items.get(job.token or "", ()) for job in jobs}
+    """Return the incidents that can be retried, each with a label naming its step, item and error."""
+    items_by_token = {token.id: token.items for token in tokens}
+    items_by_job = {job.id: items_by_token.get(job.token or "", ()) for job in jobs}
     return [
-        (one, f"{place_words(one.element_id or '', at.get(one.job_id, ()), names)}: {trouble_of(one)}")
-        for one in incidents
-        if one.job_id is not None
+        (
+            incident,
+            f"{place_words(incident.element_id or '', items_by_job.get(incident.job_id, ()), names)}: {trouble_of(incident)}",
+        )
+        for incident in incidents
+        if incident.job_id is not None
     ]
 
 
 def _token_lines(
     process: Process, tokens: Sequence[Token], holders: Mapping[str, str], names: Mapping[str, str]
 ) -> list[TokenLine]:
-    """Return the tokens with which something may be done; what only listens beside a step goes with it."""
-    lines = []
+    """Return the tokens that a repair can act on.
+
+    Boundary events and event sub-processes are omitted, because they follow the step that they belong to.
+    """
+    options = []
     for token in tokens:
         element = process.elements[token.element_id]
         if element.kind is ElementKind.BOUNDARY_EVENT or element.triggered_by_event:
             continue
         place = place_words(token.element_id, token.items, names)
         name = _("%(step)s (all of them)", step=place) if token.whole else place
-        more = [_("part of “%(step)s”", step=names[element.scope])] if element.scope in names else []
+        details = [_("part of “%(step)s”", step=names[element.scope])] if element.scope in names else []
         holder = holders.get(token.task or "", "")
-        more += [holder] if holder and holder not in token.items else []
-        more += [_("since %(when)s", when=date_time(token.since))] if token.since else []
-        lines.append(TokenLine(token, name, more))
-    return lines
+        details += [holder] if holder and holder not in token.items else []
+        details += [_("since %(when)s", when=date_time(token.since))] if token.since else []
+        options.append(TokenLine(token, name, details))
+    return options
 
 
-def _places(lines: Sequence[TokenLine]) -> dict[str, list[TokenLine]]:
-    found: dict[str, list[TokenLine]] = {}
-    for line in lines:
-        found.setdefault(line.token.element_id, []).append(line)
-    return found
+def _places(options: Sequence[TokenLine]) -> dict[str, list[TokenLine]]:
+    options_by_step: dict[str, list[TokenLine]] = {}
+    for option in options:
+        options_by_step.setdefault(option.token.element_id, []).append(option)
+    return options_by_step
 
 
 def unsaid_in(read: Reading, instance_id: str, typed: TypedRun, *, only_chosen: bool = False) -> dict[str, Unsaid]:
-    """Return what the steps at which a run stands would have asked."""
-    run = read.instances.get(instance_id)
-    decided = deciding_steps(read, instance_id)
+    """Return the answer forms for skipping an instance's current steps, except decision steps."""
+    instance = read.instances.get(instance_id)
+    decision_steps = deciding_steps(read, instance_id)
     tokens = [
-        one
-        for one in read.instances.tokens(instance_id)
-        if one.element_id not in decided and (not only_chosen or one.id in typed.tokens)
+        token
+        for token in read.instances.tokens(instance_id)
+        if token.element_id not in decision_steps and (not only_chosen or token.id in typed.tokens)
     ]
-    names = element_names(read.deployments.process(run.definition_id))
-    return unsaid_at(read, run, tokens, names, typed=typed.answers, known=typed.said)
+    names = element_names(read.deployments.process(instance.definition_id))
+    return unsaid_at(read, instance, tokens, names, typed=typed.answers, known=typed.said)
 
 
 def deciding_steps(read: Reading, instance_id: str) -> frozenset[str]:
-    """Return the steps of a run's version at which somebody decides."""
+    """Return the IDs of the decision steps in an instance's version."""
     process = read.deployments.process(read.instances.get(instance_id).definition_id)
     return BodiesDecide(lawful_steps).tasks(process).union(read.repairs.deciding_calls(instance_id))
 
 
 def undecided_times(verdict: RepairVerdict) -> list[str]:
-    """Return the steps of which nobody has said yet whether their time begins anew."""
-    return [one.element_id for one in verdict.obstacles if one.code is ObstacleCode.TIME_UNDECIDED]
+    """Return the steps for which the user has not yet chosen whether the deadline restarts."""
+    return [obstacle.element_id for obstacle in verdict.obstacles if obstacle.code is ObstacleCode.TIME_UNDECIDED]
 
 
-def _times(typed: TypedRun, verdict: RepairVerdict | None, names: Mapping[str, str]) -> list[Pick]:
-    """Return the times that would begin anew, each with what may become of it."""
-    asked = dict.fromkeys(typed.times)
+def _times(form: TypedRun, verdict: RepairVerdict | None, names: Mapping[str, str]) -> list[Pick]:
+    """Return a choice for each deadline that the repair would restart."""
+    steps = dict.fromkeys(form.times)
     if verdict is not None:
-        asked = dict.fromkeys([*(one for one in asked if one in names), *undecided_times(verdict)])
-    options = {str(choice): words for choice, words in CHOICES.items()}
-    return [Pick(f"{TIME}{one}", names[one], str(typed.times.get(one, "")), options) for one in asked if one in names]
+        steps = dict.fromkeys([*(step for step in steps if step in names), *undecided_times(verdict)])
+    options = {str(choice): label for choice, label in CHOICES.items()}
+    return [
+        Pick(f"{TIME}{step}", names[step], str(form.times.get(step, "")), options) for step in steps if step in names
+    ]

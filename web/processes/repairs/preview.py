@@ -1,4 +1,4 @@
-"""Describes in words what a repair would do, or has done.
+"""Describes what a repair would do, or has done.
 
 For the tasks that the repair ends, administrators learn who has them and what their body last decided. For a corrected
 value, they learn what the instance has already derived from it and keeps: assignees, due dates and paths.
@@ -56,7 +56,7 @@ MOST_SHOWN: Final = 100
 
 @dataclass(frozen=True, slots=True)
 class Told:
-    """What would come of a repair, or has: in words."""
+    """The effects of a planned or completed repair, as text."""
 
     possible: bool
     reasons: Sequence[str]
@@ -64,97 +64,104 @@ class Told:
     opened: Sequence[str]
     times: Sequence[str]
     data: Sequence[str]
-    ends: bool  # the whole plan, not just a process that works for it
-    stays: Sequence[str] = ()  # what was taken from a value that is corrected
-    unsigned: Sequence[str] = ()  # what leaves the unit without a signature
-    signers: Sequence[Signer] = ()  # whom it would pass over
-    at_stake: Sequence[str] = ()  # of the tasks that end
+    ends: bool  # The whole plan ends, not only a process that it has called.
+    stays: Sequence[str] = ()  # What was derived from a corrected value and does not change.
+    unsigned: Sequence[str] = ()  # Warnings about what the unit would submit without a signature.
+    signers: Sequence[Signer] = ()  # The signers whom the repair would bypass.
+    at_stake: Sequence[str] = ()  # Warnings about the tasks that end.
 
 
 def preview(plan: RepairPlan) -> RepairVerdict:
-    """Tell what would come of a repair; nothing is done, so the policy is asked when it is."""
+    """Calculate the effects of a repair. Permissions are checked only when the repair is applied."""
     return composition().engine.preview_repair(plan)
 
 
 def told(read: Reading, plan: RepairPlan, verdict: RepairVerdict) -> Told:
-    """Return in words what comes of a repair: for whom work ends and begins, until when, and which data change."""
-    run = read.instances.get(plan.instance_id)
-    names = element_names(read.deployments.process(run.definition_id))
-    groups = {group for one in (*verdict.ended, *verdict.opened) for group in _groups(one)}
-    who = directory().group_titles(read.session, groups) if groups else {}
-    times = {time.element_id for time in verdict.times}
+    """Describe a repair: whose work ends and begins, the due dates, and the data that changes."""
+    instance = read.instances.get(plan.instance_id)
+    names = element_names(read.deployments.process(instance.definition_id))
+    groups = {group for waiting in (*verdict.ended, *verdict.opened) for group in _groups(waiting)}
+    group_titles = directory().group_titles(read.session, groups) if groups else {}
+    timed_steps = {time.element_id for time in verdict.times}
     leaves_out = any(step.act is RepairAct.LEAVE_OUT for step in plan.steps)
-    passes_over = leaves_out or any(one.code is ObstacleCode.DECIDED_THERE for one in verdict.obstacles)
-    tasks = [read.tasks.get(one.task.id) for one in verdict.ended if one.task is not None]
-    passed = [words for task in tasks for words in undecided(read, task)] if leaves_out else []
+    bypasses_decision = leaves_out or any(obstacle.code is ObstacleCode.DECIDED_THERE for obstacle in verdict.obstacles)
+    tasks = [read.tasks.get(waiting.task.id) for waiting in verdict.ended if waiting.task is not None]
+    skipped_decisions = [message for task in tasks for message in undecided(read, task)] if leaves_out else []
     finishes = not verdict.obstacles and str(verdict.state) in {"completed", "cancelled"}
-    ends = finishes and _is_whole_plan(read, run)
-    follows = [_what_follows(run, leaves_out=leaves_out)] if finishes and not ends else []
+    ends = finishes and _is_whole_plan(read, instance)
+    follows = [_what_follows(instance, leaves_out=leaves_out)] if finishes and not ends else []
 
-    def waits(one: Waiting, due: dt.datetime | None) -> str:
+    def describe_wait(waiting: Waiting, due: dt.datetime | None) -> str:
         return " · ".join(
             [
-                waiting_words(one.kind, place_words(one.element_id, one.items, names), due),
-                *(who[group] for group in _groups(one)),
+                waiting_words(waiting.kind, place_words(waiting.element_id, waiting.items, names), due),
+                *(group_titles[group] for group in _groups(waiting)),
             ]
         )
 
     return Told(
         possible=verdict.possible,
-        reasons=list(dict.fromkeys(obstacle_words(one, names) for one in verdict.obstacles)),
-        ended=[*(waits(one, one.due_at) for one in verdict.ended), *_cancelled_inside(read, run, verdict)],
-        opened=[waits(one, None if one.element_id in times else one.due_at) for one in verdict.opened] + follows,
+        reasons=list(dict.fromkeys(obstacle_words(obstacle, names) for obstacle in verdict.obstacles)),
+        ended=[
+            *(describe_wait(waiting, waiting.due_at) for waiting in verdict.ended),
+            *_cancelled_inside(read, instance, verdict),
+        ],
+        opened=[
+            describe_wait(waiting, None if waiting.element_id in timed_steps else waiting.due_at)
+            for waiting in verdict.opened
+        ]
+        + follows,
         times=told_times(verdict.times, names),
-        data=[words for step in plan.steps for words in _data(read, run, step, verdict)],
+        data=[message for step in plan.steps for message in _data(read, instance, step, verdict)],
         ends=ends,
         stays=what_stays(read, plan),
-        unsigned=goes_unsigned(read, run, {one.element_id for one in verdict.ended}) if leaves_out else (),
-        signers=awaited_signers(read, run.id) if passes_over else (),
-        at_stake=[*passed, *taken_by(read, tasks)],
+        unsigned=goes_unsigned(read, instance, {waiting.element_id for waiting in verdict.ended}) if leaves_out else (),
+        signers=awaited_signers(read, instance.id) if bypasses_decision else (),
+        at_stake=[*skipped_decisions, *taken_by(read, tasks)],
     )
 
 
-def _what_follows(run: Instance, *, leaves_out: bool) -> str:
-    """Say what follows the end of a called process. The verdict covers only the repaired run."""
-    if leaves_out and run.process_id == RECORD_LETTER[0]:
+def _what_follows(instance: Instance, *, leaves_out: bool) -> str:
+    """Describe what follows the end of a called process. The verdict covers only the repaired instance."""
+    if leaves_out and instance.process_id == RECORD_LETTER[0]:
         return str(_("The planners get the task to announce the plan."))
     return str(_("This part is finished, and the process that started it continues."))
 
 
-def _is_whole_plan(read: Reading, run: Instance) -> bool:
-    document = find_document(read.session, run.business_key or "")
-    return run.parent_id is None or (document is not None and str(document.process_instance_id) == run.id)
+def _is_whole_plan(read: Reading, instance: Instance) -> bool:
+    document = find_document(read.session, instance.business_key or "")
+    return instance.parent_id is None or (document is not None and str(document.process_instance_id) == instance.id)
 
 
-def _cancelled_inside(read: Reading, run: Instance, verdict: RepairVerdict) -> Iterator[str]:
-    """Yield the tasks that are cancelled in the processes which a run calls, where all runs of such a step end."""
-    calls = Counter(one.element_id for one in verdict.ended if one.kind == "child")
-    children = read.instances.find(parent_id=run.id, state=InstanceState.ACTIVE, limit=MOST_SHOWN) if calls else []
-    running = Counter(one.parent_element_id for one in children)
+def _cancelled_inside(read: Reading, instance: Instance, verdict: RepairVerdict) -> Iterator[str]:
+    """Describe the tasks that are cancelled in called processes, for call steps whose children all end."""
+    calls = Counter(waiting.element_id for waiting in verdict.ended if waiting.kind == "child")
+    children = read.instances.find(parent_id=instance.id, state=InstanceState.ACTIVE, limit=MOST_SHOWN) if calls else []
+    running = Counter(child.parent_element_id for child in children)
     for child in children:
         if calls[child.parent_element_id or ""] >= running[child.parent_element_id]:
             for task in read.tasks.open_in(child.id, limit=MOST_SHOWN):
-                whose = ", ".join(directory().group_titles(read.session, task.candidate_groups).values())
-                yield " · ".join(filter(None, (_("The task “%(task)s” is cancelled", task=task.name), whose)))
+                offices = ", ".join(directory().group_titles(read.session, task.candidate_groups).values())
+                yield " · ".join(filter(None, (_("The task “%(task)s” is cancelled", task=task.name), offices)))
 
 
 def what_stays(read: Reading, plan: RepairPlan) -> list[str]:
-    """Return in words what a run has taken from the values that a repair corrects, and keeps."""
+    """Describe what the instance has derived from the values that a repair corrects, and will keep."""
     corrected = {name: new for step in plan.steps if step.act is RepairAct.SET for name, new in step.variables.items()}
     return left_as_it_is(read, read.instances.get(plan.instance_id), corrected) if corrected else []
 
 
-def _data(read: Reading, run: Instance, step: RepairStep, verdict: RepairVerdict) -> list[str]:
-    """Return which data a step of a repair changes; what a skipped step would have said in the words of its form."""
+def _data(read: Reading, instance: Instance, step: RepairStep, verdict: RepairVerdict) -> list[str]:
+    """Describe the data that a repair step changes. A skipped step's answers use the labels of its form."""
     if not step.variables:
         return []
-    values = RunValues.of(read, run)
+    values = RunValues.of(read, instance)
     if step.act is not RepairAct.SKIP:
         return values.changes(step.variables)
-    skipped = next((one.element_id for one in verdict.ended), None)
-    known = told_data(step.variables, words_in(read.deployments.bundle(run.definition_id)).asked_at(skipped))
-    rest = {one.name: step.variables[one.name] for one in known.rest}
-    return [*(f"{line.label}: {', '.join(line.texts)}" for line in known.lines), *values.changes(rest)]
+    skipped = next((waiting.element_id for waiting in verdict.ended), None)
+    answers = told_data(step.variables, words_in(read.deployments.bundle(instance.definition_id)).asked_at(skipped))
+    unlabelled = {variable.name: step.variables[variable.name] for variable in answers.rest}
+    return [*(f"{line.label}: {', '.join(line.texts)}" for line in answers.lines), *values.changes(unlabelled)]
 
 
 def _groups(waiting: Waiting) -> Sequence[str]:
@@ -162,17 +169,20 @@ def _groups(waiting: Waiting) -> Sequence[str]:
 
 
 def taken_by(read: Reading, tasks: Sequence[Task]) -> list[str]:
-    """Return in words who has taken any of these tasks."""
-    taken = [(one.name, one.assignee) for one in tasks if one.assignee]
-    names = directory().names_then(read.session, {who for _name, who in taken})
+    """Describe who has claimed any of these tasks."""
+    claims = [(task.name, task.assignee) for task in tasks if task.assignee]
+    names = directory().names_then(read.session, {assignee for _name, assignee in claims})
     return [
-        _("%(who)s has claimed “%(task)s” and may be working on it.", who=names.shown(who, read.now), task=name)
-        for name, who in dict.fromkeys(taken)
+        _("%(who)s has claimed “%(task)s” and may be working on it.", who=names.shown(assignee, read.now), task=name)
+        for name, assignee in dict.fromkeys(claims)
     ]
 
 
 def undecided(read: Reading, task: Task) -> Iterator[str]:
-    """Yield which edition lies before a task, and its body's last word; of an agenda only the plans it was against."""
+    """Describe the editions that a skipped task would have decided on, and its body's last decisions.
+
+    For an agenda of several plans, only those that the body did not consent to are listed.
+    """
     if (task.process_id, task.element_id) == RECORD_LETTER:
         ahead = bodies_ahead(get_document(read.session, task.business_key or ""))
         names = ", ".join(labels.label(labels.BODIES, body) for body in ahead)
@@ -183,66 +193,71 @@ def undecided(read: Reading, task: Task) -> Iterator[str]:
     plans = composition().panels.subjects(read, sorted(editions))
     for key, number in editions.items():
         decisions = decisions_of(read.session, get_document(read.session, key))
-        last = last_word([one for one in decisions if one.edition and one.outcome != Outcome.SKIPPED], bodies)
-        if len(editions) == 1 or (last is not None and not last.consents):
-            whose = f"{plans[key].title}: " if key != task.business_key else ""
-            yield whose + _("Edition %(number)s continues without “%(task)s”.", number=number, task=task.name)
-            if last is not None:
-                yield _said(last)
+        last_decision = last_word(
+            [decision for decision in decisions if decision.edition and decision.outcome != Outcome.SKIPPED], bodies
+        )
+        if len(editions) == 1 or (last_decision is not None and not last_decision.consents):
+            prefix = f"{plans[key].title}: " if key != task.business_key else ""
+            yield prefix + _("Edition %(number)s continues without “%(task)s”.", number=number, task=task.name)
+            if last_decision is not None:
+                yield _said(last_decision)
 
 
-def _said(last: DecisionView) -> str:
-    said = _(
+def _said(decision: DecisionView) -> str:
+    sentence = _(
         "The last decision of %(body)s on this plan was “%(outcome)s”, on edition %(number)s (%(date)s).",
-        body=labels.label(labels.BODIES, last.body),
-        outcome=labels.decision_words(last),
-        number=last.edition,
-        date=short_date(last.meeting_date or last.at),
+        body=labels.label(labels.BODIES, decision.body),
+        outcome=labels.decision_words(decision),
+        number=decision.edition,
+        date=short_date(decision.meeting_date or decision.at),
     )
-    return " ".join(filter(None, (labels.closed_up(said, last.body), last.comment and f"“{last.comment}”")))
+    return " ".join(
+        filter(None, (labels.closed_up(sentence, decision.body), decision.comment and f"“{decision.comment}”"))
+    )
 
 
 def left_as_it_is(read: Reading, run: Instance, corrected: Values) -> list[str]:
-    """Return in words what would have come otherwise with these values, and how that is put right."""
+    """Describe what would have differed with the corrected values, and how to fix it."""
     process = read.deployments.process(run.definition_id)
-    standing = list(dict.fromkeys(token.element_id for token in read.instances.tokens(run.id)))
-    said = [*_read_by_nothing(read, run, process, corrected), *_written_anew(process, standing, corrected)]
-    for listed in read.tasks.find(TaskFilter(instance_id=run.id), limit=MOST_TASKS):
-        settings = process.elements[listed.element_id].user_task
+    current_steps = list(dict.fromkeys(token.element_id for token in read.instances.tokens(run.id)))
+    warnings = [*_read_by_nothing(read, run, process, corrected), *_written_anew(process, current_steps, corrected)]
+    for listed_task in read.tasks.find(TaskFilter(instance_id=run.id), limit=MOST_TASKS):
+        settings = process.elements[listed_task.element_id].user_task
         if settings is None:
             continue
-        texts = (settings.candidate_groups, settings.candidate_users, settings.assignee, settings.due_date)
-        if any(_reads(text, corrected) for text in texts):
-            task = read.tasks.get(listed.id)
-            changed = [_changes(text, task.variables, corrected) for text in texts]
+        expressions = (settings.candidate_groups, settings.candidate_users, settings.assignee, settings.due_date)
+        if any(_reads(expression, corrected) for expression in expressions):
+            task = read.tasks.get(listed_task.id)
+            changed = [_changes(expression, task.variables, corrected) for expression in expressions]
+            # The last expression is the due date. The others choose the assignees.
             if any(changed[:-1]):
-                said += _of_doers(read, task, settings.candidate_groups, corrected)
+                warnings += _of_doers(read, task, settings.candidate_groups, corrected)
             if changed[-1]:
-                said.append(
+                warnings.append(
                     _("The due date of “%(step)s” was taken from this value, and stays.", step=translated(task.name))
                 )
     names = element_names(process)
-    for step in dict.fromkeys(one for here in standing for one in steps_before(process, here)[1:]):
+    for step in dict.fromkeys(earlier for current in current_steps for earlier in steps_before(process, current)[1:]):
         conditions = (process.flows[flow].condition for flow in process.elements[step].outgoing)
-        if any(_changes(text, run.variables, corrected) for text in conditions):
-            words = _(
+        if any(_changes(expression, run.variables, corrected) for expression in conditions):
+            warning = _(
                 "The path at “%(step)s” depends on this value. A path that was taken there stays; to change it, move "
                 "the case to another step afterwards.",
                 step=names.get(step, step),
             )
-            said.append(words)
-    return list(dict.fromkeys(said))
+            warnings.append(warning)
+    return list(dict.fromkeys(warnings))
 
 
-def _read_by_nothing(read: Reading, run: Instance, process: Process, corrected: Values) -> Iterator[str]:
-    """Yield the new values that nothing in the version names; a process that is handed all may read them."""
-    if any(one.call and one.call.propagate_all_parent_variables for one in process.elements.values()):
+def _read_by_nothing(read: Reading, instance: Instance, process: Process, corrected: Values) -> Iterator[str]:
+    """Warn of new variables that the version never names, unless a called process gets all variables."""
+    if any(element.call and element.call.propagate_all_parent_variables for element in process.elements.values()):
         return
-    files = read.deployments.bundle(run.definition_id).files.values()
+    files = read.deployments.bundle(instance.definition_id).files.values()
     texts = [text for _at, _place, text in expressions_in(process)]
     texts += [file.content.decode(errors="replace") for file in files if file.kind != "diagram"]
     for name in corrected:
-        if name not in run.variables and not any(name in text for text in texts):
+        if name not in instance.variables and not any(name in text for text in texts):
             yield _(
                 "No condition, step, form or table of this process reads “%(name)s”: this does not affect the case's "
                 "path. Check the name; to continue without a step, skip that step.",
@@ -250,9 +265,9 @@ def _read_by_nothing(read: Reading, run: Instance, process: Process, corrected: 
             )
 
 
-def _written_anew(process: Process, standing: Sequence[str], corrected: Values) -> Iterator[str]:
+def _written_anew(process: Process, current_steps: Sequence[str], corrected: Values) -> Iterator[str]:
     names = element_names(process)
-    for step in standing:
+    for step in current_steps:
         for output in process.elements[step].outputs:
             if output.target in corrected and not _reads(output.source, corrected):
                 yield _(
@@ -262,33 +277,38 @@ def _written_anew(process: Process, standing: Sequence[str], corrected: Values) 
 
 
 def _of_doers(read: Reading, task: Task, groups: Expression | None, corrected: Values) -> Iterator[str]:
-    found = evaluate(groups.text, {**task.variables, **corrected}) if groups is not None and groups.is_feel else None
-    new = [one for one in (found if isinstance(found, list) else [found]) if isinstance(one, str)]
-    if set(new) == set(task.candidate_groups) and not _changes(groups, task.variables, corrected):
-        new = []
-    titles = directory().group_titles(read.session, {*new, *task.candidate_groups})
-    if new and not (task.candidate_groups or task.candidate_users or task.assignee):
-        whom = ", ".join(titles[one] for one in new)
+    """Describe who has a task, and who would have it with the corrected values."""
+    evaluated = (
+        evaluate(groups.text, {**task.variables, **corrected}) if groups is not None and groups.is_feel else None
+    )
+    new_groups = [
+        group for group in (evaluated if isinstance(evaluated, list) else [evaluated]) if isinstance(group, str)
+    ]
+    if set(new_groups) == set(task.candidate_groups) and not _changes(groups, task.variables, corrected):
+        new_groups = []
+    titles = directory().group_titles(read.session, {*new_groups, *task.candidate_groups})
+    if new_groups and not (task.candidate_groups or task.candidate_users or task.assignee):
+        new_titles = ", ".join(titles[group] for group in new_groups)
         yield _(
             "“%(step)s” has had no assignee so far: with this value it goes to %(new)s.",
             step=translated(task.name),
-            new=whom,
+            new=new_titles,
         )
         return
     yield _(
         "The assignee of “%(step)s” was taken from this value: the task stays with %(old)s. To give it to %(new)s, "
         "choose “Repeat a step” for this step afterwards.",
         step=task.name,
-        old=", ".join(titles[one] for one in task.candidate_groups) or _("the current assignee"),
-        new=", ".join(titles[one] for one in new) or _("the new assignee"),
+        old=", ".join(titles[group] for group in task.candidate_groups) or _("the current assignee"),
+        new=", ".join(titles[group] for group in new_groups) or _("the new assignee"),
     )
 
 
-def _reads(text: Expression | None, values: Values) -> bool:
-    return text is not None and text.is_feel and any(name in text.text for name in values)
+def _reads(expression: Expression | None, values: Values) -> bool:
+    return expression is not None and expression.is_feel and any(name in expression.text for name in values)
 
 
-def _changes(text: Expression | None, known: Values, corrected: Values) -> bool:
-    if text is None or not _reads(text, corrected):
+def _changes(expression: Expression | None, variables: Values, corrected: Values) -> bool:
+    if expression is None or not _reads(expression, corrected):
         return False
-    return evaluate(text.text, known) != evaluate(text.text, {**known, **corrected})
+    return evaluate(expression.text, variables) != evaluate(expression.text, {**variables, **corrected})

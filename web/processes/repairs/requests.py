@@ -1,4 +1,4 @@
-"""Repairs that wait for a second person: the list, one with what would happen now, the answer, and the rule."""
+"""The pages that list, show and answer repair requests, and set what needs two-person approval."""
 
 from __future__ import annotations
 
@@ -53,7 +53,7 @@ value_kind("approval", lambda _read, code: _("Two-person approval") if code == "
 
 @dataclass(frozen=True, slots=True)
 class RequestLine:
-    """A request with its plan, in words."""
+    """A repair request with the title of its instance and a description of the repair."""
 
     request: RepairRequested
     title: str
@@ -94,7 +94,7 @@ class ApprovalRuleForm(EditForm[frozenset[str]]):
 @blueprint.get("/processes/repairs")
 @oversees
 def repair_requests() -> str:
-    """List what somebody has asked for, the newest first, with the rule for what a second person is asked."""
+    """List the repair requests, newest first, with the two-person approval settings."""
     with reading() as read:
         return _list(read, ApprovalRuleForm(acts_for_two(read.session)))
 
@@ -102,7 +102,7 @@ def repair_requests() -> str:
 @blueprint.post("/processes/repairs/rule")
 @requires_role(ADMINISTRATOR)
 def save_repair_rule() -> Response | tuple[str, int]:
-    """Say for which acts a second person is asked from now on; asking for less is itself for two."""
+    """Save which actions need two-person approval. Removing an action needs approval itself."""
     with reading() as read:
         form = ApprovalRuleForm(acts_for_two(read.session))
     saved = form.submit_change(lambda: ChangeApprovalRule(tuple(form.acts), form.reason))
@@ -117,8 +117,8 @@ def save_repair_rule() -> Response | tuple[str, int]:
 
 
 @converts("processes.save_repair_rule")
-def _from_stored_form(_read: Reading, sent: StoredForm) -> ChangeApprovalRule:
-    return ChangeApprovalRule(tuple(sent.form.get("act", ())), sent.first("reason").strip())
+def _from_stored_form(_read: Reading, stored_form: StoredForm) -> ChangeApprovalRule:
+    return ChangeApprovalRule(tuple(stored_form.form.get("act", ())), stored_form.first("reason").strip())
 
 
 @blueprint.get("/processes/repairs/<int:request_id>")
@@ -131,20 +131,20 @@ def repair_request(request_id: int) -> str:
 @blueprint.post("/processes/repairs/<int:request_id>/<any(approved, refused, withdrawn):answer>")
 @requires_role(ADMINISTRATOR)
 def answer_repair_request(request_id: int, answer: str) -> Response | tuple[str, int]:
-    """Carry out what was asked for, refuse it with a reason, or take it back."""
+    """Approve and apply a request, reject it with a reason, or withdraw it."""
     state, note = RequestState(answer), request.form.get("note", "").strip()
     with reading() as read:
-        asked = request_of(read.session, request_id)
-        may = may_approve_repair(read, asked.asked_by)
+        requested_repair = request_of(read.session, request_id)
+        may_approve = may_approve_repair(read, requested_repair.asked_by)
     if state is RequestState.REFUSED and (problem := reason_problem(note)):
         return _show(request_id, note=note, problem=problem), 422
-    if state is RequestState.APPROVED and not may:
+    if state is RequestState.APPROVED and not may_approve:
         return _show(
             request_id, problem=_("You cannot approve your own request. Another administrator must approve it.")
         ), 403
     try:
         if state is RequestState.APPROVED:
-            return _approve(asked)
+            return _approve(requested_repair)
         transact(lambda uow: close_request(uow, request_id, state, note=note))
     except RequestAnswered as answered:
         if (answered.facts["state"], answered.facts["by"]) != (state, current_user.person_id):
@@ -157,83 +157,93 @@ def answer_repair_request(request_id: int, answer: str) -> Response | tuple[str,
     return redirect(url_for("processes.repair_requests"), code=303)
 
 
-def _approve(asked: RepairRequested) -> Response | tuple[str, int]:
-    """Do what was asked for as it was seen; what fits no longer is kept as that, and can be asked for anew."""
+def _approve(requested_repair: RepairRequested) -> Response | tuple[str, int]:
+    """Apply a repair as previewed. One that no longer fits is marked outdated and can be requested again."""
     revision = request.form.get("revision", 0, type=int)
     try:
-        transact(lambda uow: approve_request(uow, asked.id, revision=revision))
+        transact(lambda uow: approve_request(uow, requested_repair.id, revision=revision))
     except RepairRefused:
-        verdict = preview(asked.plan)
-        if verdict.possible or ObstacleCode.SUSPENDED in {one.code for one in verdict.obstacles}:
+        verdict = preview(requested_repair.plan)
+        if verdict.possible or ObstacleCode.SUSPENDED in {obstacle.code for obstacle in verdict.obstacles}:
             problem = _("The case has moved on since you looked. This is what would happen now.")
-            return _show(asked.id, problem=problem if verdict.possible else ""), 409
+            return _show(requested_repair.id, problem=problem if verdict.possible else ""), 409
         with reading() as read:
-            names = _names(read, asked)
-        words = " ".join(dict.fromkeys(obstacle_words(one, names) for one in verdict.obstacles))
-        transact(lambda uow: close_request(uow, asked.id, RequestState.OUTDATED, note=words))
-        flash(_("The request is out of date, and nothing was changed: %(why)s", why=words), "late")
+            names = _names(read, requested_repair)
+        explanation = " ".join(dict.fromkeys(obstacle_words(obstacle, names) for obstacle in verdict.obstacles))
+        transact(lambda uow: close_request(uow, requested_repair.id, RequestState.OUTDATED, note=explanation))
+        flash(_("The request is out of date, and nothing was changed: %(why)s", why=explanation), "late")
     else:
         flash(_("Approved and applied. See the history for details."), "done")
-    return redirect(url_for("processes.repair_request", request_id=asked.id), code=303)
+    return redirect(url_for("processes.repair_request", request_id=requested_repair.id), code=303)
 
 
 def _list(read: Reading, form: ApprovalRuleForm) -> str:
-    before, every = int_cursor("before", strict=True), request.args.get("all") == "1"
-    found = requests(read.session, waiting=not every, limit=REQUESTS_OF_PAGE + 1, before=before)
-    shown, pagination = cursor_page("before", found, REQUESTS_OF_PAGE, lambda one: one.id)
-    saved = rules(read.session, limit=RULES_SHOWN)
+    before, show_all = int_cursor("before", strict=True), request.args.get("all") == "1"
+    repairs = requests(read.session, waiting=not show_all, limit=REQUESTS_OF_PAGE + 1, before=before)
+    page_repairs, pagination = cursor_page("before", repairs, REQUESTS_OF_PAGE, lambda repair: repair.id)
+    saved_rules = rules(read.session, limit=RULES_SHOWN)
     alone = stands_alone(read.session, current_user.person_id, read.now)
     single = composition().settings.single_administrator and not alone
-    people = {who or "" for one in found for who in (one.asked_by, one.answered_by)} | {one.saved_by for one in saved}
-    lines = [_line(read, one) for one in shown]
+    people = {person_id or "" for repair in repairs for person_id in (repair.asked_by, repair.answered_by)} | {
+        rule.saved_by for rule in saved_rules
+    }
+    rows = [_line(read, repair) for repair in page_repairs]
     return render_template(
         "processes/repairs.html",
-        lines=[line for line in lines if every or line.request.is_waiting],
+        lines=[row for row in rows if show_all or row.request.is_waiting],
         pagination=pagination,
-        every=every,
+        every=show_all,
         names=directory().names_then(read.session, people),
         for_two={act: ACTS[act] for act in FOR_TWO},
         not_agreed=not_agreed(read.session),
         lowered=lowered(read.session),
         single=single,
         chosen=form.record,
-        rules=saved,
+        rules=saved_rules,
         form=form,
     )
 
 
 def _show(request_id: int, *, note: str = "", problem: str = "") -> str:
     with reading() as read:
-        asked = request_of(read.session, request_id)
-    verdict = preview(asked.plan) if asked.is_waiting and opens("processes.answer_repair_request") else None
+        requested_repair = request_of(read.session, request_id)
+    verdict = (
+        preview(requested_repair.plan)
+        if requested_repair.is_waiting and opens("processes.answer_repair_request")
+        else None
+    )
     with reading() as read:
         outcome: Told | None = None
         if verdict is not None:
-            outcome = told(read, asked.plan, verdict)
-        people = {asked.asked_by, asked.answered_by or ""}
+            outcome = told(read, requested_repair.plan, verdict)
+        people = {requested_repair.asked_by, requested_repair.answered_by or ""}
         return render_template(
             "processes/repair_request.html",
-            line=_line(read, asked),
-            asked=asked,
+            line=_line(read, requested_repair),
+            asked=requested_repair,
             told=outcome,
             revision=verdict.revision if verdict is not None else 0,
             names=directory().names_then(read.session, people),
-            capacity=directory().capacity_title(read.session, asked.capacity),
-            may_approve=may_approve_repair(read, asked.asked_by),
-            is_own=asked.asked_by == current_user.person_id,
+            capacity=directory().capacity_title(read.session, requested_repair.capacity),
+            may_approve=may_approve_repair(read, requested_repair.asked_by),
+            is_own=requested_repair.asked_by == current_user.person_id,
             note=note,
             problem=problem,
         )
 
 
-def _names(read: Reading, asked: RepairRequested) -> Mapping[str, str]:
-    return element_names(read.deployments.process(read.instances.get(asked.instance_id).definition_id))
+def _names(read: Reading, requested_repair: RepairRequested) -> Mapping[str, str]:
+    return element_names(read.deployments.process(read.instances.get(requested_repair.instance_id).definition_id))
 
 
-def _line(read: Reading, asked: RepairRequested) -> RequestLine:
-    title = title_of(read, read.instances.get(asked.instance_id))
+def _line(read: Reading, requested_repair: RepairRequested) -> RequestLine:
+    title = title_of(read, read.instances.get(requested_repair.instance_id))
 
-    def say(values: Mapping[str, object]) -> str:
-        return RunValues.of(read, read.instances.get(asked.instance_id)).said(values)
+    def describe_values(values: Mapping[str, object]) -> str:
+        return RunValues.of(read, read.instances.get(requested_repair.instance_id)).said(values)
 
-    return RequestLine(as_it_stands(read, asked), title, plan_words(asked.plan, asked.places, _names(read, asked), say))
+    return RequestLine(
+        as_it_stands(read, requested_repair),
+        title,
+        plan_words(requested_repair.plan, requested_repair.places, _names(read, requested_repair), describe_values),
+    )

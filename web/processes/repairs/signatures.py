@@ -1,4 +1,4 @@
-"""What administrators must know before a signature is skipped: the lawful way, and what leaves the unit without it."""
+"""Warnings before a signature is skipped: who could sign instead, and what is submitted unsigned."""
 
 from __future__ import annotations
 
@@ -25,27 +25,33 @@ _MOST_TASKS: Final = 100
 
 @dataclass(frozen=True, slots=True)
 class Signer:
-    """A position for whose signature a run waits; `order_url` is empty for whoever may enter no order there."""
+    """A position whose signature an instance awaits.
+
+    `order_url` is empty if the user may not enter an acting order for the position.
+    """
 
     title: str
     order_url: str
 
 
 def awaited_signers(read: Reading, instance_id: str) -> list[Signer]:
-    """Return those in whose place somebody could sign by an acting order."""
+    """Return the awaited signers, for whom a substitute could sign under an acting order."""
     tasks = read.tasks.open_in(instance_id, limit=_MOST_TASKS)
     groups = {group for task in tasks for group in task.candidate_groups if split_group(group)[0] in SIGNERS}
     if not groups:
         return []
-    may = POLICY.staffing(read.session, current_user.actor, read.now, delegating=True)
+    may_delegate = POLICY.staffing(read.session, current_user.actor, read.now, delegating=True)
     return [
-        Signer(title, url_for("staffing.show", position=group, order=1, _anchor="order") if may(group) else "")
+        Signer(title, url_for("staffing.show", position=group, order=1, _anchor="order") if may_delegate(group) else "")
         for group, title in sorted(directory().group_titles(read.session, groups).items())
     ]
 
 
 def goes_unsigned(read: Reading, run: Instance, skipped: Collection[str]) -> list[str]:
-    """Return in words what the centre gets where these steps are skipped; nothing where none hands a plan in."""
+    """Describe what the national level receives if these steps are skipped.
+
+    The list is empty if none of the steps submits a plan.
+    """
     document = None if SIGNINGS.isdisjoint(skipped) else find_document(read.session, run.business_key or "")
     if document is None:
         return []

@@ -1,4 +1,4 @@
-"""What a skipped step would have said: the answers to its form, or the way on that somebody would have chosen."""
+"""The forms in which an administrator supplies a skipped step's answers, or the path to take after it."""
 
 from __future__ import annotations
 
@@ -29,39 +29,41 @@ _WAY: Final = "way"
 
 @dataclass(frozen=True, slots=True)
 class Unsaid:
-    """What one step would have asked, or the ways behind it; every answer may be left out."""
+    """The questions of a skipped step, or a choice of the path after it. Every answer is optional."""
 
     element_id: str
     form: BoundForm
-    ways: Mapping[str, Values]  # by the flow that leads there: what has to be known for it to be taken
+    ways: Mapping[str, Values]  # The values that make the instance take each path, by sequence flow ID.
 
     @property
     def deciding(self) -> list[Control]:
-        """The choices, on which the way on may depend; everything where there are none."""
-        return [one for one in self.form.controls if one.field.type is FieldType.SELECT] or list(self.form.controls)
+        """The select fields, on which the next path may depend, or all fields if there are none."""
+        return [control for control in self.form.controls if control.field.type is FieldType.SELECT] or list(
+            self.form.controls
+        )
 
     @property
     def rest(self) -> list[Control]:
-        """What else the form asks."""
-        first = self.deciding
-        return [one for one in self.form.controls if one not in first]
+        """The fields that are not in `deciding`."""
+        deciding = self.deciding
+        return [control for control in self.form.controls if control not in deciding]
 
     @property
     def names(self) -> set[str]:
-        """The names by which answers are known in the diagram."""
+        """The variable names of the answers in the diagram."""
         return {control.field.key.removeprefix(f"{self.element_id}:") for control in self.form.controls}
 
     @property
     def said(self) -> dict[str, object]:
-        """What was answered, by the names that the step uses."""
-        given = {
+        """The answers, by the variable names that the step uses."""
+        form_values = {
             key.removeprefix(f"{self.element_id}:"): value
             for key, value in self.form.values.items()
             if value is not None and value != []
         }
         if not self.ways:
-            return given
-        return dict(self.ways.get(str(given.get(_WAY)), {}))
+            return form_values
+        return dict(self.ways.get(str(form_values.get(_WAY)), {}))
 
 
 def unsaid_at(
@@ -73,38 +75,40 @@ def unsaid_at(
     typed: Typed | None,
     known: Values,
 ) -> dict[str, Unsaid]:
-    """Return by step what would have been said where a run stands; steps that decide nothing are missing.
+    """Return a form for each current step, by step ID. Steps with nothing to ask are omitted.
 
     Args:
-        read: To read with.
-        run: The run.
-        tokens: Where it stands.
-        names: What its steps are called.
-        typed: What somebody has answered; None where nobody was asked yet.
-        known: Answers of an earlier request, with which it opens.
+        read: The read-only transaction.
+        run: The instance to repair.
+        tokens: The tokens at the current steps.
+        names: The names of the steps.
+        typed: The user's answers, or None if the form has not been submitted.
+        known: The answers of an earlier request, which fill in the form.
     """
     process = read.deployments.process(run.definition_id)
-    places = {token.element_id: token.task for token in tokens if not token.whole}
-    tasks = read.tasks.named([task for task in places.values() if task])
-    found = {}
-    for number, (element_id, task_id) in enumerate(places.items(), start=1):
+    task_ids = {token.element_id: token.task for token in tokens if not token.whole}
+    tasks = read.tasks.named([task for task in task_ids.values() if task])
+    step_forms = {}
+    for number, (element_id, task_id) in enumerate(task_ids.items(), start=1):
         task = tasks.get(task_id or "")
         fields = _fields(read, task)
-        ways: Mapping[str, Values] = {}
+        paths: Mapping[str, Values] = {}
         if not fields:
-            fields, ways = _ways(process, process.elements[element_id], run.variables, names)
+            fields, paths = _ways(process, process.elements[element_id], run.variables, names)
         if not fields:
             continue
-        apart = tuple(_optional(field, element_id, number * _NUMBERS_OF_A_STEP) for field in fields)
+        optional_fields = tuple(_optional(field, element_id, number * _NUMBERS_OF_A_STEP) for field in fields)
         form = TaskForm(
-            FormSchema(id=element_id, fields=apart),
+            FormSchema(id=element_id, fields=optional_fields),
             evaluate=evaluate,
             today=bangkok_date(read.now),
             references=_references(read, task),
         )
-        shown = {**run.variables, **{f"{element_id}:{name}": value for name, value in known.items()}}
-        found[element_id] = Unsaid(element_id, form.open(shown) if typed is None else form.submit(shown, typed), ways)
-    return found
+        initial_values = {**run.variables, **{f"{element_id}:{name}": value for name, value in known.items()}}
+        step_forms[element_id] = Unsaid(
+            element_id, form.open(initial_values) if typed is None else form.submit(initial_values, typed), paths
+        )
+    return step_forms
 
 
 def _references(read: Reading, task: Task | None) -> References:
@@ -116,25 +120,25 @@ def _fields(read: Reading, task: Task | None) -> list[Field]:
         return []
     try:
         form = translated_form(parse_form(read.deployments.form(task.definition_id, task.form_id)))
-    except FormSchemaError:  # whoever has the task is told so
+    except FormSchemaError:  # The task's assignee sees this error.
         return []
     return [field for field in form.walk() if field.has_value and not field.fixed_rows]
 
 
-def _optional(field: Field, element_id: str, first: int) -> Field:
-    """Return a field that may be left empty, set apart from those of other steps."""
-    if field.type is FieldType.CHECKBOX:  # an empty box would say no
+def _optional(field: Field, element_id: str, index_offset: int) -> Field:
+    """Return an optional copy of a field, with a key and index that no other step's field has."""
+    if field.type is FieldType.CHECKBOX:  # An unticked box would mean "no".
         answers = (Option(str(_("yes")), value=True), Option(str(_("no")), value=False))
         field = replace(field, type=FieldType.SELECT, options=answers)
-    if field.type is FieldType.RADIO:  # what is chosen there can only be changed, not taken back
+    if field.type is FieldType.RADIO:  # A radio button cannot be cleared once it is chosen.
         field = replace(field, type=FieldType.SELECT)
-    inner = tuple(_alone(replace(child, index=first + child.index)) for child in field.children)
-    apart = replace(field, index=first + field.index, key=f"{element_id}:{field.key}", children=inner)
-    return replace(_alone(apart), outcome=False, source="", default=None, pasted=False)
+    children = tuple(_alone(replace(child, index=index_offset + child.index)) for child in field.children)
+    prefixed = replace(field, index=index_offset + field.index, key=f"{element_id}:{field.key}", children=children)
+    return replace(_alone(prefixed), outcome=False, source="", default=None, pasted=False)
 
 
 def _alone(field: Field) -> Field:
-    """Return a field that depends on no other, and asks nothing back."""
+    """Return a copy of a field that depends on no other field and asks for no confirmation."""
     limits = tuple(limit for limit in field.limits if limit.day == TODAY and not limit.asks)
     return replace(field, required=False, hide="", checks=(), limits=limits, tells_day_off=False)
 
@@ -142,29 +146,29 @@ def _alone(field: Field) -> Field:
 def _ways(
     process: Process, element: Element, variables: Values, names: Mapping[str, str]
 ) -> tuple[list[Field], Mapping[str, Values]]:
-    """Return the question which way is taken at the gateway behind a step, and what each way has to know."""
-    ahead = [process.elements[process.flows[flow].target] for flow in element.outgoing]
-    if len(ahead) != 1 or ahead[0].kind is not ElementKind.EXCLUSIVE_GATEWAY:
+    """Return a field that chooses the path at the gateway after a step, and the values each path needs."""
+    next_elements = [process.elements[process.flows[flow].target] for flow in element.outgoing]
+    if len(next_elements) != 1 or next_elements[0].kind is not ElementKind.EXCLUSIVE_GATEWAY:
         return [], {}
-    gateway, otherwise = ahead[0], ""
-    ways: dict[str, Values] = {}
-    asked: list[Clause] = []
+    gateway, default_flow = next_elements[0], ""
+    paths: dict[str, Values] = {}
+    all_clauses: list[Clause] = []
     for flow_id in gateway.outgoing:
         condition = process.flows[flow_id].condition
         if flow_id == gateway.default_flow or condition is None:
-            otherwise = flow_id
+            default_flow = flow_id
             continue
-        clicked = read_condition(f"={condition.text}") if condition.is_feel else None
-        clauses = clicked.clauses if clicked is not None else ()
-        asked += clauses
-        needed = clauses[:1] if clicked is not None and clicked.joint == OR else clauses
+        parsed = read_condition(f"={condition.text}") if condition.is_feel else None
+        clauses = parsed.clauses if parsed is not None else ()
+        all_clauses += clauses
+        needed = clauses[:1] if parsed is not None and parsed.joint == OR else clauses
         if needed and all(clause.comparison in {"=", EMPTY} for clause in needed):
-            ways[flow_id] = {clause.variable: _value(clause) for clause in needed}
-    if otherwise:
-        ways[otherwise] = {clause.variable: _other(clause) for clause in asked}
-    known = {flow: _handed_on(element, values, variables) for flow, values in ways.items()}
-    possible = {flow: values for flow, values in known.items() if values}
-    if len(possible) < 2:  # noqa: PLR2004 - with one way there is nothing to choose
+            paths[flow_id] = {clause.variable: _value(clause) for clause in needed}
+    if default_flow:
+        paths[default_flow] = {clause.variable: _other(clause) for clause in all_clauses}
+    step_outputs = {flow: _handed_on(element, values, variables) for flow, values in paths.items()}
+    possible = {flow: values for flow, values in step_outputs.items() if values}
+    if len(possible) < 2:  # noqa: PLR2004 - a single path leaves no choice
         return [], {}
     options = tuple(Option(_leads(process, flow, names), flow) for flow in gateway.outgoing if flow in possible)
     label = gateway.name or str(_("Path to take after this step"))
@@ -193,26 +197,29 @@ def _other(clause: Clause) -> object:
 
 
 def _handed_on(element: Element, values: Values, variables: Values) -> dict[str, object]:
-    """Return values by the names under which a step has to say them; nothing where it cannot say one of them."""
-    said: dict[str, object] = {}
+    """Return the values under the names that a step must output, or nothing if it cannot set them all."""
+    outputs: dict[str, object] = {}
     for path, value in values.items():
         target, _dot, part = path.partition(".")
         name = next(_names_for(element, target), "")
         if not name:
             return {}
         if not part:
-            said[name] = value
+            outputs[name] = value
             continue
-        present = said.get(name, variables.get(target))
-        said[name] = {**(present if isinstance(present, Mapping) else {}), part: value}
-    return said
+        current = outputs.get(name, variables.get(target))
+        outputs[name] = {**(current if isinstance(current, Mapping) else {}), part: value}
+    return outputs
 
 
 def _names_for(element: Element, variable: str) -> Iterator[str]:
+    """Yield the names under which a step can set a process variable."""
     if not element.outputs or element.brings_all:
         yield variable
     yield from (
-        one.source.text.strip() for one in element.outputs if one.target == variable and _is_name(one.source.text)
+        output.source.text.strip()
+        for output in element.outputs
+        if output.target == variable and _is_name(output.source.text)
     )
 
 

@@ -1,4 +1,4 @@
-"""The values of a run as a repair picks and tells them: by their names in the forms, each with a fitting control."""
+"""Describes the values of an instance for a repair, with their form labels and suitable controls."""
 
 from __future__ import annotations
 
@@ -50,55 +50,62 @@ _KINDS: Final[tuple[tuple[type | tuple[type, ...], str], ...]] = (
 
 @dataclass(frozen=True, slots=True)
 class ValueLine:
-    """A value that can be picked, with what it is now, and where its new one is entered."""
+    """A value that can be corrected, with its current text and the control for the new value."""
 
     path: str
     label: str
     now: str
     control: Control
-    is_usual: bool  # the run has it, and a form has words for it
+    is_usual: bool  # The instance has the value, and a form has a label for it.
 
 
 class RunValues:
-    """What a run knows, in the words of its version."""
+    """The variables of an instance, with the labels from its process version."""
 
     def __init__(
         self, known: Iterable[KnownValue], present: Values, of_bodies: Collection[str] = (), process_id: str = ""
     ) -> None:
         self._process_id = process_id
-        self._of_bodies = of_bodies  # variables that only a body writes, or that lie before it: told, never offered
+        # Variables that only a body writes, or that it decides on. They are shown but cannot be edited.
+        self._of_bodies = of_bodies
         self._known = {value.name: value for value in known}
         self._variables = present
         self._present = dict(self._parts(present))
 
     @classmethod
     def of(cls, read: Reading, run: Instance) -> RunValues:
-        """Return those of a run as they are now."""
+        """Load the current values of an instance."""
         process = read.deployments.process(run.definition_id)
         bodies = BodiesDecide()
-        of_bodies = {name for names in (*bodies.steps(process).values(), bodies.subjects(process)) for name in names}
-        known = words_in(read.deployments.bundle(run.definition_id)).everywhere()
-        if is_matter(run.process_id, run.business_key):  # it has no cycle
-            known = tuple(one for one in known if not is_of_cycles(one) or one.name in run.variables)
-        return cls((*known, *_office(read, process, run)), run.variables, of_bodies, run.process_id)
+        protected_names = {
+            name for names in (*bodies.steps(process).values(), bodies.subjects(process)) for name in names
+        }
+        known_values = words_in(read.deployments.bundle(run.definition_id)).everywhere()
+        if is_matter(run.process_id, run.business_key):  # A case has no planning cycle.
+            known_values = tuple(
+                known_value
+                for known_value in known_values
+                if not is_of_cycles(known_value) or known_value.name in run.variables
+            )
+        return cls((*known_values, *_office(read, process, run)), run.variables, protected_names, run.process_id)
 
     def label(self, path: str) -> str:
-        """Return what people call a value; its name where no form has words for it."""
+        """Return the label of a value, or its path if no form labels it."""
         return self._known[path].label if path in self._known else path
 
     def lines(self, read: Reading, typed: TypedRepair) -> list[ValueLine]:
-        """Return all values for which there is a control; that of the picked one has what was typed."""
-        found = []
+        """Return all values that have a control. The selected value's control holds the user's input."""
+        editable = []
         for path, form in self._forms(read):
-            now = self._masked(self._present.get(path))
+            current = self._masked(self._present.get(path))
             is_typed = path == typed.entry and typed.answers is not None
-            bound = form.submit({}, typed.answers or {}) if is_typed else form.open({_NEW + path: now})
-            is_usual = (now is not None or path == OFFICE) and self.label(path) != path
-            found.append(ValueLine(path, self.label(path), self._words(path, now), bound.controls[0], is_usual))
-        return found
+            bound = form.submit({}, typed.answers or {}) if is_typed else form.open({_NEW + path: current})
+            is_usual = (current is not None or path == OFFICE) and self.label(path) != path
+            editable.append(ValueLine(path, self.label(path), self._words(path, current), bound.controls[0], is_usual))
+        return editable
 
     def check(self, read: Reading, typed: TypedRepair) -> None:
-        """Read the value that was picked, else the one that was given by its name; say what is wrong with it."""
+        """Read the selected value, or else the one entered by name, into `repair`, with any errors."""
         if not typed.entry and (typed.name or typed.value):
             typed.check_entry()
             return
@@ -111,18 +118,22 @@ class RunValues:
         typed.picked = _with(self._variables, typed.entry.split("."), bound.values.get(_NEW + typed.entry))
 
     def are_free(self, variables: Values) -> bool:
-        """Tell whether none of these is the word of a body, or says what it decides on."""
+        """Return whether none of the variables holds a body's decision or the subject of a decision."""
         return not any(name.partition(".")[0] in self._of_bodies for name in variables)
 
     def pick(self, read: Reading, typed: TypedRepair, asked: Values | None = None) -> None:
-        """Pick the value that a link has named, or that an earlier request has `asked` to change, if it can be."""
+        """Select the value that a link names or that an earlier request changes, if it is editable."""
         changed = [path for path, value in self._parts(asked or {}) if value != self._present.get(path)]
-        wanted = next(iter(changed), typed.name)
-        if typed.answers is None and self.label(wanted) != wanted and wanted in dict(self._forms(read)):
-            typed.entry, typed.name = wanted, ""
+        selected_path = next(iter(changed), typed.name)
+        if (
+            typed.answers is None
+            and self.label(selected_path) != selected_path
+            and selected_path in dict(self._forms(read))
+        ):
+            typed.entry, typed.name = selected_path, ""
 
     def changes(self, variables: Values) -> list[str]:
-        """Return what a repair changes, each beside what the run has there now."""
+        """Describe each value that a repair changes, beside its current value."""
         parts = dict(self._parts(variables))
         gone = {path: None for path in self._present if path.partition(".")[0] in variables and path not in parts}
         changed = {path: value for path, value in (parts | gone).items() if value != self._present.get(path, ...)}
@@ -135,14 +146,18 @@ class RunValues:
         ]
 
     def said(self, variables: Values) -> str:
-        """Return values in one line."""
+        """Describe variables in one line of text."""
         return ", ".join(f"{self.label(path)} = {self._words(path, value)}" for path, value in self._parts(variables))
 
-    def _parts(self, variables: Values, before: str = "") -> Iterator[tuple[str, object]]:
-        """Yield values by their paths; a structure in its parts where forms have words for some of them."""
+    def _parts(self, variables: Values, prefix: str = "") -> Iterator[tuple[str, object]]:
+        """Yield values with their paths. A structure is expanded if a form labels any of its members."""
         for name, value in variables.items():
-            path = before + name
-            if isinstance(value, Mapping) and value and any(known.startswith(f"{path}.") for known in self._known):
+            path = prefix + name
+            if (
+                isinstance(value, Mapping)
+                and value
+                and any(known_path.startswith(f"{path}.") for known_path in self._known)
+            ):
                 yield from self._parts(value, f"{path}.")
             else:
                 yield path, value
@@ -151,39 +166,44 @@ class RunValues:
         return masked_variables(self._process_id, {"value": value})["value"]
 
     def _words(self, path: str, value: object) -> str:
-        known = self._known.get(path, KnownValue(path, path))
-        text = ", ".join(in_words(self._masked(value), known))
+        known_value = self._known.get(path, KnownValue(path, path))
+        text = ", ".join(in_words(self._masked(value), known_value))
         short = text if len(text) <= _LONGEST else f"{text[:_LONGEST]}…"
         return (f"“{short}”" if isinstance(value, str) else short) if text else str(_("empty"))
 
     def _forms(self, read: Reading) -> Iterator[tuple[str, TaskForm]]:
+        """Yield the path of each editable value, with a one-field form for it."""
         for number, path in enumerate(dict.fromkeys((*self._known, *self._present)), start=_FIRST_NUMBER):
             if path.partition(".")[0] in self._of_bodies:
                 continue
-            known, now = self._known.get(path, KnownValue(path, path)), self._present.get(path)
-            kind = known.kind if known.kind in _TYPES else next((one for of, one in _KINDS if isinstance(now, of)), "")
-            if kind and (known.choices or kind not in ("choice", "choices")):
-                asked = Field(
+            known_value, current = self._known.get(path, KnownValue(path, path)), self._present.get(path)
+            kind = (
+                known_value.kind
+                if known_value.kind in _TYPES
+                else next((one for of, one in _KINDS if isinstance(current, of)), "")
+            )
+            if kind and (known_value.choices or kind not in ("choice", "choices")):
+                field = Field(
                     index=number,
                     type=_TYPES[kind],
                     key=_NEW + path,
-                    label=known.label,
+                    label=known_value.label,
                     required=True,
                     subtype="datetime" if kind == "datetime" else "date",
                     limits=read_limits(A_LIFETIME) if _TYPES[kind] is FieldType.DATETIME else (),
-                    options=_options(kind, known.choices),
+                    options=_options(kind, known_value.choices),
                 )
                 yield (
                     path,
-                    TaskForm(FormSchema(id=path, fields=(asked,)), evaluate=evaluate, today=bangkok_date(read.now)),
+                    TaskForm(FormSchema(id=path, fields=(field,)), evaluate=evaluate, today=bangkok_date(read.now)),
                 )
 
 
-def _office(read: Reading, process: Process, run: Instance) -> Iterator[KnownValue]:
-    """Yield the office of a matter, with those of its province to choose from, where its version has steps for it."""
-    offices = offices_for(read.session, process, [ADMIN], str(run.variables.get(UNIT)))
+def _office(read: Reading, process: Process, instance: Instance) -> Iterator[KnownValue]:
+    """Yield a case's owning office as a choice of its province's offices, if any step is for that office."""
+    offices = offices_for(read.session, process, [ADMIN], str(instance.variables.get(UNIT)))
     if offices is not None:
-        choices = tuple((one.code, one.name_th) for one in offices)
+        choices = tuple((office.code, office.name_th) for office in offices)
         yield KnownValue(OFFICE, _("Office that owns the case"), "choice" if choices else "text", choices)
 
 
@@ -193,9 +213,9 @@ def _options(kind: str, choices: Iterable[tuple[str, str]]) -> tuple[Option, ...
     return tuple(Option(label, code) for code, label in choices)
 
 
-def _with(present: Values, path: Sequence[str], value: object) -> dict[str, object]:
-    """Return the variable that has a value at a path; what else its structure holds stays."""
+def _with(variables: Values, path: Sequence[str], value: object) -> dict[str, object]:
+    """Return the top-level variable with a value set at a path, keeping the rest of its structure."""
     name, *rest = path
-    inner = present.get(name)
-    around = inner if isinstance(inner, Mapping) else {}
-    return {name: {**around, **_with(around, rest, value)} if rest else value}
+    inner = variables.get(name)
+    structure = inner if isinstance(inner, Mapping) else {}
+    return {name: {**structure, **_with(structure, rest, value)} if rest else value}

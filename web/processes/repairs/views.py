@@ -1,4 +1,4 @@
-"""A run is put right by hand: what is to be done is chosen, seen before, and then done or asked of a second person."""
+"""The views in which an administrator chooses a repair, previews it, and applies or requests it."""
 
 from __future__ import annotations
 
@@ -35,61 +35,65 @@ from workflows.processes.repairs.task_reassignment import offer_anew
 @blueprint.get("/processes/runs/<instance_id>/repair")
 @requires_role(ADMINISTRATOR)
 def repair(instance_id: str) -> str:
-    """Ask what is to be done with a run; an earlier request, a stuck case or a lacking value fills the form in."""
+    """Show the repair form, filled in from an earlier request, an incident or a missing value, if any."""
     with reading() as read:
-        earlier, stuck = request.args.get("again", type=int), request.args.get("incident", 0, type=int)
-        typed = TypedRun(act=RepairAct.RETRY if stuck else None, incident=stuck)
-        if lacking := request.args.get("value", "")[:LONGEST_NAME]:
-            typed.act, typed.name = RepairAct.SET, lacking
-            RunValues.of(read, read.instances.get(instance_id)).pick(read, typed)
-        if earlier is not None:
+        earlier_request_id, incident_id = request.args.get("again", type=int), request.args.get("incident", 0, type=int)
+        form = TypedRun(act=RepairAct.RETRY if incident_id else None, incident=incident_id)
+        if missing_name := request.args.get("value", "")[:LONGEST_NAME]:
+            form.act, form.name = RepairAct.SET, missing_name
+            RunValues.of(read, read.instances.get(instance_id)).pick(read, form)
+        if earlier_request_id is not None:
             tokens = read.instances.tokens(instance_id)
-            asked = request_of(read.session, earlier)
-            typed = TypedRun.again(asked, tokens)
-            if typed.act is RepairAct.SET:
-                RunValues.of(read, read.instances.get(instance_id)).pick(read, typed, asked.plan.steps[0].variables)
-            typed.look_at(tokens, deciding_steps(read, instance_id))
-        if typed.said:
-            known = {name for one in unsaid_in(read, instance_id, typed).values() for name in one.names}
-            typed.name = next((name for name in typed.said if name not in known), "")
-        run = read.instances.get(instance_id)
-        typed.fill_in(described(masked_variables(run.process_id, {**run.variables, **typed.said})))
-        return repair_page(read, instance_id, typed)
+            earlier_request = request_of(read.session, earlier_request_id)
+            form = TypedRun.again(earlier_request, tokens)
+            if form.act is RepairAct.SET:
+                RunValues.of(read, read.instances.get(instance_id)).pick(
+                    read, form, earlier_request.plan.steps[0].variables
+                )
+            form.look_at(tokens, deciding_steps(read, instance_id))
+        if form.said:
+            field_names = {
+                name for step_form in unsaid_in(read, instance_id, form).values() for name in step_form.names
+            }
+            form.name = next((name for name in form.said if name not in field_names), "")
+        instance = read.instances.get(instance_id)
+        form.fill_in(described(masked_variables(instance.process_id, {**instance.variables, **form.said})))
+        return repair_page(read, instance_id, form)
 
 
 @blueprint.post("/processes/runs/<instance_id>/repair")
 @requires_role(ADMINISTRATOR)
 def carry_out_repair(instance_id: str) -> str | tuple[str, int] | Response:
-    """Show what would come of a repair, do it, or ask a second person for it."""
-    typed, acts = TypedRun.sent(request.form), request.form.get("do") == "repair"
+    """Preview a repair, apply it, or request a second person's approval."""
+    form, is_confirmed = TypedRun.sent(request.form), request.form.get("do") == "repair"
     with reading() as read:
-        typed.look_at(read.instances.tokens(instance_id), deciding_steps(read, instance_id))
-        typed.check()
-        if typed.act is RepairAct.SET:
-            RunValues.of(read, read.instances.get(instance_id)).check(read, typed)
-        typed.answer(unsaid_in(read, instance_id, typed, only_chosen=True))
-        if typed.errors:
-            return repair_page(read, instance_id, typed), 422
-    if typed.usual is not None and typed.act in ENDS_SOMETHING:
-        typed.times |= dict.fromkeys(undecided_times(preview(typed.plan(instance_id))), typed.usual)
-    plan = typed.plan(instance_id, request.form.get("revision", type=int))
-    if acts:
-        typed.check_reason()
-    if not acts or typed.errors or request.form.get("seen") != typed.seal(instance_id):
-        return _preview(instance_id, typed, changed=acts and not typed.errors)
+        form.look_at(read.instances.tokens(instance_id), deciding_steps(read, instance_id))
+        form.check()
+        if form.act is RepairAct.SET:
+            RunValues.of(read, read.instances.get(instance_id)).check(read, form)
+        form.answer(unsaid_in(read, instance_id, form, only_chosen=True))
+        if form.errors:
+            return repair_page(read, instance_id, form), 422
+    if form.usual is not None and form.act in ENDS_SOMETHING:
+        form.times |= dict.fromkeys(undecided_times(preview(form.plan(instance_id))), form.usual)
+    plan = form.plan(instance_id, request.form.get("revision", type=int))
+    if is_confirmed:
+        form.check_reason()
+    if not is_confirmed or form.errors or request.form.get("seen") != form.seal(instance_id):
+        return _preview(instance_id, form, changed=is_confirmed and not form.errors)
     with reading() as read:
-        asks, stays = needs_second(read.session, plan), what_stays(read, plan)
+        needs_approval, warnings = needs_second(read.session, plan), what_stays(read, plan)
     try:
-        if asks:
-            asked = ask_second_person(plan, typed.reason)
-            return redirect(url_for("processes.repair_request", request_id=asked.id), code=303)
-        transact(lambda uow: _carry_out(uow, plan, typed.reason))
+        if needs_approval:
+            approval_request = ask_second_person(plan, form.reason)
+            return redirect(url_for("processes.repair_request", request_id=approval_request.id), code=303)
+        transact(lambda uow: _carry_out(uow, plan, form.reason))
     except RepairRefused as refused:
-        if not _was_done(plan, typed.reason):
-            return _preview(instance_id, typed, refused=refused.verdict)
+        if not _was_done(plan, form.reason):
+            return _preview(instance_id, form, refused=refused.verdict)
     flash(_("Done. See the history for details."), "done")
-    for words in stays:
-        flash(words, "due")
+    for warning in warnings:
+        flash(warning, "due")
     return redirect(url_for("processes.instance", instance_id=instance_id), code=303)
 
 
@@ -99,7 +103,7 @@ def _carry_out(uow: UnitOfWork, plan: RepairPlan, reason: str) -> None:
 
 
 def _was_done(plan: RepairPlan, reason: str) -> bool:
-    """Tell whether this very repair has been done since its page was made: the same form was sent twice."""
+    """Return whether this repair was applied after its page was rendered, by a repeated submission."""
     (step,) = plan.steps
     if step.act is RepairAct.END:
         return was_done(plan.instance_id, "instance_cancelled", reason=reason)
@@ -108,20 +112,23 @@ def _was_done(plan: RepairPlan, reason: str) -> bool:
     with reading() as read:
         (latest,) = read.history.latest(plan.instance_id, limit=1, kinds=("instance_repaired",))
     steps: Any = latest.details["steps"]
-    done = [(one["act"], one.get("to", "")) for one in steps]
-    return latest.seq > (plan.revision or 0) and done == [(step.act, step.to)]
+    applied_steps = [(recorded_step["act"], recorded_step.get("to", "")) for recorded_step in steps]
+    return latest.seq > (plan.revision or 0) and applied_steps == [(step.act, step.to)]
 
 
 def _preview(
-    instance_id: str, typed: TypedRun, *, changed: bool = False, refused: RepairVerdict | None = None
+    instance_id: str, form: TypedRun, *, changed: bool = False, refused: RepairVerdict | None = None
 ) -> str | tuple[str, int]:
-    """Show what would come of it as the run stands now; `changed` since it was seen, or refused when it was to be."""
-    verdict = preview(typed.plan(instance_id))
+    """Render the preview of a repair for the instance's current state.
+
+    `changed` means that the input differs from the last preview. `refused` is the verdict of a failed attempt.
+    """
+    verdict = preview(form.plan(instance_id))
     if refused is not None and verdict.possible:
         flash(_("The case has moved on since you looked. This is what would happen now."), "due")
     elif changed:
         flash(_("Your selection has changed. Preview the repair again, then apply it."), "due")
     with reading() as read:
-        page = repair_page(read, instance_id, typed, verdict)
-    is_well = verdict.possible and not typed.errors and not changed and refused is None
-    return page if is_well else (page, 422)
+        page = repair_page(read, instance_id, form, verdict)
+    is_valid = verdict.possible and not form.errors and not changed and refused is None
+    return page if is_valid else (page, 422)

@@ -1,4 +1,4 @@
-"""Who gets which answer at the addresses of this room: its lines of the access table."""
+"""The access table for the task routes: which response each kind of user gets."""
 
 from __future__ import annotations
 
@@ -29,33 +29,84 @@ ROUTES: Final = under(
     Route("GET", "tasks.diagram", _l("The diagram of a task's process"), _READ_TASK),
     Route("GET", "tasks.enclosures", _l("Which files an edition lacks before it is submitted"), _READ_TASK),
     Route("GET", "tasks.due_sum", _l("How a task's due date is calculated"), _READ_TASK),
-    Route("POST", "tasks.claim", _l("Claim a task"), task_lines(
-        own=Answer.YES, open_=Answer.YES, colleague=Answer.CONFLICT, next_step=Answer.FORBIDDEN,
-        finished=Answer.CONFLICT,
-    )),
-    Route("POST", "tasks.release", _l("Release a task to the group"), task_lines(
-        own=Answer.YES, open_=Answer.CONFLICT, colleague=Answer.FORBIDDEN, next_step=Answer.FORBIDDEN,
-        finished=Answer.CONFLICT, repair={Thing.COLLEAGUES_TASK: Answer.YES, Thing.NEXT_STEP: Answer.CONFLICT},
-    )),
-    Route("GET", "tasks.choose_colleague", _l("Choose a colleague for a task"), task_lines(
-        own=Answer.YES, open_=Answer.YES, colleague=Answer.FORBIDDEN, next_step=Answer.FORBIDDEN,
-        finished=Answer.CONFLICT, repair={Thing.COLLEAGUES_TASK: Answer.YES, Thing.NEXT_STEP: Answer.YES},
-    )),
-    Route("POST", "tasks.hand_over", _l("Reassign a task to a colleague"), task_lines(
-        own=Answer.YES, open_=Answer.YES, colleague=Answer.FORBIDDEN, next_step=Answer.FORBIDDEN,
-        finished=Answer.CONFLICT, repair={Thing.COLLEAGUES_TASK: Answer.YES, Thing.NEXT_STEP: Answer.CHECKED},
-    )),
-    Route("POST", "tasks.draft", _l("Save a task draft"), task_lines(
-        own=Answer.YES, open_=Answer.YES, colleague=Answer.FORBIDDEN, next_step=Answer.FORBIDDEN,
-        finished=Answer.YES,  # one's own: what was on its way when the task was sent is no conflict
-    )),
-    Route("POST", "tasks.complete", _l("Complete a task"), task_lines(
-        own=Answer.YES, open_=Answer.YES, colleague=Answer.CONFLICT, next_step=Answer.FORBIDDEN,
-        finished=Answer.CONFLICT,
-    )),
+    Route(
+        "POST",
+        "tasks.claim",
+        _l("Claim a task"),
+        task_lines(
+            own=Answer.YES,
+            open_=Answer.YES,
+            colleague=Answer.CONFLICT,
+            next_step=Answer.FORBIDDEN,
+            finished=Answer.CONFLICT,
+        ),
+    ),
+    Route(
+        "POST",
+        "tasks.release",
+        _l("Release a task to the group"),
+        task_lines(
+            own=Answer.YES,
+            open_=Answer.CONFLICT,
+            colleague=Answer.FORBIDDEN,
+            next_step=Answer.FORBIDDEN,
+            finished=Answer.CONFLICT,
+            repair={Thing.COLLEAGUES_TASK: Answer.YES, Thing.NEXT_STEP: Answer.CONFLICT},
+        ),
+    ),
+    Route(
+        "GET",
+        "tasks.choose_colleague",
+        _l("Choose a colleague for a task"),
+        task_lines(
+            own=Answer.YES,
+            open_=Answer.YES,
+            colleague=Answer.FORBIDDEN,
+            next_step=Answer.FORBIDDEN,
+            finished=Answer.CONFLICT,
+            repair={Thing.COLLEAGUES_TASK: Answer.YES, Thing.NEXT_STEP: Answer.YES},
+        ),
+    ),
+    Route(
+        "POST",
+        "tasks.hand_over",
+        _l("Reassign a task to a colleague"),
+        task_lines(
+            own=Answer.YES,
+            open_=Answer.YES,
+            colleague=Answer.FORBIDDEN,
+            next_step=Answer.FORBIDDEN,
+            finished=Answer.CONFLICT,
+            repair={Thing.COLLEAGUES_TASK: Answer.YES, Thing.NEXT_STEP: Answer.CHECKED},
+        ),
+    ),
+    Route(
+        "POST",
+        "tasks.draft",
+        _l("Save a task draft"),
+        task_lines(
+            own=Answer.YES,
+            open_=Answer.YES,
+            colleague=Answer.FORBIDDEN,
+            next_step=Answer.FORBIDDEN,
+            finished=Answer.YES,  # An autosave still in transit when the user submitted is not a conflict.
+        ),
+    ),
+    Route(
+        "POST",
+        "tasks.complete",
+        _l("Complete a task"),
+        task_lines(
+            own=Answer.YES,
+            open_=Answer.YES,
+            colleague=Answer.CONFLICT,
+            next_step=Answer.FORBIDDEN,
+            finished=Answer.CONFLICT,
+        ),
+    ),
     Route("GET", "tasks.ask_take_back", _l("Check whether a completed task can be reopened"), _READ_TASK),
     Route("POST", "tasks.take_back", _l("Reopen a task you completed"), NOT_KEPT_LINES),
     Route("POST", "tasks.unite", _l("Combine plans awaiting your committee into one task"), NOT_KEPT_LINES),
     Route("GET", "tasks.ask_correction", _l("Ask whether what a body has recorded can be corrected"), _READ_TASK),
     Route("POST", "tasks.make_correction", _l("Correct or withdraw your committee's decision"), NOT_KEPT_LINES),
-)  # fmt: skip
+)

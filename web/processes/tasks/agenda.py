@@ -1,4 +1,4 @@
-"""A body puts its agendas into one task; what was typed in them goes with the plans."""
+"""The view that combines a body's agenda tasks into one, moving the draft answers with their plans."""
 
 from __future__ import annotations
 
@@ -29,39 +29,45 @@ _IN_ROW: Final = re.compile(r"(v:outcomes:s)(\d+)(:.*)")
 @blueprint.post("/tasks/<task_id>/agenda")
 @signed_in
 def unite(task_id: str) -> tuple[str, int] | Response:
-    """Put the plans of the ticked tasks and of this one into one task."""
-    others = request.form.getlist("other")
+    """Combine the plans of this task and of the ticked tasks into one task."""
+    other_ids = request.form.getlist("other")
     try:
         with unit_of_work() as uow:
             visible_task(uow, current_user, task_id)
-            united, parts = agendas.unite(uow, task_id, others)
-            _move_drafts(uow, parts, united)
+            combined_task, source_tasks = agendas.unite(uow, task_id, other_ids)
+            _move_drafts(uow, source_tasks, combined_task)
     except (AgendasChanged, NotAuthorized, RepairRefused, StateConflict):
-        changed = _("Nothing was combined: a task has ended, a colleague has it, or the review is paused.")
-        flash(changed if others else _("Tick the plans that belong in this task."), "due")
+        conflict_message = _("Nothing was combined: a task has ended, a colleague has it, or the review is paused.")
+        flash(conflict_message if other_ids else _("Tick the plans that belong in this task."), "due")
         return show(task_id), 409
-    count = len(agendas.plans_of(united))
+    count = len(agendas.plans_of(combined_task))
     flash(ngettext("This task has %(num)d plan now.", "This task has %(num)d plans now.", count), "done")
-    return to_task(united.id, tab=TaskList.TO_DO)
+    return to_task(combined_task.id, tab=TaskList.TO_DO)
 
 
-def _move_drafts(uow: UnitOfWork, parts: Sequence[Task], united: Task) -> None:
-    """Let what was typed at a plan stand at its new row; of number and date those of the first task that has them."""
-    places = {key: place for place, key in enumerate(agendas.plans_of(united))}
-    typed: dict[str, list[str]] = {}
-    by = current_user.person_id
-    for part in reversed(parts):
-        draft = store.find_draft(uow.session, part.id)
+def _move_drafts(uow: UnitOfWork, source_tasks: Sequence[Task], combined_task: Task) -> None:
+    """Move each plan's draft answers to its row in the combined task.
+
+    Fields outside the rows, such as the meeting's number and date, come from the first task that has them.
+    """
+    row_indexes = {key: index for index, key in enumerate(agendas.plans_of(combined_task))}
+    answers: dict[str, list[str]] = {}
+    author_id = current_user.person_id
+    for source_task in reversed(source_tasks):
+        draft = store.find_draft(uow.session, source_task.id)
         if draft is not None and draft.person_id != current_user.person_id:
-            by = draft.person_id  # so it is offered, and does not pass for one's own
-        plans = enumerate(rows(part.variables.get("plans")))
-        moved = {str(row.get("row_place", place)): places[text(row, "plan_key")] for place, row in plans}
+            # A colleague's draft must be offered as such, not shown as the user's own.
+            author_id = draft.person_id
+        plans = enumerate(rows(source_task.variables.get("plans")))
+        new_indexes = {str(row.get("row_place", index)): row_indexes[text(row, "plan_key")] for index, row in plans}
         for name, values in draft.typed.items() if draft else ():
-            found = _IN_ROW.fullmatch(name)
-            if found is None:
-                typed[name] = values if any(values) else typed.get(name, values)
-            elif found[2] in moved:
-                typed[f"{found[1]}{moved[found[2]]}{found[3]}"] = values
-        store.drop_draft(uow.session, part.id)
-    if typed:
-        store.save_draft(uow.session, united.id, typed, person_id=by, version=0, force=True, now=uow.now)
+            match = _IN_ROW.fullmatch(name)
+            if match is None:
+                answers[name] = values if any(values) else answers.get(name, values)
+            elif match[2] in new_indexes:
+                answers[f"{match[1]}{new_indexes[match[2]]}{match[3]}"] = values
+        store.drop_draft(uow.session, source_task.id)
+    if answers:
+        store.save_draft(
+            uow.session, combined_task.id, answers, person_id=author_id, version=0, force=True, now=uow.now
+        )

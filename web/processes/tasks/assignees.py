@@ -1,4 +1,4 @@
-"""Who has a task now, or could take it, in words."""
+"""Describes who has a task, or who could claim it."""
 
 from __future__ import annotations
 
@@ -22,52 +22,54 @@ from workflows.organization.roles import ROLES, split_group
 from workflows.organization.safeguards.barred_signers import barred_among
 
 NAMED: Final = 3
-"""Positions that are named where a task is for many, and tasks where many follow."""
+"""The maximum number of positions, or of following tasks, that a message names."""
 
 
 class Holder(NamedTuple):
-    """Who has a task, as a reader is told."""
+    """The text that tells a reader who has a task."""
 
     words: str = ""
-    is_hidden: bool = False  # the words name nobody
+    is_hidden: bool = False  # The assignee is masked for this reader.
 
 
 def holders_of(read: Reading, tasks: Sequence[Task], *, reader: SignedIn | None = None) -> dict[str, str]:
-    """Return in words who has each task now, by its id; asks for all names at once.
+    """Describe who has each task, by task ID. All names are loaded together.
 
     Args:
-        read: Where the names are.
-        tasks: Those that are shown.
-        reader: Who is told "with you" of what they have; nobody where it is told of a third person.
+        read: The read-only transaction.
+        tasks: The tasks to describe.
+        reader: The user whose own tasks are described as "with you", or None to name everybody.
     """
-    return {task: one.words for task, one in held_by(read, tasks, reader=reader).items()}
+    return {task_id: label.words for task_id, label in held_by(read, tasks, reader=reader).items()}
 
 
 def held_by(read: Reading, tasks: Sequence[Task], *, reader: SignedIn | None) -> dict[str, Holder]:
-    """Return the same, and of which tasks the reader is not told who has them."""
-    me = reader.person_id if reader else None
+    """Describe who has each task, by task ID, and mark the assignees that are hidden from the reader."""
+    reader_id = reader.person_id if reader else None
     people = {person for task in tasks for person in ((task.assignee,) if task.assignee else task.candidate_users)} - {
-        me
+        reader_id
     }
     offered = {task.id: task.candidate_groups for task in tasks if not task.assignee}
-    able = _able(read, offered)
+    staffed = _able(read, offered)
     names = directory().names_of(read.session, people) if people else {}
-    groups = {group for some in able.values() for group in some[:NAMED]}
+    groups = {group for positions in staffed.values() for group in positions[:NAMED]}
     titles = _titles(read, groups) if groups else {}
-    held = {task.id: _holder(task, me, names, told_positions(able.get(task.id, ()), titles)) for task in tasks}
+    labels = {
+        task.id: _holder(task, reader_id, names, told_positions(staffed.get(task.id, ()), titles)) for task in tasks
+    }
     hidden = {task.id for task in tasks if reader and task.ended_at is None and hides_giver(task)}
-    held |= {task: an_invited_office() for task in hidden} | skipped_tasks(read, tasks)
-    return {task: Holder(words, is_hidden=task in hidden) for task, words in held.items()}
+    labels |= {task_id: an_invited_office() for task_id in hidden} | skipped_tasks(read, tasks)
+    return {task_id: Holder(label, is_hidden=task_id in hidden) for task_id, label in labels.items()}
 
 
 def whom(read: Reading, positions: Sequence[str]) -> str:
-    """Name the positions in which somebody could take a task; where there is nobody, those that should, as vacant."""
-    (able,) = _able(read, {"": positions}).values()
-    return ", ".join(told_positions(able, _titles(read, able[:NAMED])))
+    """Name the positions whose holders could claim a task or, if all are vacant, name them as vacant."""
+    (staffed,) = _able(read, {"": positions}).values()
+    return ", ".join(told_positions(staffed, _titles(read, staffed[:NAMED])))
 
 
 def read_positions(read: Reading, positions: Collection[str]) -> None:
-    """Read who is in many positions at once, so that `waited_for` and `whom` need no statement for each."""
+    """Load the holders of many positions, so that `waited_for` and `whom` need no query for each."""
     filled(read.session, positions, read.now)
     holders = holders_of_any(read.session, [position for position in positions if _is_sole(position)], read.now)
     if any(holder.order for holder in holders):
@@ -81,63 +83,75 @@ def _is_sole(position: str) -> bool:
 
 
 def waited_for(read: Reading, position: str, tasks: Sequence[Task]) -> str:
-    """Name a position that some tasks wait for; while its one holder is away or lacking, whoever can act instead."""
-    there = holders_of_any(read.session, [position], read.now) if _is_sole(position) else []
-    absent = away(read.session, {one.person for one in there}, read.now) if any(one.order for one in there) else {}
-    present = [one for one in there if one.person not in absent]
-    if not present or any(one.order is None for one in present):
+    """Name a position that tasks wait for, or its substitutes if its sole holder is absent or missing."""
+    holders = holders_of_any(read.session, [position], read.now) if _is_sole(position) else []
+    absent = (
+        away(read.session, {holder.person for holder in holders}, read.now)
+        if any(holder.order for holder in holders)
+        else {}
+    )
+    present = [holder for holder in holders if holder.person not in absent]
+    if not present or any(holder.order is None for holder in present):
         return whom(read, [position])
-    have_it = {task.assignee for task in tasks if task.assignee and position in task.candidate_groups}
-    barred = barred_among(read.session, position, {one.person for one in present})
+    assignees = {task.assignee for task in tasks if task.assignee and position in task.candidate_groups}
+    barred = barred_among(read.session, position, {holder.person for holder in present})
     title = directory().group_title(read.session, position)
     acting = [
-        f"{one.name} {acting_title(signing_kind(one.kind, position), title, language=language())}"
-        for one in present
-        if one.kind and one.person not in barred and (not have_it or one.person in have_it)
+        f"{holder.name} {acting_title(signing_kind(holder.kind, position), title, language=language())}"
+        for holder in present
+        if holder.kind and holder.person not in barred and (not assignees or holder.person in assignees)
     ]
     return ", ".join(acting) or title
 
 
 def _able(read: Reading, offered: Mapping[str, Sequence[str]]) -> dict[str, Sequence[str]]:
-    """Leave out the vacant ones of several positions to which a task is offered, by its id."""
-    several = {position for positions in offered.values() if len(positions) > 1 for position in positions}
-    there = filled(read.session, several, read.now)
+    """Remove the vacant positions from each task's candidates, unless all of them are vacant."""
+    shared_positions = {position for positions in offered.values() if len(positions) > 1 for position in positions}
+    staffed = filled(read.session, shared_positions, read.now)
     return {
-        task: [position for position in positions if position in there] or list(positions)
-        for task, positions in offered.items()
+        task_id: [position for position in positions if position in staffed] or list(positions)
+        for task_id, positions in offered.items()
     }
 
 
 def _titles(read: Reading, positions: Collection[str]) -> dict[str, str]:
-    """Return the titles of positions; of one that nobody is in, it is said."""
-    there = filled(read.session, positions, read.now)
+    """Return the titles of positions, with vacant ones marked as such."""
+    staffed = filled(read.session, positions, read.now)
     titles = directory().group_titles(read.session, positions)
     return {
-        position: title if position in there else str(_("%(position)s (vacant)", position=title))
+        position: title if position in staffed else str(_("%(position)s (vacant)", position=title))
         for position, title in titles.items()
     }
 
 
-def with_the_rest(read: Reading, named: Sequence[str], wanted: TaskFilter) -> str:
-    """Join what is said of the first open tasks, and count those that are not named."""
-    more = read.tasks.count(wanted) - len(named) if len(named) >= NAMED else 0
-    return ", ".join([*named, *([str(ngettext("and %(num)d more", "and %(num)d more", more))] if more > 0 else [])])
+def with_the_rest(read: Reading, descriptions: Sequence[str], criteria: TaskFilter) -> str:
+    """Join the descriptions of the first open tasks, and add how many more there are."""
+    remaining = read.tasks.count(criteria) - len(descriptions) if len(descriptions) >= NAMED else 0
+    return ", ".join(
+        [*descriptions, *([str(ngettext("and %(num)d more", "and %(num)d more", remaining))] if remaining > 0 else [])]
+    )
 
 
 def told_positions(positions: Sequence[str], titles: Mapping[str, str]) -> list[str]:
     """Return the titles of the first positions, and how many more there are."""
-    more = len(positions) - NAMED
-    told = [titles[position] for position in positions[:NAMED]]
-    return [*told, str(ngettext("and %(num)d more position", "and %(num)d more positions", more))] if more > 0 else told
+    remaining = len(positions) - NAMED
+    labels = [titles[position] for position in positions[:NAMED]]
+    return (
+        [*labels, str(ngettext("and %(num)d more position", "and %(num)d more positions", remaining))]
+        if remaining > 0
+        else labels
+    )
 
 
-def _holder(task: Task, me: str | None, names: Mapping[str, str], offered: Sequence[str]) -> str:
+def _holder(task: Task, reader_id: str | None, names: Mapping[str, str], offered: Sequence[str]) -> str:
     if task.state is TaskState.COMPLETED:
         return str(_("done"))
     if task.state is TaskState.CANCELLED:
         return str(_("no longer needed"))
     if task.assignee:
-        return str(_("with you")) if task.assignee == me else names.get(task.assignee, task.assignee)
-    asked = [*offered]
-    asked += [str(_("with you")) if person == me else names.get(person, person) for person in task.candidate_users]
-    return ", ".join(asked) or str(_("nobody yet"))
+        return str(_("with you")) if task.assignee == reader_id else names.get(task.assignee, task.assignee)
+    candidates = [*offered]
+    candidates += [
+        str(_("with you")) if person == reader_id else names.get(person, person) for person in task.candidate_users
+    ]
+    return ", ".join(candidates) or str(_("nobody yet"))

@@ -1,4 +1,4 @@
-"""Keeping a draft while somebody types, and what another window or person has saved meanwhile."""
+"""Saves a task's draft while the user types, and merges what another window or user has saved."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from workflows.processes.claiming import claim_for_work
 @takes_long_form
 @signed_in
 def draft(task_id: str) -> Response:
-    """Claim the task and save what is typed; answer with the state of the draft and the fields that are hidden."""
+    """Claim the task and save its draft. Respond with the draft's state and the hidden fields."""
     force = request.args.get("force") == "1"
     with unit_of_work() as uow:
         task = visible_task(uow, current_user, task_id)
@@ -43,26 +43,33 @@ def draft(task_id: str) -> Response:
         form = read_form(uow, task)
         if form is None:
             return make_response("")
-        typed = form.keep_declared(request.form.to_dict(flat=False))
+        answers = form.keep_declared(request.form.to_dict(flat=False))
         variables = composition().panels.variables(uow, task)
-        bound = form.open(variables, typed)
+        bound = form.open(variables, answers)
         rows = rows_of(bound)
-        person, met = current_user.person_id, None
+        person, merge = current_user.person_id, None
         version = store.sent_version(request.form)
-        over = is_anothers(uow, task, form, store.find_draft(uow.session, task_id), person)
+        overwrite = is_anothers(uow, task, form, store.find_draft(uow.session, task_id), person)
         try:
             try:
                 saved = store.save_draft(
-                    uow.session, task_id, typed, person_id=person, version=version, force=over, now=uow.now, rows=rows
+                    uow.session,
+                    task_id,
+                    answers,
+                    person_id=person,
+                    version=version,
+                    force=overwrite,
+                    now=uow.now,
+                    rows=rows,
                 )
             except store.StaleDraft as stale:
-                met = meet(uow, task, form, typed, stale.present, keep="mine" if force else "")
-                if met.lines:
-                    return make_response(render_template("tasks/_draft_state.html", difference=met, task=task))
+                merge = meet(uow, task, form, answers, stale.present, keep="mine" if force else "")
+                if merge.lines:
+                    return make_response(render_template("tasks/_draft_state.html", difference=merge, task=task))
                 saved = store.save_draft(
                     uow.session,
                     task_id,
-                    met.typed,
+                    merge.typed,
                     person_id=person,
                     version=version,
                     force=True,
@@ -73,35 +80,37 @@ def draft(task_id: str) -> Response:
             abort(413)
         hidden = bound.hidden_boxes
         now = uow.now
-    joined = met if met is not None and met.brings_news else None
-    state = {"draft": saved, "joined": joined, "base": base_of(typed), "claimed": not was_mine}
-    answer = make_response(render_template("tasks/_draft_state.html", now=now, task=task, **state))
-    # A page that does not show all of the draft keeps its old version: what it sends next is joined again.
-    told = {"form": f"task-form-{task_id}", "version": version if joined else saved.version, "hidden": hidden}
-    answer.headers["HX-Trigger"] = json.dumps({"draft-saved": told})
-    return answer
+    unseen_merge = merge if merge is not None and merge.brings_news else None
+    state = {"draft": saved, "joined": unseen_merge, "base": base_of(answers), "claimed": not was_mine}
+    response = make_response(render_template("tasks/_draft_state.html", now=now, task=task, **state))
+    # A page that does not show the whole draft keeps its old version, so its next save is merged again.
+    event = {"form": f"task-form-{task_id}", "version": version if unseen_merge else saved.version, "hidden": hidden}
+    response.headers["HX-Trigger"] = json.dumps({"draft-saved": event})
+    return response
 
 
 def _held_by_colleague(uow: UnitOfWork, task: Task) -> Response:
-    """Say who was faster. Nothing is saved, and the page keeps what was typed."""
+    """Report which colleague claimed the task first. Nothing is saved, and the page keeps its input."""
     holder = directory().names_of(uow.session, [task.assignee or ""]).get(task.assignee or "", "")
-    answer = make_response(render_template("tasks/_draft_state.html", taken_by=holder, task=task), 403)
-    answer.headers["HX-Reswap"] = "innerHTML"
-    return answer
+    response = make_response(render_template("tasks/_draft_state.html", taken_by=holder, task=task), 403)
+    response.headers["HX-Reswap"] = "innerHTML"
+    return response
 
 
 def _keep_after_the_end(uow: UnitOfWork, task: Task) -> Response:
-    """Keep what is typed into a task that has ended elsewhere, and say so while there is still time to stop."""
-    me = current_user.person_id
-    if me != task.completed_by and not task.is_offered_to(me, current_user.actor.groups):
+    """Save the input for a task that has ended elsewhere, and warn the user before they type more."""
+    person_id = current_user.person_id
+    if person_id != task.completed_by and not task.is_offered_to(person_id, current_user.actor.groups):
         raise TaskNotActive
     form = read_form(uow, task)
-    typed = form.keep_declared(request.form.to_dict(flat=False)) if form else {}
-    if form is None or went_with_it(uow, task, form, typed):
+    answers = form.keep_declared(request.form.to_dict(flat=False)) if form else {}
+    if form is None or went_with_it(uow, task, form, answers):
         return make_response("")
     try:
-        is_saved = keep_unsent(uow, task, typed, 0)
+        is_saved = keep_unsent(uow, task, answers, 0)
     except store.DraftTooLarge:
         abort(413)
     state = {"is_saved": is_saved, "can_send": composition().panels.fallback(uow, task)}
-    return make_response(render_template("tasks/_draft_state.html", ended=told_end(uow, task, me), task=task, **state))
+    return make_response(
+        render_template("tasks/_draft_state.html", ended=told_end(uow, task, person_id), task=task, **state)
+    )

@@ -1,4 +1,4 @@
-"""What another window or person has saved since a page was shown, met with what is typed on that page."""
+"""Merges a page's input with a draft that another window or user has saved since the page was shown."""
 
 from __future__ import annotations
 
@@ -19,25 +19,34 @@ from web.processes.tasks.page import describe_typed
 
 @dataclass(frozen=True, slots=True)
 class Met:
-    """Two drafts as one; `lines` are the fields that both have changed, and wait for a choice."""
+    """The merge of two drafts. `lines` are the fields that both changed, which the user must resolve."""
 
     whom: str
     at: dt.datetime
-    version: int  # of the other one
+    version: int  # The version of the stored draft.
     typed: Typed
     lines: list[DifferentLine]
-    brings_news: bool  # it holds what the page does not show
+    brings_news: bool  # The merge has answers that the page does not show.
 
 
 def meet(read: Reading, task: Task, form: TaskForm, typed: Typed, present: Draft, *, keep: str) -> Met:
-    """Join what a page has sent with the present draft; `keep` is `mine` or `theirs` once somebody has chosen."""
+    """Merge a page's answers with the stored draft. `keep` is "mine" or "theirs" once the user has chosen."""
     variables, base = composition().panels.variables(read, task), request.form.get("draft_base", "")
-    mine, theirs = (merged(base, typed, present.typed, mine_wins=wins) for wins in (True, False))
-    sent, own, other = (describe_typed(form, variables, one) for one in (typed, mine, theirs))
+    preferring_mine, preferring_theirs = (merged(base, typed, present.typed, mine_wins=wins) for wins in (True, False))
+    submitted_texts, my_texts, their_texts = (
+        describe_typed(form, variables, variant) for variant in (typed, preferring_mine, preferring_theirs)
+    )
     if present.person_id == current_user.person_id:
-        whom = str(_("Another of your windows"))
+        author = str(_("Another of your windows"))
     else:
-        whom = directory().names_of(read.session, [present.person_id]).get(present.person_id, "")
-    joined, words = (theirs, other) if keep == "theirs" else (mine, own)
-    lines = [] if keep else differing(own, other)
-    return Met(whom, present.updated_at, present.version, joined, lines, brings_news=words != sent)
+        author = directory().names_of(read.session, [present.person_id]).get(present.person_id, "")
+    merged_answers, merged_texts = (preferring_theirs, their_texts) if keep == "theirs" else (preferring_mine, my_texts)
+    conflicts = [] if keep else differing(my_texts, their_texts)
+    return Met(
+        author,
+        present.updated_at,
+        present.version,
+        merged_answers,
+        conflicts,
+        brings_news=merged_texts != submitted_texts,
+    )

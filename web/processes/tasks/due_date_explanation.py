@@ -1,4 +1,4 @@
-"""Why a task is due that day."""
+"""The view that explains a task's due date."""
 
 from __future__ import annotations
 
@@ -14,6 +14,6 @@ from web.processes.tasks.views import blueprint
 @blueprint.get("/tasks/<task_id>/due")
 @signed_in
 def due_sum(task_id: str) -> str:
-    """Tell how the due date of a task came about."""
+    """Explain how the due date of a task was calculated."""
     with reading() as read:
         return render_sum(read, find_sum(read, readable_task(read, current_user, task_id).id))

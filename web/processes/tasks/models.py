@@ -1,4 +1,4 @@
-"""What people have typed and not yet sent (web_task_draft)."""
+"""The table of task answers that users have typed but not yet submitted."""
 
 from __future__ import annotations
 
@@ -11,9 +11,9 @@ from engine import Base, UtcDateTime
 
 
 class TaskDraft(Base):
-    """The draft of a task's form, one for each task: it stays with the task when that is handed over.
+    """The draft of a task's form. Each task has one, and keeps it when the task is reassigned.
 
-    `previous` is what another window or person had saved when this one was saved over it; so nothing is lost.
+    `previous` holds the draft of another window or person that this one overwrote, so nothing is lost.
     """
 
     __tablename__ = "web_task_draft"

@@ -1,4 +1,4 @@
-"""Assembles the task page: what is asked, what was typed, what may be done, and what it is about."""
+"""Assembles the task page: its form, its draft, the available actions and its subject."""
 
 from __future__ import annotations
 
@@ -66,7 +66,7 @@ Typed = Mapping[str, Sequence[str]]
 
 
 class TaskPageView:
-    """Everything that the task template shows. Each part is read at its first use, so the reading must stay open."""
+    """Everything that the task template shows. Parts load lazily, so the read transaction must stay open."""
 
     def __init__(
         self,
@@ -90,20 +90,22 @@ class TaskPageView:
         self.back_fields = back_fields(back)
         self.slots = Slots()
         # The views set these after a submission that did not complete the task.
-        self.sent_base: str | None = None  # of the page that was sent, which lacks what another window has saved
-        self.looked_at = ""  # the mark of the page that was sent: it holds until its reader is told of a change
+        # The submitted page's merge base, which lacks another window's changes.
+        self.sent_base: str | None = None
+        self.looked_at = ""  # The submitted page's edition mark. It is kept until the user is told of a change.
         self.conflict = ""
-        self.in_the_way: Sequence[str] = ()  # why the task was not finished
+        self.in_the_way: Sequence[str] = ()  # Why the task was not completed.
 
     def contributions(self, detail: str | None = None) -> list[Contribution]:
-        """Return what fills the slots of the whole page, or of one detail."""
-        read, task, veil = self._read, self.task, self._veil
-        found = composition().panels.of(read, task, detail)
-        if veil is not None and not self._does_it:  # Beside a partner's own work, each feature masks what it must.
-            found = [_masked(contribution, veil) for contribution in found]
+        """Return the contributions to the slots of the whole page, or of one detail section."""
+        read, task, mask = self._read, self.task, self._veil
+        contributions = composition().panels.of(read, task, detail)
+        # On a partner's own task, each feature does its own masking.
+        if mask is not None and not self._does_it:
+            contributions = [_masked(contribution, mask) for contribution in contributions]
         if detail is None and self.lacking:
-            found.append(Contribution("tasks/slots/edition.html"))
-        return [*found, own_slots(read, task, veil)]
+            contributions.append(Contribution("tasks/slots/edition.html"))
+        return [*contributions, own_slots(read, task, mask)]
 
     @lazy_property
     def _veil(self) -> Veil | None:
@@ -141,7 +143,7 @@ class TaskPageView:
 
     @property
     def can_release(self) -> bool:
-        """Whether the user may give the task back to its group."""
+        """Whether the user may release the task to its group."""
         return self.is_mine
 
     @lazy_property
@@ -151,12 +153,12 @@ class TaskPageView:
 
     @lazy_property
     def refused(self) -> str:
-        """In words, why somebody whose work it is may not do it now."""
+        """The message that explains why the user may not do their task now."""
         return _refusal(self._read, self.task, self._refusal, self.seat) if self._refusal is not None else ""
 
     @lazy_property
     def _drafts(self) -> tuple[Draft | None, OthersDraft | None]:
-        """The saved input. Somebody who only waits for the task reads no unfinished text."""
+        """The saved drafts. A user who only waits for the task may not read them."""
         return _drafts(self._read, self.task, self._user) if self._does_it else (None, None)
 
     @property
@@ -176,18 +178,18 @@ class TaskPageView:
 
     @lazy_property
     def kept(self) -> list[tuple[str, str]]:
-        """What the user had typed and what was not recorded."""
+        """The user's draft answers that were not recorded when the task ended."""
         is_own = self.draft is not None and self.draft.person_id == self._user.person_id
         return _kept(self._read, self.task, self.draft) if self.draft and is_own else []
 
     @lazy_property
     def _earlier(self) -> Earlier | None:
-        """What the user had typed when this step was withdrawn before."""
+        """The user's draft from an earlier, withdrawn task of this step."""
         return earlier_draft(self._read, self.task, self._user.person_id) if self.is_open and self._does_it else None
 
     @lazy_property
     def earlier(self) -> Earlier | None:
-        """The same, with the rows that the form could not take over."""
+        """The user's draft from a withdrawn task, with the rows that could not be restored."""
         if self._earlier is not None and self.form is not None:
             self._earlier.left = left_behind(self.form, self._earlier)
         return self._earlier
@@ -196,7 +198,8 @@ class TaskPageView:
     def _form_or_problem(self) -> tuple[BoundForm | None, bool]:
         """The form, and whether it could not be read."""
         read, task, form = self._read, self.task, self._bound
-        if form is None and self.is_open and (self._does_it or self._veil is None):  # Others' forms begin with names.
+        # Others' forms contain names.
+        if form is None and self.is_open and (self._does_it or self._veil is None):
             try:
                 form = _open_form(read, task, self.draft, self._chosen, self._earlier, masked=not self._does_it)
             except FormSchemaError:
@@ -208,7 +211,7 @@ class TaskPageView:
 
     @property
     def form(self) -> BoundForm | None:
-        """The form with what is typed in it."""
+        """The form with its current input."""
         return self._form_or_problem[0]
 
     @property
@@ -218,14 +221,14 @@ class TaskPageView:
 
     @property
     def explained_choices(self) -> list[Option]:
-        """The outcomes that have an explanation. A form without outcomes is not opened for that."""
+        """The outcomes that have an explanation. The form is bound only if it has outcomes."""
         declared = _readable(self._read, self.task)
         control = self.form.outcome_control if declared and declared.schema.outcome and self.form else None
         return [option for option in control.options if option.explain] if control else []
 
     @lazy_property
     def subject(self) -> Subject | None:
-        """What the task is about."""
+        """The plan or case that the task is about."""
         key = self.task.business_key
         return composition().panels.subjects(self._read, [key]).get(key) if key else None
 
@@ -242,12 +245,12 @@ class TaskPageView:
 
     @lazy_property
     def holder(self) -> str:
-        """In words, who has the task."""
+        """A description of who has the task."""
         return holders_of(self._read, [self.task], reader=self._user)[self.task.id]
 
     @lazy_property
     def completed_by(self) -> str:
-        """The name of whoever completed the task."""
+        """The name of the person who completed the task."""
         if self._hides_giver:
             return an_invited_office()
         person = self.task.completed_by
@@ -255,12 +258,12 @@ class TaskPageView:
 
     @lazy_property
     def _able(self) -> list[Holder]:
-        """Who may act in one of the open task's positions."""
+        """The people who may act in one of the open task's positions."""
         return holders_of_any(self._read.session, self.task.candidate_groups, self.now) if self.is_open else []
 
     @lazy_property
     def acting(self) -> str:
-        """By which order, or for whom, the holder acts."""
+        """The acting order under which the assignee acts, or whom they substitute for."""
         return acting_words(self._read, self.task, self._able) if self.task.assignee and not self._hides_giver else ""
 
     @lazy_property
@@ -285,7 +288,7 @@ class TaskPageView:
 
     @lazy_property
     def guide_url(self) -> str:
-        """The address of the help for this step."""
+        """The URL of the help for this step."""
         return guide_url(self.task.process_id, self.task.element_id)
 
     @lazy_property
@@ -295,12 +298,12 @@ class TaskPageView:
 
     @lazy_property
     def _sends(self) -> bool:
-        """Whether the user chooses an edition and sends it on."""
+        """Whether the user chooses and submits an edition in this task."""
         return self.can_act and not self.shown and edition_choice(self.form) is not None
 
     @lazy_property
     def offered(self) -> tuple[Shown, ...]:
-        """The editions of which the user sends one on."""
+        """The editions from which the user chooses one to submit."""
         return offered_of(self._read.session, self.task.business_key or "") if self._sends else ()
 
     @lazy_property
@@ -310,12 +313,12 @@ class TaskPageView:
 
     @lazy_property
     def lacking(self) -> Lacking | None:
-        """What the edition still needs before it goes on."""
+        """What the edition still needs before it can be submitted."""
         return lacking_of(self._read, self.task, self.form) if self.can_act else None
 
     @lazy_property
     def will_not_sign(self) -> str:
-        """The warning that the user cannot sign, in another position, what they send on here."""
+        """The warning that the user cannot sign, in another position, what they submit here."""
         return before_own_work(self._read, self.task, self._user) if self._sends else ""
 
     @lazy_property
@@ -325,12 +328,12 @@ class TaskPageView:
 
     @lazy_property
     def recorded(self) -> RecordedInTask | None:
-        """What a body has decided in the task."""
+        """The decisions that a body has recorded in the task."""
         return recorded_of(self._read, self._user, self.task) if self._does_it else None
 
     @lazy_property
     def answers(self) -> Answers | None:
-        """With what the task was completed, for whoever does such work and for the plan's unit."""
+        """The completed task's answers, which its candidates and the plan's unit may read."""
         if self.recorded or not (self._does_it or _reads_answers(self._read, self._user, self.task)):
             return None
         return _answers(self._read, self.task, masked=not self._does_it)
@@ -343,35 +346,35 @@ class TaskPageView:
     @lazy_property
     def withdrawn(self) -> str:
         """Why the task is no longer needed."""
-        words = why_withdrawn(self._read, self.task)
-        return self._veil.over(words) if words and self._veil else words
+        explanation = why_withdrawn(self._read, self.task)
+        return self._veil.over(explanation) if explanation and self._veil else explanation
 
     @lazy_property
     def recourse(self) -> Sequence[str]:
-        """What can be done if the task was skipped."""
+        """Advice for the user if the task was skipped."""
         return after_a_skip(self._read, self.task)
 
     @lazy_property
     def matter(self) -> str:
-        """The number of its case."""
+        """The number of the task's case."""
         return matter_numbers(self._read, [self.task]).get(self.task.id, "")
 
     @property
     def mark(self) -> str:
-        """What the page carries of the editions that it shows, so that these are decided on or sent."""
-        told_of = [self.newer.mark] if self.newer else []
+        """A token that identifies the editions shown, so that exactly these are decided on or submitted."""
+        newer_draft_marks = [self.newer.mark] if self.newer else []
         if self.looked_at:
             return with_new_editions(self.looked_at, self.offered)
-        return " ".join([write_shown(self.shown or self.offered), *told_of])
+        return " ".join([write_shown(self.shown or self.offered), *newer_draft_marks])
 
     @property
     def draft_base(self) -> str:
-        """What the page carries of the answers with which it began, so that its own changes are known later."""
+        """The merge base: hashes of the page's initial answers, which later reveal what the user changed."""
         return base_of_form(self.form) if self.sent_base is None else self.sent_base
 
 
 def read_form(read: Reading, task: Task, *, for_page: bool = True) -> TaskForm | None:
-    """Return the form of a task, None when its step has none.
+    """Return the form of a task, or None if its step has none.
 
     Without `for_page`, the question about the substance stays the checkbox that other clients submit.
 
@@ -403,7 +406,7 @@ def build_page(
     chosen: Mapping[str, str] | None = None,
     opened: Collection[str] = (),
 ) -> TaskPageView:
-    """Return what the page shows; `bound` is a form that has just been refused, `chosen` are records by kind."""
+    """Build the task page. `bound` is a form that was just rejected. `chosen` preselects records by kind."""
     page = TaskPageView(read, user, task, back=back, bound=bound, chosen=chosen)
     page.slots = fill_slots(task, page.contributions(), opened=opened, page=page)
     return page
@@ -416,12 +419,12 @@ def build_detail(read: Reading, user: SignedIn, task: Task, name: str, *, back: 
     return page
 
 
-def _masked(contribution: Contribution, veil: Veil) -> Contribution:
-    return replace(veil.through(contribution), load=lambda: veil.through(dict(contribution.load())))
+def _masked(contribution: Contribution, mask: Veil) -> Contribution:
+    return replace(mask.through(contribution), load=lambda: mask.through(dict(contribution.load())))
 
 
 def _drafts(read: Reading, task: Task, user: SignedIn) -> tuple[Draft | None, OthersDraft | None]:
-    """Return the draft with which a form begins, or that which is only offered."""
+    """Return either the draft that fills in the form, or a colleague's draft that is only offered."""
     draft = find_draft(read.session, task.id)
     if draft is None or draft.person_id == user.person_id or task.ended_at is not None:
         return draft, None
@@ -439,7 +442,7 @@ def _note_rows(read: Reading, task: Task, form: BoundForm) -> None:
 
 
 def _reads_answers(read: Reading, user: SignedIn, task: Task) -> bool:
-    """Tell whether somebody gave the answers of a task, or is of the plan's unit, from which nothing is kept."""
+    """Return whether the user completed the task or belongs to the plan's unit, which may read everything."""
     if task.completed_by in {None, user.person_id}:
         return task.completed_by is not None
     document = find_document(read.session, task.business_key or "")
@@ -447,10 +450,14 @@ def _reads_answers(read: Reading, user: SignedIn, task: Task) -> bool:
 
 
 def _answers(read: Reading, task: Task, *, masked: bool) -> Answers | None:
-    given = given_in(read, task)
-    form = _readable(read, task) if given is not None else None
-    known = {**task.variables, **(given or {})}
-    return answers_of(form.answered(masked_variables(task.process_id, known) if masked else known)) if form else None
+    submitted = given_in(read, task)
+    form = _readable(read, task) if submitted is not None else None
+    variables = {**task.variables, **(submitted or {})}
+    return (
+        answers_of(form.answered(masked_variables(task.process_id, variables) if masked else variables))
+        if form
+        else None
+    )
 
 
 def _kept(read: Reading, task: Task, draft: Draft) -> list[tuple[str, str]]:
@@ -478,36 +485,40 @@ def _minutes_to_correct(read: Reading, user: SignedIn, task: Task) -> Task | Non
     steps = STEPS.of(read.session, plan.id) if plan else ()
     if not any(step.element_id == element_id and step.actor == user.person_id for step in steps):
         return None
-    done = TaskFilter(instance_id=task.instance_id, element_id=element_id, state=TaskState.COMPLETED)
-    return next((one for one in read.tasks.find(done, order="ended", limit=1) if _can_take_back(read, user, one)), None)
+    criteria = TaskFilter(instance_id=task.instance_id, element_id=element_id, state=TaskState.COMPLETED)
+    return next(
+        (one for one in read.tasks.find(criteria, order="ended", limit=1) if _can_take_back(read, user, one)), None
+    )
 
 
 def colleagues(read: Reading, task: Task, user: SignedIn) -> people_picker.People:
-    """Return to whom somebody may give a task."""
+    """Return the people to whom the user may reassign a task."""
     return people_picker.people_in(read, task.candidate_groups, persons=task.candidate_users, without=[user.person_id])
 
 
-def _refusal(read: Reading, task: Task, refused: EngineError, seat: Capacity | None) -> str:
-    """Return in words why somebody may not do a task that is theirs to do, and what to do instead."""
-    if isinstance(refused, TaskAlreadyClaimed):
-        return ""  # who has it stands above
-    if isinstance(refused, OwnWork):
-        own = _("You wrote this, so you cannot sign it.")
-        return f"{own} {who_else_signs(read, task)}"
-    if seat is not None:
-        return str(_("You have this task as %(position)s. Switch to that position to continue.", position=seat.title))
+def _refusal(read: Reading, task: Task, error: EngineError, other_position: Capacity | None) -> str:
+    """Explain why the user may not do a task that is offered to them, and what to do instead."""
+    if isinstance(error, TaskAlreadyClaimed):
+        return ""  # The page already shows who has the task.
+    if isinstance(error, OwnWork):
+        explanation = _("You wrote this, so you cannot sign it.")
+        return f"{explanation} {who_else_signs(read, task)}"
+    if other_position is not None:
+        return str(
+            _("You have this task as %(position)s. Switch to that position to continue.", position=other_position.title)
+        )
     return str(_("You no longer have permission to do this task. It returns to those who do."))
 
 
-def _other_seat(user: SignedIn, task: Task, refused: EngineError | None) -> Capacity | None:
-    """Return the position in which somebody may do a task that they may not do in the present one."""
-    if refused is None or isinstance(refused, TaskAlreadyClaimed | OwnWork):
+def _other_seat(user: SignedIn, task: Task, error: EngineError | None) -> Capacity | None:
+    """Return another position in which the user may do a task that the current position does not allow."""
+    if error is None or isinstance(error, TaskAlreadyClaimed | OwnWork):
         return None
-    return next((held for held in user.capacities if task.is_offered_to(user.person_id, held.groups)), None)
+    return next((capacity for capacity in user.capacities if task.is_offered_to(user.person_id, capacity.groups)), None)
 
 
 def describe_typed(form: TaskForm, variables: Mapping[str, object], typed: Typed | None) -> list[tuple[str, str]]:
-    """Return what was typed as label and text, for keeping and for comparing."""
+    """Return the input as pairs of label and text, for display and comparison."""
     return told(form.open(variables, typed))
 
 
@@ -528,28 +539,31 @@ def _open_form(
     *,
     masked: bool,
 ) -> BoundForm | None:
+    """Bind a task's form to a rejected submission, else to its draft, else to an earlier task's rows."""
     form = read_form(read, task)
     if form is None:
         return _empty_form()
     proposed = composition().panels.proposed(read, task)
-    known = form.without_decision(without_answers_beside(read, task, composition().panels.variables(read, task)))
-    known = without_words_of_others(read, task, form.written_keys(), known)
-    known = masked_variables(task.process_id, known) if masked else known
-    refused = brought_back(url_for("tasks.complete", task_id=task.id))
-    typed: Typed | None = form.keep_declared(refused) if refused else draft.typed if draft else None
-    if typed is None and earlier is not None:
-        fresh = form.open(known, chosen=chosen, proposed=proposed)
-        brought = brought_along(fresh, earlier)
-        typed = {**fresh.controls[0].shown, **brought} if brought else None
-    opened = form.open(known, typed, chosen=chosen, proposed=proposed)
-    shown = typed or (opened.controls[0].shown if opened.controls else {})
-    if not (refused or masked) and (recorded := composition().panels.inputs(read, task, shown)):
-        return form.open(known, {**shown, **recorded}, chosen=chosen, proposed=proposed)
+    variables = form.without_decision(without_answers_beside(read, task, composition().panels.variables(read, task)))
+    variables = without_words_of_others(read, task, form.written_keys(), variables)
+    variables = masked_variables(task.process_id, variables) if masked else variables
+    rejected_submission = brought_back(url_for("tasks.complete", task_id=task.id))
+    inputs: Typed | None = (
+        form.keep_declared(rejected_submission) if rejected_submission else draft.typed if draft else None
+    )
+    if inputs is None and earlier is not None:
+        fresh = form.open(variables, chosen=chosen, proposed=proposed)
+        restored = brought_along(fresh, earlier)
+        inputs = {**fresh.controls[0].shown, **restored} if restored else None
+    opened = form.open(variables, inputs, chosen=chosen, proposed=proposed)
+    shown_inputs = inputs or (opened.controls[0].shown if opened.controls else {})
+    if not (rejected_submission or masked) and (recorded := composition().panels.inputs(read, task, shown_inputs)):
+        return form.open(variables, {**shown_inputs, **recorded}, chosen=chosen, proposed=proposed)
     return opened
 
 
 def _empty_form() -> BoundForm:
-    """Return the form of a step that asks nothing: only the button."""
+    """Return the form of a step without fields, which has only the submit button."""
     return BoundForm(parse_form('{"id": "", "components": []}'), ())
 
 

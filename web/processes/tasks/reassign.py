@@ -1,4 +1,4 @@
-"""Giving a task to a colleague who may do it: in a dialog of the task, or on a page of its own."""
+"""Reassigns a task to an eligible colleague, from a dialog or from a separate page."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ LONGEST_REASON = 1_000
 @blueprint.get("/tasks/<task_id>/hand-over")
 @signed_in
 def choose_colleague(task_id: str) -> str:
-    """Ask to whom a task is to go, and why."""
+    """Ask for the new assignee of a task, and for the reason."""
     with _as_oneself() as read:
         task = _task(read, task_id)
         return _page(task, _lookup(read, task))
@@ -37,26 +37,27 @@ def choose_colleague(task_id: str) -> str:
 @blueprint.post("/tasks/<task_id>/hand-over")
 @signed_in
 def hand_over(task_id: str) -> str | tuple[str, int] | Response:
-    """Give a task to a colleague who may do it."""
+    """Reassign a task to a colleague who may do it."""
     with reading() as read:
-        run = visible_task(read, current_user, task_id).instance_id
+        instance_id = visible_task(read, current_user, task_id).instance_id
     colleague, reason = request.form.get("colleague", ""), whole(request.form.get("reason", "").strip(), LONGEST_REASON)
     try:
         with _as_oneself() as read:
             task = _task(read, task_id)
-            found = _lookup(read, task)
-            if found.searched or found.chosen is None or not reason:
-                if colleague and found.chosen is None:  # the page offers colleagues only; one may have left meanwhile
+            lookup = _lookup(read, task)
+            if lookup.searched or lookup.chosen is None or not reason:
+                # Only colleagues are offered, but one may have left since.
+                if colleague and lookup.chosen is None:
                     log.warning("access_denied", endpoint=request.endpoint, code="no_colleague", task_id=task_id)
-                return _page(task, found, reason=reason, sent=not found.searched), 422
-            if read.tasks.refusal("assign", task, current_user.actor, assignee=found.chosen.code) is not None:
-                wrong = _("%(name)s may not do this task. Choose another colleague.", name=found.chosen.label)
-                return _page(task, replace(found, chosen=None, wrong=wrong), reason=reason, sent=True), 422
+                return _page(task, lookup, reason=reason, sent=not lookup.searched), 422
+            if read.tasks.refusal("assign", task, current_user.actor, assignee=lookup.chosen.code) is not None:
+                error_message = _("%(name)s may not do this task. Choose another colleague.", name=lookup.chosen.label)
+                return _page(task, replace(lookup, chosen=None, wrong=error_message), reason=reason, sent=True), 422
         with unit_of_work() as uow:
-            uow.tasks.assign(task_id, found.chosen.code, reason=reason)
-        name = found.chosen.label
+            uow.tasks.assign(task_id, lookup.chosen.code, reason=reason)
+        name = lookup.chosen.label
     except NotAuthorized:
-        if not was_done(run, "task_assigned", task=task_id, assignee=colleague, reason=reason):
+        if not was_done(instance_id, "task_assigned", task=task_id, assignee=colleague, reason=reason):
             raise
         with reading() as read:
             name = directory().names_of(read.session, [colleague]).get(colleague, "")
@@ -65,12 +66,12 @@ def hand_over(task_id: str) -> str | tuple[str, int] | Response:
 
 
 def _as_oneself() -> AbstractContextManager[Reading]:
-    """Open a reading in the name of the signed-in person, so that the policy is asked about them."""
+    """Open a read transaction as the current user, so that permission checks apply to that user."""
     return composition().engine.reading(current_user.actor)
 
 
 def _task(read: Reading, task_id: str) -> Task:
-    """Return a task that the signed-in person may give on: whoever may give it back may."""
+    """Return a task that the current user may reassign, which needs the permission to release it."""
     task = visible_task(read, current_user, task_id)
     if task.completed_by is not None:
         raise TaskNotActive

@@ -1,4 +1,4 @@
-"""What an edition still lacks, asked anew when another one is chosen or a file is added."""
+"""Refreshes the list of what an edition lacks when another edition is chosen or a file is added."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from web.processes.tasks.views import blueprint
 @blueprint.get("/tasks/<task_id>/enclosures")
 @signed_in
 def enclosures(task_id: str) -> str:
-    """Tell what the edition lacks that is chosen in the form of a task."""
+    """Show what the edition chosen in a task's form lacks."""
     with reading() as read:
         task = visible_task(read, current_user, task_id)
         form = read_form(read, task)

@@ -1,4 +1,4 @@
-"""The list from which a task was opened goes along with its forms, so that each leads back there."""
+"""Carries the list from which a task was opened through its forms, so that each can return to it."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from engine import (
 
 
 def to_task(task_id: str, tab: TaskList | None = None) -> AnyResponse:
-    """Lead to a task: beside the list from which the form was sent, or as a page."""
+    """Redirect to a task, either beside the list from which the form was submitted or as a full page."""
     back = back_sent()
     if back.pop("pane", None):
         if tab:
@@ -28,11 +28,11 @@ BACK = ("pane", "tab", "q", "process", "due")
 
 
 def back_asked(query: Mapping[str, str]) -> dict[str, str]:
-    """Return the list that an address names."""
+    """Return the parameters that identify the inbox list in a URL."""
     return {name: query[name] for name in BACK if query.get(name)}
 
 
 def back_sent() -> dict[str, str]:
-    """Return the list that the sent form names."""
+    """Return the parameters that identify the inbox list in the submitted form."""
     form = request.form
     return {name: form[key] for name in BACK if (key := f"back_{name}") in form and form[key]}

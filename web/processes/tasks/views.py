@@ -1,4 +1,4 @@
-"""The inbox and the task page: read, take, give back."""
+"""The views of the inbox and the task page, including claiming and releasing a task."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ URGENCY_NAMES = {
 @blueprint.get("/")
 @signed_in
 def home() -> AnyResponse:
-    """Lead to the inbox; an administrator of an installation without any cycle to what comes first there."""
+    """Redirect to the inbox, to the audit log or, for an administrator without cycles, to the first steps."""
     if opens("audit.index"):  # an auditor has no tasks
         return redirect(url_for("audit.index"), code=303)
     if administers(current_user.actor.groups):
@@ -71,38 +71,38 @@ def home() -> AnyResponse:
 @signed_in
 def inbox() -> str:
     """Show one list, and beside it the opened task."""
-    wish = Wish.from_query(request.args)
+    criteria = Wish.from_query(request.args)
     with reading() as read:
         count_days = directory().day_counter(read.session, read.now)
-        found = read_inbox(
+        listing = read_inbox(
             read,
             present_user(),
-            wish,
+            criteria,
             panels=composition().panels,
             count_days=count_days,
             holders=lambda tasks: held_by(read, tasks, reader=present_user()),
         )
-        owed = [] if found.searched else owed_inputs(read, current_user)
-        above = [] if found.searched else plans_above(read, current_user)
-        rounds = [] if found.searched else open_consultations(read, current_user)
-        shows_own = found.wish.shown_tab is TaskList.TO_DO
-        shows_waits = found.wish.tab is TaskList.WAITING and not (found.filtered or found.wish.after)
+        owed = [] if listing.searched else owed_inputs(read, current_user)
+        submitted_plans = [] if listing.searched else plans_above(read, current_user)
+        rounds = [] if listing.searched else open_consultations(read, current_user)
+        shows_to_do = listing.wish.shown_tab is TaskList.TO_DO
+        shows_waiting = listing.wish.tab is TaskList.WAITING and not (listing.filtered or listing.wish.after)
         optional = OptionalPage()
-        if shows_own and not (found.filtered or found.wish.after):
+        if shows_to_do and not (listing.filtered or listing.wish.after):
             optional = optional_work(read, current_user, after=request.args.get("runs_after", ""))
-        proposals, repairs, acts = waiting_proposals(read), waiting_repairs(read), waiting_acts(read)
+        proposals, repairs, actions = waiting_proposals(read), waiting_repairs(read), waiting_acts(read)
         confirmations = confirmations_for(read, present_user())
-        approvals = 0 if found.searched else len(proposals) + len(repairs) + len(acts) + len(confirmations)
+        approvals = 0 if listing.searched else len(proposals) + len(repairs) + len(actions) + len(confirmations)
         open_id = request.args.get("task", "")
-        page = _pane(read, open_id, found.wish) if open_id else None
+        page = _pane(read, open_id, listing.wish) if open_id else None
         return render_template(
             "tasks/inbox.html",
             inbox=counted_with(
-                found, {TaskList.TO_DO: approvals + len(rounds), TaskList.WAITING: len(owed) + len(above)}
+                listing, {TaskList.TO_DO: approvals + len(rounds), TaskList.WAITING: len(owed) + len(submitted_plans)}
             ),
-            rounds=rounds if shows_own else (),
-            owed=owed if shows_waits else (),
-            above=above if shows_waits else (),
+            rounds=rounds if shows_to_do else (),
+            owed=owed if shows_waiting else (),
+            above=submitted_plans if shows_waiting else (),
             optional=optional,
             tabs=TABS,
             urgency_names=URGENCY_NAMES,
@@ -111,13 +111,13 @@ def inbox() -> str:
             task=page.task if page else None,
             now=read.now,
             part_limit=PART_LIMIT,
-            written=row_writer(present_user(), found.wish.tab, open_id if page else "", read.now),
-            pane_query=urlencode({"pane": 1, **found.wish.query()}),
-            proposals=proposals if shows_own else (),
-            repairs=repairs if shows_own else (),
+            written=row_writer(present_user(), listing.wish.tab, open_id if page else "", read.now),
+            pane_query=urlencode({"pane": 1, **listing.wish.query()}),
+            proposals=proposals if shows_to_do else (),
+            repairs=repairs if shows_to_do else (),
             action_labels=ACTS,
-            acts=acts if shows_own else (),
-            confirmations=confirmations if shows_own else (),
+            acts=actions if shows_to_do else (),
+            confirmations=confirmations if shows_to_do else (),
             absent=absent(read, current_user.person_id),
             administrator=administrator_position(present_user()),
         )
@@ -148,7 +148,7 @@ def show(task_id: str) -> str:
 @blueprint.post("/tasks/<task_id>/claim")
 @signed_in
 def claim(task_id: str) -> AnyResponse:
-    """Take a task of one's group."""
+    """Claim a task that is offered to the user's group."""
     with unit_of_work() as uow:
         visible_task(uow, current_user, task_id)
         uow.tasks.claim(task_id)
@@ -159,14 +159,14 @@ def claim(task_id: str) -> AnyResponse:
 @blueprint.post("/tasks/<task_id>/release")
 @signed_in
 def release(task_id: str) -> AnyResponse:
-    """Give a task back to the group; the draft stays with it."""
+    """Release a task to its group. The draft stays with the task."""
     with reading() as read:
-        run = visible_task(read, current_user, task_id).instance_id
+        instance_id = visible_task(read, current_user, task_id).instance_id
     try:
         with unit_of_work() as uow:
             uow.tasks.release(task_id)
     except StateConflict:
-        if not was_done(run, "task_released", task=task_id):
+        if not was_done(instance_id, "task_released", task=task_id):
             raise
     flash(_("The task has been released for others to claim. Your draft stays with it."), "done")
     return redirect(url_for("tasks.inbox"), code=303)
@@ -175,31 +175,31 @@ def release(task_id: str) -> AnyResponse:
 @blueprint.get("/tasks/<task_id>/diagram.bpmn")
 @signed_in
 def diagram(task_id: str) -> Response:
-    """Answer the diagram of the task's process version."""
+    """Send the diagram of the task's process version."""
     with reading() as read:
         task = readable_task(read, current_user, task_id)
-        answer = make_response(diagram_for_reader(read.deployments.drawing(task.definition_id)))
-    answer.mimetype = "application/xml"
-    return answer
+        response = make_response(diagram_for_reader(read.deployments.drawing(task.definition_id)))
+    response.mimetype = "application/xml"
+    return response
 
 
-def _pane(read: Reading, task_id: str, wish: Wish) -> TaskPageView | None:
+def _pane(read: Reading, task_id: str, criteria: Wish) -> TaskPageView | None:
     try:
         task = readable_task(read, current_user, task_id)
     except TaskNotFound:
         return None
-    return build_page(read, current_user, task, back={"pane": "1", **wish.query()})
+    return build_page(read, current_user, task, back={"pane": "1", **criteria.query()})
 
 
 def _render(read: Reading, page: TaskPageView) -> str:
-    draft_now = page.draft
-    by = ""
-    if draft_now and draft_now.person_id != current_user.person_id:
-        by = directory().names_of(read.session, [draft_now.person_id]).get(draft_now.person_id, "")
+    draft = page.draft
+    author = ""
+    if draft and draft.person_id != current_user.person_id:
+        author = directory().names_of(read.session, [draft.person_id]).get(draft.person_id, "")
     template = "tasks/_task.html" if request.headers.get("HX-Request") else "tasks/task.html"
-    return render_template(template, page=page, task=page.task, draft=draft_now, draft_by=by, now=read.now, level=2)
+    return render_template(template, page=page, task=page.task, draft=draft, draft_by=author, now=read.now, level=2)
 
 
 def _chosen(query: Mapping[str, str]) -> dict[str, str]:
-    """Return the record that was made beside the form and is to be chosen in it, by kind."""
+    """Return the record to preselect in the form, by kind, after the user created it beside the form."""
     return {"edition": query["edition"][:20]} if query.get("edition") else {}

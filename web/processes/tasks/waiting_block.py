@@ -26,7 +26,7 @@ class StepLine:
 
 @dataclass(frozen=True, slots=True)
 class WaitingBlock:
-    """What a record waits for, with the person's own steps first."""
+    """The steps that a record waits for, with the user's own steps first."""
 
     case: Waiting
     lines: Sequence[StepLine]
@@ -41,7 +41,7 @@ def waiting_block(read: Reading, binding: Binding[Record], record: Record) -> Wa
     if decisions := added_decisions(read, binding, record, block.case):
         names = directory().names_of(read.session, {decision.person for decision in decisions})
         block = replace(block, decisions=[(decision, names.get(decision.person, "")) for decision in decisions])
-    if any(line.can_work for line in block.lines):
+    if any(row.can_work for row in block.lines):
         return block
     positions = (position_for(read, present_user(), step.task) for step in block.case.steps if not step.is_blocked)
     return replace(block, switch_to=next(filter(None, positions), None))
@@ -56,14 +56,14 @@ def waiting_blocks(read: Reading, binding: Binding[Record], records: Sequence[Re
     names = directory().names_of(read.session, {person for task in tasks for person in _people(task)})
     actor = present_user().actor
 
-    def line(step: OpenStep) -> StepLine:
+    def describe_step(step: OpenStep) -> StepLine:
         if step.task is None:
             return StepLine(step, "", can_work=False)
         can_work = step.is_for(actor) and can_work_on(read, step.task, actor)
         return StepLine(step, _holder(step.task, names, titles), can_work)
 
     return [
-        WaitingBlock(case, sorted(map(line, case.steps), key=lambda line: not line.can_work), read.now)
+        WaitingBlock(case, sorted(map(describe_step, case.steps), key=lambda line: not line.can_work), read.now)
         for case in cases
     ]
 

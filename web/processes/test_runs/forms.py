@@ -1,4 +1,4 @@
-"""The forms of a trial: how it begins, what a message brings, how long time goes on; and tasks answered by example."""
+"""The forms of a test run: its start, message data and advancing time. Also fills in example answers."""
 
 from __future__ import annotations
 
@@ -49,33 +49,33 @@ _FOR_EXAMPLE: Final = re.compile(r"เช่น (https?://\S+)")  # an address t
 _ROW: Final = "n0"
 
 
-# -- how it begins ----------------------------------------------------------------------------------------------------
+# -- Starting a test run --
 
 
 def begin_form(read: Reading, known: Script | None, typed: Typed | None = None) -> BoundForm:
-    """Return the form with which a trial begins: as a former one did, or with what was typed and what is wrong."""
+    """Return the start form of a test run, prefilled from an earlier run or bound to submitted input."""
     form, offered = page_form(read, _beginning(select_locale())), _offered(read)
     if typed is not None:
         return form.submit(offered, typed)
-    newest = next((one.code for one in cycles(read.session) if one.kind != CycleKind.ACTION_PLAN), None)
+    newest = next((cycle.code for cycle in cycles(read.session) if cycle.kind != CycleKind.ACTION_PLAN), None)
     data = known.variables if known is not None else {"cycle": newest} if newest else {}
     unit, cycle = data.get("unit") or _first_province(), data.get("cycle")
     day = bangkok_date(known.begins if known is not None else read.now)
-    usual = planning_data(read.session, str(unit), str(cycle or ""), day)
-    own = {name: value for name, value in data.items() if name not in usual}
-    return form.open(offered | {"day": day, "unit": unit, "cycle": cycle, "data": rows_of(own)})
+    standard_data = planning_data(read.session, str(unit), str(cycle or ""), day)
+    extra_data = {name: value for name, value in data.items() if name not in standard_data}
+    return form.open(offered | {"day": day, "unit": unit, "cycle": cycle, "data": rows_of(extra_data)})
 
 
 def beginning_of(read: Reading, bound: BoundForm) -> tuple[dt.date, dict[str, object]]:
-    """Return the day and the data that were chosen; what cannot be read is said in the form."""
+    """Return the chosen start date and variables. Unreadable values add errors to the form."""
     day, unit, cycle = (bound.values[name] for name in ("day", "unit", "cycle"))
     assert isinstance(day, dt.date)
     return day, planning_data(read.session, str(unit), str(cycle or ""), day) | data_of(bound)
 
 
 def _offered(read: Reading) -> dict[str, object]:
-    known = [(cycle.code, translated(cycle.name)) for cycle in cycles(read.session)]
-    return {"units": choices(served_choices(clusters_too=True)), "cycles": choices(known)}
+    cycle_names = [(cycle.code, translated(cycle.name)) for cycle in cycles(read.session)]
+    return {"units": choices(served_choices(clusters_too=True)), "cycles": choices(cycle_names)}
 
 
 def _first_province() -> str:
@@ -99,39 +99,41 @@ def _beginning(_locale: str) -> FormSchema:
     )
 
 
-# -- data by name -----------------------------------------------------------------------------------------------------
+# -- Variables --
 
 
 def message_form(read: Reading, values: Mapping[str, object], typed: Typed | None = None) -> BoundForm:
-    """Return the form in which somebody says what a message brings."""
+    """Return the form for the data of a message."""
     return _data_form(read, str(_("Message data")), values, typed)
 
 
 def system_form(read: Reading, values: Mapping[str, object], typed: Typed | None = None) -> BoundForm:
-    """Return the form in which somebody says what the system answers."""
+    """Return the form for the data that an automatic step returns."""
     return _data_form(read, str(_("Response data")), values, typed)
 
 
 def rows_of(values: Mapping[str, object]) -> list[dict[str, str]]:
     """Return values as rows of a form."""
-    return [{"name": one.name, "kind": str(one.kind), "value": one.typed} for one in described(values)]
+    return [
+        {"name": variable.name, "kind": str(variable.kind), "value": variable.typed} for variable in described(values)
+    ]
 
 
 def data_of(bound: BoundForm) -> dict[str, object]:
-    """Return the values that stand in the rows of a form; one that cannot be read is said there."""
-    found: dict[str, object] = {}
+    """Return the variables in the rows of a form. Unreadable values add errors to the form."""
+    variables: dict[str, object] = {}
     rows: Any = bound.values.get("data") or ()
     for row in rows:
         try:
-            found[row["name"]] = read_value(row["kind"], row["value"] or "", typed_feel)
+            variables[row["name"]] = read_value(row["kind"], row["value"] or "", typed_feel)
         except UnreadableValue as error:
             add_error(bound, "data", f"{row['name']}: {error}")
-    return found
+    return variables
 
 
-def _data_form(read: Reading, label: str, values: Mapping[str, object], typed: Typed | None) -> BoundForm:
+def _data_form(read: Reading, label: str, values: Mapping[str, object], inputs: Typed | None) -> BoundForm:
     form = page_form(read, _data_schema(select_locale(), label))
-    return form.open({"data": rows_of(values)}) if typed is None else form.submit({}, typed)
+    return form.open({"data": rows_of(values)}) if inputs is None else form.submit({}, inputs)
 
 
 @cache
@@ -140,7 +142,7 @@ def _data_schema(_locale: str, label: str) -> FormSchema:
 
 
 def _data_list(label: str) -> dict[str, object]:
-    kinds = choices([(str(kind), str(words)) for kind, words in KIND_NAMES.items()])
+    kinds = choices([(str(kind), str(kind_name)) for kind, kind_name in KIND_NAMES.items()])
     return {
         "type": "dynamiclist",
         "path": "data",
@@ -153,72 +155,74 @@ def _data_list(label: str) -> dict[str, object]:
     }
 
 
-# -- until when -------------------------------------------------------------------------------------------------------
+# -- Advancing time --
 
 
-def day_form(trial: Trial, typed: Typed | None = None) -> BoundForm:
-    """Return the form that asks for the day to which time goes on."""
-    form = TaskForm(_day(select_locale()), evaluate=evaluate, today=bangkok_date(trial.now))
+def day_form(trial_run: Trial, typed: Typed | None = None) -> BoundForm:
+    """Return the form that asks for the date to advance to."""
+    form = TaskForm(_day(select_locale()), evaluate=evaluate, today=bangkok_date(trial_run.now))
     return form.open({}) if typed is None else form.submit({}, typed)
 
 
 @cache
 def _day(_locale: str) -> FormSchema:
-    within = {"earliest": TODAY, "latest": years_away(10)}  # today is that of the trial
+    within = {"earliest": TODAY, "latest": years_away(10)}  # "Today" is the test run's simulated date.
     return schema("trial-day", date_field("day", _("Advance to this date"), within=within))
 
 
-# -- tasks ------------------------------------------------------------------------------------------------------------
+# -- Tasks --
 
 
-def task_form(trial: Trial, task: Task) -> TaskForm:
-    """Return the form of a task as whoever does it sees it; records of a plan are there as one example each."""
-    content = trial.form(task)
+def task_form(trial_run: Trial, task: Task) -> TaskForm:
+    """Return a task's form as its assignee sees it, with one example for each kind of plan record."""
+    content = trial_run.form(task)
     try:
-        found = translated_form(parse_form(content or b'{"id": "", "components": []}'))
+        form_schema = translated_form(parse_form(content or b'{"id": "", "components": []}'))
     except FormSchemaError:
-        found = parse_form('{"id": "", "components": []}')
+        form_schema = parse_form('{"id": "", "components": []}')
     example = Option(str(_("Example")), 1)
-    return TaskForm(found, evaluate=trial.evaluate, today=bangkok_date(trial.now), references=lambda _kind: (example,))
+    return TaskForm(
+        form_schema, evaluate=trial_run.evaluate, today=bangkok_date(trial_run.now), references=lambda _kind: (example,)
+    )
 
 
 def answered(form: TaskForm, variables: Mapping[str, object], typed: Typed | None, today: dt.date) -> BoundForm:
-    """Submit a form in which examples stand where it insists on something that nobody has typed.
+    """Submit a form, filling in examples for the required fields that were left empty.
 
     Args:
-        form: Of the task.
-        variables: That the task sees.
-        typed: What was typed; None for what the form shows at first.
-        today: For dates.
+        form: The task's form.
+        variables: The variables that the task sees.
+        typed: The user's input, or None to use the form's initial values.
+        today: The date to use in examples.
     """
     if typed is None:
         opened = form.open(variables)
         typed = opened.controls[0].shown if opened.controls else {}
-    bound, given = form.submit(variables, typed), typed
+    bound, original_inputs = form.submit(variables, typed), typed
     for _round in range(_ROUNDS):
         missing = {
             name: texts
             for control in bound.walk()
             if control.error
             for name, texts in _example(control, today).items()
-            if not any((given if control.nearest else typed).get(name, ()))
+            if not any((original_inputs if control.nearest else typed).get(name, ()))
         }
         if not missing:
             break
         typed = {**typed, **missing}
         bound = form.submit(variables, typed)
-    if bound.to_confirm:  # nobody else has to be sure of examples
+    if bound.to_confirm:  # Example answers are confirmed automatically.
         bound = form.submit(variables, {**typed, SURE: [bound.to_confirm]})
     return bound
 
 
 def _example(control: Control, today: dt.date) -> dict[str, list[str]]:
-    """Return what somebody could have typed into a field."""
+    """Return example input for a field."""
     field = control.field
     if field.type is FieldType.LIST:
         row = control.blank.children if control.blank is not None else ()
-        typed = {name.replace(BLANK, _ROW): texts for child in row for name, texts in _example(child, today).items()}
-        return {f"{field.name}:row": [_ROW], **typed}
+        inputs = {name.replace(BLANK, _ROW): texts for child in row for name, texts in _example(child, today).items()}
+        return {f"{field.name}:row": [_ROW], **inputs}
     if control.options:
         return {field.name: [control.options[0].code]}
     if field.type is FieldType.DATETIME:
@@ -231,10 +235,10 @@ def _example_text(field: Field) -> str:
         return "1"
     if field.type is FieldType.NUMBER:
         return format_plain(field.minimum or 1)
-    if field.pattern and (shown := next(filter(field.pattern.matches, field.hint.split()), None)):
-        return shown  # the example that the form itself gives
-    if given := next(filter(None, (_FOR_EXAMPLE.search(check.say) for check in field.checks)), None):
-        return given[1]
+    if field.pattern and (hinted_example := next(filter(field.pattern.matches, field.hint.split()), None)):
+        return hinted_example  # the example that the form itself gives
+    if url_match := next(filter(None, (_FOR_EXAMPLE.search(check.say) for check in field.checks)), None):
+        return url_match[1]
     special = {"email": "name@example.go.th", "phone": "054 265 014"}.get(field.text_kind)
     word = str(_("Example"))
     return special or word * -(-(field.min_length or 1) // len(word))

@@ -1,4 +1,4 @@
-"""How a trial stands, in words: its tokens, the tasks that would appear, what would be sent, what was done so far."""
+"""Builds the page of a test run: its tokens, open tasks, outgoing messages and the moves so far."""
 
 from __future__ import annotations
 
@@ -51,19 +51,19 @@ HINDRANCES: Final[dict[Hindrance, LazyString]] = {
 
 @dataclass(frozen=True, slots=True)
 class TaskLine:
-    """A task that would appear in somebody's list."""
+    """A task that would appear in a user's inbox."""
 
     key: str
     task: Task
     holder: str
     working_days: int | None
     due: Mapping[str, object]
-    """What due_sum.html shows: why it is due that day."""
+    """The explanation of the due date, for due_sum.html."""
 
 
 @dataclass(frozen=True, slots=True)
 class Told:
-    """Something that would be sent."""
+    """A reminder or message that would be sent."""
 
     at: dt.datetime
     text: str
@@ -72,7 +72,7 @@ class Told:
 
 @dataclass(frozen=True, slots=True)
 class DoneLine:
-    """A move that was done."""
+    """A move that the tester has made."""
 
     at: dt.datetime
     text: str
@@ -81,122 +81,132 @@ class DoneLine:
 
 @dataclass(frozen=True, slots=True)
 class SystemLine:
-    """A step at which the system has answered by itself."""
+    """An automatic step with the data that it returned."""
 
     element_id: str
     name: str
     data: ToldData
-    is_chosen: bool  # by somebody, instead of the example
+    is_chosen: bool  # The tester chose the data instead of using the example.
 
 
 @dataclass(frozen=True, slots=True)
 class TrialPage:
-    """Everything that the page of a trial shows."""
+    """Everything that the page of a test run shows."""
 
     draft: Draft
     now: dt.datetime
     run: Instance | None
     is_over: bool
-    is_changed: bool  # the draft, since the trial was begun
+    is_changed: bool  # The draft was edited after the test run began.
     standing: Standing
     steps: Sequence[Step]
     tasks: Sequence[TaskLine]
-    choices: Sequence[AdHocChoice]  # what somebody may begin, and nobody has to
+    choices: Sequence[AdHocChoice]  # The optional work that can be started.
     system: Sequence[SystemLine]
     awaited: Sequence[Awaited]
-    troubles: Sequence[tuple[str, str]]  # step, and what is wrong there
+    troubles: Sequence[tuple[str, str]]  # Each incident's step and error.
     next_moment: dt.datetime | None
     told: Sequence[Told]
     done: Sequence[DoneLine]
-    lost: int  # moves that could not be done any more
+    lost: int  # The number of moves that could not be replayed.
     refused: str
     day: BoundForm
 
 
-def trial_page(read: Reading, draft: Draft, kept: Kept, trial: Trial, *, day: BoundForm | None = None) -> TrialPage:
-    """Return how a trial stands; `read` is of the installation."""
-    run, incidents = trial.run, trial.incidents
-    standing = Standing([], frozenset(), [], {})
+def trial_page(read: Reading, draft: Draft, kept: Kept, trial_run: Trial, *, day: BoundForm | None = None) -> TrialPage:
+    """Describe the state of a test run. `read` reads the installation's database, not the test run's."""
+    instance, incidents = trial_run.run, trial_run.incidents
+    progress = Standing([], frozenset(), [], {})
     steps: Sequence[Step] = ()
-    if run is not None:
-        with trial.reading() as own:
-            standing = standing_of(own, run.id, late=stuck_elements(incidents))
-            steps = steps_of(own.deployments.xml(run.definition_id), run.process_id)
-    names = {element: name for process in trial.processes for element, name in element_names(process).items()}
-    asked = KnownValues(trial.processes, read.drafts.files(draft.id), all_asked=True).everywhere()
-    waiting, following = trial.tasks, trial.next_move
+    if instance is not None:
+        with trial_run.reading() as trial_read:
+            progress = standing_of(trial_read, instance.id, late=stuck_elements(incidents))
+            steps = steps_of(trial_read.deployments.xml(instance.definition_id), instance.process_id)
+    names = {element: name for process in trial_run.processes for element, name in element_names(process).items()}
+    known_values = KnownValues(trial_run.processes, read.drafts.files(draft.id), all_asked=True).everywhere()
+    waiting, next_move = trial_run.tasks, trial_run.next_move
     holders = holders_of(read, [task for _answer, task in waiting])
     return TrialPage(
         draft=draft,
-        now=trial.now,
-        run=run,
-        is_over=trial.is_over,
+        now=trial_run.now,
+        run=instance,
+        is_over=trial_run.is_over,
         is_changed=read.drafts.is_edited_since(draft.id, kept.revision),
-        standing=standing,
+        standing=progress,
         steps=steps,
-        tasks=[_task_line(read, trial, answer, task, holders[task.id]) for answer, task in waiting],
-        choices=[choice for _run, choice in trial.choices],
+        tasks=[_task_line(read, trial_run, answer, task, holders[task.id]) for answer, task in waiting],
+        choices=[choice for _instance, choice in trial_run.choices],
         system=[
-            SystemLine(element, names.get(element, element), told_data(values, asked), element in kept.script.answers)
-            for element, values in trial.answered.items()
+            SystemLine(
+                element, names.get(element, element), told_data(values, known_values), element in kept.script.answers
+            )
+            for element, values in trial_run.answered.items()
         ],
-        awaited=trial.awaited,
-        troubles=[(names.get(one.element_id or "", one.element_id or ""), trouble_of(one)) for one in incidents],
-        next_moment=following[0] if following else None,
-        told=told_in(read, trial)[-LONGEST_LIST:],
-        done=[_done_line(done) for done in trial.done],
-        lost=len(kept.script.moves) - len(trial.done),
-        refused=why_not(trial.refused) if trial.refused else "",
-        day=day or day_form(trial),
+        awaited=trial_run.awaited,
+        troubles=[
+            (names.get(incident.element_id or "", incident.element_id or ""), trouble_of(incident))
+            for incident in incidents
+        ],
+        next_moment=next_move[0] if next_move else None,
+        told=told_in(read, trial_run)[-LONGEST_LIST:],
+        done=[_done_line(done) for done in trial_run.done],
+        lost=len(kept.script.moves) - len(trial_run.done),
+        refused=why_not(trial_run.refused) if trial_run.refused else "",
+        day=day or day_form(trial_run),
     )
 
 
 def key_of(answer: Answer) -> str:
-    """Return what names an open task in an address."""
+    """Return the key that identifies an open task in a URL."""
     return f"{answer.place}:{answer.element_id}"
 
 
 def read_key(text: str) -> Answer:
-    """Return the answer for the task that an address names, still without what is said."""
-    place, _sign, element = text.partition(":")
+    """Return an empty answer for the task that a key identifies."""
+    place, _separator, element = text.partition(":")
     return Answer(element_id=element, place=int(place) if place.isdecimal() and len(place) <= len("999") else 0)
 
 
 def why_not(refused: MoveRefused) -> str:
-    """Return in words why something cannot be done."""
+    """Explain why a move cannot be made."""
     return str(TROUBLES.get(refused.code, HINDRANCES[refused.why]))
 
 
-def told_in(read: Reading, trial: Trial) -> list[Told]:
-    """Return what would have been sent up to now: reminders to people, and messages to other processes."""
-    heard, found = trial.heard, []
-    for task_id, task in heard.tasks.items():
-        for one in reminders(read.session, task, min(trial.now, heard.ended.get(task_id, trial.now))):
-            whom = ", ".join(audience_words(audience) for audience in one.tells)
-            text = _("Reminder of “%(task)s”, %(when)s", task=one.task, when=when_words(one.days))
-            found.append(Told(one.at, str(text), whom))
-    for message in trial.sent:
+def told_in(read: Reading, trial_run: Trial) -> list[Told]:
+    """Return the reminders, and the messages to other processes, that would have been sent by now."""
+    events, messages = trial_run.heard, []
+    for task_id, task in events.tasks.items():
+        for reminder in reminders(read.session, task, min(trial_run.now, events.ended.get(task_id, trial_run.now))):
+            recipients = ", ".join(audience_words(audience) for audience in reminder.tells)
+            text = _("Reminder of “%(task)s”, %(when)s", task=reminder.task, when=when_words(reminder.days))
+            messages.append(Told(reminder.at, str(text), recipients))
+    for message in trial_run.sent:
         text = _("Message “%(name)s”", name=label(PROCESS_MESSAGES, message.name))
-        found.append(Told(message.at, str(text), str(_("another process (%(key)s)", key=message.correlation_key))))
-    return sorted(found, key=lambda told: told.at)
+        messages.append(Told(message.at, str(text), str(_("another process (%(key)s)", key=message.correlation_key))))
+    return sorted(messages, key=lambda message: message.at)
 
 
-def _task_line(read: Reading, trial: Trial, answer: Answer, task: Task, holder: str) -> TaskLine:
+def _task_line(read: Reading, trial_run: Trial, answer: Answer, task: Task, holder: str) -> TaskLine:
     return TaskLine(
         key=key_of(answer),
         task=task,
         holder=holder,
-        working_days=directory().day_counter(read.session, trial.now)(task.due_at),
-        due=_due_facts(read, task, trial.heard.tasks[task.id]) if task.due_at else {},
+        working_days=directory().day_counter(read.session, trial_run.now)(task.due_at),
+        due=_due_facts(read, task, trial_run.heard.tasks[task.id]) if task.due_at else {},
     )
 
 
 def _due_facts(read: Reading, task: Task, created: engine.events.TaskCreated) -> dict[str, object]:
     rule = created.due_date
-    counted = sum_of_rule(read.session, rule, day_of(created.at), unit_of(created.candidate_groups), areas_of)
-    # A date of a trial has no history and no page of its own.
-    shown = {"state": "running", "due": task.due_at, "task_id": ""}
-    return {**rule_facts(rule if isinstance(rule, str) else "", counted), "clock": shown, "moves": [], "names": {}}
+    calculation = sum_of_rule(read.session, rule, day_of(created.at), unit_of(created.candidate_groups), areas_of)
+    # A test run's deadline has no history and no page of its own.
+    deadline = {"state": "running", "due": task.due_at, "task_id": ""}
+    return {
+        **rule_facts(rule if isinstance(rule, str) else "", calculation),
+        "clock": deadline,
+        "moves": [],
+        "names": {},
+    }
 
 
 def _done_line(done: Done) -> DoneLine:

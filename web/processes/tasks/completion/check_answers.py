@@ -46,33 +46,35 @@ def complete_if_confirmed(
         task: The task as it was read.
         outcome: The chosen outcome.
         questions: The questions about the answers.
-        act: Completes the task. Its second argument tells whether the task may be reopened later.
+        act: Completes the task. Its second argument is true if the task may be reopened later.
         key: The idempotency key.
 
     Raises:
         NotShown: The user has not confirmed, or the consequences have changed since the confirmation page.
     """
-    seen, from_page = confirmed_mark(), FROM_PAGE in request.form
-    must_ask = seen is not None or (from_page and is_irreversible(task, outcome))
+    confirmed, from_page = confirmed_mark(), FROM_PAGE in request.form
+    must_ask = confirmed is not None or (from_page and is_irreversible(task, outcome))
 
     def attempt(uow: UnitOfWork, *, keeps: bool) -> Completion:
         uow.prepare_reads()
         if task.assignee != uow.actor.id and (from_page or keeps):
-            with suppress(TaskNotActive):  # completing tells a repeated submission from a late one
+            with suppress(TaskNotActive):  # Completing the task distinguishes a repeat from a late submission.
                 claim_for_work(uow, task.id)
-        since = len(uow.happened)
+        first_entry_index = len(uow.happened)
         with uow.reopenings.keeping(task.id) if keeps else nullcontext():
-            done = act(uow, keeps)
+            completed_task = act(uow, keeps)
         if not uow.happened:
-            return Completion(done, is_new=False, effects=Effects())
-        effects = effects_of(uow, since=since)
+            return Completion(completed_task, is_new=False, effects=Effects())
+        effects = effects_of(uow, since=first_entry_index)
         if effects.found and not keeps:
             raise _NeedsSnapshot
         effects = replace(effects, can_be_taken_back=keeps and uow.reopenings.refusal(task.id) is None)
-        asks = must_ask or (effects.found and (not effects.can_be_taken_back or opens_work_for_others(uow)))
-        if questions.are_open or (asks and effects.mark != seen):
+        needs_confirmation = must_ask or (
+            effects.found and (not effects.can_be_taken_back or opens_work_for_others(uow))
+        )
+        if questions.are_open or (needs_confirmation and effects.mark != confirmed):
             raise NotShown(effects)
-        return Completion(done, is_new=True, effects=effects)
+        return Completion(completed_task, is_new=True, effects=effects)
 
     with suppress(_NeedsSnapshot):
         return transact(lambda uow: attempt(uow, keeps=False), idempotency_key=key)

@@ -1,4 +1,4 @@
-"""Finishing a task: its form is checked and sent; what is refused or comes too late keeps all that was typed."""
+"""Validates a task's form and completes the task. A rejected or late submission keeps all its input."""
 
 from __future__ import annotations
 
@@ -79,79 +79,84 @@ def complete(task_id: str) -> str | tuple[str, int] | AnyResponse:
 
 
 def _submit(task_id: str) -> str | tuple[str, int] | AnyResponse:
-    sent = request.form
-    typed = sent.to_dict(flat=False)
+    """Validate a submission, merge it with any newer draft, and complete the task if nothing prevents it."""
+    submission = request.form
+    answers = submission.to_dict(flat=False)
     with reading() as read:
         task = visible_task(read, present_user(), task_id)
-        decides = shown_by(read.session, task)
-        form = read_form(read, task, for_page=FROM_PAGE in sent)
-        if sent.get("draft_keep") == "ask":  # a page that has missed the answer to its form; nothing changes
+        shown_editions = shown_by(read.session, task)
+        form = read_form(read, task, for_page=FROM_PAGE in submission)
+        if submission.get("draft_keep") == "ask":  # The page missed the response and asks if its form arrived.
             is_mine = task.completed_by == current_user.person_id
-            has_arrived = form is not None and is_mine and went_with_it(read, task, form, form.keep_declared(typed))
+            has_arrived = form is not None and is_mine and went_with_it(read, task, form, form.keep_declared(answers))
             return "", 204 if has_arrived else 409
         bound, questions = None, Questions()
         if form:
-            bound, questions = read_answers(form, composition().panels.variables(read, task), typed)
-        met = _meanwhile(read, task, form, typed) if form else None
-    version = met.version if met else store.sent_version(sent)
-    is_unseen = "draft_keep" in sent or bool(met and (met.lines or met.brings_news))
-    if task.ended_at and (is_unseen or GO_BACK in sent or (bound and bound.errors)):
-        return _lost(task_id, typed)
-    if form and is_unseen:
-        takes = sent.get("draft_keep") == "take"
-        return _take_over(task, form) if takes else _look_first(task_id, form.keep_declared(typed), met)
-    if GO_BACK in sent:
+            bound, questions = read_answers(form, composition().panels.variables(read, task), answers)
+        merge = _meanwhile(read, task, form, answers) if form else None
+    version = merge.version if merge else store.sent_version(submission)
+    needs_review = "draft_keep" in submission or bool(merge and (merge.lines or merge.brings_news))
+    if task.ended_at and (needs_review or GO_BACK in submission or (bound and bound.errors)):
+        return _lost(task_id, answers)
+    if form and needs_review:
+        adopts_draft = submission.get("draft_keep") == "take"
+        return _take_over(task, form) if adopts_draft else _look_first(task_id, form.keep_declared(answers), merge)
+    if GO_BACK in submission:
         return _not_finished(task_id, bound, version), 200
     if bound and bound.errors:
         return _refused(task_id, bound, version), 422
-    return _finish(task, bound, questions, decides, version)
+    return _finish(task, bound, questions, shown_editions, version)
 
 
 def _finish(
     task: Task, bound: BoundForm | None, questions: Questions, decides: Sequence[Shown], version: int
 ) -> str | tuple[str, int] | AnyResponse:
-    """Finish a task whose form is in order; `version` is that of the draft which its page knows."""
+    """Complete a task whose form is valid. `version` is the draft version that the page last saw."""
     task_id = task.id
     values = dict(bound.values) if bound else {}
     outcome = str(bound.outcome.value) if bound and bound.outcome else None
-    sends = chosen_edition(bound)
-    said, words = (bound.reason, bound.words) if bound else (None, None)
+    edition_to_submit = chosen_edition(bound)
+    comment, answer_labels = (bound.reason, bound.words) if bound else (None, None)
 
     def finish(uow: UnitOfWork, can_reopen: bool) -> Task:  # noqa: FBT001 - a callback
-        if decides or sends is not None:
-            with suppress(TaskNotActive):  # what was sent twice has its answer, and who was slower is told
+        if decides or edition_to_submit is not None:
+            with suppress(TaskNotActive):  # Completing the task below handles repeated and late submissions.
                 mark = request.form.get("shown", "")
                 ensure_shown(
-                    uow.session, uow.tasks.hold(task_id), read_shown(mark), sends=sends, capacity=uow.actor.capacity
+                    uow.session,
+                    uow.tasks.hold(task_id),
+                    read_shown(mark),
+                    sends=edition_to_submit,
+                    capacity=uow.actor.capacity,
                 )
                 ensure_arrival_intact(uow.session, task, outcome)
                 ensure_told(uow, task, decides, mark)
-                if sends is not None and not decides:
-                    ensure_seen(uow, task, sends, mark)
-        done = uow.tasks.complete(task_id, values, outcome=outcome, comment=said, words=words)
+                if edition_to_submit is not None and not decides:
+                    ensure_seen(uow, task, edition_to_submit, mark)
+        completed_task = uow.tasks.complete(task_id, values, outcome=outcome, comment=comment, words=answer_labels)
         if can_reopen and bound:  # a reopened task starts with what was typed
-            by = {"person_id": current_user.person_id, "version": version, "force": True, "now": uow.now}
-            store.save_draft(uow.session, task_id, bound.typed, **by)
+            draft_options = {"person_id": current_user.person_id, "version": version, "force": True, "now": uow.now}
+            store.save_draft(uow.session, task_id, bound.typed, **draft_options)
         else:
             store.drop_draft(uow.session, task_id)
-        return done
+        return completed_task
 
     try:
         result = complete_if_confirmed(task, outcome, questions, finish, _once(task_id))
-    except NotShown as unseen:
+    except NotShown as unconfirmed:
         version = _keep_answers(task_id, bound, version)
         with reading() as read:
-            page = confirmation_page(read, _page(read, task_id, bound, version), unseen.effects, questions)
+            page = confirmation_page(read, _page(read, task_id, bound, version), unconfirmed.effects, questions)
         return page, 422 if questions.are_open else 200
-    except DecidedByOthers as denied:  # the task is this person's, but the decision is not
+    except DecidedByOthers as denied:  # The user has the task, but may not make its decision.
         log.warning("access_denied", endpoint=request.endpoint, code=denied.code, task_id=task_id)
         return _refused(task_id, bound, version, denied), 403
     except (StateConflict, TaskNotFound, NotAuthorized) as conflict:
         log.info("complete_lost", task_id=task_id, code=conflict.code)
-        told = _lost(task_id, request.form.to_dict(flat=False))
+        response = _lost(task_id, request.form.to_dict(flat=False))
         if isinstance(conflict, NotAuthorized):
             log.warning("access_denied", endpoint=request.endpoint, code=conflict.code, task_id=task_id)
-        return told
+        return response
     except (DomainError, *UNFIT) as refused:
         log.info("complete_refused", task_id=task_id, code=refused.code)
         return _refused(task_id, bound, version, refused), status_of(refused)
@@ -160,65 +165,72 @@ def _finish(
         work = OpenWork(read, task)
         opened = work.in_instance(limit=LOOKED_AT)
         ended_at = result.task.ended_at or read.now
-        following = work.to_next_task(ended_at)
-        chosen = labels.outcome_word({"outcome": outcome, "words": words}) if result.is_new else None
-        message = confirmation(read, task, ended_at, decides, chosen, opened=opened)
+        next_response = work.to_next_task(ended_at)
+        outcome_label = labels.outcome_word({"outcome": outcome, "words": answer_labels}) if result.is_new else None
+        message = confirmation(read, task, ended_at, decides, outcome_label, opened=opened)
         flash(with_effects(read, message, task, result.effects), "done")
-        return following
+        return next_response
 
 
-def _meanwhile(read: Reading, task: Task, form: TaskForm, typed: store.Typed) -> Met | None:
-    """Return what is sent, joined with what was saved elsewhere since its page was shown; None where nothing was."""
+def _meanwhile(read: Reading, task: Task, form: TaskForm, answers: store.Typed) -> Met | None:
+    """Merge a submission with a draft saved since its page was shown. Return None if there is none."""
     if "draft_base" not in request.form or not can_work_on(read, task, current_user.actor):
         return None
-    present = store.find_draft(read.session, task.id)
-    if present is None or present.version == store.sent_version(request.form):
+    stored_draft = store.find_draft(read.session, task.id)
+    if stored_draft is None or stored_draft.version == store.sent_version(request.form):
         return None
-    if is_anothers(read, task, form, present, current_user.person_id):
+    if is_anothers(read, task, form, stored_draft, current_user.person_id):
         return None
     keep = request.form.get("draft_keep", "")
-    return meet(read, task, form, form.keep_declared(typed), present, keep=keep if keep in {"mine", "theirs"} else "")
+    return meet(
+        read, task, form, form.keep_declared(answers), stored_draft, keep=keep if keep in {"mine", "theirs"} else ""
+    )
 
 
 def _take_over(task: Task, form: TaskForm) -> AnyResponse:
-    """Make the draft that another has left one's own, and show it: nothing is sent on."""
+    """Make another person's draft the user's own and show it, without completing the task."""
     with reading() as read:
-        may = can_work_on(read, task, current_user.actor)
-        taken = taken_over(read, task, form, current_user.person_id) if may else None
-    if taken is not None:
-        _keep(task.id, taken, 0, force=True)
+        may_work = can_work_on(read, task, current_user.actor)
+        adopted_answers = taken_over(read, task, form, current_user.person_id) if may_work else None
+    if adopted_answers is not None:
+        _keep(task.id, adopted_answers, 0, force=True)
     return to_task(task.id, tab=TaskList.TO_DO)
 
 
-def _look_first(task_id: str, typed: store.Typed, met: Met | None) -> tuple[str, int]:
-    """Show two drafts as one, or this one with the choice that is open: nothing is sent on that was not seen."""
-    version, choice = store.sent_version(request.form), met if met and met.lines else None
-    if choice is None:
-        typed = met.typed if met else typed
-        version = _keep(task_id, typed, met.version if met else version)
+def _look_first(task_id: str, answers: store.Typed, merge: Met | None) -> tuple[str, int]:
+    """Show the merged draft, or the conflicts to resolve, so that the user submits nothing unseen."""
+    version, conflict = store.sent_version(request.form), merge if merge and merge.lines else None
+    if conflict is None:
+        answers = merge.typed if merge else answers
+        version = _keep(task_id, answers, merge.version if merge else version)
     was_sent = "draft_keep" not in request.form
     with reading() as read:
         task = visible_task(read, current_user, task_id)
         form = read_form(read, task)
-        bound = form.open(composition().panels.variables(read, task), typed) if form else None
+        bound = form.open(composition().panels.variables(read, task), answers) if form else None
         page = build_page(read, current_user, task, back=back_sent(), bound=bound)
         page.draft_version, page.looked_at = version, request.form.get("shown", "")
-        if choice is not None:
+        if conflict is not None:
             page.sent_base = request.form.get("draft_base", "")
             page.in_the_way = [_("The same fields were changed elsewhere. Choose which answers to keep, then send.")]
         elif was_sent:
             page.in_the_way = [_("Changes made elsewhere have been merged with yours. Check them, then submit.")]
-        return _render_whole(read, page, choice), 409 if was_sent else 200
+        return _render_whole(read, page, conflict), 409 if was_sent else 200
 
 
-def _refused(task_id: str, bound: BoundForm | None, version: int, met: DomainError | EngineError | None = None) -> str:
-    """Show the form with the refusal that it has met, and with all others that can be known by now."""
+def _refused(
+    task_id: str, bound: BoundForm | None, version: int, raised: DomainError | EngineError | None = None
+) -> str:
+    """Show the form with the error that was raised and all other errors that can be predicted."""
     with reading() as read:
-        ahead = foreseen(read, visible_task(read, current_user, task_id), bound, request.form.get("shown", ""))
-    refusals = [*([met] if met is not None else []), *(one for one in ahead if type(one) is not type(met))]
-    lines = [line for one in refusals for line in mark_refusal(one, bound)]
-    is_told = any(isinstance(one, ShownChanged | NewerDraftUntold) for one in refusals)
-    return _not_finished(task_id, bound, version, in_the_way=lines, tells_change=is_told)
+        predicted = foreseen(read, visible_task(read, current_user, task_id), bound, request.form.get("shown", ""))
+    errors = [
+        *([raised] if raised is not None else []),
+        *(error for error in predicted if type(error) is not type(raised)),
+    ]
+    messages = [message for error in errors for message in mark_refusal(error, bound)]
+    reports_change = any(isinstance(error, ShownChanged | NewerDraftUntold) for error in errors)
+    return _not_finished(task_id, bound, version, in_the_way=messages, tells_change=reports_change)
 
 
 def _not_finished(
@@ -229,7 +241,7 @@ def _not_finished(
     in_the_way: Sequence[str] = (),
     tells_change: bool = False,
 ) -> str:
-    """Show the form as it was sent, with the reasons why it was refused; it is the draft now."""
+    """Save the submitted form as the draft, and show it again with the reasons for its rejection."""
     version = _keep_answers(task_id, bound, version)
     with reading() as read:
         page = _page(read, task_id, bound, version)
@@ -253,9 +265,9 @@ def _keep_answers(task_id: str, bound: BoundForm | None, version: int) -> int:
 
 
 def _keep(
-    task_id: str, typed: store.Typed | None, version: int, rows: store.Typed | None = None, *, force: bool = False
+    task_id: str, answers: store.Typed | None, version: int, rows: store.Typed | None = None, *, force: bool = False
 ) -> int:
-    """Claim a task and save its draft in one transaction; return the draft version that the page knows from now on.
+    """Claim a task and save its draft in one transaction. Return the page's new draft version.
 
     Raises:
         TaskAlreadyClaimed: A colleague holds the task.
@@ -263,40 +275,45 @@ def _keep(
     try:
         with unit_of_work() as uow:
             task = claim_for_work(uow, task_id)
-            if typed is None:
+            if answers is None:
                 return version
-            present = store.find_draft(uow.session, task_id)
-            over = force or is_anothers(uow, task, read_form(uow, task), present, current_user.person_id)
-            by = {"person_id": current_user.person_id, "version": version, "force": over, "now": uow.now}
-            # What another window has saved since is not overwritten: the next save of this page shows both.
+            stored_draft = store.find_draft(uow.session, task_id)
+            overwrite = force or is_anothers(uow, task, read_form(uow, task), stored_draft, current_user.person_id)
+            draft_options = {
+                "person_id": current_user.person_id,
+                "version": version,
+                "force": overwrite,
+                "now": uow.now,
+            }
+            # A newer draft from another window is not overwritten. The next save from this page shows both.
             with suppress(store.StaleDraft, store.DraftTooLarge):
-                return store.save_draft(uow.session, task_id, typed, rows=rows, **by).version
+                return store.save_draft(uow.session, task_id, answers, rows=rows, **draft_options).version
     except (NotAuthorized, StateConflict) as refused:
         if isinstance(refused, TaskAlreadyClaimed):
             raise
     return version
 
 
-def _render_whole(read: Reading, page: TaskPageView, choice: Met | None = None) -> str:
+def _render_whole(read: Reading, page: TaskPageView, conflict: Met | None = None) -> str:
     keep_page()
-    return render_template("tasks/task.html", page=page, task=page.task, draft=None, difference=choice, now=read.now)
+    return render_template("tasks/task.html", page=page, task=page.task, draft=None, difference=conflict, now=read.now)
 
 
-def _lost(task_id: str, typed: Mapping[str, list[str]]) -> tuple[str, int] | AnyResponse:
-    """Tell who was faster, and keep what the slower one typed."""
+def _lost(task_id: str, answers: Mapping[str, list[str]]) -> tuple[str, int] | AnyResponse:
+    """Report who claimed or completed the task first, and keep the user's input."""
     with unit_of_work() as uow:
         task = visible_task(uow, current_user, task_id)
         if "draft_keep" not in request.form and (url := composition().panels.fallback(uow, task)):
             return redirect(url, 307)
         if task.state is TaskState.CREATED and not can_work_on(uow, task, current_user.actor):
-            raise NotAuthorized  # nobody was faster: this person may not do it
+            raise NotAuthorized  # There was no race. This user may not do the task.
         form = read_form(uow, task)
-        kept = form.keep_declared(typed) if form else {}
-        present = store.find_draft(uow.session, task_id)
+        declared_answers = form.keep_declared(answers) if form else {}
+        stored_draft = store.find_draft(uow.session, task_id)
         is_offered = task.is_offered_to(current_user.person_id, current_user.actor.groups)
-        if not is_offered and present and present.person_id != current_user.person_id:
-            raise NotAuthorized  # one who only looks on does not write over what another has typed
-        is_saved = bool(kept) and keep_unsent(uow, task, kept, store.sent_version(request.form))
+        if not is_offered and stored_draft and stored_draft.person_id != current_user.person_id:
+            raise NotAuthorized  # A user who can only view the task must not overwrite another person's draft.
+        is_saved = bool(declared_answers) and keep_unsent(uow, task, declared_answers, store.sent_version(request.form))
     with reading() as read:
         page = build_page(read, current_user, task, back={})
         if task.ended_at is not None:
@@ -305,12 +322,12 @@ def _lost(task_id: str, typed: Mapping[str, list[str]]) -> tuple[str, int] | Any
             page.conflict = _("%(name)s has this task now.", name=page.holder)
         else:
             page.conflict = page.refused or _("This task has changed in the meantime.")
-        if form and (task.ended_at is None or (kept and not is_saved)):
-            page.kept = told_by_row(form.open(composition().panels.variables(read, task), kept))
+        if form and (task.ended_at is None or (declared_answers and not is_saved)):
+            page.kept = told_by_row(form.open(composition().panels.variables(read, task), declared_answers))
         return _render_whole(read, page), 409
 
 
 def _once(task_id: str) -> str | None:
-    """Return the key under which this very submission is carried out once, however often it arrives."""
-    once = request.form.get("once", "")[:64]
-    return f"complete:{task_id}:{present_user().person_id}:{once}" if once else None
+    """Return the key that makes a submission take effect once, however often it arrives."""
+    token = request.form.get("once", "")[:64]
+    return f"complete:{task_id}:{present_user().person_id}:{token}" if token else None

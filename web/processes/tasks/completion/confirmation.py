@@ -38,9 +38,10 @@ _ENTERED: Final = "element_entered"
 _NAMED: Final = frozenset({ElementKind.USER_TASK, ElementKind.CALL_ACTIVITY, ElementKind.SUB_PROCESS})
 _PASSED: Final = frozenset({ElementKind.SERVICE_TASK, ElementKind.SCRIPT_TASK, ElementKind.SEND_TASK})
 
-_DONE_MEANWHILE: Final = 20  # tasks of one run that others may finish in the same moment
-LOOKED_AT: Final = 100  # open tasks of one run; more are only counted
-_MENDING: Final = "draft"  # the stage in which a unit corrects its plan; it answers a rejection in that of the review
+_DONE_MEANWHILE: Final = 20  # Other users may complete tasks of the same instance at the same moment.
+LOOKED_AT: Final = 100  # Further open tasks of an instance are only counted.
+# A unit corrects its plan in this stage, but answers a rejection in the review stage.
+_MENDING: Final = "draft"
 
 
 def confirmation(
@@ -52,34 +53,35 @@ def confirmation(
     *,
     opened: Sequence[Task],
 ) -> str:
-    """Return the confirmation of a task.
+    """Return the message that confirms a completed task.
 
     Args:
-        read: Where it looks for what comes next.
-        task: What is finished, as it was while open.
-        ended_at: When.
-        decided: The editions on which it has decided.
-        outcome: The word that was chosen; None where the form was sent before, maybe with another.
+        read: The read-only transaction.
+        task: The completed task, as it was while open.
+        ended_at: When the task was completed.
+        decided: The editions on which the task has decided.
+        outcome: The label of the chosen outcome. None for a repeated submission, because the first may have had another
+            outcome.
         opened: The open tasks of its instance, oldest first and at most `LOOKED_AT`.
     """
     name = translated(task.name)
     if len(decided) == 1:
         name = f"{name} {_('(edition %(number)s)', number=decided[0].edition)}"
-    has_left = bool(decided) or task.element_id == ANSWERS_POSTPONEMENT
+    has_left_unit = bool(decided) or task.element_id == ANSWERS_POSTPONEMENT
     steps = (
         _asked_again(read, task)
-        or (_next_body(read, task) if has_left else "")
+        or (_next_body(read, task) if has_left_unit else "")
         or _next_tasks(read, task, ended_at, opened)
     )
     steps = ", ".join(filter(None, [*_back_in_units(read, task, decided), steps]))
     if outcome := _recorded_outcome(read, task) if outcome is None else translated(outcome):
-        told = _(
+        message = _(
             "“%(name)s”: the outcome “%(outcome)s” is recorded. Reference %(id)s.",
             name=name,
             outcome=outcome,
             id=task.id,
         )
-        return f"{told} {_('Next: %(steps)s.', steps=steps)}" if steps else str(told)
+        return f"{message} {_('Next: %(steps)s.', steps=steps)}" if steps else str(message)
     if not steps:
         return str(_("“%(name)s” is completed. Reference %(id)s.", name=name, id=task.id))
     return str(_("“%(name)s” is completed. Reference %(id)s. Next: %(steps)s.", name=name, id=task.id, steps=steps))
@@ -89,29 +91,32 @@ def with_effects(read: Reading, message: str, task: Task, effects: Effects) -> s
     """Add to a message what a reversible step has done to other people's work, and a link that undoes it."""
     if not effects.can_be_taken_back:
         return message
-    shown = told_effects(read, effects)
-    names = [f"{line.whose}: {line.becomes}" for line in shown.lines[:NAMED]]
-    if (more := shown.total - len(names)) > 0:
-        names.append(ngettext("and %(num)d more", "and %(num)d more", more))
-    until = _("You can undo this until someone acts on the result.")
-    told = " ".join([message, *shown.sums, f"({' / '.join(names)})", until])
-    undo = url_for("tasks.ask_take_back", task_id=task.id)
-    return Markup('{} <a href="{}" data-undo>{}</a>').format(told, undo, _("Reopen the task"))
+    summary = told_effects(read, effects)
+    names = [f"{effect.whose}: {effect.becomes}" for effect in summary.lines[:NAMED]]
+    if (remaining := summary.total - len(names)) > 0:
+        names.append(ngettext("and %(num)d more", "and %(num)d more", remaining))
+    undo_hint = _("You can undo this until someone acts on the result.")
+    full_message = " ".join([message, *summary.sums, f"({' / '.join(names)})", undo_hint])
+    undo_url = url_for("tasks.ask_take_back", task_id=task.id)
+    return Markup('{} <a href="{}" data-undo>{}</a>').format(full_message, undo_url, _("Reopen the task"))
 
 
 def _recorded_outcome(read: Reading, task: Task) -> str:
-    """Return the outcome in the word that was chosen, as the history has it; empty where the task has none."""
+    """Return the label of a task's outcome from the history, or an empty string if it has none."""
     recorded = _recorded(read, task) if task.form_id is not None else {}
     return labels.outcome_word(recorded) if recorded else ""
 
 
 def _recorded(read: Reading, task: Task) -> Mapping[str, Any]:
-    done = read.history.latest(task.instance_id, limit=_DONE_MEANWHILE, kinds=("task_completed",))
-    return next((one.details for one in done if one.details.get("task") == task.id), {})
+    completions = read.history.latest(task.instance_id, limit=_DONE_MEANWHILE, kinds=("task_completed",))
+    return next((entry.details for entry in completions if entry.details.get("task") == task.id), {})
 
 
 def _asked_again(read: Reading, task: Task) -> str:
-    """Return the body to which a unit has objected; the review may not have logged the plan yet."""
+    """Name the next meeting of the body to which a unit has objected.
+
+    The body is taken from the rejection, because the review may not have registered the plan yet.
+    """
     if task.element_id != ANSWERS_REJECTION or _recorded(read, task).get("outcome") != Outcome.OBJECT:
         return ""
     document = find_document(read.session, task.business_key or "")
@@ -123,66 +128,75 @@ def _asked_again(read: Reading, task: Task) -> str:
 
 
 def _next_tasks(read: Reading, task: Task, ended_at: dt.datetime, opened: Sequence[Task]) -> str:
-    """Return the tasks that follow; one that was open before runs beside the finished one."""
+    """Describe the tasks that follow. A task that was already open is parallel work and is left out."""
     following = going_on_from(read, task)
     if following is None:
-        following = [one for one in opened if one.created_at >= ended_at]
+        following = [open_task for open_task in opened if open_task.created_at >= ended_at]
         if not following:
             return about_to_begin(read, task)
     holders = holders_of(read, following[:NAMED], reader=present_user())
-    named = [f"{translated(other.name)} ({holders[other.id]})" for other in following[:NAMED]]
+    descriptions = [f"{translated(other.name)} ({holders[other.id]})" for other in following[:NAMED]]
     if len(following) == LOOKED_AT:
-        return with_the_rest(read, named, TaskFilter(instance_id=task.instance_id))
-    more = len(following) - NAMED
-    return ", ".join([*named, ngettext("and %(num)d more", "and %(num)d more", more)] if more > 0 else named)
+        return with_the_rest(read, descriptions, TaskFilter(instance_id=task.instance_id))
+    remaining = len(following) - NAMED
+    return ", ".join(
+        [*descriptions, ngettext("and %(num)d more", "and %(num)d more", remaining)] if remaining > 0 else descriptions
+    )
 
 
 def _back_in_units(read: Reading, task: Task, decided: Sequence[Shown]) -> list[str]:
-    """Return the tasks of the units to which a national body has sent plans back: they are none of its own run."""
-    others = [one.plan_key for one in decided if one.plan_key != task.business_key]
-    if not others:
+    """Describe the units' tasks for plans that a national body has returned. They are in other instances."""
+    plan_keys = [edition.plan_key for edition in decided if edition.plan_key != task.business_key]
+    if not plan_keys:
         return []
-    back = select(Document).where(Document.plan_key.in_(others), Document.state == DocumentState.RETURNED)
-    plans = read.session.scalars(back.order_by(Document.unit)).all()
+    returned_plans = select(Document).where(Document.plan_key.in_(plan_keys), Document.state == DocumentState.RETURNED)
+    plans = read.session.scalars(returned_plans.order_by(Document.unit)).all()
     if not plans:
         return []
-    waits = pending_of(read.session, plans, read.now).values()
-    mending = [one for of_plan in waits for one in of_plan if one.task_id and one.stage in {_MENDING, REVIEW}]
-    titles = directory().group_titles(read.session, {group for one in mending[:NAMED] for group in one.groups})
-    named = [f"{translated(one.name)} ({', '.join(titles[group] for group in one.groups)})" for one in mending[:NAMED]]
-    more = len(mending) - NAMED
-    return [*named, ngettext("and %(num)d more", "and %(num)d more", more)] if more > 0 else named
+    pending = pending_of(read.session, plans, read.now).values()
+    corrections = [
+        step for plan_steps in pending for step in plan_steps if step.task_id and step.stage in {_MENDING, REVIEW}
+    ]
+    titles = directory().group_titles(read.session, {group for step in corrections[:NAMED] for group in step.groups})
+    descriptions = [
+        f"{translated(step.name)} ({', '.join(titles[group] for group in step.groups)})" for step in corrections[:NAMED]
+    ]
+    remaining = len(corrections) - NAMED
+    return (
+        [*descriptions, ngettext("and %(num)d more", "and %(num)d more", remaining)] if remaining > 0 else descriptions
+    )
 
 
 def _next_body(read: Reading, task: Task) -> str:
-    """Return who has a plan that has left its unit: their task is none of the plan's own run."""
+    """Describe who has a plan that has left its unit. That body's task is in another instance."""
     document = find_document(read.session, task.business_key or "")
-    waits = pending_of(read.session, [document], read.now)[document.id] if document is not None else []
-    review = next((one for one in waits if one.stage == REVIEW and one.step), None)
+    pending_steps = pending_of(read.session, [document], read.now)[document.id] if document is not None else []
+    review = next((pending for pending in pending_steps if pending.stage == REVIEW and pending.step), None)
     if review is None:
         return ""
-    whom = ", ".join(directory().group_titles(read.session, review.groups).values())
-    return f"{translated(review.name or CALENDAR_NAMES[review.step])} ({whom})"
+    positions = ", ".join(directory().group_titles(read.session, review.groups).values())
+    return f"{translated(review.name or CALENDAR_NAMES[review.step])} ({positions})"
 
 
 def about_to_begin(read: Reading, task: Task) -> str:
-    """Return the name of the step that is sure to come; empty where a condition or an event decides that."""
+    """Return the name of the next step, or an empty string if a condition or an event chooses it."""
     kinds = {element.kind for element in read.deployments.process(task.definition_id).elements.values()}
     if ElementKind.CALL_ACTIVITY not in kinds and task.process_id != MEETING.process_id:
-        return ""  # a process that stands alone is spared the questions
-    lines = read.history.latest(task.instance_id, limit=1, kinds=(_ENTERED, "task_completed"))
-    if not lines or lines[0].kind != _ENTERED:
-        return ""  # the run has not moved: it waits for others
-    run = read.instances.get(task.instance_id)
-    process, at, leaves = read.deployments.process(run.definition_id), lines[0].element_id, False
-    if run.state is InstanceState.COMPLETED and run.parent_id is not None:
-        process = read.deployments.process(read.instances.get(run.parent_id).definition_id)
-        at, leaves = run.parent_element_id, True
-    element = process.elements.get(at or "")
+        return ""  # A standalone process does not need the queries below.
+    entries = read.history.latest(task.instance_id, limit=1, kinds=(_ENTERED, "task_completed"))
+    if not entries or entries[0].kind != _ENTERED:
+        return ""  # The instance has not advanced, because it waits for other tasks.
+    instance = read.instances.get(task.instance_id)
+    process, element_id, is_leaving = read.deployments.process(instance.definition_id), entries[0].element_id, False
+    if instance.state is InstanceState.COMPLETED and instance.parent_id is not None:
+        process = read.deployments.process(read.instances.get(instance.parent_id).definition_id)
+        element_id, is_leaving = instance.parent_element_id, True
+    element = process.elements.get(element_id or "")
+    # Follow the flow past automatic steps. The number of elements bounds the search.
     for _step in process.elements:
-        if element is None or not (leaves or element.kind in _PASSED):
+        if element is None or not (is_leaving or element.kind in _PASSED):
             break
         if len(element.outgoing) != 1 or element.multi_instance or element.standard_loop:
             return ""
-        element, leaves = process.elements[process.flows[element.outgoing[0]].target], False
+        element, is_leaving = process.elements[process.flows[element.outgoing[0]].target], False
     return " ".join((translated(element.name)).split()) if element is not None and element.kind in _NAMED else ""

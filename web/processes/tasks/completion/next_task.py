@@ -17,7 +17,7 @@ from web.processes.tasks.return_url import back_sent
 from workflows.plans.tracking.main_line import is_side_task
 from workflows.processes.claiming import can_work_on
 
-_LIMIT: Final = 500  # open tasks of one plan
+_LIMIT: Final = 500  # Per plan.
 
 
 class OpenWork:
@@ -47,9 +47,11 @@ class OpenWork:
         return redirect(url_for("tasks.show", task_id=following.id), code=303)
 
     def _on_same_plan(self, ended_at: dt.datetime) -> Task | None:
-        """Prefer a task that the completion has opened."""
+        """Return the user's next task on the plan, preferring one that the completion has opened."""
         actor = present_user().actor
-        tasks = [one for one in self._on_plan if one.assignee == actor.id or one.is_offered_to(actor.id, actor.groups)]
+        tasks = [
+            task for task in self._on_plan if task.assignee == actor.id or task.is_offered_to(actor.id, actor.groups)
+        ]
         tasks.sort(key=lambda task: (task.created_at < ended_at, task.due_at is None, task.due_at or ended_at))
         return next((task for task in self._on_main_line(tasks) if can_work_on(self._read, task, actor)), None)
 

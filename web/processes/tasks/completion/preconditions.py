@@ -1,4 +1,7 @@
-"""All that would refuse a task besides its form, found without finishing it: one press is told everything."""
+"""Predicts the errors, beyond form validation, that completing a task would raise.
+
+The user can then see all problems after a single submission.
+"""
 
 from __future__ import annotations
 
@@ -21,37 +24,44 @@ from workflows.processes.claiming import can_work_on
 
 
 def foreseen(read: Reading, task: Task, form: BoundForm | None, mark: str) -> list[DomainError]:
-    """Return the refusals that a form would meet; `mark` is what its page carried of the editions."""
+    """Return the errors that submitting a form would raise. `mark` identifies the editions its page showed."""
     if form is None or not can_work_on(read, task, current_user.actor):
         return []
     if any(error.searched or error.filled for error in form.errors):
-        return []  # a search, or lines that were pasted: nothing was to be sent
-    decides, sends = shown_by(read.session, task), chosen_edition(form)
-    if not decides and sends is None:
+        return []  # The user searched or pasted rows, and did not mean to submit.
+    shown_editions, edition_to_submit = shown_by(read.session, task), chosen_edition(form)
+    if not shown_editions and edition_to_submit is None:
         return []
-    unseen = list(_unseen(read, task, decides, sends, mark)) if mark else []
-    if any(isinstance(one, NewerDraftUntold) and one.draft.is_chosen for one in unseen):
-        return unseen  # the edition is to be chosen again: what stands against the old one is no second mistake
-    return [*unseen, *_of_the_edition(read, task, form, decides, sends)]
+    unseen_changes = list(_unseen(read, task, shown_editions, edition_to_submit, mark)) if mark else []
+    if any(isinstance(error, NewerDraftUntold) and error.draft.is_chosen for error in unseen_changes):
+        # The user must choose the edition again, so errors about the old one are irrelevant.
+        return unseen_changes
+    return [*unseen_changes, *_of_the_edition(read, task, form, shown_editions, edition_to_submit)]
 
 
-def _unseen(read: Reading, task: Task, decides: Sequence[Shown], sends: int | None, mark: str) -> Iterator[DomainError]:
-    changed = changed_since(read.session, task, read_shown(mark), sends=sends, capacity=current_user.actor.capacity)
+def _unseen(
+    read: Reading, task: Task, shown_editions: Sequence[Shown], edition_to_submit: int | None, mark: str
+) -> Iterator[DomainError]:
+    """Yield errors for changes and newer drafts that the user's page did not show."""
+    changed = changed_since(
+        read.session, task, read_shown(mark), sends=edition_to_submit, capacity=current_user.actor.capacity
+    )
     if changed is not None:
         yield changed
     try:
-        ensure_told(read, task, decides, mark)
-        if sends is not None and not decides:
-            ensure_seen(read, task, sends, mark)
-    except NewerDraftUntold as untold:
-        yield untold
+        ensure_told(read, task, shown_editions, mark)
+        if edition_to_submit is not None and not shown_editions:
+            ensure_seen(read, task, edition_to_submit, mark)
+    except NewerDraftUntold as error:
+        yield error
 
 
 def _of_the_edition(
-    read: Reading, task: Task, form: BoundForm, decides: Sequence[Shown], sends: int | None
+    read: Reading, task: Task, form: BoundForm, shown_editions: Sequence[Shown], edition_to_submit: int | None
 ) -> Iterator[DomainError]:
-    signs = task.element_id == SIGNING and form.outcome is not None and form.outcome.value != Outcome.RETURN
-    number = decides[0].edition if signs and decides else sends
+    """Yield the errors that prevent an edition from being signed or submitted."""
+    is_signing = task.element_id == SIGNING and form.outcome is not None and form.outcome.value != Outcome.RETURN
+    number = shown_editions[0].edition if is_signing and shown_editions else edition_to_submit
     document = find_document(read.session, task.business_key or "")
     edition = find_edition(read.session, document, number) if document is not None and number is not None else None
     step = SendingStep(task.process_id, task.element_id)

@@ -1,4 +1,4 @@
-"""Taking back what one has finished while nothing has come of it: the task is open again, and what it had ended too."""
+"""Reopens a completed task, and the work that it ended, as long as nobody has acted on its result."""
 
 from __future__ import annotations
 
@@ -31,17 +31,17 @@ LONGEST_REASON = 1_000
 
 @dataclass(frozen=True, slots=True)
 class Return:
-    """Whether a finished task can be taken back."""
+    """Whether a completed task can be reopened."""
 
-    in_the_way: str = ""  # why not, in words
-    instead: str = ""  # what to do then
+    in_the_way: str = ""  # Why the task cannot be reopened. Empty if it can.
+    instead: str = ""  # What the user can do instead.
     reason: str = ""
 
 
 @blueprint.get("/tasks/<task_id>/take-back")
 @signed_in
 def ask_take_back(task_id: str) -> str:
-    """Ask why a finished task is taken back."""
+    """Ask for the reason for reopening a completed task."""
     with reading() as read:
         task = visible_task(read, current_user, task_id)
         return _page(read, task, return_of(read, task))
@@ -50,7 +50,7 @@ def ask_take_back(task_id: str) -> str:
 @blueprint.post("/tasks/<task_id>/take-back")
 @signed_in
 def take_back(task_id: str) -> str | tuple[str, int] | Response:
-    """Show what taking a task back does to others, or do it."""
+    """Show how reopening a task affects other users or, once confirmed, reopen it."""
     reason = whole(request.form.get("reason", "").strip(), LONGEST_REASON)
     with reading() as read:
         task = visible_task(read, current_user, task_id)
@@ -58,17 +58,17 @@ def take_back(task_id: str) -> str | tuple[str, int] | Response:
             keep_page()
             return _page(read, task, replace(return_of(read, task), reason=reason))
 
-    def act(uow: UnitOfWork) -> None:
+    def reopen_task(uow: UnitOfWork) -> None:
         uow.reopenings.reopen(task_id, reason=reason)
 
     try:
-        transact_shown(act, further=own_ended)
-    except NotShown as unseen:
+        transact_shown(reopen_task, further=own_ended)
+    except NotShown as unconfirmed:
         with reading() as read:
             return render_template(
                 "tasks/confirm_take_back.html",
                 task=task,
-                shown=told_effects(read, _typed(read, unseen.effects)),
+                shown=told_effects(read, _typed(read, unconfirmed.effects)),
                 sent=sent_again(),
                 lines=[(_("Reason (others read it)"), reason)] if reason else [],
                 is_minutes=(task.process_id, task.element_id) == MINUTES,
@@ -81,13 +81,15 @@ def take_back(task_id: str) -> str | tuple[str, int] | Response:
 
 
 def _typed(read: Reading, effects: Effects) -> Effects:
-    """Return effects that say in which of the tasks that end somebody has typed."""
-    typed = drafted(read.session, [one.key for one in effects.found if one.fate is Fate.ENDS])
-    return replace(effects, found=tuple(replace(one, is_typed=one.key in typed) for one in effects.found))
+    """Return the effects with a flag on each ending task that has a draft."""
+    drafted_ids = drafted(read.session, [effect.key for effect in effects.found if effect.fate is Fate.ENDS])
+    return replace(
+        effects, found=tuple(replace(effect, is_typed=effect.key in drafted_ids) for effect in effects.found)
+    )
 
 
 def return_of(read: Reading, task: Task) -> Return:
-    """Return whether the signed-in person can take a task back; where not, why, and what to do instead."""
+    """Return whether the current user can reopen a task and, if not, why and what to do instead."""
     if task.state is TaskState.CANCELLED:
         return Return(str(_("This task has ended without anybody finishing it.")), instead=_instead())
     if task.state is not TaskState.COMPLETED:
@@ -100,8 +102,8 @@ def return_of(read: Reading, task: Task) -> Return:
         return Return()
     if isinstance(refused, TaskFollowed):
         return Return(_followed(read, task, refused), instead=_instead())
-    told = _("In your current position you may not do this task. Switch to the one in which you finished it.")
-    return Return(str(told), instead=_instead())
+    message = _("In your current position you may not do this task. Switch to the one in which you finished it.")
+    return Return(str(message), instead=_instead())
 
 
 def _instead() -> str:
@@ -114,10 +116,10 @@ def _instead() -> str:
 
 
 def _followed(read: Reading, task: Task, followed: TaskFollowed) -> str:
-    """Return in words what has come of a task."""
+    """Explain what has happened since a task was completed that prevents reopening it."""
     facts = followed.facts
-    kind, by, at = str(facts.get("kind") or ""), str(facts.get("by") or ""), facts.get("at")
-    if not kind or not isinstance(at, dt.datetime):
+    kind, actor_id, acted_at = str(facts.get("kind") or ""), str(facts.get("by") or ""), facts.get("at")
+    if not kind or not isinstance(acted_at, dt.datetime):
         return str(
             _(
                 "“%(name)s” cannot be reopened because its result has moved to the next step. Only steps that close "
@@ -129,10 +131,10 @@ def _followed(read: Reading, task: Task, followed: TaskFollowed) -> str:
     process = read.deployments.process(task.definition_id)
     element = process.elements.get(str(facts.get("element_id") or ""))
     step = (translated(element.name)) if element is not None else ""
-    who = directory().names_of(read.session, [by]).get(by, "")
-    what = ": ".join(filter(None, [labels.history_words(kind, by), step]))
-    told = " · ".join(filter(None, [what, who, date_time(at)]))
-    return str(_("This can no longer be undone, because it has been acted on: %(what)s.", what=told))
+    actor_name = directory().names_of(read.session, [actor_id]).get(actor_id, "")
+    action = ": ".join(filter(None, [labels.history_words(kind, actor_id), step]))
+    description = " · ".join(filter(None, [action, actor_name, date_time(acted_at)]))
+    return str(_("This can no longer be undone, because it has been acted on: %(what)s.", what=description))
 
 
 def _page(read: Reading, task: Task, found: Return) -> str:

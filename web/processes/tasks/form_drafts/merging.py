@@ -1,4 +1,7 @@
-"""Two drafts of one form become one, field by field: a page carries the hashes of the answers with which it began."""
+"""A three-way merge of two drafts of a form, field by field.
+
+The merge base is a list of hashes of the answers that the page started with. The page submits it with the form.
+"""
 
 from __future__ import annotations
 
@@ -12,47 +15,56 @@ from web.core.task_forms import BoundForm
 from web.processes.tasks.form_drafts.store import Typed
 
 _DIGITS: Final = 8
-_IN_ROW: Final = 4  # parts of the name of a field in a row: v, list, row, key
+_IN_ROW: Final = 4  # A field in a row is named "v:list:row:key".
 Inputs = dict[str, list[str]]
 
 
 def base_of(typed: Typed) -> str:
-    """Return what a page carries of these answers."""
+    """Return the merge base for these answers: the hashes of each field's name and value."""
     return " ".join(_hash(name) + _hash(inputs) for name, inputs in _fields(typed).items())
 
 
 def base_of_form(form: BoundForm | None) -> str:
-    """Return what a page carries of the answers that its form shows."""
-    asked = (one for one in (form.walk() if form else ()) if not (one.row or one.field.shown))
+    """Return the merge base for the answers that a form shows."""
+    controls = (control for control in (form.walk() if form else ()) if not (control.row or control.field.shown))
     inputs: dict[str, Sequence[str]] = {}
-    for one in asked:
-        inputs |= one.widget.inputs if one.widget else {name: one.shown.get(name, ()) for name in one.field.names()}
+    for control in controls:
+        inputs |= (
+            control.widget.inputs
+            if control.widget
+            else {name: control.shown.get(name, ()) for name in control.field.names()}
+        )
     return base_of(inputs)
 
 
-def merged(base: str, mine: Typed, theirs: Typed, *, mine_wins: bool) -> Inputs:
-    """Return each field as the side has it that has changed it; `mine_wins` decides where both have."""
-    began = {token[:_DIGITS]: token[_DIGITS:] for token in base.split()}
-    own, other = _fields(mine), _fields(theirs)
+def merged(base: str, my_answers: Typed, their_answers: Typed, *, mine_wins: bool) -> Inputs:
+    """Take each field from the side that changed it. `mine_wins` decides if both did."""
+    base_hashes = {token[:_DIGITS]: token[_DIGITS:] for token in base.split()}
+    my_fields, their_fields = _fields(my_answers), _fields(their_answers)
     result: Inputs = {}
-    for name in {**own, **other}:
-        was = began.get(_hash(name), _hash({}))
-        here, there = own.get(name, {}), other.get(name, {})
-        result |= here if _hash(there) == was or (mine_wins and _hash(here) != was) else there
-        if _hash(here) != was and _hash(there) != was and _is_rows(name):
-            result[name] = []  # both have added or removed rows: those stay in which something stands
+    for name in {**my_fields, **their_fields}:
+        base_hash = base_hashes.get(_hash(name), _hash({}))
+        my_inputs, their_inputs = my_fields.get(name, {}), their_fields.get(name, {})
+        result |= (
+            my_inputs
+            if _hash(their_inputs) == base_hash or (mine_wins and _hash(my_inputs) != base_hash)
+            else their_inputs
+        )
+        if _hash(my_inputs) != base_hash and _hash(their_inputs) != base_hash and _is_rows(name):
+            # Both sides added or removed rows. The rows that have answers are restored below.
+            result[name] = []
     filled = {":".join(name.split(":")[: _IN_ROW - 1]) for name in result if not _is_rows(name)}
-    for name in filter(_is_rows, {**own, **other}):
-        listed = [*mine.get(name, ()), *theirs.get(name, ())]
+    for name in filter(_is_rows, {**my_fields, **their_fields}):
+        listed = [*my_answers.get(name, ()), *their_answers.get(name, ())]
         used = (row for row in listed if f"{name.removesuffix('row')}{row}" in filled)
         result[name] = list(dict.fromkeys([*result.get(name, ()), *used]))
     return result
 
 
-def _fields(typed: Typed) -> dict[str, Inputs]:
-    """Return the inputs that hold something by their field: day, month and year are one answer."""
+def _fields(answers: Typed) -> dict[str, Inputs]:
+    """Group the non-empty inputs by field, so that a date's day, month and year count as one answer."""
     fields: defaultdict[str, Inputs] = defaultdict(dict)
-    for name, values in typed.items():
+    for name, values in answers.items():
         if any(values):
             parts = name.split(":")
             field = name if _is_rows(name) else ":".join(parts[: _IN_ROW if len(parts) >= _IN_ROW else 2])

@@ -1,4 +1,7 @@
-"""What the rows of a draft are about: a withdrawn task has no variables, and its successor may have other rows."""
+"""Identifies the rows of a draft, so that its answers can be shown or restored later.
+
+A withdrawn task has no variables, and the task that replaces it may have different rows.
+"""
 
 from __future__ import annotations
 
@@ -14,12 +17,12 @@ from web.core.task_forms import BoundForm, Control
 from web.core.task_forms.descriptions import about_row, said_in
 from web.processes.tasks.form_drafts.store import Draft, Typed, find_draft
 
-_LOOKED_AT: Final = 5  # withdrawn tasks of one step
+_LOOKED_AT: Final = 5  # Per step.
 
 
 @dataclass(slots=True)
 class Earlier:
-    """A withdrawn task of the same step into which the reader had typed, and how many rows were brought back."""
+    """The user's draft in a withdrawn task of the same step, and how many of its rows were restored."""
 
     task_id: str
     draft: Draft
@@ -28,62 +31,66 @@ class Earlier:
 
 
 def rows_of(form: BoundForm) -> dict[str, list[str]]:
-    """Return name and mark of the given rows that have an answer, to be kept with a draft."""
+    """Return the name and fingerprint of each fixed row that has an answer, to store with a draft."""
     answered = (row for row in _given(form) if any(said_in(cell) for cell in row.children if cell.field.has_value))
     return {_place(row): [about_row(row), _mark(row)] for row in answered}
 
 
 def name_rows(form: BoundForm, rows: Typed) -> None:
-    """Let the rows of a form that knows them no longer be called as the draft has them."""
+    """Restore the row names from a draft in a form that no longer has them."""
     for row in _given(form):
-        naming = next((cell for cell in row.children if cell.field.shown), None)
-        if naming is not None and not about_row(row) and _place(row) in rows:
-            naming.text = rows[_place(row)][0]
+        name_cell = next((cell for cell in row.children if cell.field.shown), None)
+        if name_cell is not None and not about_row(row) and _place(row) in rows:
+            name_cell.text = rows[_place(row)][0]
 
 
 def earlier_draft(read: Reading, task: Task, person_id: str) -> Earlier | None:
-    """Return what somebody had typed when this step was withdrawn before."""
-    same = TaskFilter(instance_id=task.instance_id, element_id=task.element_id, state=TaskState.CANCELLED)
-    for old in read.tasks.find(same, order="ended", limit=_LOOKED_AT):
-        is_before = old.ended_at is not None and old.ended_at <= task.created_at
-        if is_before and (old.name, old.candidate_groups) == (task.name, task.candidate_groups):
-            draft = find_draft(read.session, old.id)
+    """Return a person's draft from an earlier, withdrawn task of the same step."""
+    same_step = TaskFilter(instance_id=task.instance_id, element_id=task.element_id, state=TaskState.CANCELLED)
+    for withdrawn in read.tasks.find(same_step, order="ended", limit=_LOOKED_AT):
+        is_before = withdrawn.ended_at is not None and withdrawn.ended_at <= task.created_at
+        if is_before and (withdrawn.name, withdrawn.candidate_groups) == (task.name, task.candidate_groups):
+            draft = find_draft(read.session, withdrawn.id)
             if draft is not None and draft.person_id == person_id:
-                return Earlier(old.id, draft)
+                return Earlier(withdrawn.id, draft)
     return None
 
 
 def brought_along(form: BoundForm, earlier: Earlier) -> dict[str, list[str]]:
-    """Return the earlier answers of those rows of tables that still say the same, wherever they stand now."""
-    was: dict[str, list[str]] = defaultdict(list)
-    for place, (_name, mark) in _in_order(earlier):
-        was[mark].append(place)
+    """Return the earlier answers for the table rows that are unchanged, even if they have moved."""
+    old_prefixes: dict[str, list[str]] = defaultdict(list)
+    for prefix, (_name, fingerprint) in _in_order(earlier):
+        old_prefixes[fingerprint].append(prefix)
     inputs: dict[str, list[str]] = {}
     for row in _given(form):
-        if not row.field.table or not was[mark := _mark(row)]:
+        if not row.field.table or not old_prefixes[fingerprint := _mark(row)]:
             continue
-        old = was[mark].pop(0)
+        old_prefix = old_prefixes[fingerprint].pop(0)
         names = (name for cell in row.children if cell.field.has_value for name in cell.field.names())
-        said = {name: texts for name in names if (texts := earlier.draft.typed.get(name.replace(_place(row), old, 1)))}
-        earlier.brought += bool(said)
-        inputs |= said
+        answers = {
+            name: texts
+            for name in names
+            if (texts := earlier.draft.typed.get(name.replace(_place(row), old_prefix, 1)))
+        }
+        earlier.brought += bool(answers)
+        inputs |= answers
     return inputs
 
 
 def left_behind(form: BoundForm, earlier: Earlier) -> tuple[str, ...]:
-    """Return the names of the rows of tables that had an answer, and have been changed or taken out since."""
+    """Return the names of the answered table rows that have since been changed or removed."""
     rows = [row for row in _given(form) if row.field.table]
-    tables, marks = tuple(f"{row.field.name}:" for row in rows), Counter(map(_mark, rows))
-    left = []
-    for place, (name, mark) in _in_order(earlier):
-        marks[mark] -= 1
-        if marks[mark] < 0 and place.startswith(tables):
-            left.append(name)
-    return tuple(left)
+    table_prefixes, fingerprints = tuple(f"{row.field.name}:" for row in rows), Counter(map(_mark, rows))
+    names = []
+    for prefix, (name, fingerprint) in _in_order(earlier):
+        fingerprints[fingerprint] -= 1
+        if fingerprints[fingerprint] < 0 and prefix.startswith(table_prefixes):
+            names.append(name)
+    return tuple(names)
 
 
 def _in_order(earlier: Earlier) -> list[tuple[str, Sequence[str]]]:
-    return sorted(earlier.draft.rows.items(), key=lambda one: (len(one[0]), one[0]))
+    return sorted(earlier.draft.rows.items(), key=lambda row: (len(row[0]), row[0]))
 
 
 def _given(form: BoundForm) -> Iterator[Control]:
@@ -91,10 +98,11 @@ def _given(form: BoundForm) -> Iterator[Control]:
 
 
 def _place(row: Control) -> str:
-    """Return how the names of a row's inputs begin."""
+    """Return the prefix of the names of a row's inputs."""
     return f"{row.field.name}:{row.row}:"
 
 
 def _mark(row: Control) -> str:
-    shown = [row.field.name, *(cell.source_text for cell in row.children if cell.field.shown)]
-    return hashlib.sha256(repr(shown).encode()).hexdigest()[:16]
+    """Return a hash of a row's read-only cells, which identifies the row at any position."""
+    texts = [row.field.name, *(cell.source_text for cell in row.children if cell.field.shown)]
+    return hashlib.sha256(repr(texts).encode()).hexdigest()[:16]

@@ -1,4 +1,4 @@
-"""Drafts of task forms: kept on the server while typing, never overwritten unseen."""
+"""Stores the drafts of task forms. Version numbers prevent a draft from being overwritten unseen."""
 
 from __future__ import annotations
 
@@ -24,12 +24,12 @@ _ADD = {
     "postgresql": postgresql.insert(TaskDraft).on_conflict_do_nothing().returning(TaskDraft.task_id),
 }
 LONGEST = 6_000_000  # characters of one draft
-_ROW: Final = "row of "  # begins the names under which a draft says what its rows are about
+_ROW: Final = "row of "  # Marks the keys under which a draft identifies its rows.
 
 
 @dataclass(frozen=True, slots=True)
 class Draft:
-    """A draft as it was read."""
+    """A snapshot of a stored draft."""
 
     person_id: str
     version: int
@@ -53,13 +53,13 @@ class DraftTooLarge(Exception):
 
 @once_per_reading
 def find_draft(session: Session, task_id: str) -> Draft | None:
-    """Return the draft of a task, None when nothing was typed yet."""
+    """Return the draft of a task, or None if nothing has been typed yet."""
     row = session.get(TaskDraft, task_id)
     return None if row is None else _draft(row)
 
 
 def drafted(session: Session, task_ids: Collection[str]) -> set[str]:
-    """Return those of these tasks that have a draft."""
+    """Return the IDs of the given tasks that have a draft."""
     return set(session.scalars(select(TaskDraft.task_id).where(TaskDraft.task_id.in_(task_ids))))
 
 
@@ -74,23 +74,23 @@ def save_draft(
     now: dt.datetime,
     rows: Typed | None = None,
 ) -> Draft:
-    """Keep what is typed; `rows` say what its rows are about, beside what the draft knows of them.
+    """Save a task's draft. `rows` identifies the form's rows, and is merged with those already stored.
 
     Raises:
-        StaleDraft: Another one was saved since `version`, with other content, and `force` is not set.
-        DraftTooLarge: It is larger than any form.
+        StaleDraft: A different draft was saved since `version`, and `force` is not set.
+        DraftTooLarge: The draft exceeds the size limit.
     """
     row = session.get(TaskDraft, task_id, with_for_update=True)
-    about = {**(_draft(row).rows if row is not None else {}), **(rows or {})}
-    whole = {**typed, **{f"{_ROW}{name}": said for name, said in about.items()}}
-    content = json.dumps({name: list(values) for name, values in sorted(whole.items())}, ensure_ascii=False)
+    row_identities = {**(_draft(row).rows if row is not None else {}), **(rows or {})}
+    entries = {**typed, **{f"{_ROW}{name}": identity for name, identity in row_identities.items()}}
+    content = json.dumps({name: list(values) for name, values in sorted(entries.items())}, ensure_ascii=False)
     if len(content) > LONGEST:
         raise DraftTooLarge
     if row is None:
         values = {"person_id": person_id, "version": 1, "typed": content, "updated_at": now}
-        add = _ADD[session.connection().dialect.name]
-        added = session.connection().execute(add, {"task_id": task_id, **values}).first()
-        # Another window may have kept the first draft in this very moment: then this is the second one.
+        insert_statement = _ADD[session.connection().dialect.name]
+        added = session.connection().execute(insert_statement, {"task_id": task_id, **values}).first()
+        # Another window may have inserted the first draft concurrently. This save is then an update.
         row = session.get_one(TaskDraft, task_id, with_for_update=True)
         if added is not None:
             return _draft(row)
@@ -107,12 +107,14 @@ def save_draft(
 
 
 def drop_draft(session: Session, task_id: str) -> None:
-    """Forget the draft of a task that is done."""
+    """Delete the draft of a completed task."""
     _DROP.put(session.connection(), {"task": task_id})
 
 
 def _draft(row: TaskDraft) -> Draft:
-    rows = {name.removeprefix(_ROW): said for name, said in json.loads(row.typed).items() if name.startswith(_ROW)}
+    rows = {
+        name.removeprefix(_ROW): identity for name, identity in json.loads(row.typed).items() if name.startswith(_ROW)
+    }
     previous = _inputs(row.previous) if row.previous else None
     return Draft(row.person_id, row.version, _inputs(row.typed), row.updated_at, previous, rows)
 
@@ -122,6 +124,6 @@ def _inputs(content: str) -> dict[str, list[str]]:
 
 
 def sent_version(sent: Mapping[str, str]) -> int:
-    """Return the version of the draft that a form knew when it was sent; 0 where it says none."""
+    """Return the draft version that a submitted form was based on, or 0 if it names none."""
     text = sent.get("draft_version", "0")
     return int(text) if text.isdecimal() and len(text) < 10 else 0  # noqa: PLR2004  # far more saves than anyone makes

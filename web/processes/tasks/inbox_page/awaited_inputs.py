@@ -1,4 +1,4 @@
-"""What the office of a cluster waits for although it has passed nothing on: the input of its provinces."""
+"""Lists the provinces' inputs that a cluster's office waits for without having passed on a task."""
 
 from __future__ import annotations
 
@@ -33,19 +33,21 @@ class OwedInput:
 
 
 def owed_inputs(read: Reading, user: SignedIn) -> list[OwedInput]:
-    """Return what has not come to the cluster for which somebody acts, while it takes input."""
+    """Return the inputs that are missing from the plans of the user's cluster that still accept input."""
     if user.capacity is None or not drafts_for(user.actor.groups, Level.CLUSTER, user.capacity.unit):
         return []
-    taking = (Document.state == DocumentState.DRAFTING, Document.inputs_closed_at.is_(None), DEVELOPMENT_CYCLE)
+    accepts_input = (Document.state == DocumentState.DRAFTING, Document.inputs_closed_at.is_(None), DEVELOPMENT_CYCLE)
     plans = select(Document, Cycle).join(Cycle, Cycle.id == Document.cycle_id).order_by(Document.id).limit(_MOST_PLANS)
     return [
         OwedInput(translated(member.name), translated(plan.title), cycle.code, plan.unit)
-        for plan, cycle in read.session.execute(plans.where(Document.unit == user.capacity.unit, *taking)).all()
+        for plan, cycle in read.session.execute(plans.where(Document.unit == user.capacity.unit, *accepts_input)).all()
         for member in missing_of(read.session, cycle, plan)
     ]
 
 
-def counted_with(inbox: Inbox, more: Mapping[TaskList, int]) -> Inbox:
+def counted_with(inbox: Inbox, extra_counts: Mapping[TaskList, int]) -> Inbox:
     """Return an inbox whose tabs also count entries that are not tasks. A capped count stays as it is."""
     exact = {tab: int(count) for tab, count in inbox.counts.items() if count.isdecimal()}
-    return replace(inbox, counts=inbox.counts | {tab: str(count + more.get(tab, 0)) for tab, count in exact.items()})
+    return replace(
+        inbox, counts=inbox.counts | {tab: str(count + extra_counts.get(tab, 0)) for tab, count in exact.items()}
+    )

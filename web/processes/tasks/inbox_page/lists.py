@@ -1,7 +1,7 @@
-"""Selects the tasks of the inbox, groups them by urgency, and says what each is about.
+"""Selects the tasks of the inbox, groups them by urgency, and finds the subject of each.
 
-If a search finds nothing, its text is tried as the short name of an office, as a stage of the process, and as a word in
-parts.
+If a search finds nothing, its text is tried as an office's abbreviation, as a stage of the process, and split into
+shorter words.
 """
 
 from __future__ import annotations
@@ -49,73 +49,75 @@ from workflows.organization.structure.abbreviations import in_full
 from workflows.plans.rules.steps import STAGES
 from workflows.processes.definitions import stages
 
-_IN_PARTS: Final = 4  # tries
-_SHORTEST: Final = 4  # letters that name a stage
+_IN_PARTS: Final = 4
+_SHORTEST: Final = 4
 
 PAGE = 50
 SHORTEST_SEARCH = 2
 _PASSED = {Urgency.OVERDUE: CameLate(wanted=False, begun=BEGUN), Urgency.CAME_LATE: CameLate(wanted=True, begun=BEGUN)}
-"""The groups whose dates have passed: they lie among each other in the order of a list."""
+"""The groups whose due dates have passed. Their tasks are interleaved in the order of a list."""
 _AHEAD = {Urgency.TODAY: 1, Urgency.THIS_WEEK: 2, Urgency.LATER: 3}
-"""The other groups, with their places between `due_bounds`."""
+"""The other groups, each with the index of its interval between the `due_bounds`."""
 _BEFORE_A_NUMBER = re.compile(
     r"(?:(?:งาน)?เลขที่|\bnumber)\s*(?=\d)", re.IGNORECASE
 )  # as rows write it, and people copy it
 TABS = {TaskList.TO_DO: _l("To do"), TaskList.WAITING: _l("With others"), TaskList.DONE: _l("Done")}
 """The lists that have a tab. `MINE` and `TAKEABLE` are filters of the first, which a URL can ask for."""
 NAMED = {TaskList.TO_DO: COUNT_LIMIT, TaskList.WAITING: PART_LIMIT}
-"""The lists whose numbers stand beside their names, up to which end; what is done only ever grows.
+"""The tabs that show a count, each with its upper limit. The done list only grows, so it has no count.
 
-What a person has to do is counted further than what others have.
+The user's own tasks are counted to a higher limit than other people's.
 """
 
 Holders = Callable[[Sequence[Task]], Mapping[str, Holder]]
-"""Answers who has tasks now, by their ids."""
+"""A function that describes who has each task, by task ID."""
 
 
 class Meant(NamedTuple):
-    """One way to understand a search."""
+    """One interpretation of a search text."""
 
     text: str
     named: tuple[Named, ...]
-    stages: tuple[str, ...] = ()  # the names of those whose tasks are looked for
+    stages: tuple[str, ...] = ()  # The names of the stages whose tasks are searched for.
 
 
 def as_typed(session: Session, text: str) -> Meant:
-    """Return a search as it stands."""
+    """Return the literal interpretation of a search text."""
     return Meant(text, named_by(session, text) if text else ())
 
 
 def otherwise(session: Session, typed: Meant) -> Iterator[Meant]:
-    """Yield what else it may mean; the database is asked only for what is taken."""
-    full = " ".join(in_full(word) or word for word in typed.text.split())
-    if sought_words(full) != sought_words(typed.text):
-        typed = as_typed(session, full)
+    """Yield other interpretations of a search. Each one queries the database only when it is consumed."""
+    expanded = " ".join(in_full(word) or word for word in typed.text.split())
+    if sought_words(expanded) != sought_words(typed.text):
+        typed = as_typed(session, expanded)
         yield typed
-    meant = {one.word: _stages_called(one.word) for one in typed.named}
-    if names := tuple(dict.fromkeys(name for found in meant.values() for name in found)):
-        yield Meant(typed.text, tuple(_with_steps(one, meant[one.word]) for one in typed.named), names)
+    stages_by_word = {term.word: _stages_called(term.word) for term in typed.named}
+    if names := tuple(dict.fromkeys(name for word_stages in stages_by_word.values() for name in word_stages)):
+        yield Meant(typed.text, tuple(_with_steps(term, stages_by_word[term.word]) for term in typed.named), names)
     for text in islice(in_parts(session.connection(), typed.text), _IN_PARTS):
         yield as_typed(session, text)
 
 
 def _stages_called(word: str) -> dict[str, str]:
-    """Return the codes of the stages that have a word, by their names."""
-    known = (stage for path in STAGES.values() for stage in path) if len(word) >= _SHORTEST else ()
+    """Return the codes of the stages whose names contain a word, by stage name."""
+    candidates = (stage for path in STAGES.values() for stage in path) if len(word) >= _SHORTEST else ()
     return {
         translated(stage.name): stage.code
-        for stage in known
+        for stage in candidates
         if any(word in part for part in sought_words(f"{stage.name} {translated(stage.name)}"))
     }
 
 
-def _with_steps(named: Named, meant: dict[str, str]) -> Named:
-    return replace(named, steps=frozenset("/".join(step) for step, code in stages().items() if code in meant.values()))
+def _with_steps(term: Named, stage_codes: dict[str, str]) -> Named:
+    return replace(
+        term, steps=frozenset("/".join(step) for step, code in stages().items() if code in stage_codes.values())
+    )
 
 
 @dataclass(frozen=True, slots=True)
 class Wish:
-    """What the address asks for."""
+    """The list, search and filters that the inbox URL asks for."""
 
     tab: TaskList
     text: str
@@ -126,7 +128,7 @@ class Wish:
 
     @classmethod
     def from_query(cls, query: Mapping[str, str]) -> Wish:
-        """Read the address; what it says wrongly counts as not said."""
+        """Parse the query parameters, ignoring invalid values."""
         tab, due = query.get("tab", ""), query.get("due", "")
         return cls(
             tab=TaskList(tab) if tab in set(TaskList) else TaskList.TO_DO,
@@ -143,7 +145,7 @@ class Wish:
         return self.tab if self.tab in TABS else TaskList.TO_DO
 
     def query(self, **changes: str | None) -> dict[str, str]:
-        """Return the parts of an address that says this wish, with changes."""
+        """Return the query parameters for these criteria, with `changes` applied."""
         parts: dict[str, str | None] = {
             "tab": self.tab.value,
             "q": self.text,
@@ -155,16 +157,16 @@ class Wish:
 
 
 class Row(NamedTuple):
-    """One task as its row shows it."""
+    """The data for one task's row in the inbox."""
 
     task: Task
     subject: Subject | None
     working_days: int | None
     came: dt.datetime
-    holder: str = ""  # with whom it waits
-    is_hidden: bool = False  # the reader is not told with whom
-    decided: str = ""  # what a body has recorded in it
-    matter: str = ""  # its number
+    holder: str = ""  # Who has the task.
+    is_hidden: bool = False  # The assignee is hidden from the reader.
+    decided: str = ""  # The decision that a body has recorded in the task.
+    matter: str = ""  # The case number.
 
 
 @dataclass(frozen=True, slots=True)
@@ -178,109 +180,115 @@ class Group:
 
 @dataclass(frozen=True, slots=True)
 class Inbox:
-    """Everything that the inbox shows; the counts are those of the search, where somebody searches."""
+    """Everything that the inbox shows. During a search, the counts are those of the matches."""
 
     wish: Wish
-    counts: dict[TaskList, str]  # in words: "12", "999+"
+    counts: dict[TaskList, str]  # As displayed: "12", "999+".
     groups: list[Group]
     pagination: CursorPage
     filtered: bool
     searched: bool
-    instead: str = ""  # what was looked for, since the words as they were typed find nothing
-    stages: tuple[str, ...] = ()  # whose tasks are shown for that reason
+    instead: str = ""  # The text that was searched for instead, because the user's text found nothing.
+    stages: tuple[str, ...] = ()  # The stages whose tasks are shown instead, for the same reason.
 
 
 def read_inbox(
-    read: Reading, user: SignedIn, wish: Wish, *, panels: Panels, count_days: DayCounter, holders: Holders
+    read: Reading, user: SignedIn, criteria: Wish, *, panels: Panels, count_days: DayCounter, holders: Holders
 ) -> Inbox:
     """Return one page of the inbox, which has the tasks of all of a person's positions."""
     bounds = due_bounds(read.now)
-    searched = wish.text if len(wish.text) >= SHORTEST_SEARCH or wish.text.isdecimal() else ""
-    words = (subject_cited(read, searched) or _BEFORE_A_NUMBER.sub("", wish.text)) if searched else ""
+    searched = criteria.text if len(criteria.text) >= SHORTEST_SEARCH or criteria.text.isdecimal() else ""
+    search_text = (subject_cited(read, searched) or _BEFORE_A_NUMBER.sub("", criteria.text)) if searched else ""
     limits = dict.fromkeys(TABS, PART_LIMIT) if searched else NAMED
-    whose = replace(task_filter(user), groups=user.all_groups)
-    sought, counts = _sought(read, whose, words, limits)
-    whole = replace(whose, text=sought.text, named=sought.named, process_id=wish.process)
-    if wish.open_choice and searched:
-        wish = replace(wish, tab=next((tab for tab in TABS if counts[tab]), wish.tab))
-    wanted = _within(whole, wish.due, bounds)
-    # Where the list was counted and has nothing, no part of it has anything.
+    user_filter = replace(task_filter(user), groups=user.all_groups)
+    search, counts = _sought(read, user_filter, search_text, limits)
+    list_filter = replace(user_filter, text=search.text, named=search.named, process_id=criteria.process)
+    if criteria.open_choice and searched:
+        criteria = replace(criteria, tab=next((tab for tab in TABS if counts[tab]), criteria.tab))
+    page_filter = _within(list_filter, criteria.due, bounds)
+    # Skip the query if the count has already shown that the list is empty.
     page = TaskPage((), None)
-    if counts.get(wish.shown_tab) != 0:
-        apart = _PASSED[Urgency.CAME_LATE]
-        page = read.inbox.page(wish.tab, wanted, limit=PAGE, after=wish.after, bounds=bounds, apart=apart)
+    if counts.get(criteria.shown_tab) != 0:
+        came_late = _PASSED[Urgency.CAME_LATE]
+        page = read.inbox.page(
+            criteria.tab, page_filter, limit=PAGE, after=criteria.after, bounds=bounds, apart=came_late
+        )
     keys = sorted({task.business_key for task in page.items if task.business_key})
     subjects = panels.subjects(read, keys, linked=False)
-    held = holders(page.items) if wish.tab is TaskList.WAITING else {}
-    decided = told_decided(read, page.items) if wish.tab is TaskList.DONE else {}
-    came = when_they_came(read.session, page.items)
-    matters = matter_numbers(read, page.items)
+    assignees = holders(page.items) if criteria.tab is TaskList.WAITING else {}
+    decided = told_decided(read, page.items) if criteria.tab is TaskList.DONE else {}
+    arrival_times = when_they_came(read.session, page.items)
+    case_numbers = matter_numbers(read, page.items)
     rows = [
         Row(
             task,
             subjects.get(task.business_key or ""),
-            count_days(late_from(task.due_at, came[task.id]), unit_of(task.candidate_groups)),
-            came[task.id],
-            *held.get(task.id, Holder()),
+            count_days(late_from(task.due_at, arrival_times[task.id]), unit_of(task.candidate_groups)),
+            arrival_times[task.id],
+            *assignees.get(task.id, Holder()),
             decided.get(task.id, ""),
-            matters.get(task.id, ""),
+            case_numbers.get(task.id, ""),
         )
         for task in page.items
     ]
-    if wish.tab is TaskList.DONE:
+    if criteria.tab is TaskList.DONE:
         groups = [Group(None, len(rows), rows)] if rows else []
     else:
-        groups = _counted(read, wish, whole, _grouped(rows, read.now), goes_on=bool(page.next))
-    filtered = bool(searched or wish.process or wish.due)
+        groups = _counted(read, criteria, list_filter, _grouped(rows, read.now), goes_on=bool(page.next))
+    filtered = bool(searched or criteria.process or criteria.due)
     return Inbox(
-        wish,
-        {tab: at_most(found, limits[tab]) for tab, found in counts.items()},
+        criteria,
+        {tab: at_most(count, limits[tab]) for tab, count in counts.items()},
         groups,
         CursorPage("after", page.next),
         filtered,
         bool(searched),
-        mended(sought.text) if sought.text != words else "",
-        sought.stages,
+        mended(search.text) if search.text != search_text else "",
+        search.stages,
     )
 
 
 def _sought(
-    read: Reading, whose: InboxFilter, words: str, limits: Mapping[TaskList, int]
+    read: Reading, user_filter: InboxFilter, search_text: str, limits: Mapping[TaskList, int]
 ) -> tuple[Meant, dict[TaskList, int]]:
-    """Return what is looked for, and how much the lists have of it; where that is nothing, what else may be meant."""
+    """Return the first interpretation that has matches, else the literal one, with each list's count."""
 
     def counted(meant: Meant) -> tuple[Meant, dict[TaskList, int]]:
-        return meant, read.inbox.counts(limits, replace(whose, text=meant.text, named=meant.named))
+        return meant, read.inbox.counts(limits, replace(user_filter, text=meant.text, named=meant.named))
 
-    typed = counted(as_typed(read.session, words))
-    if not words or any(typed[1].values()):
+    typed = counted(as_typed(read.session, search_text))
+    if not search_text or any(typed[1].values()):
         return typed
     others = map(counted, otherwise(read.session, typed[0]))
     return next((other for other in others if any(other[1].values())), typed)
 
 
-def _counted(read: Reading, wish: Wish, whole: InboxFilter, groups: list[Group], *, goes_on: bool) -> list[Group]:
-    """Give the numbers of the whole list to the groups at the ends of a page: only they may go on beyond it."""
+def _counted(
+    read: Reading, criteria: Wish, list_filter: InboxFilter, groups: list[Group], *, goes_on: bool
+) -> list[Group]:
+    """Count the first and last groups of a page in the whole list, because they may extend beyond it."""
     bounds = due_bounds(read.now)
-    cut = {group.urgency for group in (*(groups[:1] if wish.after else ()), *(groups[-1:] if goes_on else ()))}
-    numbers: dict[Urgency | None, int] = {}
-    if ahead := [name for name in _AHEAD if name in cut]:
-        wanted = _within(whole, wish.due, bounds)
-        counted = read.inbox.count_by_due(wish.tab, wanted, bounds, [_AHEAD[name] for name in ahead])
-        numbers.update(zip(ahead, counted, strict=True))
-    if not cut.isdisjoint(_PASSED):
+    split_groups = {
+        group.urgency for group in (*(groups[:1] if criteria.after else ()), *(groups[-1:] if goes_on else ()))
+    }
+    totals: dict[Urgency | None, int] = {}
+    if upcoming := [name for name in _AHEAD if name in split_groups]:
+        page_filter = _within(list_filter, criteria.due, bounds)
+        counts = read.inbox.count_by_due(criteria.tab, page_filter, bounds, [_AHEAD[name] for name in upcoming])
+        totals.update(zip(upcoming, counts, strict=True))
+    if not split_groups.isdisjoint(_PASSED):
         for name in (group.urgency for group in groups if group.urgency in _PASSED):
-            numbers[name] = read.inbox.count_part(wish.tab, _within(whole, name, bounds))
-    return [replace(group, count=numbers.get(group.urgency, group.count)) for group in groups]
+            totals[name] = read.inbox.count_part(criteria.tab, _within(list_filter, name, bounds))
+    return [replace(group, count=totals.get(group.urgency, group.count)) for group in groups]
 
 
-def at_most(found: int, limit: int) -> str:
-    """Return a count in words; beyond the limit it says that there are more."""
-    return str(found) if found <= limit else f"{limit}+"
+def at_most(count: int, limit: int) -> str:
+    """Format a count. One above the limit is shown as the limit with a plus sign."""
+    return str(count) if count <= limit else f"{limit}+"
 
 
 def due_bounds(now: dt.datetime) -> tuple[dt.datetime, dt.datetime, dt.datetime]:
-    """Return now, the end of today and the end of this week in Bangkok: the borders between the groups."""
+    """Return the boundaries between the groups: now, and the ends of today and this week in Bangkok."""
     today = bangkok_date(now)
     return now, _midnight(today), _midnight(end_of_week(now))
 
@@ -289,9 +297,9 @@ def _midnight(day: dt.date) -> dt.datetime:
     return dt.datetime.combine(day + dt.timedelta(days=1), dt.time(), BANGKOK)
 
 
-def _within(whole: InboxFilter, due: Urgency | None, bounds: tuple[dt.datetime, ...]) -> InboxFilter:
+def _within(list_filter: InboxFilter, due: Urgency | None, bounds: tuple[dt.datetime, ...]) -> InboxFilter:
     if due is None:
-        return whole
+        return list_filter
     now, today, week = bounds
     windows: dict[Urgency, tuple[dt.datetime | None, dt.datetime | None]] = {
         Urgency.OVERDUE: (None, now),
@@ -301,22 +309,28 @@ def _within(whole: InboxFilter, due: Urgency | None, bounds: tuple[dt.datetime, 
         Urgency.LATER: (week, None),
     }
     begin, end = windows[due]
-    return replace(whole, due_from=begin, due_before=end, without_due=due is Urgency.LATER, came_late=_PASSED.get(due))
+    return replace(
+        list_filter, due_from=begin, due_before=end, without_due=due is Urgency.LATER, came_late=_PASSED.get(due)
+    )
 
 
 def _grouped(rows: list[Row], now: dt.datetime) -> list[Group]:
-    found: dict[Urgency, list[Row]] = {}
+    rows_by_urgency: dict[Urgency, list[Row]] = {}
     for row in rows:
-        found.setdefault(urgency(row.task.due_at, now, row.came), []).append(row)
-    return [Group(name, len(found[name]), _folded(found[name])) for name in Urgency if name in found]
+        rows_by_urgency.setdefault(urgency(row.task.due_at, now, row.came), []).append(row)
+    return [
+        Group(name, len(rows_by_urgency[name]), _folded(rows_by_urgency[name]))
+        for name in Urgency
+        if name in rows_by_urgency
+    ]
 
 
 def _folded(rows: list[Row]) -> list[Row]:
-    """Let one row stand for the tasks of a plan whose offices the reader is not told; it says for how many."""
-    alike: dict[tuple[str | None, str], list[Row]] = {}
+    """Collapse a plan's tasks whose offices are hidden from the reader into one row with their count."""
+    row_groups: dict[tuple[str | None, str], list[Row]] = {}
     for row in rows:
-        alike.setdefault((row.task.business_key, "" if row.is_hidden else row.task.id), []).append(row)
+        row_groups.setdefault((row.task.business_key, "" if row.is_hidden else row.task.id), []).append(row)
     return [
         first._replace(holder=_("invited offices (%(count)s)", count=len(others) + 1)) if others else first
-        for first, *others in alike.values()
+        for first, *others in row_groups.values()
     ]

@@ -30,16 +30,18 @@ def open_consultations(read: Reading, user: SignedIn) -> list[OpenConsultation]:
     unit = user.capacity.unit if user.capacity else ""
     if not unit or not any(drafts_for(user.actor.groups, level, unit) for level in Level):
         return []
-    wanted = (
+    query = (
         select(Consultation, Document, Cycle.code)
         .join(Document, Document.id == Consultation.document_id)
         .join(Cycle, Cycle.id == Document.cycle_id)
         .where(Document.unit == unit, Document.state.not_in(FINAL_STATES), Consultation.closed_at.is_(None))
         .where(Consultation.held_on.is_not(None), Consultation.window_closes_at > read.now)
     )
-    found = []
-    for one, document, cycle in read.session.execute(wanted.order_by(Consultation.id).limit(_MOST_ROUNDS)).all():
-        answered, total = progress(read.session, [one.id])[one.id]
+    rounds = []
+    for consultation, document, cycle in read.session.execute(
+        query.order_by(Consultation.id).limit(_MOST_ROUNDS)
+    ).all():
+        answered, total = progress(read.session, [consultation.id])[consultation.id]
         if answered < total:
-            found.append(OpenConsultation(one, document, cycle, total - answered))
-    return found
+            rounds.append(OpenConsultation(consultation, document, cycle, total - answered))
+    return rounds

@@ -1,4 +1,4 @@
-"""Optional work in the inbox: with those who would do it, and with administrators where the diagram names nobody."""
+"""Lists optional work in the inbox of its assignees, or of administrators if the diagram names none."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _AN_ID: Final = re.compile(r"[0-9]{1,18}")
 
 @dataclass(frozen=True, slots=True)
 class OptionalLine:
-    """One ad-hoc sub-process in which somebody may choose."""
+    """An ad-hoc sub-process in which the user can choose work."""
 
     instance_id: str
     about: str
@@ -31,34 +31,36 @@ class OptionalLine:
 
 @dataclass(frozen=True, slots=True)
 class OptionalPage:
-    """The lines of some runs, and after which run the next ones begin."""
+    """A page of optional work. `next` is the ID of the instance after which the next page begins."""
 
     lines: Sequence[OptionalLine] = ()
     next: str | None = None
 
 
 def optional_work(read: Reading, user: SignedIn, *, after: str) -> OptionalPage:
-    """Return what somebody may begin or end in the present capacity, the newest runs first."""
+    """Return the work that the user may start or end in their current position, newest instances first."""
     groups = user.actor.groups
-    wanted = partial(can_be_asked_to_choose, groups)
-    last = int(after) if _AN_ID.fullmatch(after) else None
-    runs = read.optional_work.reached(wanted, limit=RUNS_OF_PAGE + 1, after=last)
-    lines = [line for run in runs[:RUNS_OF_PAGE] for line in _lines(read, run, groups)]
-    return OptionalPage(lines, runs[RUNS_OF_PAGE - 1] if len(runs) > RUNS_OF_PAGE else None)
+    is_relevant = partial(can_be_asked_to_choose, groups)
+    last_id = int(after) if _AN_ID.fullmatch(after) else None
+    instance_ids = read.optional_work.reached(is_relevant, limit=RUNS_OF_PAGE + 1, after=last_id)
+    rows = [row for instance_id in instance_ids[:RUNS_OF_PAGE] for row in _lines(read, instance_id, groups)]
+    return OptionalPage(rows, instance_ids[RUNS_OF_PAGE - 1] if len(instance_ids) > RUNS_OF_PAGE else None)
 
 
 def _lines(read: Reading, instance_id: str, groups: frozenset[str]) -> Iterator[OptionalLine]:
-    open_ones = [one for one in read.optional_work.choices(instance_id) if one.elements or one.may_conclude]
-    if not open_ones:
+    open_choices = [
+        choice for choice in read.optional_work.choices(instance_id) if choice.elements or choice.may_conclude
+    ]
+    if not open_choices:
         return
-    run = read.instances.get(instance_id)
-    process = read.deployments.process(run.definition_id)
-    for choice in open_ones:
-        if is_asked_to_choose(groups, process, choice.element_id, run.variables):
-            yield OptionalLine(run.id, _about(read, run), choice, latest_line(read, run.id))
+    instance = read.instances.get(instance_id)
+    process = read.deployments.process(instance.definition_id)
+    for choice in open_choices:
+        if is_asked_to_choose(groups, process, choice.element_id, instance.variables):
+            yield OptionalLine(instance.id, _about(read, instance), choice, latest_line(read, instance.id))
 
 
-def _about(read: Reading, run: Instance) -> str:
-    key = run.business_key
+def _about(read: Reading, instance: Instance) -> str:
+    key = instance.business_key
     subject = composition().panels.subjects(read, [key], linked=False).get(key) if key else None
-    return " · ".join(filter(None, (subject.title, subject.unit))) if subject else run_title(read, run)
+    return " · ".join(filter(None, (subject.title, subject.unit))) if subject else run_title(read, instance)

@@ -17,31 +17,33 @@ def offered_position(user: SignedIn, task: Task) -> Capacity | None:
     """Return the other position to which a task is offered, or None if the current position will do."""
     if task.is_offered_to(user.person_id, user.actor.groups):
         return None
-    return next((held for held in user.capacities if task.is_offered_to(user.person_id, held.groups)), None)
+    return next((capacity for capacity in user.capacities if task.is_offered_to(user.person_id, capacity.groups)), None)
 
 
 def administrator_position(user: SignedIn) -> Capacity | None:
     """Return the position to which a person must switch to approve changes, if they need and have one."""
     if administers(user.actor.groups):
         return None
-    return next((held for held in user.capacities if administers(held.groups)), None)
+    return next((capacity for capacity in user.capacities if administers(capacity.groups)), None)
 
 
 def confirmations_for(read: Reading, user: SignedIn) -> list[tuple[ApprovalRequest, Capacity | None]]:
     """Return the records that a person can confirm, each with the position to switch to, if any."""
-    found: dict[int, tuple[ApprovalRequest, Capacity | None]] = {
+    confirmations: dict[int, tuple[ApprovalRequest, Capacity | None]] = {
         request.id: (request, None) for request in to_confirm(read.session, user.actor)
     }
-    for held in user.capacities:
-        if held != user.capacity:
-            for request in to_confirm(read.session, replace(user, capacity=held).actor):
-                found.setdefault(request.id, (request, held))
-    return list(found.values())
+    for capacity in user.capacities:
+        if capacity != user.capacity:
+            for request in to_confirm(read.session, replace(user, capacity=capacity).actor):
+                confirmations.setdefault(request.id, (request, capacity))
+    return list(confirmations.values())
 
 
 def position_for(read: Reading, user: SignedIn, task: Task | None) -> Capacity | None:
     """Return the position to which a person must switch to do a task, if they need and have one."""
-    others = [one for one in user.capacities if one != user.capacity]
+    others = [capacity for capacity in user.capacities if capacity != user.capacity]
     if task is None or not others or can_work_on(read, task, user.actor):
         return None
-    return next((one for one in others if can_work_on(read, task, replace(user, capacity=one).actor)), None)
+    return next(
+        (capacity for capacity in others if can_work_on(read, task, replace(user, capacity=capacity).actor)), None
+    )

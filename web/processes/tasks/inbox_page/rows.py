@@ -1,4 +1,4 @@
-"""Rows of the inbox as markup: the same row stands on many pages and in the lists of many, and is written once."""
+"""Renders the rows of the inbox. Rows are cached, because each appears on many pages and for many users."""
 
 from __future__ import annotations
 
@@ -18,11 +18,11 @@ from web.core.users.current_user import SignedIn
 from web.processes.tasks.inbox_page.lists import Row
 from web.processes.tasks.inbox_page.other_positions import offered_position
 
-_ANY: Final = "any-task"  # stands for an id in an address
+_ANY: Final = "any-task"  # Replaced with the task's ID in URLs.
 
 
 class ShownRow(NamedTuple):
-    """All that a row says; `due` is None where the task is done."""
+    """Everything that a row displays. `due` is None for a completed task."""
 
     task_id: str
     address: str
@@ -30,56 +30,56 @@ class ShownRow(NamedTuple):
     about: str
     is_open: bool
     when: str
-    """When it was done, or for how long it has waited."""
+    """When the task was completed, or how long it has waited."""
     due: DueChip | None = None
     why: str = ""
-    """Answers how the due date came about; empty where there is none."""
+    """The URL of the due date's explanation, or empty if there is no due date."""
     holder: str = ""
     decided: str = ""
     is_claimed: bool = False  # by the reader
 
 
-def row_writer(user: SignedIn, which: TaskList, open_id: str, now: dt.datetime) -> Callable[[Row], str]:
-    """Return what writes the rows of a list for a page; the router is asked once for all."""
-    page, why = url_for("tasks.show", task_id=_ANY), url_for("tasks.due_sum", task_id=_ANY)
-    spoken = language()
+def row_writer(user: SignedIn, task_list: TaskList, open_id: str, now: dt.datetime) -> Callable[[Row], str]:
+    """Return a function that renders the rows of a list. The URLs are built once for all rows."""
+    task_url_template, due_url_template = url_for("tasks.show", task_id=_ANY), url_for("tasks.due_sum", task_id=_ANY)
+    language_code = language()
 
-    def write(row: Row) -> str:
+    def render_row(row: Row) -> str:
         task, subject = row.task, row.subject
-        about = " · ".join(filter(None, (subject.title, subject.unit))) if subject else task.business_key or ""
-        about = f"{about} · {_('case %(id)s', id=row.matter)}" if row.matter else about
-        address = page.replace(_ANY, task.id, 1)
-        if which is TaskList.DONE:
-            shown = ShownRow(
+        subject_text = " · ".join(filter(None, (subject.title, subject.unit))) if subject else task.business_key or ""
+        subject_text = f"{subject_text} · {_('case %(id)s', id=row.matter)}" if row.matter else subject_text
+        task_url = task_url_template.replace(_ANY, task.id, 1)
+        if task_list is TaskList.DONE:
+            content = ShownRow(
                 task.id,
-                address,
+                task_url,
                 translated(task.name),
-                about,
+                subject_text,
                 task.id == open_id,
                 ago(task.ended_at, now),
                 decided=row.decided,
             )
-            return _written(spoken, shown)
-        shown = ShownRow(
+            return _written(language_code, content)
+        content = ShownRow(
             task.id,
-            address,
+            task_url,
             translated(task.name),
-            about,
+            subject_text,
             task.id == open_id,
             waited(row.came, now),
             due_chip(task.due_at, now, row.working_days, row.came),
-            why.replace(_ANY, task.id, 1) if task.due_at else "",
+            due_url_template.replace(_ANY, task.id, 1) if task.due_at else "",
             row.holder,
-            is_claimed=which is not TaskList.WAITING and bool(task.assignee),
+            is_claimed=task_list is not TaskList.WAITING and bool(task.assignee),
         )
-        position = None if which is TaskList.WAITING else offered_position(user, task)
+        position = None if task_list is TaskList.WAITING else offered_position(user, task)
         if position is None:
-            return _written(spoken, shown)
+            return _written(language_code, content)
         # This row has a form with the session's token, so it must not be cached.
-        markup: str = get_template_attribute("tasks/_row.html", "row")(shown._replace(why=""), position)
+        markup: str = get_template_attribute("tasks/_row.html", "row")(content._replace(why=""), position)
         return markup
 
-    return write
+    return render_row
 
 
 @lru_cache(maxsize=4_096)  # about five megabytes: the last eighty pages

@@ -1,4 +1,4 @@
-"""The plans that a province or cluster has handed in: they wait for others, by tasks that it may not open."""
+"""Lists the plans that a province or cluster has submitted. They wait in tasks that it may not open."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ _HANDED_IN: Final = (
 
 
 class PlanAbove(NamedTuple):
-    """A plan that lies with a national body."""
+    """A plan that is with a national body."""
 
     title: str
     cycle: str
@@ -33,8 +33,11 @@ class PlanAbove(NamedTuple):
 
 
 def plans_above(read: Reading, user: SignedIn) -> list[PlanAbove]:
-    """Return those of the unit for which somebody acts; the nation and invited offices have none, and are not asked."""
-    sight = sight_of(user)
-    if not sight.home or sight.is_national or not sight.upward:
+    """Return the submitted plans of the user's unit.
+
+    National users and invited offices have none, so no query is made for them.
+    """
+    visibility = sight_of(user)
+    if not visibility.home or visibility.is_national or not visibility.upward:
         return []
-    return [PlanAbove(*row) for row in read.session.connection().execute(_HANDED_IN, {"unit": sight.home})]
+    return [PlanAbove(*row) for row in read.session.connection().execute(_HANDED_IN, {"unit": visibility.home})]

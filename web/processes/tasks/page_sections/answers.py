@@ -1,4 +1,4 @@
-"""With what a task was finished, as its form had it."""
+"""Describes the answers of a completed task with the labels of its form."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ class Answers:
 
 
 def answers_of(form: BoundForm) -> Answers | None:
-    """Return in words what a finished form holds; None where that is nothing."""
+    """Describe the answers in a completed form, or return None if it has none."""
     tables = [
         AnsweredTable(
             control.field.label,

@@ -1,4 +1,4 @@
-"""The one number by which a matter is cited, whichever of its tasks somebody has before them: that of its run."""
+"""Case numbers. All tasks of a case cite the same number, which is the ID of its root instance."""
 
 from __future__ import annotations
 
@@ -15,17 +15,20 @@ _CITED: Final = re.compile(r"(?:เรื่อง(?:เลข)?ที่|matter
 
 
 def matter_numbers(read: Reading, tasks: Sequence[Task]) -> dict[str, str]:
-    """Return by the ids of those tasks that belong to a matter its number."""
-    of_matters = [one for one in tasks if is_matter(one.process_id, one.business_key)]
-    roots = {run: read.instances.get(run).root_id for run in {one.instance_id for one in of_matters}}
-    return {one.id: roots[one.instance_id] for one in of_matters}
+    """Return the case number of each task that belongs to a case, by task ID."""
+    case_tasks = [task for task in tasks if is_matter(task.process_id, task.business_key)]
+    roots = {
+        instance_id: read.instances.get(instance_id).root_id
+        for instance_id in {task.instance_id for task in case_tasks}
+    }
+    return {task.id: roots[task.instance_id] for task in case_tasks}
 
 
-def subject_cited(read: Reading, searched: str) -> str:
-    """Return the subject of the matter that a search cites by its number; empty where it cites none."""
-    if cited := _CITED.fullmatch(searched):
+def subject_cited(read: Reading, search_text: str) -> str:
+    """Return the subject of the case that a search cites by number, or an empty string."""
+    if cited := _CITED.fullmatch(search_text):
         with suppress(InstanceNotFound):
-            run = read.instances.get(str(int(cited[1])))
-            if found := read_key(run.business_key or ""):
-                return found[0]
+            instance = read.instances.get(str(int(cited[1])))
+            if subject_and_unit := read_key(instance.business_key or ""):
+                return subject_and_unit[0]
     return ""

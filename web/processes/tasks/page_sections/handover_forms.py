@@ -1,4 +1,7 @@
-"""Adapts the forms on a plan's way to its signature. Running cases keep their stored forms, so this happens here."""
+"""Adapts the forms of the steps up to a plan's signature.
+
+This is done when a form is read, because running instances keep their stored forms.
+"""
 
 from __future__ import annotations
 
@@ -24,7 +27,7 @@ from workflows.plans.handover.seal_on_send import sent_last
 
 
 def for_handover(read: Reading, task: Task, schema: FormSchema, *, for_page: bool) -> FormSchema:
-    """Return an open task's form with the words and fields that its plan needs."""
+    """Return an open task's form with the texts and fields that its plan needs."""
     step = (task.process_id, task.element_id)
     if task.ended_at is not None:
         return schema
@@ -43,15 +46,19 @@ def for_handover(read: Reading, task: Task, schema: FormSchema, *, for_page: boo
     return schema
 
 
-def _with_dispatch(schema: FormSchema, words: str) -> FormSchema:
+def _with_dispatch(schema: FormSchema, explanation: str) -> FormSchema:
+    """Add the explanation of how the plan is dispatched to the "sign" outcome, or to the confirmation."""
     if (outcome := schema.outcome) is None:
-        return replace(schema, confirm=words)
-    options = (replace(option, explain=words) if option.value == Outcome.SIGN else option for option in outcome.options)
+        return replace(schema, confirm=explanation)
+    options = (
+        replace(option, explain=explanation) if option.value == Outcome.SIGN else option for option in outcome.options
+    )
     reworded = replace(outcome, options=tuple(options))
     return replace(schema, fields=tuple(reworded if field is outcome else field for field in schema.fields))
 
 
 def _with_omission_reason(read: Reading, task: Task, schema: FormSchema) -> FormSchema:
+    """Add a field that asks why files are missing, if the edition lacks any that need a reason."""
     document = find_document(read.session, task.business_key or "")
     if document is None:
         return schema

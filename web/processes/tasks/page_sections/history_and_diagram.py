@@ -1,6 +1,6 @@
 """The history and the diagram of a task's process instance, which are read only when somebody opens them.
 
-The history is in words. Steps that began or ended in parallel for many offices share one line.
+Steps that began or ended in parallel for many offices share one line of the history.
 """
 
 from __future__ import annotations
@@ -40,7 +40,7 @@ from workflows.plans.states import NATIONAL
 from workflows.plans.tracking.waiting_for import REVIEW
 
 ENTRIES: Final = 300
-IN_VIEW: Final = 15  # lines; earlier ones are folded
+IN_VIEW: Final = 15  # Earlier lines are collapsed.
 _MESSAGE: Final = "message_received"
 _SCREENING: Final = "screen"
 _HANDED: Final = "task_assigned"
@@ -50,110 +50,122 @@ _CREATED: Final = "task_created"
 
 @dataclass(frozen=True, slots=True)
 class HistoryLine:
-    """One act of the history, in words."""
+    """One action in the history, described for display."""
 
     at: dt.datetime
     text: str
     who: str
     outcome: str
     comment: str
-    offices: Sequence[str]  # all that it is about, where it names only the first
-    alike: str  # with the lines that repeat it
+    offices: Sequence[str]  # All offices concerned, if `text` names only the first few.
+    alike: str  # The key shared with the lines that repeat this one.
 
 
 @dataclass(frozen=True, slots=True)
 class History:
-    """The last lines of a run, the latest first; `is_cut` where there are earlier ones."""
+    """The latest lines of an instance's history, newest first. `is_cut` means that there are more."""
 
     lines: Sequence[HistoryLine]
     is_cut: bool
-    of_one_plan: bool  # the run is about others too
+    of_one_plan: bool  # The lines are limited to one of the instance's several plans.
 
     @property
     def recent(self) -> Sequence[HistoryLine]:
-        """The lines that stand open."""
+        """The lines that are always visible."""
         return self.lines[:IN_VIEW]
 
     @property
     def earlier(self) -> Sequence[HistoryLine]:
-        """The lines before those."""
+        """The older lines, which are collapsed."""
         return self.lines[IN_VIEW:]
 
 
-def read_history(read: Reading, own: Task, names: Mapping[str, str], *, is_partner: bool) -> History:
-    """Return the last lines of a task's run, of a screening those about its plan; `names` are those of the steps."""
-    instance_id, is_review = own.instance_id, own.process_id == REVIEW
-    of_plan = _about_plan(read, own) if is_review and own.element_id == _SCREENING else []
-    entries = of_plan or read.history.latest(instance_id, limit=ENTRIES + 1, kinds=tuple(labels.HISTORY_KINDS))
-    shown = _without_means_of_uniting(entries[:ENTRIES])
-    senders = _senders(read, shown) if is_review else {}
-    known = directory().names_then(read.session, sorted({one for entry in shown for one in _people(entry)}))
-    asked = {str(entry.details["task"]) for entry in shown if "task" in entry.details}
-    found = read.tasks.named(asked).values()
-    hidden = {task.id for task in found if is_partner and is_anothers_opinion(task)}
-    offered = {task.id: task.candidate_groups for task in found if task.id not in hidden}
-    of_plans = {
-        task.id: translated(task.name) for task in found if task.process_id == REVIEW
+def read_history(read: Reading, current_task: Task, names: Mapping[str, str], *, is_partner: bool) -> History:
+    """Return the latest history of a task's instance. `names` are the names of the steps.
+
+    For a screening task, only the entries about its plan are included.
+    """
+    instance_id, is_review = current_task.instance_id, current_task.process_id == REVIEW
+    plan_entries = _about_plan(read, current_task) if is_review and current_task.element_id == _SCREENING else []
+    entries = plan_entries or read.history.latest(instance_id, limit=ENTRIES + 1, kinds=tuple(labels.HISTORY_KINDS))
+    shown_entries = _without_means_of_uniting(entries[:ENTRIES])
+    senders = _senders(read, shown_entries) if is_review else {}
+    people = directory().names_then(
+        read.session, sorted({person for entry in shown_entries for person in _people(entry)})
+    )
+    task_ids = {str(entry.details["task"]) for entry in shown_entries if "task" in entry.details}
+    mentioned_tasks = read.tasks.named(task_ids).values()
+    hidden = {task.id for task in mentioned_tasks if is_partner and is_anothers_opinion(task)}
+    offered = {task.id: task.candidate_groups for task in mentioned_tasks if task.id not in hidden}
+    review_task_names = {
+        task.id: translated(task.name) for task in mentioned_tasks if task.process_id == REVIEW
     }  # one run is about many plans
-    together = [list(group) for _same, group in groupby(shown, key=lambda entry: _alike(entry, of_plans))]
+    entry_groups = [
+        list(group) for _same, group in groupby(shown_entries, key=lambda entry: _alike(entry, review_task_names))
+    ]
     titles = directory().group_titles(read.session, {group for groups in offered.values() for group in groups})
-    capacities = {one: directory().capacity_title(read.session, one) for one in {entry.capacity for entry in shown}}
-    lines, skipped = [], skipped_lines(read, shown)
-    papers = paper_ids_of(read.session, {text(one.details, "task") for one in shown if one.kind == _COMPLETED})
-    for group in together:
+    capacities = {
+        capacity: directory().capacity_title(read.session, capacity)
+        for capacity in {entry.capacity for entry in shown_entries}
+    }
+    lines, skipped = [], skipped_lines(read, shown_entries)
+    paper_ids = paper_ids_of(
+        read.session, {text(entry.details, "task") for entry in shown_entries if entry.kind == _COMPLETED}
+    )
+    for group in entry_groups:
         entry = group[0]
-        tasks = [str(one.details.get("task")) for one in reversed(group)]
-        positions = list(dict.fromkeys(position for task in tasks for position in offered.get(task, ())))
+        group_task_ids = [str(member.details.get("task")) for member in reversed(group)]
+        positions = list(dict.fromkeys(position for task_id in group_task_ids for position in offered.get(task_id, ())))
         if split_capacity(entry.capacity)[0] in positions or entry.kind == _HANDED:
-            positions = []  # it stands beside who has acted, or people are named
+            positions = []  # The position is already shown beside the actor, or the line names people.
         step = names.get(entry.element_id or "", "")
-        is_hidden = tasks[0] in hidden
-        said, why = _message(read, entry)
-        about = [
-            said or of_plans.get(tasks[0], step),
+        is_hidden = group_task_ids[0] in hidden
+        message, message_comment = _message(read, entry)
+        subject_parts = [
+            message or review_task_names.get(group_task_ids[0], step),
             senders.get(_key_of(entry), ""),
             _united(read, entry),
-            "" if is_hidden else _handed(entry, known),
+            "" if is_hidden else _handed(entry, people),
             ", ".join(told_positions(positions, titles)),
         ]
         is_recall = _is_by_a_body(entry)
-        act = skipped.get((entry.instance_id, entry.seq)) or labels.history_words(entry.kind, entry.actor)
-        who = [] if is_hidden else [known.at(entry.actor, entry.at), capacities[entry.capacity]]
-        if who and entry.kind == _COMPLETED and tasks[0] in papers:
-            who = [staff_provenance(read, papers[tasks[0]])]
+        action = skipped.get((entry.instance_id, entry.seq)) or labels.history_words(entry.kind, entry.actor)
+        actor_parts = [] if is_hidden else [people.at(entry.actor, entry.at), capacities[entry.capacity]]
+        if actor_parts and entry.kind == _COMPLETED and group_task_ids[0] in paper_ids:
+            actor_parts = [staff_provenance(read, paper_ids[group_task_ids[0]])]
         outcome = labels.outcome_word(entry.details, step)
         has_reason = entry.kind in {"task_cancelled", _HANDED} or (
             entry.kind == "instance_repaired" and entry.actor != SYSTEM.id
         )
-        comment = str(entry.details.get("reason" if is_recall or has_reason else "comment") or why)
+        comment = str(entry.details.get("reason" if is_recall or has_reason else "comment") or message_comment)
         lines.append(
             HistoryLine(
                 at=entry.at,
-                text=": ".join(filter(None, [act, " · ".join(filter(None, about))])),
-                who=" · ".join(filter(None, who)),
+                text=": ".join(filter(None, [action, " · ".join(filter(None, subject_parts))])),
+                who=" · ".join(filter(None, actor_parts)),
                 outcome=outcome,
                 comment=comment,
                 offices=[titles[position] for position in positions] if len(positions) > NAMED else (),
                 alike="" if outcome or comment or entry.actor == SYSTEM.id else step,
             )
         )
-    if any("review" in mapping(entry.details.get("variables")) for entry in shown):
+    if any("review" in mapping(entry.details.get("variables")) for entry in shown_entries):
         lines = sorted(
-            [*lines, *_later_versions(read, instance_id, shown[-1].at)], key=lambda one: one.at, reverse=True
+            [*lines, *_later_versions(read, instance_id, shown_entries[-1].at)], key=lambda line: line.at, reverse=True
         )
-    return History(lines, len(entries) > ENTRIES, bool(of_plan))
+    return History(lines, len(entries) > ENTRIES, bool(plan_entries))
 
 
 def _people(entry: HistoryEntry) -> list[str]:
-    handed = [text(entry.details, key) for key in ("previous", "assignee")] if entry.kind == _HANDED else []
-    return [entry.actor, *filter(None, handed)]
+    assignees = [text(entry.details, key) for key in ("previous", "assignee")] if entry.kind == _HANDED else []
+    return [entry.actor, *filter(None, assignees)]
 
 
-def _handed(entry: HistoryEntry, known: NamesThen) -> str:
-    """Return from whom to whom a task was handed over."""
+def _handed(entry: HistoryEntry, people: NamesThen) -> str:
+    """Describe from whom and to whom a task was reassigned."""
     if entry.kind != _HANDED:
         return ""
-    giver, taker = (known.at(text(entry.details, key), entry.at) for key in ("previous", "assignee"))
+    giver, taker = (people.at(text(entry.details, key), entry.at) for key in ("previous", "assignee"))
     return str(_("from %(giver)s to %(taker)s", giver=giver, taker=taker) if giver else _("to %(taker)s", taker=taker))
 
 
@@ -161,78 +173,95 @@ def _key_of(entry: HistoryEntry) -> str:
     return text(entry.details, "key") if entry.kind == _MESSAGE else ""
 
 
-def _about_plan(read: Reading, own: Task) -> list[HistoryEntry]:
-    """Return the arrivals and screenings of the plan of a screening, the latest first, however many came after it."""
-    lines = list(read_lines(read, own.instance_id, tuple(labels.HISTORY_KINDS)))
-    plans = _screened(read, lines)
-    if not (plan := plans.get(own.id)):
+def _about_plan(read: Reading, task: Task) -> list[HistoryEntry]:
+    """Return the entries for the arrivals and screenings of a screening task's plan, newest first.
+
+    The whole history is searched, however many other plans arrived later.
+    """
+    entries = list(read_lines(read, task.instance_id, tuple(labels.HISTORY_KINDS)))
+    plans = _screened(read, entries)
+    if not (plan := plans.get(task.id)):
         return []
-    return [one for one in reversed(lines) if plan in (_key_of(one), plans.get(text(one.details, "task")))]
+    return [entry for entry in reversed(entries) if plan in (_key_of(entry), plans.get(text(entry.details, "task")))]
 
 
-def _screened(read: Reading, lines: Sequence[HistoryEntry]) -> dict[str, str]:
-    """Return by task the key of the plan whose arrival has opened a screening; after a repair, that before it."""
+def _screened(read: Reading, entries: Sequence[HistoryEntry]) -> dict[str, str]:
+    """Return the key of the plan whose arrival opened each screening task, by task ID.
+
+    For a task that a repair opened, the plan is the one that the task decides on.
+    """
     plans = {}
-    for before, line in pairwise(lines):
-        if line.kind == _CREATED and line.element_id == _SCREENING:
-            task, arrived = text(line.details, "task"), _key_of(before) if before.at == line.at else ""
-            plans[task] = arrived or next(iter(editions_before(read.session, read.tasks.get(task))), "")
+    for previous, entry in pairwise(entries):
+        if entry.kind == _CREATED and entry.element_id == _SCREENING:
+            task_id, arrived_key = text(entry.details, "task"), _key_of(previous) if previous.at == entry.at else ""
+            plans[task_id] = arrived_key or next(iter(editions_before(read.session, read.tasks.get(task_id))), "")
     return plans
 
 
 def _senders(read: Reading, entries: Sequence[HistoryEntry]) -> dict[str, str]:
-    """Return by their keys the titles of the plans that messages to the national review are about."""
+    """Return the titles of the plans that messages to the national review are about, by plan key."""
     keys = sorted({_key_of(entry) for entry in entries} - {""})
-    found = read.session.execute(select(Document.plan_key, Document.title).where(Document.plan_key.in_(keys)))
-    return {plan.plan_key: translated(plan.title) for plan in found}
+    plans = read.session.execute(select(Document.plan_key, Document.title).where(Document.plan_key.in_(keys)))
+    return {plan.plan_key: translated(plan.title) for plan in plans}
 
 
 def _later_versions(read: Reading, instance_id: str, since: dt.datetime) -> list[HistoryLine]:
-    """Return what national bodies have corrected or taken back on a plan: no message tells its run of that."""
-    of_plan = select(Decision).join(Document, Document.id == Decision.document_id)
-    wanted = of_plan.where(Document.process_instance_id == int(instance_id), Decision.body.in_(sorted(NATIONAL)))
-    later = wanted.where(Decision.corrects.is_not(None), Decision.at >= since).order_by(Decision.id.desc())
-    found = read.session.scalars(later.limit(ENTRIES)).all()
-    known = directory().names_then(read.session, sorted({one.actor for one in found}))
+    """Return lines for the national decisions on a plan that were corrected or withdrawn.
+
+    The plan's instance gets no message about these, so they are not in its history.
+    """
+    plan_decisions = select(Decision).join(Document, Document.id == Decision.document_id)
+    national = plan_decisions.where(
+        Document.process_instance_id == int(instance_id), Decision.body.in_(sorted(NATIONAL))
+    )
+    corrections = national.where(Decision.corrects.is_not(None), Decision.at >= since).order_by(Decision.id.desc())
+    decisions = read.session.scalars(corrections.limit(ENTRIES)).all()
+    people = directory().names_then(read.session, sorted({decision.actor for decision in decisions}))
     return [
         HistoryLine(
-            at=one.at,
-            text=f"{labels.label(labels.BODIES, one.body)} · {labels.word_of(one.body, one.outcome, one.word)}",
-            who=" · ".join([known.at(one.actor, one.at), directory().capacity_title(read.session, one.capacity)]),
-            outcome="" if one.outcome == Outcome.RECALLED else str(_("corrected record")),
-            comment=one.correction,
+            at=decision.at,
+            text=f"{labels.label(labels.BODIES, decision.body)} · {labels.word_of(decision.body, decision.outcome, decision.word)}",
+            who=" · ".join(
+                [people.at(decision.actor, decision.at), directory().capacity_title(read.session, decision.capacity)]
+            ),
+            outcome="" if decision.outcome == Outcome.RECALLED else str(_("corrected record")),
+            comment=decision.correction,
             offices=(),
             alike="",
         )
-        for one in found
+        for decision in decisions
     ]
 
 
 def _message(read: Reading, entry: HistoryEntry) -> tuple[str, str]:
-    """Return who has said what in a message that came, and why; nothing where it is no result and no input."""
+    """Return the summary and comment of a received review result or province's input, else empty strings."""
     values = mapping(entry.details.get("variables")) if entry.kind == _MESSAGE else {}
-    review, sent = mapping(values.get("review")), mapping(values.get("cluster_input"))
+    review, cluster_input = mapping(values.get("review")), mapping(values.get("cluster_input"))
     if body := text(review, "body"):
         skipped = skipped_outcome(read, entry)
-        said = [labels.label(labels.BODIES, body), skipped or labels.word_of(body, text(review, "outcome"), "")]
+        parts = [labels.label(labels.BODIES, body), skipped or labels.word_of(body, text(review, "outcome"), "")]
         if number := text(review, "circular"):
-            said.append(_("announced by circular %(number)s", number=number))
-        return " · ".join(said), text(review, "comment")
-    return (_("Input received from %(name)s province", name=translated(text(sent, "name"))) if sent else ""), ""
+            parts.append(_("announced by circular %(number)s", number=number))
+        return " · ".join(parts), text(review, "comment")
+    return (
+        _("Input received from %(name)s province", name=translated(text(cluster_input, "name")))
+        if cluster_input
+        else ""
+    ), ""
 
 
 def _is_by_a_body(entry: HistoryEntry) -> bool:
-    """Tell whether the system has moved a run because a body took a decision back or put plans together."""
+    """Return whether the system moved an instance because a body withdrew a decision or combined plans."""
     return entry.kind == "instance_repaired" and entry.actor == SYSTEM.id
 
 
 def _without_means_of_uniting(entries: Sequence[HistoryEntry]) -> list[HistoryEntry]:
-    """Leave out the moves by which plans came into one task: their own line tells of that."""
-    return [one for one in entries if not (_is_by_a_body(one) and one.details.get("reason") == WHY_UNITED)]
+    """Omit the repairs that combined plans into one task, because a separate entry reports that."""
+    return [entry for entry in entries if not (_is_by_a_body(entry) and entry.details.get("reason") == WHY_UNITED)]
 
 
 def _united(read: Reading, entry: HistoryEntry) -> str:
-    """Return the plans that an entry has put into one task."""
+    """Return the titles of the plans that an entry combined into one task."""
     keys = entry.details.get("plans")
     if entry.kind != UNITED or not isinstance(keys, Sequence):
         return ""
@@ -241,16 +270,16 @@ def _united(read: Reading, entry: HistoryEntry) -> str:
     )
 
 
-def _alike(entry: HistoryEntry, of_plans: Mapping[str, str]) -> tuple[object, ...]:
-    """Return what entries of one line have in common; what a person has done is a line of its own."""
+def _alike(entry: HistoryEntry, review_task_names: Mapping[str, str]) -> tuple[object, ...]:
+    """Return the key by which entries share a line. A person's action always gets its own line."""
     if entry.actor != SYSTEM.id or "task" not in entry.details or entry.kind == _HANDED:
         return (entry.seq,)
-    about = of_plans.get(str(entry.details["task"]))
-    return (entry.kind, entry.element_id, about, entry.details.get("outcome"), entry.details.get("comment"))
+    task_name = review_task_names.get(str(entry.details["task"]))
+    return (entry.kind, entry.element_id, task_name, entry.details.get("outcome"), entry.details.get("comment"))
 
 
 def own_slots(read: Reading, task: Task, mask: Veil | None) -> Contribution:
-    """Return what every task contributes to its page; `mask` hides personal data from a partner."""
+    """Return the history and diagram of a task's page. `mask` hides personal data from a partner."""
     context = {"history": partial(_history, read, task, mask), "diagram": partial(_diagram, read, task, mask)}
     return Contribution("tasks/slots/task.html", context)
 
@@ -264,13 +293,13 @@ def _history(read: Reading, task: Task, mask: Veil | None) -> dict[str, object]:
 
 def _diagram(read: Reading, task: Task, mask: Veil | None) -> dict[str, object]:
     is_late = task.ended_at is None and task.due_at is not None and task.due_at < read.now
-    standing = standing_of(read, task.instance_id, late={task.element_id} if is_late else (), first=task.element_id)
+    progress = standing_of(read, task.instance_id, late={task.element_id} if is_late else (), first=task.element_id)
     context: dict[str, object] = {
         "url": url_for("tasks.diagram", task_id=task.id),
-        "tokens": standing.marks,
-        "done": standing.done,
-        "skipped": standing.skipped,
+        "tokens": progress.marks,
+        "done": progress.done,
+        "skipped": progress.skipped,
         "steps": steps_of(read.deployments.xml(task.definition_id), task.process_id),
-        "here": standing.here,
+        "here": progress.here,
     }
     return mask.through(context) if mask is not None else context

@@ -1,4 +1,4 @@
-"""A draft that is newer than the edition on which somebody decides: they are told of it once, before they decide."""
+"""Warns a user once, before they decide on an edition, that a newer draft exists."""
 
 from __future__ import annotations
 
@@ -22,37 +22,37 @@ from workflows.plans.models import Document, Edition
 
 @dataclass(frozen=True, slots=True)
 class NewerDraft:
-    """A draft that stays behind when an older edition goes on."""
+    """A draft that stays unsubmitted when an older edition is submitted."""
 
     number: int
     edition: int
-    is_chosen: bool = False  # the older one, by who sends it on
-    holds: str = ""  # the names of what the signature asks for, and the older one lacks
+    is_chosen: bool = False  # The submitter chose the older edition.
+    holds: str = ""  # The names of the files required for signing that the draft has and the edition lacks.
 
     @property
     def mark(self) -> str:
-        """What a page that has told of it carries, beside the editions that it shows."""
+        """The token with which a page proves that it warned of this draft. It is part of the edition mark."""
         return f"newer={self.number}"
 
     @property
     def words(self) -> str:
-        """What is said of it."""
+        """The warning for the user."""
         if self.is_chosen:
-            asked = _(
+            question = _(
                 "The newer draft, edition %(newer)s, was created or changed since this page was opened, and you have "
                 "chosen edition %(number)s. Nothing was sent: choose the edition to submit, and send again.",
                 newer=self.number,
                 number=self.edition,
             )
-            return str(asked)
-        told = _(
+            return str(question)
+        warning = _(
             "There is a newer draft, edition %(newer)s. It has not been submitted: this step is about edition "
             "%(number)s.",
             newer=self.number,
             number=self.edition,
         )
-        holds = _("That draft contains what is missing in this edition: %(names)s.", names=self.holds)
-        return f"{told} {holds}" if self.holds else str(told)
+        files_note = _("That draft contains what is missing in this edition: %(names)s.", names=self.holds)
+        return f"{warning} {files_note}" if self.holds else str(warning)
 
 
 class NewerDraftUntold(DomainError):
@@ -69,60 +69,73 @@ class NewerDraftUntold(DomainError):
 
 
 def newer_than(read: Reading, document: Document, edition: Edition) -> NewerDraft | None:
-    """Return the draft that does not go along, to those of its own unit, who alone know of working copies."""
-    is_own = reader_of(current_user.actor.capacity, document) in READS[Stage.WORKING]
-    newer = left_behind(read.session, edition) if is_own else None
+    """Return the draft that is newer than an edition, but only to users who may see working copies."""
+    sees_working_copy = reader_of(current_user.actor.capacity, document) in READS[Stage.WORKING]
+    newer = left_behind(read.session, edition) if sees_working_copy else None
     if newer is None:
         return None
-    lacks, draft_lacks = (
-        missing_at(read.session, signing_of(document), document, one)
-        for one in (edition, find_edition(read.session, document, newer))
+    edition_lacks, draft_lacks = (
+        missing_at(read.session, signing_of(document), document, version)
+        for version in (edition, find_edition(read.session, document, newer))
     )
-    holds = labels.file_roles((role for role in lacks if role not in draft_lacks), document.level)
-    return NewerDraft(newer, edition.number, holds=holds)
+    file_names = labels.file_roles((role for role in edition_lacks if role not in draft_lacks), document.level)
+    return NewerDraft(newer, edition.number, holds=file_names)
 
 
 def newer_beside(read: Reading, task: Task, shown: Sequence[Shown]) -> NewerDraft | None:
-    """Return the draft that is newer than the edition of its own plan on which a task decides."""
-    own = next((one for one in shown if one.plan_key == task.business_key), None)
-    document = find_document(read.session, own.plan_key) if own is not None else None
-    edition = find_edition(read.session, document, own.edition) if own is not None and document is not None else None
+    """Return the draft that is newer than the edition that a task decides on, for the task's own plan."""
+    shown_edition = next((candidate for candidate in shown if candidate.plan_key == task.business_key), None)
+    document = find_document(read.session, shown_edition.plan_key) if shown_edition is not None else None
+    edition = (
+        find_edition(read.session, document, shown_edition.edition)
+        if shown_edition is not None and document is not None
+        else None
+    )
     return newer_than(read, document, edition) if document is not None and edition is not None else None
 
 
 def ensure_told(read: Reading, task: Task, shown: Sequence[Shown], mark: str) -> None:
-    """Refuse a decision from a page that has not told of the newest draft.
+    """Reject a decision from a page that did not warn of the newest draft.
 
     Raises:
-        NewerDraftUntold: It was begun after the page was shown.
+        NewerDraftUntold: The draft was created after the page was shown.
     """
     newer = newer_beside(read, task, shown)
     if newer is not None and newer.mark not in mark.split():
         raise NewerDraftUntold(newer)
 
 
-def ensure_seen(read: Reading, task: Task, sends: int, mark: str) -> None:
-    """Refuse to send an edition on from a page that did not know the newer draft, whatever was typed on it.
+def ensure_seen(read: Reading, task: Task, edition_to_submit: int, mark: str) -> None:
+    """Reject an edition's submission, whatever its reason, if the page did not show the newer draft.
 
     Raises:
-        NewerDraftUntold: It was begun or changed after the page was shown.
+        NewerDraftUntold: The draft was created or changed after the page was shown.
     """
     document = find_document(read.session, task.business_key or "")
-    edition = find_edition(read.session, document, sends) if document is not None else None
+    edition = find_edition(read.session, document, edition_to_submit) if document is not None else None
     newer = newer_than(read, document, edition) if document is not None and edition is not None else None
     if document is None or newer is None:
         return
-    stands = {one.hash for one in offered_of(read.session, document.plan_key) if one.edition == newer.number}
-    seen = {one.hash for one in read_shown(mark) if one.edition == newer.number}
-    if stands != seen or _untold(newer.number) in mark.split():
-        raise NewerDraftUntold(NewerDraft(newer.number, sends, is_chosen=True))
+    current_hashes = {
+        offered.hash for offered in offered_of(read.session, document.plan_key) if offered.edition == newer.number
+    }
+    seen_hashes = {shown.hash for shown in read_shown(mark) if shown.edition == newer.number}
+    if current_hashes != seen_hashes or _untold(newer.number) in mark.split():
+        raise NewerDraftUntold(NewerDraft(newer.number, edition_to_submit, is_chosen=True))
 
 
 def with_new_editions(mark: str, offered: Sequence[Shown]) -> str:
-    """Return the mark of a page that is drawn again: editions that have come can be chosen, but are yet to be told."""
-    known = {one.edition for one in read_shown(mark)}
-    new = [one for one in offered if one.edition not in known]
-    return " ".join([mark, write_shown(new), *(_untold(one.edition) for one in new)]) if new else mark
+    """Return the edition mark for a page that is rendered again.
+
+    Editions created since the first rendering can be chosen, but are flagged so that the user is still warned of them.
+    """
+    known_numbers = {shown.edition for shown in read_shown(mark)}
+    new_editions = [shown for shown in offered if shown.edition not in known_numbers]
+    return (
+        " ".join([mark, write_shown(new_editions), *(_untold(shown.edition) for shown in new_editions)])
+        if new_editions
+        else mark
+    )
 
 
 def _untold(number: int) -> str:

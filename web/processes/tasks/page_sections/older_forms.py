@@ -1,4 +1,4 @@
-"""A run keeps the forms with which it began. This module applies the current safeguards to those older forms."""
+"""Applies the current safeguards to older forms, because an instance keeps the forms it started with."""
 
 from __future__ import annotations
 
@@ -32,16 +32,19 @@ def schema_of(form_id: str, content: bytes) -> FormSchema:
 
 
 def _with_chairs(field: Field) -> Field:
-    """Let the chair be chosen from the registers, in every version of the minutes."""
+    """Suggest names from the registers for the chair field, in every version of the minutes."""
     return replace(field, attributes=(*field.attributes, ("list", "chairs"))) if field.key == "chair" else field
 
 
 def _without_presets(field: Field, current: Mapping[str, Field]) -> Field:
-    """Drop a planned date or time. Add "Mark all present", whose column ignores the status that older runs stored."""
+    """Remove the preset date or time from a field, and add the "Mark all present" button.
+
+    That button's column ignores the attendance status that older instances stored.
+    """
     if (field.key, field.source) in _PLANNED:
         return replace(field, source="")
     shipped = current.get(field.key)
-    if shipped and (button := shipped.mark_all) and any(one.value == button.value for one in field.options):
+    if shipped and (button := shipped.mark_all) and any(option.value == button.value for option in field.options):
         return replace(field, mark_all=field.mark_all or button)
     if shipped and field.type is FieldType.LIST:
         current = {child.key: child for child in shipped.children}
@@ -49,26 +52,26 @@ def _without_presets(field: Field, current: Mapping[str, Field]) -> Field:
 
 
 def _with_date_limits(form_id: str, stored: FormSchema) -> FormSchema:
-    """Give a form with no date limits but form-js's own the limits of the shipped form of the same name.
+    """Copy the shipped form's date limits to a stored form that has only the built-in limits of form-js.
 
-    Limits that name a variable are left out, because an older run may use that name for something else.
+    Limits that name a variable are left out, because an older instance may use that name for something else.
     """
     dates = _dates(stored)
     is_older = dates and all(field.limits in {(), NOT_PAST} for field in dates)
     shipped = definitions.form(form_id) if is_older else None
     if shipped is None:
         return stored
-    today = {field.key: field for field in _dates(parse_form(shipped))}
-    return replace(stored, fields=tuple(_limited(field, today) for field in stored.fields))
+    shipped_fields = {field.key: field for field in _dates(parse_form(shipped))}
+    return replace(stored, fields=tuple(_limited(field, shipped_fields) for field in stored.fields))
 
 
 def _dates(schema: FormSchema) -> list[Field]:
-    """Return the date fields of a form, also those in the rows of its lists."""
-    return [one for field in schema.walk() for one in (field, *field.children) if one.type is FieldType.DATETIME]
+    """Return the date fields of a form, including those in the rows of its lists."""
+    return [part for field in schema.walk() for part in (field, *field.children) if part.type is FieldType.DATETIME]
 
 
-def _limited(field: Field, today: Mapping[str, Field]) -> Field:
-    if field.type is not FieldType.DATETIME or field.key not in today:
-        return replace(field, children=tuple(_limited(child, today) for child in field.children))
-    limits = field.limits + tuple(one for one in today[field.key].limits if not one.day.startswith("="))
-    return replace(field, limits=limits, tells_day_off=today[field.key].tells_day_off)
+def _limited(field: Field, shipped_fields: Mapping[str, Field]) -> Field:
+    if field.type is not FieldType.DATETIME or field.key not in shipped_fields:
+        return replace(field, children=tuple(_limited(child, shipped_fields) for child in field.children))
+    limits = field.limits + tuple(limit for limit in shipped_fields[field.key].limits if not limit.day.startswith("="))
+    return replace(field, limits=limits, tells_day_off=shipped_fields[field.key].tells_day_off)

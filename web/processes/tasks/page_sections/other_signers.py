@@ -1,4 +1,4 @@
-"""Whoever has written what a task signs reads who else can sign it, or what to do where nobody at work can."""
+"""Explains to an author, who may not sign their own work, who else can sign or what to do instead."""
 
 from __future__ import annotations
 
@@ -22,60 +22,66 @@ _NAMED: Final = 5
 
 
 def own_work_elsewhere(read: Reading, task: Task, user: SignedIn) -> OwnWork | None:
-    """Return the refusal that somebody would meet in another of their positions, having written what a task signs."""
-    is_theirs = signs(task.candidate_groups) and any(
-        not one.groups.isdisjoint(task.candidate_groups) for one in user.capacities
+    """Return the error that the user would get in another position for signing their own work, if any."""
+    holds_signing_position = signs(task.candidate_groups) and any(
+        not capacity.groups.isdisjoint(task.candidate_groups) for capacity in user.capacities
     )
-    refused = read.tasks.refusal("claim", task, Actor(user.person_id)) if is_theirs else None
+    refused = read.tasks.refusal("claim", task, Actor(user.person_id)) if holds_signing_position else None
     return refused if isinstance(refused, OwnWork) else None
 
 
 def before_own_work(read: Reading, task: Task, user: SignedIn) -> str:
-    """Return to somebody who sends an edition on in which of their positions they will not sign it, and who can."""
-    units = {split_group(one)[1] for one in task.candidate_groups}
-    held = {f"{one.role}@{one.unit}": one.title for one in user.capacities if one.unit in units}
-    told = []
-    for position in (one for one in held if signs([one])):
-        others = dict.fromkeys(one.person for one in holders_of_any(read.session, [position], read.now))
+    """Warn the submitter of an edition in which of their positions they cannot sign it, and say who can."""
+    units = {split_group(group)[1] for group in task.candidate_groups}
+    position_titles = {
+        f"{capacity.role}@{capacity.unit}": capacity.title for capacity in user.capacities if capacity.unit in units
+    }
+    sentences = []
+    for position in (code for code in position_titles if signs([code])):
+        others = dict.fromkeys(holder.person for holder in holders_of_any(read.session, [position], read.now))
         barred = {user.person_id, *barred_among(read.session, position, others)}
-        own = _(
+        warning = _(
             "Having written this plan, you cannot sign or record a resolution on it as %(position)s.",
-            position=held[position],
+            position=position_titles[position],
         )
-        told += [own, _who_can(read, [one for one in others if one not in barred], [position])]
-    return " ".join(told)
+        sentences += [warning, _who_can(read, [person for person in others if person not in barred], [position])]
+    return " ".join(sentences)
 
 
 def who_else_signs(read: Reading, task: Task) -> str:
-    """Return in words whom the policy lets do a task now, those at work before those who are away."""
+    """Describe who may do a task now. Absent people are named only if nobody is at work."""
     holders = holders_of_any(read.session, task.candidate_groups, read.now)
-    people = dict.fromkeys([*(one.person for one in holders), *task.candidate_users])
-    able = [
+    people = dict.fromkeys([*(holder.person for holder in holders), *task.candidate_users])
+    signers = [
         person
         for person in people
         if isinstance(read.tasks.refusal("claim", task, Actor(person)), TaskAlreadyClaimed | None)
     ]
-    return _who_can(read, able, task.candidate_groups)
+    return _who_can(read, signers, task.candidate_groups)
 
 
-def _who_can(read: Reading, able: list[str], positions: Collection[str]) -> str:
-    absent = away(read.session, able, read.now)
-    if present := [person for person in able if person not in absent]:
+def _who_can(read: Reading, signers: list[str], positions: Collection[str]) -> str:
+    absent = away(read.session, signers, read.now)
+    if present := [person for person in signers if person not in absent]:
         return str(_("Who can sign now: %(names)s.", names=_names(read, present)))
-    if able:
-        words = _("Nobody who is at work can sign. %(names)s is away, and can sign anyway.", names=_names(read, able))
-        return f"{words} {next_rank_words()}"
-    words = _("Nobody else can sign now. Ask a superior or an administrator to let somebody else act by an order.")
-    above = dict.fromkeys(one for position in positions for one in appointing(position))
-    titles = directory().group_titles(read.session, set(above))
+    if signers:
+        message = _(
+            "Nobody who is at work can sign. %(names)s is away, and can sign anyway.", names=_names(read, signers)
+        )
+        return f"{message} {next_rank_words()}"
+    message = _("Nobody else can sign now. Ask a superior or an administrator to let somebody else act by an order.")
+    superiors = dict.fromkeys(superior for position in positions for superior in appointing(position))
+    titles = directory().group_titles(read.session, set(superiors))
     return (
-        f"{words} " + _("Superiors: %(names)s", names=", ".join(titles[one] for one in above)) if above else str(words)
+        f"{message} " + _("Superiors: %(names)s", names=", ".join(titles[superior] for superior in superiors))
+        if superiors
+        else str(message)
     )
 
 
 def _names(read: Reading, people: list[str]) -> str:
-    known = directory().names_of(read.session, people[:_NAMED])
-    names = [known.get(person, person) for person in people[:_NAMED]]
-    if more := len(people) - len(names):
-        names.append(ngettext("and %(num)d more person", "and %(num)d more people", more))
+    names_by_id = directory().names_of(read.session, people[:_NAMED])
+    names = [names_by_id.get(person, person) for person in people[:_NAMED]]
+    if remaining := len(people) - len(names):
+        names.append(ngettext("and %(num)d more person", "and %(num)d more people", remaining))
     return ", ".join(names)

@@ -1,4 +1,4 @@
-"""What somebody has answered beside an open task, or given as a reason, is theirs: its form does not begin with it."""
+"""Keeps the answers of parallel tasks, and the comments of other steps, from prefilling a task's form."""
 
 from __future__ import annotations
 
@@ -18,35 +18,35 @@ _OPENED, _DONE = "task_created", "task_completed"
 
 
 def without_answers_beside(read: Reading, task: Task, known: Mapping[str, object]) -> Mapping[str, object]:
-    """Return variables without those that the form asks for and another task has answered since this one came."""
+    """Remove the variables that the form asks for and that another task has set since this one began."""
     if task.process_id in PLANNING or task.form_id is None:
         return known
-    lines = read.history.latest(task.instance_id, limit=_LOOKED_AT, kinds=(_OPENED, _DONE))
-    since = takewhile(lambda one: one.details.get("task") != task.id, lines)
-    given = (one.details.get("variables") for one in since if one.kind == _DONE)
-    answered = {name for answers in given if isinstance(answers, Mapping) for name in answers}
+    entries = read.history.latest(task.instance_id, limit=_LOOKED_AT, kinds=(_OPENED, _DONE))
+    newer_entries = takewhile(lambda entry: entry.details.get("task") != task.id, entries)
+    submissions = (entry.details.get("variables") for entry in newer_entries if entry.kind == _DONE)
+    answered = {name for answers in submissions if isinstance(answers, Mapping) for name in answers}
     if not answered:
         return known
     form = json.loads(read.deployments.form(task.definition_id, task.form_id) or b"{}")
-    asked = answered & {name.partition(".")[0] for name in answers_in(form)}
-    return {name: value for name, value in known.items() if name not in asked}
+    excluded = answered & {name.partition(".")[0] for name in answers_in(form)}
+    return {name: value for name, value in known.items() if name not in excluded}
 
 
 def without_words_of_others(
     read: Reading, task: Task, asked: Collection[str], known: Mapping[str, object]
 ) -> Mapping[str, object]:
-    """Return variables without the comment or reason that another step has left under a name that this form uses."""
-    texts = {name for name in asked if isinstance(known.get(name), str) and known[name]}
-    if not texts:
+    """Remove any comment or reason that another step stored under a name that this form also uses."""
+    text_names = {name for name in asked if isinstance(known.get(name), str) and known[name]}
+    if not text_names:
         return known
-    foreign: set[str] = set()
-    for line in read.history.latest(task.instance_id, limit=_LOOKED_AT, kinds=(_DONE,)):
-        given = line.details.get("variables")
-        if not isinstance(given, Mapping):
+    excluded: set[str] = set()
+    for entry in read.history.latest(task.instance_id, limit=_LOOKED_AT, kinds=(_DONE,)):
+        answers = entry.details.get("variables")
+        if not isinstance(answers, Mapping):
             continue
-        if line.element_id != task.element_id:
-            reason = line.details.get(_COMMENT) if "outcome" in line.details else None
-            same = (name for name in texts & given.keys() if given[name] == known[name])
-            foreign |= {name for name in same if name == _COMMENT or given[name] == reason}
-        texts -= given.keys()
-    return {name: value for name, value in known.items() if name not in foreign}
+        if entry.element_id != task.element_id:
+            reason = entry.details.get(_COMMENT) if "outcome" in entry.details else None
+            unchanged = (name for name in text_names & answers.keys() if answers[name] == known[name])
+            excluded |= {name for name in unchanged if name == _COMMENT or answers[name] == reason}
+        text_names -= answers.keys()
+    return {name: value for name, value in known.items() if name not in excluded}

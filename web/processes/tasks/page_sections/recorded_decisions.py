@@ -1,4 +1,4 @@
-"""What a body sees in its finished task: what it has recorded on each plan, and what it can still correct."""
+"""Shows a body the decisions that it recorded in a completed task, and which it can still correct."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from workflows.plans.review.recorded_decisions import recorded_in
 
 @dataclass(frozen=True, slots=True)
 class RecordedLine:
-    """One plan, or the criteria; the last version stands."""
+    """The versions of a decision on one plan or on the criteria. The last version is the valid one."""
 
     title: str
     versions: tuple[DecisionView, ...]
@@ -32,35 +32,37 @@ class RecordedLine:
 
 @dataclass(frozen=True, slots=True)
 class RecordedInTask:
-    """All that a task has recorded; `names` are those of who wrote its versions."""
+    """All decisions that a task has recorded. `names` has the authors of their versions."""
 
     lines: list[RecordedLine]
     names: NamesThen
 
 
 def recorded_of(read: Reading, user: SignedIn, task: Task) -> RecordedInTask | None:
-    """Return what a task has recorded; None where it is open, or records no decision."""
-    found = recorded_in(read.session, task.id) if task.state is TaskState.COMPLETED else []
-    if not found:
+    """Return the decisions of a task, or None if it is open or has recorded none."""
+    records = recorded_in(read.session, task.id) if task.state is TaskState.COMPLETED else []
+    if not records:
         return None
-    may = read.tasks.refusal(CORRECTS, task, user.actor) is None
-    lines = [
+    may_correct = read.tasks.refusal(CORRECTS, task, user.actor) is None
+    rows = [
         RecordedLine(
-            translated(one.document.title) if one.document else "", decision_views(one.versions), may and one.is_open
+            translated(record.document.title) if record.document else "",
+            decision_views(record.versions),
+            may_correct and record.is_open,
         )
-        for one in found
+        for record in records
     ]
-    people = sorted({version.actor for one in found for version in one.versions})
-    return RecordedInTask(lines, directory().names_then(read.session, people))
+    people = sorted({version.actor for record in records for version in record.versions})
+    return RecordedInTask(rows, directory().names_then(read.session, people))
 
 
 def told_decided(read: Reading, tasks: Sequence[Task]) -> dict[str, str]:
-    """Return in a line what each finished task has recorded: the meeting, and how many plans got which outcome."""
+    """Summarise each task's decisions in one line: the meeting, and the number of plans per outcome."""
     return {task: _told(found) for task, found in decided_in_tasks(read.session, [one.id for one in tasks]).items()}
 
 
 def _told(decisions: Sequence[DecisionView]) -> str:
-    last, words = decisions[-1], Counter(map(labels.decision_word, decisions))
+    last, outcome_counts = decisions[-1], Counter(map(labels.decision_word, decisions))
     meeting = [last.meeting_no and _("meeting %(number)s", number=last.meeting_no), short_date(last.meeting_date)]
-    outcomes = [f"{word} {count}" if len(decisions) > 1 else word for word, count in words.most_common()]
+    outcomes = [f"{label} {count}" if len(decisions) > 1 else label for label, count in outcome_counts.most_common()]
     return " · ".join([*(filter(None, meeting) if last.meeting_date else ()), *outcomes])

@@ -1,4 +1,4 @@
-"""What the edition of a task still lacks before it may go on."""
+"""Checks what a task's edition still needs before it can be submitted or signed."""
 
 from __future__ import annotations
 
@@ -47,16 +47,17 @@ class Lacking:
     concerns: Sequence[Concern]
     field: str = ""  # name of the field that chooses the edition
     html_id: str = ""
-    reason: Control | None = None  # the field for a reason; it knows whether one is needed
-    seals: bool = False  # the button sends an edition on
-    edition: int | None = None  # that is chosen, or decided on
-    unamended: int = 0  # opinions that were accepted, where the chosen edition has the draft that was consulted on
-    substance: Control | None = None  # the question whether it changes the substance, where that is asked
-    amends: bool = False  # what was consulted on, without that question
+    reason: Control | None = None  # The field for a reason. Its `needed` flag says whether one is required.
+    seals: bool = False  # Completing the task submits an edition.
+    edition: int | None = None  # The number of the edition that is chosen or decided on.
+    # The number of accepted opinions, if the edition still has the draft from the consultation.
+    unamended: int = 0
+    substance: Control | None = None  # The field that asks whether the substance has changed, if any.
+    amends: bool = False  # The task amends the plan after consultation, and does not ask about the substance.
 
 
 def lacking_of(read: Reading, task: Task, form: BoundForm | None) -> Lacking | None:
-    """Return what the chosen edition lacks, and mark the field for a reason where that makes one needed."""
+    """Return what the chosen edition lacks, and mark the reason field as required if necessary."""
     if form is None:
         return None
     choice, reason = edition_choice(form), _reason_control(form)
@@ -72,7 +73,9 @@ def lacking_of(read: Reading, task: Task, form: BoundForm | None) -> Lacking | N
     step = SendingStep(task.process_id, task.element_id)
     unamended = unamended_in(read.session, task.instance_id).get(number, 0) if step == AMENDING and number else 0
     seals = step in (*SENDING_STEPS, MEETING)
-    substance = next((one for one in form.controls if one.field.key == SUBSTANCE and not one.hidden), None)
+    substance = next(
+        (control for control in form.controls if control.field.key == SUBSTANCE and not control.hidden), None
+    )
     amends = step == AMENDING and substance is None
     return Lacking(
         concerns, choice.field.name, choice.first_input_id, reason, seals, number, unamended, substance, amends
@@ -80,72 +83,72 @@ def lacking_of(read: Reading, task: Task, form: BoundForm | None) -> Lacking | N
 
 
 def told_missing(missing: Mapping[FileRole, Demand], form: BoundForm | None, level: str) -> str:
-    """Return which files are missing, and what to do: whoever signs adds none."""
+    """Describe the missing files and what to do. A signer cannot add files, only return the plan."""
     facts = {"names": labels.file_roles(missing, level), "field": reason_field(form)}
-    writes = edition_choice(form) is not None
+    is_author = edition_choice(form) is not None
     if Demand.REQUIRED in missing.values():
-        told = _("Still missing: %(names)s. Add the files, then send.", **facts)
-        return str(told if writes else _("Still missing: %(names)s. Return the plan to its writers.", **facts))
-    if writes:
+        message = _("Still missing: %(names)s. Add the files, then send.", **facts)
+        return str(message if is_author else _("Still missing: %(names)s. Return the plan to its writers.", **facts))
+    if is_author:
         return str(_("Still missing: %(names)s. Add the files, or write in “%(field)s” why they are omitted.", **facts))
     return str(_("Still missing: %(names)s. Write in “%(field)s” why they are omitted, or return the plan.", **facts))
 
 
-def told_reason(refused: DomainError, form: BoundForm | None) -> str:
-    """Return why an edition goes on only with a reason."""
-    facts = {"number": refused.facts["edition"], "last": refused.facts.get("last"), "field": reason_field(form)}
-    if refused.facts["why"] == "older":
-        told = _(
+def told_reason(error: DomainError, form: BoundForm | None) -> str:
+    """Explain why an edition can be submitted only with a reason."""
+    facts = {"number": error.facts["edition"], "last": error.facts.get("last"), "field": reason_field(form)}
+    if error.facts["why"] == "older":
+        message = _(
             "Edition %(number)s is older than edition %(last)s, which was sent last. Choose a newer one, or write in "
             "“%(field)s” why you are submitting the older one.",
             **facts,
         )
-    elif refused.facts["why"] == "newer":
-        told = _(
+    elif error.facts["why"] == "newer":
+        message = _(
             "Edition %(last)s is newer and would not be submitted. Choose it, or explain in “%(field)s” why you are "
             "submitting edition %(number)s.",
             **facts,
         )
-    elif refused.facts["why"] == "copy":
-        told = _(
+    elif error.facts["why"] == "copy":
+        message = _(
             "Edition %(number)s is a copy of the returned one. Replace a file, or say why in “%(field)s”.", **facts
         )
     else:
-        told = _(
+        message = _(
             "Edition %(number)s was returned. Send a new one, or write in “%(field)s” why you are resubmitting it "
             "unchanged.",
             **facts,
         )
-    return str(told)
+    return str(message)
 
 
 def told_twice(names: Sequence[str]) -> str:
-    """Return which names stand twice in an edition, and what to do."""
-    told = _(
+    """Describe the file names that occur more than once in an edition, and what to do."""
+    message = _(
         "This edition contains more than one file called: %(names)s. Leave one, then send.", names=", ".join(names)
     )
-    return str(told)
+    return str(message)
 
 
 def reason_field(form: BoundForm | None) -> str:
-    """Return what the field is called in which somebody gives a reason."""
+    """Return the label of the field in which the user gives a reason."""
     control = _reason_control(form)
     return control.field.label if control is not None else str(_("Reason"))
 
 
 def reason_given(form: BoundForm) -> str:
-    """Return what stands in that field."""
+    """Return the text in the reason field."""
     control = _reason_control(form)
     return control.value().strip() if control is not None and not control.hidden else ""
 
 
 def edition_choice(form: BoundForm | None) -> Control | None:
-    """Return the field in which those who write a plan choose its edition."""
+    """Return the field in which the planners choose an edition."""
     return next((control for control in form.walk() if control.field.reference == "edition"), None) if form else None
 
 
 def chosen_edition(form: BoundForm | None) -> int | None:
-    """Return the number of the edition that a form sends on; None where it sends none."""
+    """Return the number of the edition that a form submits, or None if it submits none."""
     choice = edition_choice(form)
     return int(choice.value()) if choice is not None and choice.value().isdecimal() else None
 
@@ -155,54 +158,57 @@ def _reason_control(form: BoundForm | None) -> Control | None:
 
 
 def _lacks(read: Reading, task: Task, chosen: str, form: BoundForm) -> tuple[list[Concern], bool]:
-    """Return what is to be said of an edition, and whether it goes on only with a reason."""
+    """Return the concerns about an edition, and whether submitting it requires a reason."""
     document = find_document(read.session, task.business_key) if task.business_key else None
     if document is None:
         return [], False
     step = SendingStep(task.process_id, task.element_id)
     edition = find_edition(read.session, document, int(chosen)) if chosen.isdecimal() else None
-    is_to_choose = edition is None and edition_choice(form) is not None  # the next begins as a copy of the last
-    missing = missing_at(
-        read.session, step, document, last_edition(read.session, document) if is_to_choose else edition
-    )
-    found, asked = [], None
+    # A new edition starts as a copy of the last.
+    is_unchosen = edition is None and edition_choice(form) is not None
+    missing = missing_at(read.session, step, document, last_edition(read.session, document) if is_unchosen else edition)
+    concerns, reason_error = [], None
     accepts_carried_reason = step.element_id == SIGNING and Demand.REQUIRED not in missing.values()
     if accepts_carried_reason and edition and carried_reason(read.session, document, edition):
         missing = {}  # The edition's own concerns quote the reason.
     if missing:
         severity = Severity.BLOCKING if Demand.REQUIRED in missing.values() else Severity.WARNING
         advice = minutes_advice(missing, document.plan_key, edition.number) if edition else ""
-        words = f"{told_missing(missing, form, document.level)} {advice}"
-        found.append(Concern(severity, words, code="missing"))
+        message = f"{told_missing(missing, form, document.level)} {advice}"
+        concerns.append(Concern(severity, message, code="missing"))
     if edition is not None:
         if edition_choice(form) is not None and not stays_in_consultation(read.session, step, document, edition):
-            asked = reason_asked(read.session, document, edition)
-        words = told_reason(asked, form) if asked else _newer(read, document, edition)
-        found += [Concern(Severity.WARNING, words, code="edition-choice"), _doubles(read, edition)]
-        if ahead := [role for role in missing_ahead(read.session, step, document, edition) if role not in missing]:
-            words = f"{_ahead(step, ahead, document.level)} {minutes_advice(ahead, document.plan_key, edition.number)}"
-            found.append(Concern(Severity.WARNING, words, code="missing-later"))
-    return [one for one in found if one.text], asked is not None or Demand.REASON in missing.values()
+            reason_error = reason_asked(read.session, document, edition)
+        message = told_reason(reason_error, form) if reason_error else _newer(read, document, edition)
+        concerns += [Concern(Severity.WARNING, message, code="edition-choice"), _doubles(read, edition)]
+        if needed_later := [
+            role for role in missing_ahead(read.session, step, document, edition) if role not in missing
+        ]:
+            message = f"{_ahead(step, needed_later, document.level)} {minutes_advice(needed_later, document.plan_key, edition.number)}"
+            concerns.append(Concern(Severity.WARNING, message, code="missing-later"))
+    return [
+        concern for concern in concerns if concern.text
+    ], reason_error is not None or Demand.REASON in missing.values()
 
 
 def _ahead(step: SendingStep, roles: Sequence[FileRole], level: str) -> str:
-    """Return what the signature will ask for, and what it costs to add late what only an edition can hold."""
-    told = [
+    """Describe the files that signing will require, and warn if adding them later needs a new edition."""
+    sentences = [
         _(
             "Not with this edition yet: %(names)s. They are required when the plan is signed.",
             names=labels.file_roles(roles, level),
         )
     ]
-    if bound := [role for role in roles if role not in ALSO_OF_THE_PLAN]:
+    if edition_roles := [role for role in roles if role not in ALSO_OF_THE_PLAN]:
         cost = _(
             "Adding %(names)s after the committee has resolved opens a new edition, which needs a new resolution.",
-            names=labels.file_roles(bound, level),
+            names=labels.file_roles(edition_roles, level),
         )
         if step.element_id == COMMITTEE:
-            told += [cost, _("To avoid that, return the plan for the files before an approval is recorded.")]
+            sentences += [cost, _("To avoid that, return the plan for the files before an approval is recorded.")]
         else:
-            told += [cost, _("To avoid that, add the files before you send.")]
-    return " ".join(told)
+            sentences += [cost, _("To avoid that, add the files before you send.")]
+    return " ".join(sentences)
 
 
 def _newer(read: Reading, document: Document, edition: Edition) -> str:
@@ -215,8 +221,8 @@ def _doubles(read: Reading, edition: Edition) -> Concern:
         return Concern(Severity.BLOCKING, told_twice(names), code="doubles")
     is_draft = edition.state == EditionState.DRAFT
     books = ", ".join(rival_books(files_of(read.session, edition))) if is_draft else ""
-    told = _(
+    message = _(
         "This edition contains several plan documents: %(names)s. All will be submitted, so remove any old ones first.",
         names=books,
     )
-    return Concern(Severity.WARNING, told if books else "", code="doubles")
+    return Concern(Severity.WARNING, message if books else "", code="doubles")

@@ -1,4 +1,4 @@
-"""Asks whether the substance of a plan has changed as a question that needs an explicit yes or no."""
+"""Requires an explicit yes or no to the question whether the substance of a plan has changed."""
 
 from __future__ import annotations
 

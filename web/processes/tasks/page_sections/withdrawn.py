@@ -1,4 +1,4 @@
-"""Why a task was withdrawn: the reason that somebody gave, else what happened that left it nothing to do."""
+"""Explains why a task was withdrawn: the reason given, or else the event that made it unnecessary."""
 
 from __future__ import annotations
 
@@ -32,102 +32,112 @@ _KINDS: Final = (
 
 
 def why_withdrawn(read: Reading, task: Task) -> str:
-    """Return in words why a task is no longer needed; empty where it is open or was finished."""
+    """Explain why a task is no longer needed. The result is empty for an open or completed task."""
     if task.state is not TaskState.CANCELLED:
         return ""
-    own, before, after = _around(read, task)
-    reason = own.details.get("reason") if own is not None else None
-    given = _("The reason given: “%(reason)s”", reason=reason) if reason else ""
+    withdrawal, before, after = _around(read, task)
+    reason = withdrawal.details.get("reason") if withdrawal is not None else None
+    reason_text = _("The reason given: “%(reason)s”", reason=reason) if reason else ""
     if after is not None and (after.kind, after.at, after.details.get("reason")) == (_REOPENED, task.ended_at, reason):
-        return f"{_taken_back(read, task, after)} {given}".strip()
-    if back := _taken_back_elsewhere(read, task, reason):
-        return f"{back} {given}".strip()
-    if given:
-        return f"{_withdrawn_by(read, own)} {given}".strip()
+        return f"{_taken_back(read, task, after)} {reason_text}".strip()
+    if reopening := _taken_back_elsewhere(read, task, reason):
+        return f"{reopening} {reason_text}".strip()
+    if reason_text:
+        return f"{_withdrawn_by(read, withdrawal)} {reason_text}".strip()
     if after is not None and after.kind == _RUN_ENDED and after.at == task.ended_at:
-        told = _ended(read, task)
-    elif all_in := _all_in(read, task, before, after):
-        told = _("The event it was waiting for occurred: “%(step)s”.", step=all_in)
+        explanation = _ended(read, task)
+    elif end_name := _all_in(read, task, before, after):
+        explanation = _("The event it was waiting for occurred: “%(step)s”.", step=end_name)
     else:
-        told = _caused(read, task, before) if before is not None and before.at == task.ended_at else ""
-    return told or _("The process has continued without it.")
+        explanation = _caused(read, task, before) if before is not None and before.at == task.ended_at else ""
+    return explanation or _("The process has continued without it.")
 
 
 def after_a_skip(read: Reading, task: Task) -> list[str]:
-    """Return in words what somebody can do whose task was skipped; nothing where it has ended otherwise."""
+    """Return advice for a user whose task was skipped, or nothing if it ended in another way."""
     if task.state is not TaskState.CANCELLED:
         return []
     keys = {task.business_key or "", *editions_before(read.session, task)}
-    skip = next((one for one in left_out_under(read.session, keys) if task.id in one.task_ids), None)
+    skip = next((decision for decision in left_out_under(read.session, keys) if task.id in decision.task_ids), None)
     if skip is None:
         return []
     names = directory().names_then(read.session, skip.people)
-    people = ", ".join(names.shown(one, read.now) for one in skip.people)
-    said = [
+    people = ", ".join(names.shown(person, read.now) for person in skip.people)
+    advice = [
         _(
             "Administrators have skipped this step. If that was a mistake, tell %(names)s immediately. They can use "
             "“Repeat a step” to bring the plan back here and recreate the task. The skip stays on record.",
             names=people,
         )
     ]
-    following = [one for one in read.tasks.open_in(task.instance_id, limit=NAMED) if one.created_at >= skip.at]
-    if groups := sorted({group for one in following for group in one.candidate_groups}):
-        said.append(_("Also tell %(whom)s, who has the next step, before it is done.", whom=whom(read, groups)))
-    return said
+    following = [
+        open_task for open_task in read.tasks.open_in(task.instance_id, limit=NAMED) if open_task.created_at >= skip.at
+    ]
+    if groups := sorted({group for next_task in following for group in next_task.candidate_groups}):
+        advice.append(_("Also tell %(whom)s, who has the next step, before it is done.", whom=whom(read, groups)))
+    return advice
 
 
-def _withdrawn_by(read: Reading, line: HistoryEntry | None) -> str:
-    return str(_("%(name)s has withdrawn it.", name=_who(read, line))) if line and line.actor != SYSTEM.id else ""
+def _withdrawn_by(read: Reading, entry: HistoryEntry | None) -> str:
+    return str(_("%(name)s has withdrawn it.", name=_who(read, entry))) if entry and entry.actor != SYSTEM.id else ""
 
 
-def _taken_back(read: Reading, task: Task, line: HistoryEntry) -> str:
-    return str(_("%(name)s has reopened “%(step)s”.", name=_who(read, line), step=_step(read, task, line)))
+def _taken_back(read: Reading, task: Task, entry: HistoryEntry) -> str:
+    return str(_("%(name)s has reopened “%(step)s”.", name=_who(read, entry), step=_step(read, task, entry)))
 
 
 def _taken_back_elsewhere(read: Reading, task: Task, reason: object) -> str:
-    """Tell who has taken back a task of another run of the same process, at the moment at which this one ended."""
+    """Describe who reopened a task in a related instance at the moment when this task ended."""
     if task.ended_at is None:
         return ""
     moment = HistoryFilter(kinds=(_REOPENED,), since=task.ended_at, until=task.ended_at + dt.timedelta(microseconds=1))
-    for line in read.history.search(moment):
-        if line.actor == SYSTEM.id or line.instance_id == task.instance_id or line.details.get("reason") != reason:
+    for entry in read.history.search(moment):
+        if entry.actor == SYSTEM.id or entry.instance_id == task.instance_id or entry.details.get("reason") != reason:
             continue
-        if read.instances.get(line.instance_id).root_id == read.instances.get(task.instance_id).root_id:
-            return _taken_back(read, read.tasks.get(str(line.details["task"])), line)
+        if read.instances.get(entry.instance_id).root_id == read.instances.get(task.instance_id).root_id:
+            return _taken_back(read, read.tasks.get(str(entry.details["task"])), entry)
     return ""
 
 
 def _ended(read: Reading, task: Task) -> str:
-    """Tell why the outermost run was ended: those that it has called end with it, and know no reason."""
-    for line in read.history.latest(read.instances.get(task.instance_id).root_id, limit=1, kinds=(_RUN_ENDED,)):
-        ended = f"{_withdrawn_by(read, line)} {_('The whole process was ended.')}".strip()
-        return f"{ended} “{reason}”" if (reason := line.details.get("reason")) else ended
+    """Explain why the root instance was ended. Called instances end with it and record no reason."""
+    for entry in read.history.latest(read.instances.get(task.instance_id).root_id, limit=1, kinds=(_RUN_ENDED,)):
+        message = f"{_withdrawn_by(read, entry)} {_('The whole process was ended.')}".strip()
+        return f"{message} “{reason}”" if (reason := entry.details.get("reason")) else message
     return ""
 
 
 def _all_in(read: Reading, task: Task, before: HistoryEntry | None, after: HistoryEntry | None) -> str:
-    """Return the name of the end that a step of many has reached beside the task: who was last is not its cause."""
+    """Return the name of the terminate event that a parallel multi-instance step reached, if any.
+
+    That event explains the withdrawal better than the person who happened to finish last.
+    """
     process = read.deployments.process(task.definition_id)
-    own = process.elements.get(task.element_id)
-    for line in read.history.of_instance(task.instance_id, after=before.seq if before else 0, kinds=(_ENTERED,)):
-        end = process.elements.get(line.element_id or "")
-        if own is None or end is None or line.at != task.ended_at or (after is not None and line.seq > after.seq):
+    task_element = process.elements.get(task.element_id)
+    for entry in read.history.of_instance(task.instance_id, after=before.seq if before else 0, kinds=(_ENTERED,)):
+        end = process.elements.get(entry.element_id or "")
+        if (
+            task_element is None
+            or end is None
+            or entry.at != task.ended_at
+            or (after is not None and entry.seq > after.seq)
+        ):
             continue
-        if end.scope == own.scope and any(event.kind is EventKind.TERMINATE for event in end.events):
+        if end.scope == task_element.scope and any(event.kind is EventKind.TERMINATE for event in end.events):
             steps = [process.elements[process.flows[flow].source] for flow in end.incoming]
             return " ".join((translated(end.name)).split()) if all(step.multi_instance for step in steps) else ""
     return ""
 
 
-def _step(read: Reading, task: Task, line: HistoryEntry) -> str:
-    element = read.deployments.process(task.definition_id).elements.get(line.element_id or "")
+def _step(read: Reading, task: Task, entry: HistoryEntry) -> str:
+    element = read.deployments.process(task.definition_id).elements.get(entry.element_id or "")
     return " ".join((translated(element.name)).split()) if element is not None else ""
 
 
-def _who(read: Reading, line: HistoryEntry) -> str:
-    if is_hidden(read, line.element_id, line.details.get("task")):
+def _who(read: Reading, entry: HistoryEntry) -> str:
+    if is_hidden(read, entry.element_id, entry.details.get("task")):
         return an_invited_office()
-    return directory().names_then(read.session, [line.actor]).at(line.actor, line.at) or line.actor
+    return directory().names_then(read.session, [entry.actor]).at(entry.actor, entry.at) or entry.actor
 
 
 def _caused(read: Reading, task: Task, before: HistoryEntry) -> str:
@@ -142,11 +152,11 @@ def _caused(read: Reading, task: Task, before: HistoryEntry) -> str:
 
 
 def _around(read: Reading, task: Task) -> tuple[HistoryEntry | None, HistoryEntry | None, HistoryEntry | None]:
-    """Return the line that withdrew a task last, and the nearest of other kinds before and after it."""
-    own = before = after = last = None
-    for line in read_lines(read, task.instance_id, _KINDS):
-        if line.kind != _WITHDRAWN:
-            last, after = last if line.kind == _REOPENED else line, after or line
-        elif line.details.get("task") == task.id:
-            own, before, after = line, last, None
-    return own, before, after
+    """Return the entry that last withdrew a task, and the nearest other kinds of entry before and after."""
+    withdrawal = before = after = last = None
+    for entry in read_lines(read, task.instance_id, _KINDS):
+        if entry.kind != _WITHDRAWN:
+            last, after = last if entry.kind == _REOPENED else entry, after or entry
+        elif entry.details.get("task") == task.id:
+            withdrawal, before, after = entry, last, None
+    return withdrawal, before, after
