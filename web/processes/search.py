@@ -109,13 +109,14 @@ def _describe_tasks(search: Search, tasks: Sequence[Task]) -> Iterator[Result]:
     subjects = _subjects(search, tasks)
     for task in tasks:
         is_late = task.ended_at is None and task.due_at is not None and task.due_at <= search.read.now
+        normal_tone = "" if task.ended_at else "brand"
         yield Result(
             title=translated(task.name) or task.element_id,
             url=url_for("tasks.show", task_id=task.id),
             icon="inbox",
             context=[subjects.get(task.business_key)],
             status=_("Overdue") if is_late else label(TASK_STATES, task.state),
-            tone="late" if is_late else "" if task.ended_at else "brand",
+            tone="late" if is_late else normal_tone,
             facts=[(_("Due date"), due_day(task.due_at))] if task.due_at else (),
         )
 
@@ -147,13 +148,14 @@ def _describe_cases(search: Search, cases: Sequence[Case]) -> Iterator[Result]:
     subjects = _subjects(search, [instance for instance, _url in cases])
     for instance, url in cases:
         definition = search.read.deployments.get(instance.definition_id)
+        normal_tone = "" if instance.ended_at else "brand"
         yield Result(
             title=subjects[instance.business_key],
             url=url,
             icon="activity",
             context=[translated(definition.name), short_date(instance.started_at)],
             status=_("stuck") if instance.has_incident else label(INSTANCE_STATES, instance.state),
-            tone="late" if instance.has_incident else "" if instance.ended_at else "brand",
+            tone="late" if instance.has_incident else normal_tone,
         )
 
 

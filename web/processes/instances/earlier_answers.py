@@ -31,7 +31,8 @@ from workflows.processes import definitions
 from workflows.processes.deploy_rules.lost_results import answers_in
 
 MOST_SHOWN: Final = 50
-_DONE, _REPAIRED = "task_completed", "instance_repaired"
+_DONE = "task_completed"
+_REPAIRED = "instance_repaired"
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,7 +55,8 @@ def earlier_slots(read: Reading, task: Task) -> Contribution | None:
     is_involved = task.is_offered_to(person, current_user.actor.groups) or person in (task.assignee, task.completed_by)
     if not is_involved:
         return None
-    process, is_shipped = read.deployments.process(task.definition_id), task.process_id in ORDER
+    process = read.deployments.process(task.definition_id)
+    is_shipped = task.process_id in ORDER
     if is_shipped and not added_steps(process):
         return None
     entries = read.history.latest(
@@ -85,12 +87,15 @@ def earlier_slots(read: Reading, task: Task) -> Contribution | None:
                     answers if isinstance(answers, Mapping) else {}, known_values.asked_at(entry.element_id)
                 ).lines
             )
-        section, mark = steps, ""
+        section = steps
+        mark = ""
         if entry.kind == _DONE and not is_done_by_several(process, entry.element_id or ""):
             if latest[entry.element_id] is not entry:
-                section, mark = replaced_steps, _("replaced since")
+                section = replaced_steps
+                mark = _("replaced since")
             elif entry.element_id == task.element_id:
-                section, mark = previous_round, _("previous round")
+                section = previous_round
+                mark = _("previous round")
         if lines:
             section.append(Earlier(title, people.at(entry.actor, entry.at), entry.at, ToldData(lines, ()), mark))
     last = shown_entries[-1]
@@ -158,7 +163,8 @@ def of_the_office(process: Process, task: Task, done: Sequence[HistoryEntry]) ->
 
 def added_answers(process: Process, entry: HistoryEntry) -> Mapping[str, object]:
     """Return a step's answers in the fields that its shipped form does not have."""
-    answers, element = entry.details.get("variables"), process.elements.get(entry.element_id or "")
+    answers = entry.details.get("variables")
+    element = process.elements.get(entry.element_id or "")
     if not isinstance(answers, Mapping) or element is None or element.user_task is None:
         return {}
     shipped = _shipped_fields(element.user_task.form_id or "") if element.id in _shipped_steps(process.id) else ()

@@ -144,11 +144,13 @@ def _line(entry: HistoryEntry, lookups: _Known) -> RunLine:
     text = lookups.skipped.get((entry.instance_id, entry.seq), text)
     subject = _BY_HAND[entry.kind](entry.details, lookups) if entry.kind in _BY_HAND else _place(entry, lookups)
     if entry.kind == DECIDED and entry.details.get("outcome") == Outcome.SKIPPED:
-        text, subject = _("Papers at the time of a skip"), labels.label(labels.BODIES, str(entry.details.get("body")))
+        text = _("Papers at the time of a skip")
+        subject = labels.label(labels.BODIES, str(entry.details.get("body")))
     # The reason is then an engine code, not a comment.
     has_internal_reason = entry.kind == "instance_completed"
     if entry.kind == "instance_cancelled" and labels.is_left_by_caller(reason := entry.details.get("reason")):
-        text, has_internal_reason = labels.end_words("cancelled", str(reason)), True
+        text = labels.end_words("cancelled", str(reason))
+        has_internal_reason = True
     step = lookups.steps.get(entry.element_id or "", "")
     is_plain = "task" in entry.details and not any(entry.details.get(name) for name in ("outcome", "comment", "reason"))
     excerpt = Excerpt(_ENTRY_CHARACTERS)

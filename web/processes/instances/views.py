@@ -81,9 +81,8 @@ class RunPage:
     skipped: Mapping[str, str]
     here: frozenset[str]
     data: ToldData
-    tasks: Sequence[
-        tuple[Task, str, int | None, dt.datetime]
-    ]  # with who has it, and working days to or since its due date
+    # Each task with its assignees, the working days to or since its due date, and when it arrived.
+    tasks: Sequence[tuple[Task, str, int | None, dt.datetime]]
     jobs: Sequence[Job]
     incidents: Sequence[Incident]
     choices: Sequence[AdHocChoice]  # The ad-hoc sub-processes, with the steps that can be started.
@@ -197,7 +196,8 @@ def _question(action: str, instance_id: str) -> Question:
 
 
 def _render(read: Reading, instance_id: str, *, refused: str = "", reason: str = "", problem: str = "") -> str:
-    after, lines = int_cursor("after") or 0, request.args.get("lines")
+    after = int_cursor("after") or 0
+    lines = request.args.get("lines")
     page = build_page(read, instance_id, after=after, every_line=lines == "all")
     return render_template(
         "processes/run.html", page=page, now=read.now, refused=refused, reason=reason, problem=problem
@@ -217,7 +217,8 @@ def build_page(read: Reading, instance_id: str, *, after: int, every_line: bool)
     progress = standing_of(read, instance_id, late=stuck_elements(incidents))
     process = read.deployments.process(process_instance.definition_id)
     names = element_names(process)
-    key, known_values = process_instance.business_key, words_in(read.deployments.bundle(process_instance.definition_id))
+    key = process_instance.business_key
+    known_values = words_in(read.deployments.bundle(process_instance.definition_id))
     entries = _lines(read, instance_id, after, every_line=every_line)
     return RunPage(
         instance=process_instance,

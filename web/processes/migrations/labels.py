@@ -109,7 +109,13 @@ def step_lines(verdict: MigrationVerdict, old: Mapping[str, str], new: Mapping[s
             name = f"{new[change.calls[0]]}: {translated(change.name)}"
         else:
             name = (old if change.outlook is StepOutlook.LOST else new)[change.element_id]
-        template = _NEW if change.is_new else _AGAIN if change.again else "“%(step)s”"
+        template: LazyString | str
+        if change.is_new:
+            template = _NEW
+        elif change.again:
+            template = _AGAIN
+        else:
+            template = "“%(step)s”"
         lines[change.outlook].steps.append(str(template) % {"step": name})
     resumes = StepLine("resumes", str(_RESUMES), [f"“{new[step_id]}”" for step_id in verdict.resumes_at])
     cancelled = StepLine(
@@ -125,8 +131,9 @@ def reason(obstacle: Obstacle, old: Mapping[str, str], new: Mapping[str, str]) -
     A step has its name from the plan's current version. A deadline has its name from the new version, as in the field
     where the user chooses how to handle it.
     """
-    old_name, new_name = old.get(obstacle.element_id), new.get(obstacle.to)
-    step = new_name or old_name if obstacle.code in _OF_TIMES else old_name or new_name
+    old_name = old.get(obstacle.element_id)
+    new_name = new.get(obstacle.to)
+    step = (new_name or old_name) if obstacle.code in _OF_TIMES else (old_name or new_name)
     return str(OBSTACLES[obstacle.code]) % {"step": step or obstacle.element_id}
 
 

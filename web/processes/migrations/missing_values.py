@@ -73,7 +73,8 @@ def _version(read: Reading, definition_id: int) -> tuple[Process, dict[str, byte
 
 def _ahead(process: Process, places: Iterable[str]) -> set[str]:
     """Return the steps that an instance can still reach from `places`, including those places."""
-    reachable, pending = set[str](), [(place, True) for place in places]
+    reachable = set[str]()
+    pending = [(place, True) for place in places]
     entered = set[str]()
     while pending:
         name, is_entering = pending.pop()

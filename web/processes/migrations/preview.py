@@ -56,7 +56,8 @@ def _stretch(read: Reading, draft: Draft) -> Stretch:
     """Check the next plans. The URL holds the position and totals of the previous batch."""
     migrations = read.drafts.migrations(draft.id)
     lists = [(migration, state) for migration in migrations for state in _GOING]
-    list_index, last_id = max(0, request.args.get("list", 0, type=int)), request.args.get("after")
+    list_index = max(0, request.args.get("list", 0, type=int))
+    last_id = request.args.get("after")
     tried, count = (max(0, request.args.get(name, 0, type=int)) for name in ("tried", "found"))
     affected_plans: list[HeldBack] = []
     remaining = AT_ONCE
@@ -76,7 +77,11 @@ def _stretch(read: Reading, draft: Draft) -> Stretch:
         )
         tried += len(instances)
         is_full = len(instances) == remaining
-        list_index, last_id = (list_index, instances[-1].id) if is_full else (list_index + 1, None)
+        if is_full:
+            last_id = instances[-1].id
+        else:
+            list_index += 1
+            last_id = None
         remaining -= len(instances)
     count += sum(bool(plan.reasons) for plan in affected_plans)
     next_arguments: dict[str, Any] = {"list": list_index, "after": last_id, "tried": tried, "found": count}

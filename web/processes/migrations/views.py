@@ -49,7 +49,9 @@ from workflows.organization.roles import ADMINISTRATOR
 
 RUNS_SHOWN: Final = 100
 VERSIONS_SHOWN: Final = 50
-_PLACE, _TIME, _PROMISE = "place:", "time:", "promise:"
+_PLACE = "place:"
+_TIME = "time:"
+_PROMISE = "promise:"
 _UNPLACED: Final = frozenset({ObstacleCode.NO_PLACE, ObstacleCode.UNKNOWN_ELEMENT, ObstacleCode.KIND_CHANGED})
 _GOING: Final = (InstanceState.ACTIVE, InstanceState.SUSPENDED)
 
@@ -121,11 +123,9 @@ def migration(definition_id: int) -> str:
 @requires_role(ADMINISTRATOR)
 def migrate(definition_id: int) -> Response | tuple[str, int]:
     """Queue any number of chosen plans for migration. A worker migrates them one by one."""
-    chosen_ids, shown_ids, includes_rest = (
-        request.form.getlist("run"),
-        request.form.getlist("shown"),
-        bool(request.form.get("rest")),
-    )
+    chosen_ids = request.form.getlist("run")
+    shown_ids = request.form.getlist("shown")
+    includes_rest = bool(request.form.get("rest"))
     justification = request.form.get("reason", "").strip()
     with reading() as read:
         source = read.deployments.get(definition_id)
@@ -200,7 +200,8 @@ def _plan(
     read: Reading, source: ProcessDefinition, target: ProcessDefinition, form: MultiDict[str, str]
 ) -> MigrationPlan:
     """Return the proposed migration plan with the user's choices applied."""
-    old, new = read.deployments.process(source.id), read.deployments.process(target.id)
+    old = read.deployments.process(source.id)
+    new = read.deployments.process(target.id)
     places = {
         name.removeprefix(_PLACE): value or None
         for name, value in form.items()
@@ -256,15 +257,16 @@ def _build(read: Reading, source: ProcessDefinition, form: MultiDict[str, str]) 
     if suggested := {step: destination for step, destination in destinations.items() if f"{_PLACE}{step}" not in form}:
         plan = plan.edited(suggested)
         verdicts = [read.migrations.try_out(plan, instance.id) for instance in instances]
-    old, new = read.deployments.process(source.id), read.deployments.process(target.id)
+    old = read.deployments.process(source.id)
+    new = read.deployments.process(target.id)
     same = read.migrations.propose(source.id, target.id).elements
     return MigrationPage(
-        source,
-        target,
-        others,
-        _places((old, new), plan, steps, same=same, following=following),
-        _times(new, plan, verdicts, form),
-        _told(
+        source=source,
+        target=target,
+        versions=others,
+        places=_places((old, new), plan, steps, same=same, following=following),
+        times=_times(new, plan, verdicts, form),
+        verdicts=_told(
             read,
             instances,
             verdicts,
@@ -299,7 +301,9 @@ def _places(
 ) -> list[Pick]:
     """Return the choices for these steps. Only a removed step can go to another step that both versions have."""
     old, new = versions
-    names, targets, existing = picked_names(old), picked_names(new), set(same.values())
+    names = picked_names(old)
+    targets = picked_names(new)
+    existing = set(same.values())
     choices = []
     for step in (old.elements[step_id] for step_id in dict.fromkeys(steps) if step_id in old.elements):
         chosen = plan.elements.get(step.id, "")
@@ -359,11 +363,11 @@ def _told(
 
     return [
         Verdict(
-            row,
-            verdict.moves,
-            list(dict.fromkeys(reason(obstacle, old, new) for obstacle in verdict.obstacles)),
-            told_times(verdict.times, new),
-            step_lines(verdict, old, new),
+            run=row,
+            moves=verdict.moves,
+            reasons=list(dict.fromkeys(reason(obstacle, old, new) for obstacle in verdict.obstacles)),
+            times=told_times(verdict.times, new),
+            steps=step_lines(verdict, old, new),
             asks=not verdict.moves and all(map(is_question, verdict.obstacles)),
             lacks=lacking.of(read, verdict),
             promise=lacking.promise(verdict).to_text() if verdict.moves else "",

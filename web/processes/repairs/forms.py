@@ -64,7 +64,8 @@ class TypedRun(TypedRepair):
         token_ids = tuple(token.id for token in current_tokens if (token.element_id, *token.items) in places)
         repair = cls(act=step.act, tokens=token_ids, to=step.to, incident=step.incident, reason=request.reason)
         if step.act is RepairAct.LEAVE_OUT:
-            repair.act, repair.basis = RepairAct.SKIP, step.basis
+            repair.act = RepairAct.SKIP
+            repair.basis = step.basis
         elif step.act is RepairAct.SKIP:
             repair.said = step.variables
         else:
@@ -123,9 +124,8 @@ class TypedRun(TypedRepair):
         return RepairPlan(instance_id, (step,), self.times, revision)
 
     def _variables(self) -> dict[str, object]:
-        return {RepairAct.SET: self.changes, RepairAct.SKIP: {**self.said, **self.changes}}.get(
-            self.act or RepairAct.END, {}
-        )
+        variables_by_action = {RepairAct.SET: self.changes, RepairAct.SKIP: {**self.said, **self.changes}}
+        return variables_by_action.get(self.act or RepairAct.END, {})
 
     def seal(self, instance_id: str) -> str:
         """Return a key that identifies the repair, to check that it is the one that was previewed."""

@@ -86,7 +86,8 @@ def repair_page(read: Reading, instance_id: str, typed: TypedRun, verdict: Repai
     """Render the repair page with the user's input and, given a verdict, the preview."""
     instance = read.instances.get(instance_id)
     process = read.deployments.process(instance.definition_id)
-    names, tokens = picked_names(process), read.instances.tokens(instance_id)
+    names = picked_names(process)
+    tokens = read.instances.tokens(instance_id)
     incidents = read.incidents.find(instance_id=instance_id, limit=MOST_SHOWN)
     tasks = read.tasks.named([token.task for token in tokens if token.task])
     page = RepairPage(
@@ -130,14 +131,12 @@ def _failed(
     """Return the incidents that can be retried, each with a label naming its step, item and error."""
     items_by_token = {token.id: token.items for token in tokens}
     items_by_job = {job.id: items_by_token.get(job.token or "", ()) for job in jobs}
-    return [
-        (
-            incident,
-            f"{place_words(incident.element_id or '', items_by_job.get(incident.job_id, ()), names)}: {trouble_of(incident)}",
-        )
-        for incident in incidents
-        if incident.job_id is not None
-    ]
+    retryable: list[tuple[Incident, str]] = []
+    for incident in incidents:
+        if incident.job_id is not None:
+            place = place_words(incident.element_id or "", items_by_job.get(incident.job_id, ()), names)
+            retryable.append((incident, f"{place}: {trouble_of(incident)}"))
+    return retryable
 
 
 def _token_lines(
@@ -156,8 +155,10 @@ def _token_lines(
         name = _("%(step)s (all of them)", step=place) if token.whole else place
         details = [_("part of “%(step)s”", step=names[element.scope])] if element.scope in names else []
         holder = holders.get(token.task or "", "")
-        details += [holder] if holder and holder not in token.items else []
-        details += [_("since %(when)s", when=date_time(token.since))] if token.since else []
+        if holder and holder not in token.items:
+            details.append(holder)
+        if token.since:
+            details.append(_("since %(when)s", when=date_time(token.since)))
         options.append(TokenLine(token, name, details))
     return options
 

@@ -132,7 +132,8 @@ def repair_request(request_id: int) -> str:
 @requires_role(ADMINISTRATOR)
 def answer_repair_request(request_id: int, answer: str) -> Response | tuple[str, int]:
     """Approve and apply a request, reject it with a reason, or withdraw it."""
-    state, note = RequestState(answer), request.form.get("note", "").strip()
+    state = RequestState(answer)
+    note = request.form.get("note", "").strip()
     with reading() as read:
         requested_repair = request_of(read.session, request_id)
         may_approve = may_approve_repair(read, requested_repair.asked_by)
@@ -178,7 +179,8 @@ def _approve(requested_repair: RepairRequested) -> Response | tuple[str, int]:
 
 
 def _list(read: Reading, form: ApprovalRuleForm) -> str:
-    before, show_all = int_cursor("before", strict=True), request.args.get("all") == "1"
+    before = int_cursor("before", strict=True)
+    show_all = request.args.get("all") == "1"
     repairs = requests(read.session, waiting=not show_all, limit=REQUESTS_OF_PAGE + 1, before=before)
     page_repairs, pagination = cursor_page("before", repairs, REQUESTS_OF_PAGE, lambda repair: repair.id)
     saved_rules = rules(read.session, limit=RULES_SHOWN)

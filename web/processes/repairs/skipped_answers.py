@@ -150,7 +150,8 @@ def _ways(
     next_elements = [process.elements[process.flows[flow].target] for flow in element.outgoing]
     if len(next_elements) != 1 or next_elements[0].kind is not ElementKind.EXCLUSIVE_GATEWAY:
         return [], {}
-    gateway, default_flow = next_elements[0], ""
+    gateway = next_elements[0]
+    default_flow = ""
     paths: dict[str, Values] = {}
     all_clauses: list[Clause] = []
     for flow_id in gateway.outgoing:

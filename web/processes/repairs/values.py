@@ -130,20 +130,23 @@ class RunValues:
             and self.label(selected_path) != selected_path
             and selected_path in dict(self._forms(read))
         ):
-            typed.entry, typed.name = selected_path, ""
+            typed.entry = selected_path
+            typed.name = ""
 
     def changes(self, variables: Values) -> list[str]:
         """Describe each value that a repair changes, beside its current value."""
         parts = dict(self._parts(variables))
         gone = {path: None for path in self._present if path.partition(".")[0] in variables and path not in parts}
         changed = {path: value for path, value in (parts | gone).items() if value != self._present.get(path, ...)}
-        return [
-            _("%(name)s: %(after)s instead of %(before)s", before=self._words(path, self._present[path]), **facts)
-            if path in self._present
-            else _("%(name)s: %(after)s. The case has no such entry yet.", **facts)
-            for path, value in (changed or parts).items()
-            for facts in [{"name": self.label(path), "after": self._words(path, value)}]
-        ]
+        descriptions: list[str] = []
+        for path, value in (changed or parts).items():
+            facts = {"name": self.label(path), "after": self._words(path, value)}
+            if path in self._present:
+                before = self._words(path, self._present[path])
+                descriptions.append(_("%(name)s: %(after)s instead of %(before)s", before=before, **facts))
+            else:
+                descriptions.append(_("%(name)s: %(after)s. The case has no such entry yet.", **facts))
+        return descriptions
 
     def said(self, variables: Values) -> str:
         """Describe variables in one line of text."""
@@ -169,19 +172,20 @@ class RunValues:
         known_value = self._known.get(path, KnownValue(path, path))
         text = ", ".join(in_words(self._masked(value), known_value))
         short = text if len(text) <= _LONGEST else f"{text[:_LONGEST]}…"
-        return (f"“{short}”" if isinstance(value, str) else short) if text else str(_("empty"))
+        if not text:
+            return str(_("empty"))
+        return f"“{short}”" if isinstance(value, str) else short
 
     def _forms(self, read: Reading) -> Iterator[tuple[str, TaskForm]]:
         """Yield the path of each editable value, with a one-field form for it."""
         for number, path in enumerate(dict.fromkeys((*self._known, *self._present)), start=_FIRST_NUMBER):
             if path.partition(".")[0] in self._of_bodies:
                 continue
-            known_value, current = self._known.get(path, KnownValue(path, path)), self._present.get(path)
-            kind = (
-                known_value.kind
-                if known_value.kind in _TYPES
-                else next((one for of, one in _KINDS if isinstance(current, of)), "")
-            )
+            known_value = self._known.get(path, KnownValue(path, path))
+            current = self._present.get(path)
+            kind: str = known_value.kind
+            if kind not in _TYPES:
+                kind = next((name for types, name in _KINDS if isinstance(current, types)), "")
             if kind and (known_value.choices or kind not in ("choice", "choices")):
                 field = Field(
                     index=number,

@@ -37,10 +37,12 @@ from workflows.processes.repairs.task_reassignment import offer_anew
 def repair(instance_id: str) -> str:
     """Show the repair form, filled in from an earlier request, an incident or a missing value, if any."""
     with reading() as read:
-        earlier_request_id, incident_id = request.args.get("again", type=int), request.args.get("incident", 0, type=int)
+        earlier_request_id = request.args.get("again", type=int)
+        incident_id = request.args.get("incident", 0, type=int)
         form = TypedRun(act=RepairAct.RETRY if incident_id else None, incident=incident_id)
         if missing_name := request.args.get("value", "")[:LONGEST_NAME]:
-            form.act, form.name = RepairAct.SET, missing_name
+            form.act = RepairAct.SET
+            form.name = missing_name
             RunValues.of(read, read.instances.get(instance_id)).pick(read, form)
         if earlier_request_id is not None:
             tokens = read.instances.tokens(instance_id)
@@ -65,7 +67,8 @@ def repair(instance_id: str) -> str:
 @requires_role(ADMINISTRATOR)
 def carry_out_repair(instance_id: str) -> str | tuple[str, int] | Response:
     """Preview a repair, apply it, or request a second person's approval."""
-    form, is_confirmed = TypedRun.sent(request.form), request.form.get("do") == "repair"
+    form = TypedRun.sent(request.form)
+    is_confirmed = request.form.get("do") == "repair"
     with reading() as read:
         form.look_at(read.instances.tokens(instance_id), deciding_steps(read, instance_id))
         form.check()
@@ -82,7 +85,8 @@ def carry_out_repair(instance_id: str) -> str | tuple[str, int] | Response:
     if not is_confirmed or form.errors or request.form.get("seen") != form.seal(instance_id):
         return _preview(instance_id, form, changed=is_confirmed and not form.errors)
     with reading() as read:
-        needs_approval, warnings = needs_second(read.session, plan), what_stays(read, plan)
+        needs_approval = needs_second(read.session, plan)
+        warnings = what_stays(read, plan)
     try:
         if needs_approval:
             approval_request = ask_second_person(plan, form.reason)

@@ -46,9 +46,8 @@ def holders_of(read: Reading, tasks: Sequence[Task], *, reader: SignedIn | None 
 def held_by(read: Reading, tasks: Sequence[Task], *, reader: SignedIn | None) -> dict[str, Holder]:
     """Describe who has each task, by task ID, and mark the assignees that are hidden from the reader."""
     reader_id = reader.person_id if reader else None
-    people = {person for task in tasks for person in ((task.assignee,) if task.assignee else task.candidate_users)} - {
-        reader_id
-    }
+    people = {person for task in tasks for person in ((task.assignee,) if task.assignee else task.candidate_users)}
+    people = people - {reader_id}
     offered = {task.id: task.candidate_groups for task in tasks if not task.assignee}
     staffed = _able(read, offered)
     names = directory().names_of(read.session, people) if people else {}
@@ -127,20 +126,19 @@ def _titles(read: Reading, positions: Collection[str]) -> dict[str, str]:
 def with_the_rest(read: Reading, descriptions: Sequence[str], criteria: TaskFilter) -> str:
     """Join the descriptions of the first open tasks, and add how many more there are."""
     remaining = read.tasks.count(criteria) - len(descriptions) if len(descriptions) >= NAMED else 0
-    return ", ".join(
-        [*descriptions, *([str(ngettext("and %(num)d more", "and %(num)d more", remaining))] if remaining > 0 else [])]
-    )
+    parts = list(descriptions)
+    if remaining > 0:
+        parts.append(str(ngettext("and %(num)d more", "and %(num)d more", remaining)))
+    return ", ".join(parts)
 
 
 def told_positions(positions: Sequence[str], titles: Mapping[str, str]) -> list[str]:
     """Return the titles of the first positions, and how many more there are."""
     remaining = len(positions) - NAMED
     labels = [titles[position] for position in positions[:NAMED]]
-    return (
-        [*labels, str(ngettext("and %(num)d more position", "and %(num)d more positions", remaining))]
-        if remaining > 0
-        else labels
-    )
+    if remaining > 0:
+        labels.append(str(ngettext("and %(num)d more position", "and %(num)d more positions", remaining)))
+    return labels
 
 
 def _holder(task: Task, reader_id: str | None, names: Mapping[str, str], offered: Sequence[str]) -> str:

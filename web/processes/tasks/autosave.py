@@ -47,7 +47,8 @@ def draft(task_id: str) -> Response:
         variables = composition().panels.variables(uow, task)
         bound = form.open(variables, answers)
         rows = rows_of(bound)
-        person, merge = current_user.person_id, None
+        person = current_user.person_id
+        merge = None
         version = store.sent_version(request.form)
         overwrite = is_anothers(uow, task, form, store.find_draft(uow.session, task_id), person)
         try:

@@ -31,7 +31,8 @@ class Met:
 
 def meet(read: Reading, task: Task, form: TaskForm, typed: Typed, present: Draft, *, keep: str) -> Met:
     """Merge a page's answers with the stored draft. `keep` is "mine" or "theirs" once the user has chosen."""
-    variables, base = composition().panels.variables(read, task), request.form.get("draft_base", "")
+    variables = composition().panels.variables(read, task)
+    base = request.form.get("draft_base", "")
     preferring_mine, preferring_theirs = (merged(base, typed, present.typed, mine_wins=wins) for wins in (True, False))
     submitted_texts, my_texts, their_texts = (
         describe_typed(form, variables, variant) for variant in (typed, preferring_mine, preferring_theirs)
@@ -43,10 +44,10 @@ def meet(read: Reading, task: Task, form: TaskForm, typed: Typed, present: Draft
     merged_answers, merged_texts = (preferring_theirs, their_texts) if keep == "theirs" else (preferring_mine, my_texts)
     conflicts = [] if keep else differing(my_texts, their_texts)
     return Met(
-        author,
-        present.updated_at,
-        present.version,
-        merged_answers,
-        conflicts,
+        whom=author,
+        at=present.updated_at,
+        version=present.version,
+        typed=merged_answers,
+        lines=conflicts,
         brings_news=merged_texts != submitted_texts,
     )

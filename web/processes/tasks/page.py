@@ -79,9 +79,13 @@ class TaskPageView:
         chosen: Mapping[str, str] | None = None,
     ) -> None:
         read.prepare_reads()
-        self._read, self._user, self._bound, self._chosen = read, user, bound, chosen
+        self._read = read
+        self._user = user
+        self._bound = bound
+        self._chosen = chosen
         self._does_it = task.is_offered_to(user.person_id, user.actor.groups) or task.assignee == user.person_id
-        self.task, self.now = task, read.now
+        self.task = task
+        self.now = read.now
         self.is_open = task.state in {TaskState.CREATED, TaskState.ASSIGNED}
         self.is_done = task.state is TaskState.COMPLETED
         self._has_it = self.is_open and task.assignee == user.person_id
@@ -98,7 +102,9 @@ class TaskPageView:
 
     def contributions(self, detail: str | None = None) -> list[Contribution]:
         """Return the contributions to the slots of the whole page, or of one detail section."""
-        read, task, mask = self._read, self.task, self._veil
+        read = self._read
+        task = self.task
+        mask = self._veil
         contributions = composition().panels.of(read, task, detail)
         # On a partner's own task, each feature does its own masking.
         if mask is not None and not self._does_it:
@@ -197,7 +203,9 @@ class TaskPageView:
     @lazy_property
     def _form_or_problem(self) -> tuple[BoundForm | None, bool]:
         """The form, and whether it could not be read."""
-        read, task, form = self._read, self.task, self._bound
+        read = self._read
+        task = self.task
+        form = self._bound
         # Others' forms contain names.
         if form is None and self.is_open and (self._does_it or self._veil is None):
             try:
@@ -453,11 +461,9 @@ def _answers(read: Reading, task: Task, *, masked: bool) -> Answers | None:
     submitted = given_in(read, task)
     form = _readable(read, task) if submitted is not None else None
     variables = {**task.variables, **(submitted or {})}
-    return (
-        answers_of(form.answered(masked_variables(task.process_id, variables) if masked else variables))
-        if form
-        else None
-    )
+    if not form:
+        return None
+    return answers_of(form.answered(masked_variables(task.process_id, variables) if masked else variables))
 
 
 def _kept(read: Reading, task: Task, draft: Draft) -> list[tuple[str, str]]:
@@ -486,9 +492,8 @@ def _minutes_to_correct(read: Reading, user: SignedIn, task: Task) -> Task | Non
     if not any(step.element_id == element_id and step.actor == user.person_id for step in steps):
         return None
     criteria = TaskFilter(instance_id=task.instance_id, element_id=element_id, state=TaskState.COMPLETED)
-    return next(
-        (one for one in read.tasks.find(criteria, order="ended", limit=1) if _can_take_back(read, user, one)), None
-    )
+    latest = read.tasks.find(criteria, order="ended", limit=1)
+    return next((minutes for minutes in latest if _can_take_back(read, user, minutes)), None)
 
 
 def colleagues(read: Reading, task: Task, user: SignedIn) -> people_picker.People:
@@ -548,9 +553,11 @@ def _open_form(
     variables = without_words_of_others(read, task, form.written_keys(), variables)
     variables = masked_variables(task.process_id, variables) if masked else variables
     rejected_submission = brought_back(url_for("tasks.complete", task_id=task.id))
-    inputs: Typed | None = (
-        form.keep_declared(rejected_submission) if rejected_submission else draft.typed if draft else None
-    )
+    inputs: Typed | None = None
+    if rejected_submission:
+        inputs = form.keep_declared(rejected_submission)
+    elif draft:
+        inputs = draft.typed
     if inputs is None and earlier is not None:
         fresh = form.open(variables, chosen=chosen, proposed=proposed)
         restored = brought_along(fresh, earlier)

@@ -40,7 +40,8 @@ def hand_over(task_id: str) -> str | tuple[str, int] | Response:
     """Reassign a task to a colleague who may do it."""
     with reading() as read:
         instance_id = visible_task(read, current_user, task_id).instance_id
-    colleague, reason = request.form.get("colleague", ""), whole(request.form.get("reason", "").strip(), LONGEST_REASON)
+    colleague = request.form.get("colleague", "")
+    reason = whole(request.form.get("reason", "").strip(), LONGEST_REASON)
     try:
         with _as_oneself() as read:
             task = _task(read, task_id)

@@ -90,7 +90,9 @@ def inbox() -> str:
         optional = OptionalPage()
         if shows_to_do and not (listing.filtered or listing.wish.after):
             optional = optional_work(read, current_user, after=request.args.get("runs_after", ""))
-        proposals, repairs, actions = waiting_proposals(read), waiting_repairs(read), waiting_acts(read)
+        proposals = waiting_proposals(read)
+        repairs = waiting_repairs(read)
+        actions = waiting_acts(read)
         confirmations = confirmations_for(read, present_user())
         approvals = 0 if listing.searched else len(proposals) + len(repairs) + len(actions) + len(confirmations)
         open_id = request.args.get("task", "")
@@ -136,7 +138,8 @@ def show(task_id: str) -> str:
             if position is None or request.headers.get("HX-Request"):
                 raise
             return render_template("tasks/other_position.html", task=task, position=position)
-        query, detail = request.args, request.args.get("detail", "")
+        query = request.args
+        detail = request.args.get("detail", "")
         if detail in DETAILS and request.headers.get("HX-Target") == f"detail-{detail}":
             page = build_detail(read, present_user(), task, detail, back=back_asked(query))
             return render_template("tasks/_detail.html", page=page, task=task, name=detail)

@@ -63,7 +63,7 @@ def waiting_blocks(read: Reading, binding: Binding[Record], records: Sequence[Re
         return StepLine(step, _holder(step.task, names, titles), can_work)
 
     return [
-        WaitingBlock(case, sorted(map(describe_step, case.steps), key=lambda line: not line.can_work), read.now)
+        WaitingBlock(case, sorted(map(describe_step, case.steps), key=lambda row: not row.can_work), read.now)
         for case in cases
     ]
 

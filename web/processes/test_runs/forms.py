@@ -44,8 +44,8 @@ from workflows.simulation.test_runs.start_data import planning_data
 
 Typed = Mapping[str, Sequence[str]]
 _ROUNDS: Final = 4
-_FOR_EXAMPLE: Final = re.compile(r"เช่น (https?://\S+)")  # an address that the refusal of a field gives
-"""How often examples are filled in: what one choice shows may ask for more."""
+"""How often examples are filled in, because one answer can reveal more required fields."""
+_FOR_EXAMPLE: Final = re.compile(r"เช่น (https?://\S+)")  # The example URL in a field's error message.
 _ROW: Final = "n0"
 
 
@@ -54,12 +54,18 @@ _ROW: Final = "n0"
 
 def begin_form(read: Reading, known: Script | None, typed: Typed | None = None) -> BoundForm:
     """Return the start form of a test run, prefilled from an earlier run or bound to submitted input."""
-    form, offered = page_form(read, _beginning(select_locale())), _offered(read)
+    form = page_form(read, _beginning(select_locale()))
+    offered = _offered(read)
     if typed is not None:
         return form.submit(offered, typed)
     newest = next((cycle.code for cycle in cycles(read.session) if cycle.kind != CycleKind.ACTION_PLAN), None)
-    data = known.variables if known is not None else {"cycle": newest} if newest else {}
-    unit, cycle = data.get("unit") or _first_province(), data.get("cycle")
+    data: Mapping[str, object] = {}
+    if known is not None:
+        data = known.variables
+    elif newest:
+        data = {"cycle": newest}
+    unit = data.get("unit") or _first_province()
+    cycle = data.get("cycle")
     day = bangkok_date(known.begins if known is not None else read.now)
     standard_data = planning_data(read.session, str(unit), str(cycle or ""), day)
     extra_data = {name: value for name, value in data.items() if name not in standard_data}
@@ -198,7 +204,8 @@ def answered(form: TaskForm, variables: Mapping[str, object], typed: Typed | Non
     if typed is None:
         opened = form.open(variables)
         typed = opened.controls[0].shown if opened.controls else {}
-    bound, original_inputs = form.submit(variables, typed), typed
+    bound = form.submit(variables, typed)
+    original_inputs = typed
     for _round in range(_ROUNDS):
         missing = {
             name: texts
@@ -241,4 +248,8 @@ def _example_text(field: Field) -> str:
         return url_match[1]
     special = {"email": "name@example.go.th", "phone": "054 265 014"}.get(field.text_kind)
     word = str(_("Example"))
-    return special or word * -(-(field.min_length or 1) // len(word))
+    if special:
+        return special
+    min_length = field.min_length or 1
+    repetitions = (min_length + len(word) - 1) // len(word)
+    return word * repetitions

@@ -115,7 +115,8 @@ class TrialPage:
 
 def trial_page(read: Reading, draft: Draft, kept: Kept, trial_run: Trial, *, day: BoundForm | None = None) -> TrialPage:
     """Describe the state of a test run. `read` reads the installation's database, not the test run's."""
-    instance, incidents = trial_run.run, trial_run.incidents
+    instance = trial_run.run
+    incidents = trial_run.incidents
     progress = Standing([], frozenset(), [], {})
     steps: Sequence[Step] = ()
     if instance is not None:
@@ -124,7 +125,8 @@ def trial_page(read: Reading, draft: Draft, kept: Kept, trial_run: Trial, *, day
             steps = steps_of(trial_read.deployments.xml(instance.definition_id), instance.process_id)
     names = {element: name for process in trial_run.processes for element, name in element_names(process).items()}
     known_values = KnownValues(trial_run.processes, read.drafts.files(draft.id), all_asked=True).everywhere()
-    waiting, next_move = trial_run.tasks, trial_run.next_move
+    waiting = trial_run.tasks
+    next_move = trial_run.next_move
     holders = holders_of(read, [task for _answer, task in waiting])
     return TrialPage(
         draft=draft,
@@ -174,7 +176,8 @@ def why_not(refused: MoveRefused) -> str:
 
 def told_in(read: Reading, trial_run: Trial) -> list[Told]:
     """Return the reminders, and the messages to other processes, that would have been sent by now."""
-    events, messages = trial_run.heard, []
+    events = trial_run.heard
+    messages = []
     for task_id, task in events.tasks.items():
         for reminder in reminders(read.session, task, min(trial_run.now, events.ended.get(task_id, trial_run.now))):
             recipients = ", ".join(audience_words(audience) for audience in reminder.tells)

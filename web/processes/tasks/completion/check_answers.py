@@ -52,7 +52,8 @@ def complete_if_confirmed(
     Raises:
         NotShown: The user has not confirmed, or the consequences have changed since the confirmation page.
     """
-    confirmed, from_page = confirmed_mark(), FROM_PAGE in request.form
+    confirmed = confirmed_mark()
+    from_page = FROM_PAGE in request.form
     must_ask = confirmed is not None or (from_page and is_irreversible(task, outcome))
 
     def attempt(uow: UnitOfWork, *, keeps: bool) -> Completion:

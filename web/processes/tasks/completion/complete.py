@@ -90,7 +90,8 @@ def _submit(task_id: str) -> str | tuple[str, int] | AnyResponse:
             is_mine = task.completed_by == current_user.person_id
             has_arrived = form is not None and is_mine and went_with_it(read, task, form, form.keep_declared(answers))
             return "", 204 if has_arrived else 409
-        bound, questions = None, Questions()
+        bound = None
+        questions = Questions()
         if form:
             bound, questions = read_answers(form, composition().panels.variables(read, task), answers)
         merge = _meanwhile(read, task, form, answers) if form else None
@@ -199,7 +200,8 @@ def _take_over(task: Task, form: TaskForm) -> AnyResponse:
 
 def _look_first(task_id: str, answers: store.Typed, merge: Met | None) -> tuple[str, int]:
     """Show the merged draft, or the conflicts to resolve, so that the user submits nothing unseen."""
-    version, conflict = store.sent_version(request.form), merge if merge and merge.lines else None
+    version = store.sent_version(request.form)
+    conflict = merge if merge and merge.lines else None
     if conflict is None:
         answers = merge.typed if merge else answers
         version = _keep(task_id, answers, merge.version if merge else version)
@@ -209,7 +211,8 @@ def _look_first(task_id: str, answers: store.Typed, merge: Met | None) -> tuple[
         form = read_form(read, task)
         bound = form.open(composition().panels.variables(read, task), answers) if form else None
         page = build_page(read, current_user, task, back=back_sent(), bound=bound)
-        page.draft_version, page.looked_at = version, request.form.get("shown", "")
+        page.draft_version = version
+        page.looked_at = request.form.get("shown", "")
         if conflict is not None:
             page.sent_base = request.form.get("draft_base", "")
             page.in_the_way = [_("The same fields were changed elsewhere. Choose which answers to keep, then send.")]
@@ -224,10 +227,8 @@ def _refused(
     """Show the form with the error that was raised and all other errors that can be predicted."""
     with reading() as read:
         predicted = foreseen(read, visible_task(read, current_user, task_id), bound, request.form.get("shown", ""))
-    errors = [
-        *([raised] if raised is not None else []),
-        *(error for error in predicted if type(error) is not type(raised)),
-    ]
+    errors: list[DomainError | EngineError] = [] if raised is None else [raised]
+    errors += [error for error in predicted if type(error) is not type(raised)]
     messages = [message for error in errors for message in mark_refusal(error, bound)]
     reports_change = any(isinstance(error, ShownChanged | NewerDraftUntold) for error in errors)
     return _not_finished(task_id, bound, version, in_the_way=messages, tells_change=reports_change)

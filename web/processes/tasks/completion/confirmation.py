@@ -74,7 +74,8 @@ def confirmation(
         or _next_tasks(read, task, ended_at, opened)
     )
     steps = ", ".join(filter(None, [*_back_in_units(read, task, decided), steps]))
-    if outcome := _recorded_outcome(read, task) if outcome is None else translated(outcome):
+    outcome = _recorded_outcome(read, task) if outcome is None else translated(outcome)
+    if outcome:
         message = _(
             "“%(name)s”: the outcome “%(outcome)s” is recorded. Reference %(id)s.",
             name=name,
@@ -139,9 +140,9 @@ def _next_tasks(read: Reading, task: Task, ended_at: dt.datetime, opened: Sequen
     if len(following) == LOOKED_AT:
         return with_the_rest(read, descriptions, TaskFilter(instance_id=task.instance_id))
     remaining = len(following) - NAMED
-    return ", ".join(
-        [*descriptions, ngettext("and %(num)d more", "and %(num)d more", remaining)] if remaining > 0 else descriptions
-    )
+    if remaining > 0:
+        descriptions.append(ngettext("and %(num)d more", "and %(num)d more", remaining))
+    return ", ".join(descriptions)
 
 
 def _back_in_units(read: Reading, task: Task, decided: Sequence[Shown]) -> list[str]:
@@ -162,9 +163,9 @@ def _back_in_units(read: Reading, task: Task, decided: Sequence[Shown]) -> list[
         f"{translated(step.name)} ({', '.join(titles[group] for group in step.groups)})" for step in corrections[:NAMED]
     ]
     remaining = len(corrections) - NAMED
-    return (
-        [*descriptions, ngettext("and %(num)d more", "and %(num)d more", remaining)] if remaining > 0 else descriptions
-    )
+    if remaining > 0:
+        descriptions.append(ngettext("and %(num)d more", "and %(num)d more", remaining))
+    return descriptions
 
 
 def _next_body(read: Reading, task: Task) -> str:
@@ -187,10 +188,13 @@ def about_to_begin(read: Reading, task: Task) -> str:
     if not entries or entries[0].kind != _ENTERED:
         return ""  # The instance has not advanced, because it waits for other tasks.
     instance = read.instances.get(task.instance_id)
-    process, element_id, is_leaving = read.deployments.process(instance.definition_id), entries[0].element_id, False
+    process = read.deployments.process(instance.definition_id)
+    element_id = entries[0].element_id
+    is_leaving = False
     if instance.state is InstanceState.COMPLETED and instance.parent_id is not None:
         process = read.deployments.process(read.instances.get(instance.parent_id).definition_id)
-        element_id, is_leaving = instance.parent_element_id, True
+        element_id = instance.parent_element_id
+        is_leaving = True
     element = process.elements.get(element_id or "")
     # Follow the flow past automatic steps. The number of elements bounds the search.
     for _step in process.elements:
@@ -198,5 +202,6 @@ def about_to_begin(read: Reading, task: Task) -> str:
             break
         if len(element.outgoing) != 1 or element.multi_instance or element.standard_loop:
             return ""
-        element, is_leaving = process.elements[process.flows[element.outgoing[0]].target], False
+        element = process.elements[process.flows[element.outgoing[0]].target]
+        is_leaving = False
     return " ".join((translated(element.name)).split()) if element is not None and element.kind in _NAMED else ""

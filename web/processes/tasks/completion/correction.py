@@ -130,7 +130,8 @@ def _find(read: Reading, task: Task) -> Correction | None:
     )
     if selected is None:
         return None
-    decision, view = selected.standing, decision_views(selected.versions)[-1]
+    decision = selected.standing
+    view = decision_views(selected.versions)[-1]
     offered, task_fields = _offered(read, task, decision)
     outcome_labels = {code: label for code, label in offered.items() if goes_the_same_way(decision.outcome, code)}
     with force_locale("th"):  # The label is stored, so it must be in Thai.

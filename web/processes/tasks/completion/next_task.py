@@ -24,7 +24,8 @@ class OpenWork:
     """The tasks that are open after a completion, read in one database round trip."""
 
     def __init__(self, read: Reading, done: Task) -> None:
-        self._read, self._done = read, done
+        self._read = read
+        self._done = done
         self._mine = task_filter(present_user())
         read.inbox.prefetch_mine(self._mine, limit=1)
         # Called processes share the business key of their plan.

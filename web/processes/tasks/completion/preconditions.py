@@ -29,7 +29,8 @@ def foreseen(read: Reading, task: Task, form: BoundForm | None, mark: str) -> li
         return []
     if any(error.searched or error.filled for error in form.errors):
         return []  # The user searched or pasted rows, and did not mean to submit.
-    shown_editions, edition_to_submit = shown_by(read.session, task), chosen_edition(form)
+    shown_editions = shown_by(read.session, task)
+    edition_to_submit = chosen_edition(form)
     if not shown_editions and edition_to_submit is None:
         return []
     unseen_changes = list(_unseen(read, task, shown_editions, edition_to_submit, mark)) if mark else []

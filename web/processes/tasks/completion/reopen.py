@@ -118,7 +118,9 @@ def _instead() -> str:
 def _followed(read: Reading, task: Task, followed: TaskFollowed) -> str:
     """Explain what has happened since a task was completed that prevents reopening it."""
     facts = followed.facts
-    kind, actor_id, acted_at = str(facts.get("kind") or ""), str(facts.get("by") or ""), facts.get("at")
+    kind = str(facts.get("kind") or "")
+    actor_id = str(facts.get("by") or "")
+    acted_at = facts.get("at")
     if not kind or not isinstance(acted_at, dt.datetime):
         return str(
             _(

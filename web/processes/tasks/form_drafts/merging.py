@@ -29,27 +29,25 @@ def base_of_form(form: BoundForm | None) -> str:
     controls = (control for control in (form.walk() if form else ()) if not (control.row or control.field.shown))
     inputs: dict[str, Sequence[str]] = {}
     for control in controls:
-        inputs |= (
-            control.widget.inputs
-            if control.widget
-            else {name: control.shown.get(name, ()) for name in control.field.names()}
-        )
+        if control.widget:
+            inputs |= control.widget.inputs
+        else:
+            inputs |= {name: control.shown.get(name, ()) for name in control.field.names()}
     return base_of(inputs)
 
 
 def merged(base: str, my_answers: Typed, their_answers: Typed, *, mine_wins: bool) -> Inputs:
     """Take each field from the side that changed it. `mine_wins` decides if both did."""
     base_hashes = {token[:_DIGITS]: token[_DIGITS:] for token in base.split()}
-    my_fields, their_fields = _fields(my_answers), _fields(their_answers)
+    my_fields = _fields(my_answers)
+    their_fields = _fields(their_answers)
     result: Inputs = {}
     for name in {**my_fields, **their_fields}:
         base_hash = base_hashes.get(_hash(name), _hash({}))
-        my_inputs, their_inputs = my_fields.get(name, {}), their_fields.get(name, {})
-        result |= (
-            my_inputs
-            if _hash(their_inputs) == base_hash or (mine_wins and _hash(my_inputs) != base_hash)
-            else their_inputs
-        )
+        my_inputs = my_fields.get(name, {})
+        their_inputs = their_fields.get(name, {})
+        keeps_mine = _hash(their_inputs) == base_hash or (mine_wins and _hash(my_inputs) != base_hash)
+        result |= my_inputs if keeps_mine else their_inputs
         if _hash(my_inputs) != base_hash and _hash(their_inputs) != base_hash and _is_rows(name):
             # Both sides added or removed rows. The rows that have answers are restored below.
             result[name] = []

@@ -63,16 +63,19 @@ def brought_along(form: BoundForm, earlier: Earlier) -> dict[str, list[str]]:
         old_prefixes[fingerprint].append(prefix)
     inputs: dict[str, list[str]] = {}
     for row in _given(form):
-        if not row.field.table or not old_prefixes[fingerprint := _mark(row)]:
+        if not row.field.table:
+            continue
+        fingerprint = _mark(row)
+        if not old_prefixes[fingerprint]:
             continue
         old_prefix = old_prefixes[fingerprint].pop(0)
         names = (name for cell in row.children if cell.field.has_value for name in cell.field.names())
-        answers = {
-            name: texts
-            for name in names
-            if (texts := earlier.draft.typed.get(name.replace(_place(row), old_prefix, 1)))
-        }
-        earlier.brought += bool(answers)
+        answers: dict[str, list[str]] = {}
+        for name in names:
+            if texts := earlier.draft.typed.get(name.replace(_place(row), old_prefix, 1)):
+                answers[name] = texts
+        if answers:
+            earlier.brought += 1
         inputs |= answers
     return inputs
 
@@ -80,7 +83,8 @@ def brought_along(form: BoundForm, earlier: Earlier) -> dict[str, list[str]]:
 def left_behind(form: BoundForm, earlier: Earlier) -> tuple[str, ...]:
     """Return the names of the answered table rows that have since been changed or removed."""
     rows = [row for row in _given(form) if row.field.table]
-    table_prefixes, fingerprints = tuple(f"{row.field.name}:" for row in rows), Counter(map(_mark, rows))
+    table_prefixes = tuple(f"{row.field.name}:" for row in rows)
+    fingerprints = Counter(map(_mark, rows))
     names = []
     for prefix, (name, fingerprint) in _in_order(earlier):
         fingerprints[fingerprint] -= 1

@@ -95,13 +95,17 @@ def save_draft(
         if added is not None:
             return _draft(row)
     if _inputs(row.typed) == _inputs(content):
-        row.person_id, row.typed = person_id, content
+        row.person_id = person_id
+        row.typed = content
         return _draft(row)
     if row.version != version:
         if not force:
             raise StaleDraft(_draft(row))
         row.previous = row.typed
-    row.person_id, row.version, row.typed, row.updated_at = person_id, row.version + 1, content, now
+    row.person_id = person_id
+    row.version += 1
+    row.typed = content
+    row.updated_at = now
     session.flush()
     return _draft(row)
 

@@ -58,9 +58,8 @@ _PASSED = {Urgency.OVERDUE: CameLate(wanted=False, begun=BEGUN), Urgency.CAME_LA
 """The groups whose due dates have passed. Their tasks are interleaved in the order of a list."""
 _AHEAD = {Urgency.TODAY: 1, Urgency.THIS_WEEK: 2, Urgency.LATER: 3}
 """The other groups, each with the index of its interval between the `due_bounds`."""
-_BEFORE_A_NUMBER = re.compile(
-    r"(?:(?:งาน)?เลขที่|\bnumber)\s*(?=\d)", re.IGNORECASE
-)  # as rows write it, and people copy it
+# Rows show this label before a task's number, and users copy it into the search.
+_BEFORE_A_NUMBER = re.compile(r"(?:(?:งาน)?เลขที่|\bnumber)\s*(?=\d)", re.IGNORECASE)
 TABS = {TaskList.TO_DO: _l("To do"), TaskList.WAITING: _l("With others"), TaskList.DONE: _l("Done")}
 """The lists that have a tab. `MINE` and `TAKEABLE` are filters of the first, which a URL can ask for."""
 NAMED = {TaskList.TO_DO: COUNT_LIMIT, TaskList.WAITING: PART_LIMIT}
@@ -129,7 +128,8 @@ class Wish:
     @classmethod
     def from_query(cls, query: Mapping[str, str]) -> Wish:
         """Parse the query parameters, ignoring invalid values."""
-        tab, due = query.get("tab", ""), query.get("due", "")
+        tab = query.get("tab", "")
+        due = query.get("due", "")
         return cls(
             tab=TaskList(tab) if tab in set(TaskList) else TaskList.TO_DO,
             text=query.get("q", "").strip()[:100],
@@ -219,32 +219,36 @@ def read_inbox(
     decided = told_decided(read, page.items) if criteria.tab is TaskList.DONE else {}
     arrival_times = when_they_came(read.session, page.items)
     case_numbers = matter_numbers(read, page.items)
-    rows = [
-        Row(
-            task,
-            subjects.get(task.business_key or ""),
-            count_days(late_from(task.due_at, arrival_times[task.id]), unit_of(task.candidate_groups)),
-            arrival_times[task.id],
-            *assignees.get(task.id, Holder()),
-            decided.get(task.id, ""),
-            case_numbers.get(task.id, ""),
+    rows: list[Row] = []
+    for task in page.items:
+        assignee = assignees.get(task.id, Holder())
+        arrived_at = arrival_times[task.id]
+        rows.append(
+            Row(
+                task=task,
+                subject=subjects.get(task.business_key or ""),
+                working_days=count_days(late_from(task.due_at, arrived_at), unit_of(task.candidate_groups)),
+                came=arrived_at,
+                holder=assignee.words,
+                is_hidden=assignee.is_hidden,
+                decided=decided.get(task.id, ""),
+                matter=case_numbers.get(task.id, ""),
+            )
         )
-        for task in page.items
-    ]
     if criteria.tab is TaskList.DONE:
         groups = [Group(None, len(rows), rows)] if rows else []
     else:
         groups = _counted(read, criteria, list_filter, _grouped(rows, read.now), goes_on=bool(page.next))
     filtered = bool(searched or criteria.process or criteria.due)
     return Inbox(
-        criteria,
-        {tab: at_most(count, limits[tab]) for tab, count in counts.items()},
-        groups,
-        CursorPage("after", page.next),
-        filtered,
-        bool(searched),
-        mended(search.text) if search.text != search_text else "",
-        search.stages,
+        wish=criteria,
+        counts={tab: at_most(count, limits[tab]) for tab, count in counts.items()},
+        groups=groups,
+        pagination=CursorPage("after", page.next),
+        filtered=filtered,
+        searched=bool(searched),
+        instead=mended(search.text) if search.text != search_text else "",
+        stages=search.stages,
     )
 
 
@@ -253,14 +257,18 @@ def _sought(
 ) -> tuple[Meant, dict[TaskList, int]]:
     """Return the first interpretation that has matches, else the literal one, with each list's count."""
 
-    def counted(meant: Meant) -> tuple[Meant, dict[TaskList, int]]:
-        return meant, read.inbox.counts(limits, replace(user_filter, text=meant.text, named=meant.named))
+    def count_matches(search: Meant) -> dict[TaskList, int]:
+        return read.inbox.counts(limits, replace(user_filter, text=search.text, named=search.named))
 
-    typed = counted(as_typed(read.session, search_text))
-    if not search_text or any(typed[1].values()):
-        return typed
-    others = map(counted, otherwise(read.session, typed[0]))
-    return next((other for other in others if any(other[1].values())), typed)
+    literal = as_typed(read.session, search_text)
+    literal_counts = count_matches(literal)
+    if not search_text or any(literal_counts.values()):
+        return literal, literal_counts
+    for alternative in otherwise(read.session, literal):
+        counts = count_matches(alternative)
+        if any(counts.values()):
+            return alternative, counts
+    return literal, literal_counts
 
 
 def _counted(
@@ -268,9 +276,9 @@ def _counted(
 ) -> list[Group]:
     """Count the first and last groups of a page in the whole list, because they may extend beyond it."""
     bounds = due_bounds(read.now)
-    split_groups = {
-        group.urgency for group in (*(groups[:1] if criteria.after else ()), *(groups[-1:] if goes_on else ()))
-    }
+    first_group = groups[:1] if criteria.after else []
+    last_group = groups[-1:] if goes_on else []
+    split_groups = {group.urgency for group in first_group + last_group}
     totals: dict[Urgency | None, int] = {}
     if upcoming := [name for name in _AHEAD if name in split_groups]:
         page_filter = _within(list_filter, criteria.due, bounds)

@@ -41,35 +41,37 @@ class ShownRow(NamedTuple):
 
 def row_writer(user: SignedIn, task_list: TaskList, open_id: str, now: dt.datetime) -> Callable[[Row], str]:
     """Return a function that renders the rows of a list. The URLs are built once for all rows."""
-    task_url_template, due_url_template = url_for("tasks.show", task_id=_ANY), url_for("tasks.due_sum", task_id=_ANY)
+    task_url_template = url_for("tasks.show", task_id=_ANY)
+    due_url_template = url_for("tasks.due_sum", task_id=_ANY)
     language_code = language()
 
     def render_row(row: Row) -> str:
-        task, subject = row.task, row.subject
+        task = row.task
+        subject = row.subject
         subject_text = " · ".join(filter(None, (subject.title, subject.unit))) if subject else task.business_key or ""
         subject_text = f"{subject_text} · {_('case %(id)s', id=row.matter)}" if row.matter else subject_text
         task_url = task_url_template.replace(_ANY, task.id, 1)
         if task_list is TaskList.DONE:
             content = ShownRow(
-                task.id,
-                task_url,
-                translated(task.name),
-                subject_text,
-                task.id == open_id,
-                ago(task.ended_at, now),
+                task_id=task.id,
+                address=task_url,
+                name=translated(task.name),
+                about=subject_text,
+                is_open=task.id == open_id,
+                when=ago(task.ended_at, now),
                 decided=row.decided,
             )
             return _written(language_code, content)
         content = ShownRow(
-            task.id,
-            task_url,
-            translated(task.name),
-            subject_text,
-            task.id == open_id,
-            waited(row.came, now),
-            due_chip(task.due_at, now, row.working_days, row.came),
-            due_url_template.replace(_ANY, task.id, 1) if task.due_at else "",
-            row.holder,
+            task_id=task.id,
+            address=task_url,
+            name=translated(task.name),
+            about=subject_text,
+            is_open=task.id == open_id,
+            when=waited(row.came, now),
+            due=due_chip(task.due_at, now, row.working_days, row.came),
+            why=due_url_template.replace(_ANY, task.id, 1) if task.due_at else "",
+            holder=row.holder,
             is_claimed=task_list is not TaskList.WAITING and bool(task.assignee),
         )
         position = None if task_list is TaskList.WAITING else offered_position(user, task)

@@ -28,23 +28,15 @@ class Answers:
 
 def answers_of(form: BoundForm) -> Answers | None:
     """Describe the answers in a completed form, or return None if it has none."""
-    tables = [
-        AnsweredTable(
-            control.field.label,
-            [child.label for child in control.field.children],
-            rows,
-        )
-        for control in form.controls
-        if control.field.table
-        and (
-            rows := [
-                cells
-                for row in control.children
-                if any(cells := [said_in(cell, recorded=True) for cell in row.children])
-            ]
-        )
-    ]
-    lines = told(
-        replace(form, controls=tuple(control for control in form.controls if not control.field.table)), recorded=True
-    )
+    tables: list[AnsweredTable] = []
+    for control in form.controls:
+        if not control.field.table:
+            continue
+        rows = [[said_in(cell, recorded=True) for cell in row.children] for row in control.children]
+        answered_rows = [cells for cells in rows if any(cells)]
+        if answered_rows:
+            headings = [child.label for child in control.field.children]
+            tables.append(AnsweredTable(control.field.label, headings, answered_rows))
+    plain_controls = tuple(control for control in form.controls if not control.field.table)
+    lines = told(replace(form, controls=plain_controls), recorded=True)
     return Answers(lines, tables) if lines or tables else None

@@ -85,7 +85,8 @@ def read_history(read: Reading, current_task: Task, names: Mapping[str, str], *,
 
     For a screening task, only the entries about its plan are included.
     """
-    instance_id, is_review = current_task.instance_id, current_task.process_id == REVIEW
+    instance_id = current_task.instance_id
+    is_review = current_task.process_id == REVIEW
     plan_entries = _about_plan(read, current_task) if is_review and current_task.element_id == _SCREENING else []
     entries = plan_entries or read.history.latest(instance_id, limit=ENTRIES + 1, kinds=tuple(labels.HISTORY_KINDS))
     shown_entries = _without_means_of_uniting(entries[:ENTRIES])
@@ -97,9 +98,8 @@ def read_history(read: Reading, current_task: Task, names: Mapping[str, str], *,
     mentioned_tasks = read.tasks.named(task_ids).values()
     hidden = {task.id for task in mentioned_tasks if is_partner and is_anothers_opinion(task)}
     offered = {task.id: task.candidate_groups for task in mentioned_tasks if task.id not in hidden}
-    review_task_names = {
-        task.id: translated(task.name) for task in mentioned_tasks if task.process_id == REVIEW
-    }  # one run is about many plans
+    # One review instance covers many plans, so the task's name is shown instead of the step's.
+    review_task_names = {task.id: translated(task.name) for task in mentioned_tasks if task.process_id == REVIEW}
     entry_groups = [
         list(group) for _same, group in groupby(shown_entries, key=lambda entry: _alike(entry, review_task_names))
     ]
@@ -108,7 +108,8 @@ def read_history(read: Reading, current_task: Task, names: Mapping[str, str], *,
         capacity: directory().capacity_title(read.session, capacity)
         for capacity in {entry.capacity for entry in shown_entries}
     }
-    lines, skipped = [], skipped_lines(read, shown_entries)
+    lines = []
+    skipped = skipped_lines(read, shown_entries)
     paper_ids = paper_ids_of(
         read.session, {text(entry.details, "task") for entry in shown_entries if entry.kind == _COMPLETED}
     )
@@ -193,7 +194,8 @@ def _screened(read: Reading, entries: Sequence[HistoryEntry]) -> dict[str, str]:
     plans = {}
     for previous, entry in pairwise(entries):
         if entry.kind == _CREATED and entry.element_id == _SCREENING:
-            task_id, arrived_key = text(entry.details, "task"), _key_of(previous) if previous.at == entry.at else ""
+            task_id = text(entry.details, "task")
+            arrived_key = _key_of(previous) if previous.at == entry.at else ""
             plans[task_id] = arrived_key or next(iter(editions_before(read.session, read.tasks.get(task_id))), "")
     return plans
 
@@ -217,26 +219,31 @@ def _later_versions(read: Reading, instance_id: str, since: dt.datetime) -> list
     corrections = national.where(Decision.corrects.is_not(None), Decision.at >= since).order_by(Decision.id.desc())
     decisions = read.session.scalars(corrections.limit(ENTRIES)).all()
     people = directory().names_then(read.session, sorted({decision.actor for decision in decisions}))
-    return [
-        HistoryLine(
-            at=decision.at,
-            text=f"{labels.label(labels.BODIES, decision.body)} · {labels.word_of(decision.body, decision.outcome, decision.word)}",
-            who=" · ".join(
-                [people.at(decision.actor, decision.at), directory().capacity_title(read.session, decision.capacity)]
-            ),
-            outcome="" if decision.outcome == Outcome.RECALLED else str(_("corrected record")),
-            comment=decision.correction,
-            offices=(),
-            alike="",
+    lines: list[HistoryLine] = []
+    for decision in decisions:
+        body = labels.label(labels.BODIES, decision.body)
+        outcome = labels.word_of(decision.body, decision.outcome, decision.word)
+        actor = people.at(decision.actor, decision.at)
+        capacity = directory().capacity_title(read.session, decision.capacity)
+        lines.append(
+            HistoryLine(
+                at=decision.at,
+                text=f"{body} · {outcome}",
+                who=f"{actor} · {capacity}",
+                outcome="" if decision.outcome == Outcome.RECALLED else str(_("corrected record")),
+                comment=decision.correction,
+                offices=(),
+                alike="",
+            )
         )
-        for decision in decisions
-    ]
+    return lines
 
 
 def _message(read: Reading, entry: HistoryEntry) -> tuple[str, str]:
     """Return the summary and comment of a received review result or province's input, else empty strings."""
     values = mapping(entry.details.get("variables")) if entry.kind == _MESSAGE else {}
-    review, cluster_input = mapping(values.get("review")), mapping(values.get("cluster_input"))
+    review = mapping(values.get("review"))
+    cluster_input = mapping(values.get("cluster_input"))
     if body := text(review, "body"):
         skipped = skipped_outcome(read, entry)
         parts = [labels.label(labels.BODIES, body), skipped or labels.word_of(body, text(review, "outcome"), "")]

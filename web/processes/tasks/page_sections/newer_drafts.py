@@ -131,11 +131,9 @@ def with_new_editions(mark: str, offered: Sequence[Shown]) -> str:
     """
     known_numbers = {shown.edition for shown in read_shown(mark)}
     new_editions = [shown for shown in offered if shown.edition not in known_numbers]
-    return (
-        " ".join([mark, write_shown(new_editions), *(_untold(shown.edition) for shown in new_editions)])
-        if new_editions
-        else mark
-    )
+    if not new_editions:
+        return mark
+    return " ".join([mark, write_shown(new_editions), *(_untold(shown.edition) for shown in new_editions)])
 
 
 def _untold(number: int) -> str:

@@ -72,11 +72,9 @@ def _who_can(read: Reading, signers: list[str], positions: Collection[str]) -> s
     message = _("Nobody else can sign now. Ask a superior or an administrator to let somebody else act by an order.")
     superiors = dict.fromkeys(superior for position in positions for superior in appointing(position))
     titles = directory().group_titles(read.session, set(superiors))
-    return (
-        f"{message} " + _("Superiors: %(names)s", names=", ".join(titles[superior] for superior in superiors))
-        if superiors
-        else str(message)
-    )
+    if not superiors:
+        return str(message)
+    return f"{message} " + _("Superiors: %(names)s", names=", ".join(titles[superior] for superior in superiors))
 
 
 def _names(read: Reading, people: list[str]) -> str:

@@ -14,7 +14,8 @@ from workflows.processes.deploy_rules.lost_results import answers_in
 
 _LOOKED_AT: Final = 200
 _COMMENT: Final = "comment"
-_OPENED, _DONE = "task_created", "task_completed"
+_OPENED = "task_created"
+_DONE = "task_completed"
 
 
 def without_answers_beside(read: Reading, task: Task, known: Mapping[str, object]) -> Mapping[str, object]:

@@ -58,11 +58,13 @@ def recorded_of(read: Reading, user: SignedIn, task: Task) -> RecordedInTask | N
 
 def told_decided(read: Reading, tasks: Sequence[Task]) -> dict[str, str]:
     """Summarise each task's decisions in one line: the meeting, and the number of plans per outcome."""
-    return {task: _told(found) for task, found in decided_in_tasks(read.session, [one.id for one in tasks]).items()}
+    decisions_by_task = decided_in_tasks(read.session, [task.id for task in tasks])
+    return {task_id: _told(decisions) for task_id, decisions in decisions_by_task.items()}
 
 
 def _told(decisions: Sequence[DecisionView]) -> str:
-    last, outcome_counts = decisions[-1], Counter(map(labels.decision_word, decisions))
+    last = decisions[-1]
+    outcome_counts = Counter(map(labels.decision_word, decisions))
     meeting = [last.meeting_no and _("meeting %(number)s", number=last.meeting_no), short_date(last.meeting_date)]
     outcomes = [f"{label} {count}" if len(decisions) > 1 else label for label, count in outcome_counts.most_common()]
     return " · ".join([*(filter(None, meeting) if last.meeting_date else ()), *outcomes])

@@ -60,7 +60,8 @@ def lacking_of(read: Reading, task: Task, form: BoundForm | None) -> Lacking | N
     """Return what the chosen edition lacks, and mark the reason field as required if necessary."""
     if form is None:
         return None
-    choice, reason = edition_choice(form), _reason_control(form)
+    choice = edition_choice(form)
+    reason = _reason_control(form)
     chosen = choice.value() if choice else str(task.variables.get("edition"))
     if (task.process_id, task.element_id) == RESOLVING:
         chosen = str(editions_before(read.session, task).get(task.business_key or ""))
@@ -78,7 +79,15 @@ def lacking_of(read: Reading, task: Task, form: BoundForm | None) -> Lacking | N
     )
     amends = step == AMENDING and substance is None
     return Lacking(
-        concerns, choice.field.name, choice.first_input_id, reason, seals, number, unamended, substance, amends
+        concerns=concerns,
+        field=choice.field.name,
+        html_id=choice.first_input_id,
+        reason=reason,
+        seals=seals,
+        edition=number,
+        unamended=unamended,
+        substance=substance,
+        amends=amends,
     )
 
 
@@ -167,7 +176,8 @@ def _lacks(read: Reading, task: Task, chosen: str, form: BoundForm) -> tuple[lis
     # A new edition starts as a copy of the last.
     is_unchosen = edition is None and edition_choice(form) is not None
     missing = missing_at(read.session, step, document, last_edition(read.session, document) if is_unchosen else edition)
-    concerns, reason_error = [], None
+    concerns = []
+    reason_error = None
     accepts_carried_reason = step.element_id == SIGNING and Demand.REQUIRED not in missing.values()
     if accepts_carried_reason and edition and carried_reason(read.session, document, edition):
         missing = {}  # The edition's own concerns quote the reason.
@@ -184,7 +194,8 @@ def _lacks(read: Reading, task: Task, chosen: str, form: BoundForm) -> tuple[lis
         if needed_later := [
             role for role in missing_ahead(read.session, step, document, edition) if role not in missing
         ]:
-            message = f"{_ahead(step, needed_later, document.level)} {minutes_advice(needed_later, document.plan_key, edition.number)}"
+            files_note = _ahead(step, needed_later, document.level)
+            message = f"{files_note} {minutes_advice(needed_later, document.plan_key, edition.number)}"
             concerns.append(Concern(Severity.WARNING, message, code="missing-later"))
     return [
         concern for concern in concerns if concern.text

@@ -156,7 +156,11 @@ def _around(read: Reading, task: Task) -> tuple[HistoryEntry | None, HistoryEntr
     withdrawal = before = after = last = None
     for entry in read_lines(read, task.instance_id, _KINDS):
         if entry.kind != _WITHDRAWN:
-            last, after = last if entry.kind == _REOPENED else entry, after or entry
+            if entry.kind != _REOPENED:
+                last = entry
+            after = after or entry
         elif entry.details.get("task") == task.id:
-            withdrawal, before, after = entry, last, None
+            withdrawal = entry
+            before = last
+            after = None
     return withdrawal, before, after
