@@ -1,4 +1,7 @@
-"""A draft that a newer version has overtaken is put together with it, so that approving it undoes nothing unseen."""
+"""Merges a newer deployed version into a draft, so that approving the draft reverts nothing unnoticed.
+
+A draft is "overtaken" when another version of its process is deployed after the draft was created.
+"""
 
 from __future__ import annotations
 
@@ -27,13 +30,15 @@ _OPEN: Final = (DraftState.EDITING, DraftState.PROPOSED, DraftState.APPROVED)
 
 @dataclass(frozen=True, slots=True)
 class _Together:
+    """The merged files, with the diagram parts and the whole files that had conflicts."""
+
     files: Files
     parts: tuple[str, ...]
     whole_files: tuple[str, ...]
 
 
 class CatchingUp:
-    """Finds the version that has overtaken a draft, and brings the draft up to it."""
+    """Finds the version that has overtaken a draft, and merges it into the draft."""
 
     def __init__(self, tx: Transaction, deployments: Deployments, drafts: Drafts) -> None:
         self._tx = tx
@@ -42,7 +47,7 @@ class CatchingUp:
         self._rows = DraftRows(tx)
 
     def overtaken(self, draft_id: int) -> Overtaken | None:
-        """Return what has overtaken a draft that is not in force yet; going back to a version is never overtaken."""
+        """Return the newer version and a merge preview for an open draft. A rollback is never overtaken."""
         draft = self._drafts.get(draft_id)
         if draft.state not in _OPEN:
             return None
@@ -53,16 +58,16 @@ class CatchingUp:
         newer = self._deployments.latest(base.key)
         if ancestor is None and newer.bundle_hash == base.bundle_hash:
             return None
-        own = self._rows.files(draft_id)
-        is_sent = draft.state is not DraftState.EDITING and draft.base_id is not None
-        if is_sent and self._rows.editors(draft_id) and own == self._deployments.files(base.id):
+        draft_files = self._rows.files(draft_id)
+        is_submitted = draft.state is not DraftState.EDITING and draft.base_id is not None
+        if is_submitted and self._rows.editors(draft_id) and draft_files == self._deployments.files(base.id):
             return None
         file = self._diagram_of(draft_id, base.key)
-        if file is None:  # it has become another process
+        if file is None:  # the draft now contains a different process
             return None
         before = self._files_of(base, file) if ancestor is None else ancestor
-        theirs = self._files_of(newer, file)
-        merged, own_first = (_together(before, own, theirs, own_wins=wins) for wins in (False, True))
+        newer_files = self._files_of(newer, file)
+        merged, own_first = (_together(before, draft_files, newer_files, own_wins=wins) for wins in (False, True))
         parts = tuple(dict.fromkeys((*merged.parts, *own_first.parts)))
         return Overtaken(base, newer, parts, merged.whole_files, merged.files, own_first.files, ancestor)
 
@@ -75,29 +80,33 @@ class CatchingUp:
             return None
         draft = self._drafts.create(release, title=title, base_id=definition_id, authors=())
         store_source(self._tx, draft.id, ancestor=ancestor, release=release)
-        found = self.overtaken(draft.id)
-        if found is None or found.clashes:
+        overtaken = self.overtaken(draft.id)
+        if overtaken is None or overtaken.clashes:
             return draft
-        return self.catch_up(draft.id, revision=draft.revision, newer_id=found.newer.id, keep="", note="")
+        return self.catch_up(draft.id, revision=draft.revision, newer_id=overtaken.newer.id, keep="", note="")
 
     def catch_up(self, draft_id: int, *, revision: int, newer_id: int, keep: str, note: str) -> Draft:
-        """Do what `Proposals.catch_up` tells."""
+        """Implement `Proposals.catch_up`."""
         check(self._tx, "draft")
         row = self._rows.claim(draft_id, revision, *_OPEN)
-        found = self.overtaken(draft_id)
-        if found is None or found.newer.id != newer_id:
+        overtaken = self.overtaken(draft_id)
+        if overtaken is None or overtaken.newer.id != newer_id:
             raise DraftChanged(revision=row.revision)
-        own = self._rows.files(draft_id)
-        ways = {"newer": found.merged, "own": found.own_first, "whole": own}
-        if keep not in ways and (keep or found.clashes):
-            raise InvalidArgument(f"Expected one of {', '.join(ways)} to be kept, but got {keep!r}.", field="keep")
-        undoes = keep == "whole" or (keep == "own" and found.clashes)
+        draft_files = self._rows.files(draft_id)
+        files_by_choice = {"newer": overtaken.merged, "own": overtaken.own_first, "whole": draft_files}
+        if keep not in files_by_choice and (keep or overtaken.clashes):
+            raise InvalidArgument(
+                f"Expected one of {', '.join(files_by_choice)} to be kept, but got {keep!r}.", field="keep"
+            )
+        undoes = keep == "whole" or (keep == "own" and overtaken.clashes)
         if undoes and not note.strip():
             raise InvalidArgument("Expected a note that names what is undone, but it is empty.", field="note")
-        files = ways.get(keep, found.merged)
-        changes = {name: files.get(name) for name in {**own, **files} if files.get(name) != own.get(name)}
+        files = files_by_choice.get(keep, overtaken.merged)
+        changes = {
+            name: files.get(name) for name in {**draft_files, **files} if files.get(name) != draft_files.get(name)
+        }
         self._rows.put_files(draft_id, changes, row.revision + 1)
-        stays_proposed = row.state == str(DraftState.PROPOSED) and not undoes and not found.clashes
+        stays_proposed = row.state == str(DraftState.PROPOSED) and not undoes and not overtaken.clashes
         self._rows.change(row, base_id=newer_id, state=row.state if stays_proposed else str(DraftState.EDITING))
         if not stays_proposed and row.state != str(DraftState.EDITING):
             self._rows.tell(draft_id, "withdrawn", row.revision + 1)
@@ -105,66 +114,74 @@ class CatchingUp:
         return view(self._rows.read(draft_id))
 
     def _of_new_process(self, draft: Draft) -> Overtaken | None:
-        """Return that a process has come from elsewhere which a draft was to bring: the two have no past in common."""
+        """Handle a draft of a new process whose ID has since been deployed. The two have no common ancestor."""
         versions = self._deployments.find(process_id=draft.process_id, limit=1) if draft.process_id else []
         file = self._diagram_of(draft.id, draft.process_id) if versions else None
         if file is None:
             return None
-        own, theirs = self._rows.files(draft.id), self._files_of(versions[0], file)
-        merged, own_first = (_together({}, own, theirs, own_wins=wins) for wins in (False, True))
+        draft_files, newer_files = self._rows.files(draft.id), self._files_of(versions[0], file)
+        merged, own_first = (_together({}, draft_files, newer_files, own_wins=wins) for wins in (False, True))
         return Overtaken(versions[0], versions[0], (), merged.whole_files, merged.files, own_first.files)
 
     def _diagram_of(self, draft_id: int, process_id: str | None) -> str | None:
-        return next((one.file for one in self._drafts.bundles(draft_id) if one.process.id == process_id), None)
+        return next((bundle.file for bundle in self._drafts.bundles(draft_id) if bundle.process.id == process_id), None)
 
     def _base_of(self, draft: Draft) -> ProcessDefinition | None:
-        """Return the version on which a draft stands: for files from elsewhere the one in force when they came."""
+        """Return a draft's base version. For imported files, it is the version that was current at the import."""
         if draft.base_id is not None:
             return self._deployments.get(draft.base_id)
         versions = self._deployments.find(process_id=draft.process_id, limit=_LOOKED_THROUGH)
-        return next((one for one in versions if draft.process_id and one.deployed_at <= draft.created_at), None)
+        return next(
+            (version for version in versions if draft.process_id and version.deployed_at <= draft.created_at), None
+        )
 
     def _files_of(self, version: ProcessDefinition, diagram: str) -> Files:
-        """Return a version as a draft of it begins, with its diagram under the name that it has in this draft."""
-        beside = {name: one for name, one in self._deployments.files(version.id).items() if name != version.file}
-        return {**beside, diagram: self._deployments.drawing(version.id)}
+        """Return a version's files as a new draft would get them, with the diagram named as in this draft."""
+        other_files = {
+            name: content for name, content in self._deployments.files(version.id).items() if name != version.file
+        }
+        return {**other_files, diagram: self._deployments.drawing(version.id)}
 
 
 def _are_equivalent(before: Files, after: Files, diagram: str) -> bool:
-    """Tell whether two sets of files differ at most in the layout of their diagram."""
+    """Return whether two sets of files differ at most in the layout of their diagram."""
     if {**before, diagram: b""} != {**after, diagram: b""}:
         return False
-    return all(one.only_moved for one in touched_parts(before[diagram], after[diagram], diagram))
+    return all(part.only_moved for part in touched_parts(before[diagram], after[diagram], diagram))
 
 
-def _together(before: Files, own: Files, theirs: Files, *, own_wins: bool) -> _Together:
+def _together(before: Files, draft_files: Files, newer_files: Files, *, own_wins: bool) -> _Together:
     """Merge diagrams by step and forms by field. Any other file that both have changed is taken from one side."""
     files: dict[str, bytes] = {}
-    parts: list[str] = []
-    whole: list[str] = []
-    for name in sorted({*own, *theirs}):
-        was, mine, other = before.get(name), own.get(name), theirs.get(name)
-        kept = other if mine == was else mine
-        if len({was, mine, other}) == 3:  # noqa: PLR2004
+    conflicting_parts: list[str] = []
+    conflicting_files: list[str] = []
+    for name in sorted({*draft_files, *newer_files}):
+        base_content, draft_content, newer_content = before.get(name), draft_files.get(name), newer_files.get(name)
+        content = newer_content if draft_content == base_content else draft_content
+        if len({base_content, draft_content, newer_content}) == 3:  # noqa: PLR2004
             merged = None
-            if was and mine and other and name in diagrams_of(own):
+            if base_content and draft_content and newer_content and name in diagrams_of(draft_files):
                 with suppress(DeploymentRejected):
-                    merged = merge_diagrams(was, mine, other, own_wins=own_wins, file=name)
+                    merged = merge_diagrams(base_content, draft_content, newer_content, own_wins=own_wins, file=name)
             form = None
-            if was and mine and other and name.endswith(".form"):
-                form = merge_forms(was, mine, other, own_wins=own_wins)
+            if base_content and draft_content and newer_content and name.endswith(".form"):
+                form = merge_forms(base_content, draft_content, newer_content, own_wins=own_wins)
             if form is not None:
-                kept, has_conflict = form
-                whole += [name] if has_conflict else []
+                content, has_conflict = form
+                conflicting_files += [name] if has_conflict else []
             elif merged is None:
-                whole.append(name)
-                kept = mine if own_wins else other
+                conflicting_files.append(name)
+                content = draft_content if own_wins else newer_content
             else:
-                parts += merged.clashes
-                kept = merged.content
-        if kept is not None:
-            files[name] = kept
-    return _Together(files | _forms_still_used(files, {**own, **theirs}), tuple(parts), tuple(whole))
+                conflicting_parts += merged.clashes
+                content = merged.content
+        if content is not None:
+            files[name] = content
+    return _Together(
+        files | _forms_still_used(files, {**draft_files, **newer_files}),
+        tuple(conflicting_parts),
+        tuple(conflicting_files),
+    )
 
 
 def _forms_still_used(merged: Files, available: Files) -> dict[str, bytes]:
@@ -175,5 +192,5 @@ def _forms_still_used(merged: Files, available: Files) -> dict[str, bytes]:
         for form_id, name in form_ids(available).items()
         if form_id not in present
         and name not in merged
-        and any(f'formId="{form_id}"'.encode() in one for one in diagrams)
+        and any(f'formId="{form_id}"'.encode() in diagram for diagram in diagrams)
     }

@@ -12,10 +12,10 @@ _FIELDS: Final = "components"
 _ABSENT: Final = object()
 
 
-def merge_forms(before: bytes, own: bytes, theirs: bytes, *, own_wins: bool) -> tuple[bytes, bool] | None:
+def merge_forms(before: bytes, ours: bytes, theirs: bytes, *, own_wins: bool) -> tuple[bytes, bool] | None:
     """Return the merged form and whether there was a conflict, or None if the forms cannot be merged by field."""
     try:
-        forms = [orjson.loads(one) for one in (before, own, theirs)]
+        forms = [orjson.loads(content) for content in (before, ours, theirs)]
     except orjson.JSONDecodeError:
         return None
     if not all(isinstance(form, dict) for form in forms):
@@ -32,6 +32,8 @@ def merge_forms(before: bytes, own: bytes, theirs: bytes, *, own_wins: bool) -> 
 
 
 class _Merge:
+    """A three-way merge of form JSON that records whether there was a conflict."""
+
     def __init__(self, *, own_wins: bool) -> None:
         self._own_wins = own_wins
         self.has_conflict = False
@@ -45,25 +47,31 @@ class _Merge:
         if all(isinstance(side, dict) for side in sides) and own.get("type") == theirs.get("type"):
             return self._entries(*sides)
         if name == _FIELDS:
-            was, mine, other = map(_by_key, sides)
-            if was is not None and mine is not None and other is not None:
-                fields = self._entries(was, mine, other)
-                return [fields[key] for key in self._order(list(was), list(mine), list(other)) if key in fields]
+            base_fields, our_fields, their_fields = map(_by_key, sides)
+            if base_fields is not None and our_fields is not None and their_fields is not None:
+                fields = self._entries(base_fields, our_fields, their_fields)
+                return [
+                    fields[key]
+                    for key in self._order(list(base_fields), list(our_fields), list(their_fields))
+                    if key in fields
+                ]
         self.has_conflict = True
         return own if self._own_wins else theirs
 
-    def _entries(self, before: dict[str, Any], own: dict[str, Any], theirs: dict[str, Any]) -> dict[str, Any]:
+    def _entries(self, before: dict[str, Any], ours: dict[str, Any], theirs: dict[str, Any]) -> dict[str, Any]:
         merged = {
-            key: self.value(before.get(key, _ABSENT), own.get(key, _ABSENT), theirs.get(key, _ABSENT), key)
-            for key in theirs | own
+            key: self.value(before.get(key, _ABSENT), ours.get(key, _ABSENT), theirs.get(key, _ABSENT), key)
+            for key in theirs | ours
         }
         return {key: value for key, value in merged.items() if value is not _ABSENT}
 
-    def _order(self, before: list[str], own: list[str], theirs: list[str]) -> list[str]:
+    def _order(self, before: list[str], ours: list[str], theirs: list[str]) -> list[str]:
         """Use the order of the side that moved fields. A field of the other side follows its predecessor."""
-        shared = set(before).intersection(own, theirs)
-        was, mine, other = ([key for key in side if key in shared] for side in (before, own, theirs))
-        order, rest = (theirs, own) if self.value(was, mine, other) == other else (own, theirs)
+        shared = set(before).intersection(ours, theirs)
+        base_order, our_order, their_order = ([key for key in side if key in shared] for side in (before, ours, theirs))
+        order, rest = (
+            (theirs, ours) if self.value(base_order, our_order, their_order) == their_order else (ours, theirs)
+        )
         for index, key in enumerate(rest):
             if key not in order:
                 order.insert(order.index(rest[index - 1]) + 1 if index else 0, key)
@@ -71,10 +79,13 @@ class _Merge:
 
 
 def _by_key(fields: Any) -> dict[str, Any] | None:
+    """Index a list of fields by key. Return None if it is not a list of fields with unique keys."""
     if not isinstance(fields, list) or not all(isinstance(field, dict) for field in fields):
         return None
-    found = {str(one.get("key") or one.get("path") or one.get("id") or one.get("type")): one for one in fields}
-    return found if len(found) == len(fields) else None
+    fields_by_key = {
+        str(field.get("key") or field.get("path") or field.get("id") or field.get("type")): field for field in fields
+    }
+    return fields_by_key if len(fields_by_key) == len(fields) else None
 
 
 def _keys(field: Any) -> Iterator[str]:

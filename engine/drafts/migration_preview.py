@@ -1,4 +1,4 @@
-"""Whether running instances could go over to a process that is only drafted: nothing is written."""
+"""Previews whether running instances could migrate to a draft's process, without writing anything."""
 
 from __future__ import annotations
 
@@ -18,14 +18,14 @@ from engine.services.stuck_versions import StuckVersions
 from engine.views import Instance, ProcessDefinition
 
 _DRAFTED: Final = 0
-"""The id of the drafted version: no deployed one has it."""
+"""The placeholder ID of the draft's version, which no deployed version has."""
 
 
 class DraftMigration:
-    """Tries out whether instances could go over to a drafted process, by the places that propose themselves."""
+    """Tests whether instances could migrate to a draft's process with the automatically proposed mapping."""
 
     def __init__(self, tx: Transaction, bundle: Bundle, together: Sequence[Bundle]) -> None:
-        """Args: `together` are the processes of the draft, which would be deployed with this one."""
+        """Prepare the preview. `together` holds all processes of the draft, which are deployed together."""
         self.process = bundle.process
         drafted = ProcessDefinition(
             id=_DRAFTED,
@@ -44,10 +44,10 @@ class DraftMigration:
         self._plans: dict[int, MigrationPlan] = {}
 
     def try_out(self, instance: Instance) -> MigrationVerdict:
-        """Return whether an instance could go over, if the times that run there are kept; new ones begin anew.
+        """Return whether an instance could migrate, with running timers kept and new timers started afresh.
 
         Raises:
-            InstanceNotFound: There is none any more.
+            InstanceNotFound: The instance no longer exists.
         """
         plan = self._plans.get(instance.definition_id)
         if plan is None:
@@ -57,11 +57,13 @@ class DraftMigration:
 
 
 class _ToDraft(Migrations):
+    """A migration service that treats the draft's processes as if they were deployed."""
+
     def __init__(self, tx: Transaction, process_id: str, together: Sequence[Bundle]) -> None:
         super().__init__(tx)
         self._process_id = process_id
         self._stuck = StuckVersions(tx, together)
-        self._together = {one.process.id: self._drafted(one) for one in together}
+        self._together = {bundle.process.id: self._drafted(bundle) for bundle in together}
         self._analysed[_DRAFTED] = self._together[process_id]
 
     def _drafted(self, bundle: Bundle) -> Version:

@@ -1,4 +1,4 @@
-"""Proposals: a draft is deployed when a second person has looked at it, at once or on the day from which it holds."""
+"""Deploys a draft after a second person approves it, either immediately or at its effective time."""
 
 from __future__ import annotations
 
@@ -94,17 +94,24 @@ class Proposals:
             InvalidArgument: The note is empty.
         """
 
-        def act() -> Draft:
-            named = self._expect_proposable(files, grounds)  # before they are a draft: it refuses in its own words
+        def execute() -> Draft:
+            justification = self._expect_proposable(
+                files, grounds
+            )  # before they are a draft: it refuses in its own words
             draft = self._drafts.create(files)
             return self._hand_over(
-                draft.id, draft.revision, note, effective_at=effective_at, version_tag=version_tag, grounds=named
+                draft.id,
+                draft.revision,
+                note,
+                effective_at=effective_at,
+                version_tag=version_tag,
+                grounds=justification,
             )
 
         hashes = {name: hashlib.sha256(content).hexdigest() for name, content in files.items()}
         arguments = {"files": hashes, "note": note, "effective_at": effective_at, "version_tag": version_tag}
         arguments |= {"grounds": grounds} if grounds else {}
-        return self._commands.once(Draft, "submit", arguments, act, idempotency_key)
+        return self._commands.once(Draft, "submit", arguments, execute, idempotency_key)
 
     def roll_back(self, definition_id: int, *, title: str, note: str, idempotency_key: str | None = None) -> Draft:
         """Propose to redeploy the exact files of an earlier version, and return the new draft.
@@ -115,7 +122,7 @@ class Proposals:
             InvalidArgument: The note is empty.
         """
 
-        def act() -> Draft:
+        def execute() -> Draft:
             check(self._tx, "roll_back")
             definition = self._deployments.get(definition_id)
             if self._deployments.latest(definition.key).bundle_hash == definition.bundle_hash:
@@ -128,7 +135,7 @@ class Proposals:
             return self._hand_over(draft.id, draft.revision, note)
 
         arguments = {"definition": definition_id, "note": note}
-        return self._commands.once(Draft, "roll_back", arguments, act, idempotency_key)
+        return self._commands.once(Draft, "roll_back", arguments, execute, idempotency_key)
 
     def goes_back_to(self, draft_id: int) -> ProcessDefinition | None:
         """Return the earlier version that a rollback proposal restores, or None for any other draft."""
@@ -289,7 +296,7 @@ class Proposals:
         version_tag: str | None = None,
         grounds: str = "",
     ) -> Draft:
-        """Let a draft that the gate would pass wait for another person."""
+        """Mark a validated draft as proposed, so that it waits for another person's approval."""
         if not note.strip():
             raise InvalidArgument("Expected a note that says what changes and why, but it is empty.", field="note")
         check(self._tx, "propose")
@@ -308,30 +315,35 @@ class Proposals:
         return view(self._rows.read(draft_id))
 
     def _deploy(self, row: Row[Any]) -> None:
-        done = self._deployments.deploy(
+        deployment = self._deployments.deploy(
             self._rows.files(row.id), note=row.note, version_tag=row.version_tag, author=row.proposed_by
         )
-        self._rows.change(row, state=str(DraftState.DEPLOYED), deployment_id=done.id)
-        self._rows.tell(row.id, "deployed" if done.created else "unchanged", row.revision)
+        self._rows.change(row, state=str(DraftState.DEPLOYED), deployment_id=deployment.id)
+        self._rows.tell(row.id, "deployed" if deployment.created else "unchanged", row.revision)
 
     def _expect_proposable(self, files: Mapping[str, bytes], grounds: str = "") -> str:
-        """Return the grounds where the files need any."""
-        named = grounds.strip()
-        return named if self._expect_passing(self._deployments.check_proposed(files), lambda _name: bool(named)) else ""
+        """Validate the files, and return the justification if they need one, or else an empty string."""
+        justification = grounds.strip()
+        return (
+            justification
+            if self._expect_passing(self._deployments.check_proposed(files), lambda _name: bool(justification))
+            else ""
+        )
 
     def _expect_confirmed(self, draft_id: int, confirmed: Collection[str]) -> list[str]:
-        """Return the names of what needs grounds in a draft, all of them confirmed."""
+        """Validate a draft, and return the names of its justified problems, which must all be confirmed."""
         return self._expect_passing(self._drafts.problems(draft_id), lambda name: name in confirmed)
 
-    def _expect_passing(self, found: list[Problem], has_grounds: Callable[[str], bool]) -> list[str]:
-        refusing = [problem for problem in found if problem.severity is Severity.ERROR]
-        names = [problem.facts["name"] for problem in refusing if problem.rule in self._tx.ports.need_grounds]
-        if len(names) < len(refusing) or not all(map(has_grounds, names)):
-            raise DeploymentRejected(found)
+    def _expect_passing(self, problems: list[Problem], has_grounds: Callable[[str], bool]) -> list[str]:
+        """Raise `DeploymentRejected` unless every error allows and has a justification. Return their names."""
+        errors = [problem for problem in problems if problem.severity is Severity.ERROR]
+        names = [problem.facts["name"] for problem in errors if problem.rule in self._tx.ports.need_grounds]
+        if len(names) < len(errors) or not all(map(has_grounds, names)):
+            raise DeploymentRejected(problems)
         return list(dict.fromkeys(names))
 
     def _noted(self, draft_id: int, kind: str, *, since: str) -> list[str]:
-        """Return the notes of the lines of a kind in a draft's history, from the latest line of another kind on."""
+        """Return the notes of the history entries of `kind` that follow the latest entry of the kind `since`."""
         latest = takewhile(lambda event: event.kind != since, reversed(self._drafts.events(draft_id)))
         return [event.note for event in latest if event.kind == kind]
 
@@ -339,5 +351,5 @@ class Proposals:
 def earliest_approved(session: Session) -> dt.datetime | None:
     """Return when an approved draft is to be deployed next."""
     statement = select(_D.effective_at).where(_APPROVED).order_by(_D.effective_at).limit(1)
-    found: dt.datetime | None = session.connection().execute(statement).scalar()
-    return found
+    effective_at: dt.datetime | None = session.connection().execute(statement).scalar()
+    return effective_at

@@ -1,4 +1,4 @@
-"""The rows of drafts: read, locked as the actor knows them, changed with a new revision, and told of."""
+"""Reads, locks and updates the database rows of drafts, and records their history."""
 
 from __future__ import annotations
 
@@ -22,16 +22,16 @@ _D: Final = DraftRow.__table__.c
 _E: Final = DraftEventRow.__table__.c
 _F: Final = DraftFileRow.__table__.c
 EDITED: Final = "edited"
-"""The kind of line that makes somebody an author; it is none of the draft's history."""
+"""The kind of event that makes its actor an author. The draft's history does not show it."""
 ADOPTED: Final = "adopted"
-"""The kind of line by which somebody answers for all edits before it."""
+"""The kind of event by which its actor takes responsibility for all earlier edits."""
 
 Changes = Mapping[str, bytes | None]
-"""Files by name; None takes one out."""
+"""File contents by name. None deletes a file."""
 
 
 class DraftRows:
-    """What verbs of drafts and of proposals do with the rows of one draft."""
+    """The database operations that `Drafts` and `Proposals` share."""
 
     def __init__(self, tx: Transaction) -> None:
         self._tx = tx
@@ -45,7 +45,7 @@ class DraftRows:
         """Return the row of a draft.
 
         Raises:
-            DraftNotFound: There is none with this id.
+            DraftNotFound: The draft does not exist.
         """
         row = self._tx.connection.execute(select(DraftRow.__table__).where(_D.id == draft_id)).first()
         if row is None:
@@ -53,12 +53,12 @@ class DraftRows:
         return row
 
     def claim(self, draft_id: int, revision: int, *states: DraftState, files: Collection[str] = ()) -> Row[Any]:
-        """Lock a draft and check that it is as the actor knows it; where `files` are named, that those are.
+        """Lock a draft and check that it is unchanged since `revision`. With `files`, only those are compared.
 
         Raises:
-            DraftNotFound: There is none with this id.
-            DraftNotEditable: It is in none of these states.
-            DraftChanged: Somebody has changed it meanwhile.
+            DraftNotFound: The draft does not exist.
+            DraftNotEditable: The draft is not in one of `states`.
+            DraftChanged: Someone has changed the draft since `revision`.
         """
         statement = select(DraftRow.__table__).where(_D.id == draft_id).with_for_update()
         row = self._tx.connection.execute(statement).first()
@@ -73,10 +73,12 @@ class DraftRows:
         return row
 
     def change(self, row: Row[Any], **values: Any) -> None:
-        """Write values into a draft that was claimed; its revision rises, and whoever changes it is an author."""
+        """Update a locked draft and increment its revision. A new `changed_by` is recorded as an author."""
         if "changed_by" in values:
-            before = [row.changed_by] if row.changed_at > row.created_at else []  # of drafts that keep no lines yet
-            self.edited(row.id, row.revision + 1, [*before, values["changed_by"]])
+            previous_editors = (
+                [row.changed_by] if row.changed_at > row.created_at else []
+            )  # of drafts that keep no lines yet
+            self.edited(row.id, row.revision + 1, [*previous_editors, values["changed_by"]])
         statement = update(DraftRow).where(_D.id == row.id).values(revision=row.revision + 1, **values)
         self._tx.connection.execute(statement)
 
@@ -90,16 +92,18 @@ class DraftRows:
         only_from: DraftState | None = None,
         note: str = "",
     ) -> Draft:
-        """Bring a draft into another state, and tell it."""
+        """Change the state of a draft and record the change in its history."""
         check(self._tx, "draft")
-        before = {found for found, after in DRAFT_TRANSITIONS.items() if state in after}
-        row = self.claim(draft_id, revision, *({only_from} if only_from else before))
+        allowed_states = {
+            source_state for source_state, next_states in DRAFT_TRANSITIONS.items() if state in next_states
+        }
+        row = self.claim(draft_id, revision, *({only_from} if only_from else allowed_states))
         self.change(row, state=str(state))
         self.tell(draft_id, kind, row.revision + 1, note)
         return view(self.read(draft_id))
 
     def tell(self, draft_id: int, kind: str, revision: int, note: str = "") -> None:
-        """Write a line of a draft's history, and let the host's listeners hear of it."""
+        """Add an entry to a draft's history and notify the host's listeners."""
         tx, draft = self._tx, self.read(draft_id)
         row: dict[str, Any] = {
             "draft_id": draft_id,
@@ -123,18 +127,20 @@ class DraftRows:
         )
 
     def authors(self, row: Row[Any]) -> frozenset[str]:
-        """Return all who have edited a draft, and who has handed it over for approval."""
+        """Return everyone who edited a draft, and the person who proposed it."""
         proposer = [row.proposed_by] if row.proposed_by and row.state != str(DraftState.EDITING) else []
         return self.editors(row.id).union([row.changed_by], proposer)
 
     def edited(self, draft_id: int, revision: int, people: Collection[str]) -> None:
-        """Keep that people have edited a draft, each of them once."""
-        line = {"draft_id": draft_id, "at": self._tx.now, "kind": EDITED, "revision": revision, "note": ""}
-        if new := sorted(set(people) - self.editors(draft_id)):
-            self._tx.connection.execute(insert(DraftEventRow), [{**line, "actor": one, "capacity": ""} for one in new])
+        """Record people as editors of a draft, unless they are already recorded."""
+        event = {"draft_id": draft_id, "at": self._tx.now, "kind": EDITED, "revision": revision, "note": ""}
+        if new_editors := sorted(set(people) - self.editors(draft_id)):
+            self._tx.connection.execute(
+                insert(DraftEventRow), [{**event, "actor": editor, "capacity": ""} for editor in new_editors]
+            )
 
     def editors(self, draft_id: int) -> frozenset[str]:
-        """Return all who have edited a draft, since somebody last answered for all of it."""
+        """Return everyone who has edited a draft since it was last adopted."""
         adopted = select(func.coalesce(func.max(_E.id), 0)).where(_E.draft_id == draft_id, _E.kind == ADOPTED)
         since = _E.id > adopted.correlate(None).scalar_subquery()
         statement = select(_E.actor).where(_E.draft_id == draft_id, _E.kind == EDITED, since)
@@ -146,14 +152,14 @@ class DraftRows:
         return {row.name: bytes(row.content) for row in self._tx.connection.execute(statement)}
 
     def are_since(self, draft_id: int, files: Collection[str] | None, revision: int) -> bool:
-        """Tell whether some files, or all, are as they were in a revision; one that was taken out since is not."""
+        """Return whether the files (None for all) are unchanged since a revision. Deletion counts as a change."""
         changed = select(_F.name).where(_F.draft_id == draft_id, _F.revision > revision)
         if files is not None:
             changed = changed.where(_F.name.in_(files))
         return self._tx.connection.execute(changed.limit(1)).first() is None
 
     def put_files(self, draft_id: int, changes: Changes, revision: int) -> None:
-        """Write files of a draft, or take them out, as the change that makes a revision."""
+        """Write or delete files of a draft, marking them with the new revision."""
         connection = self._tx.connection
         connection.execute(delete(DraftFileRow).where(_F.draft_id == draft_id, _F.name.in_(list(changes))))
         rows = [
@@ -171,7 +177,7 @@ class DraftRows:
 
 
 def view(row: Row[Any]) -> Draft:
-    """Return a draft as the door hands it out."""
+    """Convert a row to the public `Draft` view."""
     return Draft(
         id=row.id,
         title=row.title,

@@ -84,8 +84,8 @@ class Drafts:
 
     def events(self, draft_id: int) -> list[DraftEvent]:
         """Return the history of a draft, oldest entry first."""
-        shown = _E.kind.not_in((EDITED, SOURCE))
-        statement = select(DraftEventRow.__table__).where(_E.draft_id == draft_id, shown).order_by(_E.id)
+        is_visible = _E.kind.not_in((EDITED, SOURCE))
+        statement = select(DraftEventRow.__table__).where(_E.draft_id == draft_id, is_visible).order_by(_E.id)
         return [
             DraftEvent(row.at, row.kind, row.actor, row.capacity, row.revision, row.note)
             for row in self._tx.connection.execute(statement)
@@ -107,8 +107,8 @@ class Drafts:
     def problems(self, draft_id: int) -> list[Problem]:
         """Validate a draft with the rules used at approval, and return all errors and warnings."""
         row, files = self._rows.read(draft_id), self.files(draft_id)
-        is_sent = row.state not in {str(DraftState.EDITING), str(DraftState.DISCARDED)}
-        goes_back = is_sent and row.base_id is not None and files == self._deployments.files(row.base_id)
+        is_submitted = row.state not in {str(DraftState.EDITING), str(DraftState.DISCARDED)}
+        goes_back = is_submitted and row.base_id is not None and files == self._deployments.files(row.base_id)
         return self._deployments.check_proposed(files, goes_back=goes_back)
 
     def bundles(self, draft_id: int, *, instead: Mapping[str, bytes] | None = None) -> list[Bundle]:
@@ -117,15 +117,15 @@ class Drafts:
         Files in `instead` replace the draft's files of the same name for this call.
         """
         files = {**self._rows.files(draft_id), **(instead or {})}
-        found: list[Bundle] = []
+        bundles: list[Bundle] = []
         for name in diagrams_of(files):
             try:
                 definitions = read_recent(files[name], name, self._limits())
             except UnreadableXml:
                 continue
-            beside = {**files, **forms_inside([definitions])}
-            found += [bundle_of(name, process, beside) for process in executable_processes(definitions)]
-        return found
+            all_files = {**files, **forms_inside([definitions])}
+            bundles += [bundle_of(name, process, all_files) for process in executable_processes(definitions)]
+        return bundles
 
     def migrations(self, draft_id: int) -> list[DraftMigration]:
         """Return, for each process in a draft, an object that previews migrating running instances to it."""
@@ -141,12 +141,12 @@ class Drafts:
         tx = self._tx
         tables = {name: content for name, content in self._rows.files(draft_id).items() if is_decision(name)}
         files = read_decisions(tables, self._limits()).files.values()
-        element = next((found for file in files if (found := file.decidable(decision_id))), None)
+        element = next((decision for file in files if (decision := file.decidable(decision_id))), None)
         if element is None:
             return None
-        lent = lent_functions(tx.ports, lambda: tx.session)
+        host_functions = lent_functions(tx.ports, lambda: tx.session)
         try:
-            return decide(element, files, variables, now=tx.now, zone=tx.config.zone, functions=lent)
+            return decide(element, files, variables, now=tx.now, zone=tx.config.zone, functions=host_functions)
         except FeelError as error:
             raise ExpressionError(f"Expected a decision within the limits, but {decision_id!r}: {error}") from error
 
@@ -160,7 +160,7 @@ class Drafts:
             select(_D.deployment_id, _D.id, _E.actor, _E.kind)
             .join(DraftEventRow.__table__, _E.draft_id == _D.id)
             .where(_D.deployment_id.in_(deployment_ids), _E.kind.in_(_APPROVALS))
-            .order_by(_E.id)  # the last counts: an approval may have been taken back before its day
+            .order_by(_E.id)  # the last one wins, as an approval can be withdrawn before it takes effect
         )
         return {
             row.deployment_id: Approval(row.id, row.actor, row.kind == "approved_alone")
@@ -252,7 +252,7 @@ class Drafts:
             row,
             title=_title(title) if title is not None else row.title,
             process_id=self._process_of(files)[0] or row.process_id,
-            **(edit if files != before else {}),  # who saves what was there has only looked
+            **(edit if files != before else {}),  # saving unchanged files does not count as an edit
         )
         return self.get(draft_id)
 
@@ -274,12 +274,12 @@ class Drafts:
         """
         check(self._tx, "draft")
         row = self._rows.claim(draft_id, revision, DraftState.EDITING)
-        found = self._past.latest(draft_id, self._rows.files(draft_id))
-        if found is None:
+        latest_change = self._past.latest(draft_id, self._rows.files(draft_id))
+        if latest_change is None:
             raise StateConflict("Expected a change that can be undone, but there is none, or others came after it.")
-        made, before = found
+        undone_revision, before = latest_change
         self._rows.put_files(draft_id, before, row.revision + 1)
-        self._past.forget(draft_id, made)
+        self._past.forget(draft_id, undone_revision)
         process_id = self._process_of(self._rows.files(draft_id))[0] or row.process_id
         self._rows.change(row, process_id=process_id, changed_at=self._tx.now, changed_by=self._tx.actor.id)
         return self.get(draft_id)
@@ -298,16 +298,16 @@ class Drafts:
         return self._rows.move(draft_id, revision, DraftState.EDITING, "restored", only_from=DraftState.DISCARDED)
 
     def _check_files(self, files: Mapping[str, bytes]) -> None:
-        largest = self._tx.config.max_file_bytes
+        max_bytes = self._tx.config.max_file_bytes
         if len(files) > MOST_FILES:
             raise LimitExceeded(f"Expected at most {MOST_FILES} files, but there are {len(files)}.")
-        if too_large := [name for name, content in files.items() if len(content) > largest]:
-            raise LimitExceeded(f"Expected files of at most {largest} bytes, but {too_large[0]!r} is larger.")
+        if too_large := [name for name, content in files.items() if len(content) > max_bytes]:
+            raise LimitExceeded(f"Expected files of at most {max_bytes} bytes, but {too_large[0]!r} is larger.")
         if not diagrams_of(files) and not any(is_decision(name) for name in files):
             raise InvalidArgument("Expected a diagram or decisions among the files, but there are none.", field="files")
 
     def _process_of(self, files: Mapping[str, bytes]) -> tuple[str, str]:
-        """Return id and name of the first process of the diagrams, without asking whether the rest of it is right."""
+        """Return the ID and name of the first process, preferring an executable one, without validating it."""
         limits = self._limits()
         for name in diagrams_of(files):
             try:

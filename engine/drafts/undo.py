@@ -1,4 +1,4 @@
-"""What the files of a draft were before its latest changes, so that these can be undone one after another."""
+"""Stores the previous content of a draft's files, so that recent changes can be undone in order."""
 
 from __future__ import annotations
 
@@ -19,35 +19,37 @@ MOST_CHANGES: Final = 50
 
 
 class DraftUndo:
-    """Keeps and returns what files were; a change can be undone while nobody has changed anything since."""
+    """The undo history of drafts. A change can be undone only if the files have not changed since."""
 
     def __init__(self, tx: Transaction) -> None:
         self._tx = tx
 
     def keep(self, draft_id: int, revision: int, before: Changes, after: Files) -> None:
-        """Remember files as they were before the change that made a revision; None where it brought them."""
+        """Store the content that files had before a revision. None marks a file that the revision added."""
         digest = _digest(after)
         rows = [
             {"draft_id": draft_id, "revision": revision, "name": name, "content": content, "digest": digest}
             for name, content in before.items()
         ]
         self._tx.connection.execute(insert(DraftPastRow), rows)
-        kept = select(_P.revision).where(_P.draft_id == draft_id).distinct().order_by(_P.revision.desc())
-        last = self._tx.connection.execute(kept.offset(MOST_CHANGES).limit(1)).scalar()
-        if last is not None:
-            self._tx.connection.execute(delete(DraftPastRow).where(_P.draft_id == draft_id, _P.revision <= last))
+        revisions = select(_P.revision).where(_P.draft_id == draft_id).distinct().order_by(_P.revision.desc())
+        newest_expired = self._tx.connection.execute(revisions.offset(MOST_CHANGES).limit(1)).scalar()
+        if newest_expired is not None:
+            self._tx.connection.execute(
+                delete(DraftPastRow).where(_P.draft_id == draft_id, _P.revision <= newest_expired)
+            )
 
     def go_on(self, draft_id: int, changes: Changes, before: Files, after: Files) -> bool:
-        """Count a change as part of the latest one, if that was of the same files; tell whether it is."""
+        """Merge a change into the latest undo step if it affects the same files. Return whether it was merged."""
         latest = self.latest(draft_id, before)
         if latest is None or latest[1].keys() != changes.keys():
             return False
-        same = update(DraftPastRow).where(_P.draft_id == draft_id, _P.revision == latest[0])
-        self._tx.connection.execute(same.values(digest=_digest(after)))
+        statement = update(DraftPastRow).where(_P.draft_id == draft_id, _P.revision == latest[0])
+        self._tx.connection.execute(statement.values(digest=_digest(after)))
         return True
 
     def latest(self, draft_id: int, files: Files) -> tuple[int, Changes] | None:
-        """Return the revision of the latest change and what files were before it; None where others came after it."""
+        """Return the latest undo step's revision and old contents, or None if the files have changed since."""
         latest = select(func.max(_P.revision)).where(_P.draft_id == draft_id).scalar_subquery()
         statement = select(_P.revision, _P.name, _P.content, _P.digest).where(
             _P.draft_id == draft_id, _P.revision == latest
@@ -63,7 +65,7 @@ class DraftUndo:
 
 
 def _digest(files: Files) -> str:
-    found = hashlib.sha256()
+    digest = hashlib.sha256()
     for name in sorted(files):
-        found.update(f"{name}\0{hashlib.sha256(files[name]).hexdigest()}\n".encode())
-    return found.hexdigest()
+        digest.update(f"{name}\0{hashlib.sha256(files[name]).hexdigest()}\n".encode())
+    return digest.hexdigest()

@@ -1,1 +1,1 @@
-"""The verbs, one noun a file; every one works inside a unit of work and commits nothing itself."""
+"""The engine's services, one module per subject. Each runs inside a unit of work and never commits."""

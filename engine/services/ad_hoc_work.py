@@ -1,4 +1,4 @@
-"""What may be begun inside ad-hoc sub-processes: a person chooses, when and how often they find it right."""
+"""Lets users choose which activities of an ad-hoc sub-process to start, when and how often."""
 
 from __future__ import annotations
 
@@ -46,10 +46,10 @@ class OptionalWork:
         Raises:
             InstanceNotFound: The instance does not exist.
         """
-        found = self._instances.get(instance_id)
-        if found.state not in (InstanceState.ACTIVE, InstanceState.SUSPENDED):
+        instance = self._instances.get(instance_id)
+        if instance.state not in (InstanceState.ACTIVE, InstanceState.SUSPENDED):
             return []
-        elements = self._tx.models.get(self._tx.connection, found.definition_id).process.elements
+        elements = self._tx.models.get(self._tx.connection, instance.definition_id).process.elements
         return [
             AdHocChoice(
                 id=token,
@@ -58,7 +58,7 @@ class OptionalWork:
                 elements={key: elements[key].name or key for key in choices},
                 may_conclude=may_conclude,
             )
-            for token, element_id, choices, may_conclude in stepper.choices(self._tx, int(found.id))
+            for token, element_id, choices, may_conclude in stepper.choices(self._tx, int(instance.id))
         ]
 
     def reached(
@@ -73,18 +73,21 @@ class OptionalWork:
             limit: The page size.
             after: The last ID of the previous page.
         """
-        tx, of_versions = self._tx, []
+        tx, version_conditions = self._tx, []
         for version in _IN_USE.rows(tx.connection, {}):
             process = tx.models.get(tx.connection, version["id"]).process
             kinds = {key: process.elements[key].kind for key in process.children if key in process.elements}
-            places = [key for key in kinds if kinds[key] is ElementKind.AD_HOC_SUB_PROCESS and wanted(process, key)]
-            if places:
-                came = select(_H.seq).where(_H.instance_id == _I.id, _H.element_id.in_(places))
-                of_versions.append(and_(_I.definition_id == version["id"], _ACTIVE, came.exists()))
-        if not of_versions:
+            ad_hoc_ids = [key for key in kinds if kinds[key] is ElementKind.AD_HOC_SUB_PROCESS and wanted(process, key)]
+            if ad_hoc_ids:
+                entered = select(_H.seq).where(_H.instance_id == _I.id, _H.element_id.in_(ad_hoc_ids))
+                version_conditions.append(and_(_I.definition_id == version["id"], _ACTIVE, entered.exists()))
+        if not version_conditions:
             return []
-        runs = select(_I.id).where(or_(*of_versions), *([] if after is None else [_I.id < after]))
-        return [str(run) for run in tx.connection.scalars(runs.order_by(_I.id.desc()).limit(bounded(tx, limit)))]
+        statement = select(_I.id).where(or_(*version_conditions), *([] if after is None else [_I.id < after]))
+        return [
+            str(instance_id)
+            for instance_id in tx.connection.scalars(statement.order_by(_I.id.desc()).limit(bounded(tx, limit)))
+        ]
 
     def activate(
         self, instance_id: str, ad_hoc: str, elements: Sequence[str], *, idempotency_key: str | None = None
@@ -130,25 +133,25 @@ class OptionalWork:
 
     def _act(
         self,
-        named: tuple[str, str],
+        command_and_kind: tuple[str, str],
         arguments: Mapping[str, object],
         details: Mapping[str, object],
-        act: stepper.Act,
+        action: stepper.Act,
         idempotency_key: str | None,
     ) -> Instance:
-        """Do one act in an ad-hoc sub-process; `named` are the command and its line in the history."""
-        command, kind = named
+        """Run a command in an ad-hoc sub-process, and record it as an audit entry of the given kind."""
+        command, kind = command_and_kind
         instance_id, ad_hoc = str(arguments["instance"]), str(arguments["ad_hoc"])
-        run_id = number(instance_id, InstanceNotFound)
-        element_id = next((one.element_id for one in self.choices(instance_id) if one.id == ad_hoc), ad_hoc)
+        instance_number = number(instance_id, InstanceNotFound)
+        element_id = next((choice.element_id for choice in self.choices(instance_id) if choice.id == ad_hoc), ad_hoc)
         check_choice(self._tx, self._instances.get(instance_id), element_id)
 
         def advance() -> Instance:
-            run = lock_run(self._tx, run_id)
-            run.ensure_active()
-            run.record(kind, element_id, dict(details), by=self._tx.actor)
-            stepper.advance(run, act)
-            run.save()
+            instance = lock_run(self._tx, instance_number)
+            instance.ensure_active()
+            instance.record(kind, element_id, dict(details), by=self._tx.actor)
+            stepper.advance(instance, action)
+            instance.save()
             self._tx.dispatch()
             return self._instances.get(instance_id)
 

@@ -1,4 +1,4 @@
-"""Makes anchors of the audit trail, and hands them out."""
+"""Creates and reads anchors, which are signed checkpoints of the audit log."""
 
 from __future__ import annotations
 
@@ -14,11 +14,12 @@ from engine.store import AnchorRow, InstanceRow
 from engine.store.process_instance import UNANCHORED
 
 MOST_CHAINS: Final = 10_000
-"""How many chains one anchor holds; the rest goes into the next one at once."""
+"""The maximum number of audit chains in one anchor. The remaining chains go into the next anchor."""
 
 _A: Final = AnchorRow.__table__.c
 _I: Final = InstanceRow.__table__.c
-_ONE_AT_A_TIME: Final = text("SELECT pg_advisory_xact_lock(5170002)")  # any constant number; ends with the transaction
+# arbitrary key; held until the transaction ends
+_ONE_AT_A_TIME: Final = text("SELECT pg_advisory_xact_lock(5170002)")
 _LATEST: Final = select(AnchorRow.__table__).order_by(_A.sequence.desc()).limit(1)
 _CHANGED: Final = (
     select(_I.id, _I.history_count, _I.history_head).where(UNANCHORED).order_by(_I.id).limit(bindparam("most"))
@@ -79,8 +80,8 @@ class Anchors:
 
     def find(self, *, after: int = 0, limit: int = 100) -> list[SignedAnchor]:
         """List anchors in sequence order. `after` is the last sequence number of the previous page."""
-        chosen = select(AnchorRow.__table__).where(_A.sequence > after).order_by(_A.sequence)
-        return [_signed(row) for row in self._tx.connection.execute(chosen.limit(bounded(self._tx, limit)))]
+        statement = select(AnchorRow.__table__).where(_A.sequence > after).order_by(_A.sequence)
+        return [_signed(row) for row in self._tx.connection.execute(statement.limit(bounded(self._tx, limit)))]
 
     def count(self) -> int:
         """Return the number of stored anchors."""

@@ -1,4 +1,7 @@
-"""Who may do what where the host has no policy of its own: the assignee, candidates, and the engine itself."""
+"""Checks permissions with the host's policy.
+
+If the host has no policy, a task is open to its assignee, its candidates and the engine itself.
+"""
 
 from __future__ import annotations
 
@@ -20,34 +23,37 @@ if TYPE_CHECKING:
 
 
 class DefaultPolicy:
-    """Trusts its caller's actor; groups count where the actor brings any, or the host has an identity provider."""
+    """The task policy for hosts without their own. It trusts the actor that the caller passes.
+
+    Candidate groups are checked only if the actor has groups or the host has an identity provider.
+    """
 
     def __init__(self, identity: IdentityProvider | None) -> None:
         self._identity = identity
 
-    def check_task(self, session: Session | None, act: str, task: Task, actor: Actor, at: dt.datetime) -> None:
-        """Check an act on a task.
+    def check_task(self, session: Session | None, action: str, task: Task, actor: Actor, at: dt.datetime) -> None:
+        """Check whether the actor may perform an action on a task.
 
         Raises:
-            TaskAlreadyClaimed: Another person has the task, and the act is to claim it.
+            TaskAlreadyClaimed: The action is a claim, and the task is assigned to another person.
             NotAuthorized: The actor is neither the assignee nor a candidate.
         """
         if actor.id in (SYSTEM.id, task.assignee):
             return
         if task.assignee is not None:
-            if act == "claim":
+            if action == "claim":
                 raise TaskAlreadyClaimed(task_id=task.id, by=task.assignee, at=task.claimed_at)
             raise NotAuthorized(
-                f"Expected {task.assignee!r}, who has the task, to {act} it, but {actor.id!r} tried.",
-                act=act,
+                f"Expected {task.assignee!r}, who has the task, to {action} it, but {actor.id!r} tried.",
+                act=action,
                 task_id=task.id,
                 assignee=task.assignee,
             )
-        if act == "release":
-            return  # nobody has it: the service says so
-        self._check_candidate(session, act, task, actor, at)
+        if action == "release":
+            return  # the task is unassigned, which the task service reports
+        self._check_candidate(session, action, task, actor, at)
 
-    def _check_candidate(self, session: Session | None, act: str, task: Task, actor: Actor, at: dt.datetime) -> None:
+    def _check_candidate(self, session: Session | None, action: str, task: Task, actor: Actor, at: dt.datetime) -> None:
         if not task.candidate_groups and not task.candidate_users:
             return
         if actor.id in task.candidate_users:
@@ -59,45 +65,48 @@ class DefaultPolicy:
             groups |= self._identity.groups_of(session, actor, at)
         if groups.isdisjoint(task.candidate_groups):
             raise NotAuthorized(
-                f"Expected a candidate of the task to {act} it, but {actor.id!r} is none.",
-                act=act,
+                f"Expected a candidate of the task to {action} it, but {actor.id!r} is none.",
+                act=action,
                 task_id=task.id,
                 candidate_groups=task.candidate_groups,
             )
 
 
 def ask_ahead(tx: Transaction) -> None:
-    """Let the host ask in which groups the actor is together with what is read next, where there is a network."""
+    """Let the host fetch the actor's groups with the next query, to save a round trip to the database server."""
     identity: Any = tx.ports.identity
     if tx.locks_rows and _asks_ahead(identity.__class__):
         identity.ask_ahead(tx.session, tx.actor, tx.now)
 
 
 @cache
-def _asks_ahead(kind: type) -> bool:
-    return hasattr(kind, AsksAhead.ask_ahead.__name__)
+def _asks_ahead(provider_class: type) -> bool:
+    return hasattr(provider_class, AsksAhead.ask_ahead.__name__)
 
 
 def check_task(
-    tx: Transaction, act: str, task: Task, *, assignee: str | None = None, actor: Actor | None = None, **facts: Any
+    tx: Transaction, action: str, task: Task, *, assignee: str | None = None, actor: Actor | None = None, **facts: Any
 ) -> None:
-    """Ask the one policy about an act on a task; `assignee` is who would get it, `actor` another than who acts now."""
+    """Check an action on a task with the host's policy, or else with the default policy.
+
+    `assignee` is the person who would receive the task. `actor` overrides the transaction's actor.
+    """
     actor = actor or tx.actor
-    if actor.id == SYSTEM.id and act in {"complete", "reopen"}:
+    if actor.id == SYSTEM.id and action in {"complete", "reopen"}:
         expect_ordinary_task(tx, task.definition_id, task.element_id)
     if tx.ports.authority is not None:
-        tx.ports.authority.check_task(tx.session, act, task, actor, tx.now, assignee=assignee)
-        check_target(tx, act, instance_id=task.instance_id, element_id=task.element_id, **facts)
+        tx.ports.authority.check_task(tx.session, action, task, actor, tx.now, assignee=assignee)
+        check_target(tx, action, instance_id=task.instance_id, element_id=task.element_id, **facts)
         return
     session = tx.session if tx.ports.identity is not None else None
-    DefaultPolicy(tx.ports.identity).check_task(session, act, task, actor, tx.now)
+    DefaultPolicy(tx.ports.identity).check_task(session, action, task, actor, tx.now)
 
 
 def check(tx: Transaction, act: str, instance: Instance | None = None, **facts: Any) -> None:
-    """Ask the host's policy about any other act; without one the host decides before it calls.
+    """Check any other action with the host's policy. Without a policy, the host must check before calling.
 
-    Whatever is done because the actor approves what another person has asked for is asked about as `approve`.
-    `facts` describe the target to a `TargetPolicy`.
+    An action that results from approving another person's request is checked as `approve`. `facts` describe the target
+    to a `TargetPolicy`.
     """
     if tx.actor.id == SYSTEM.id:
         return
@@ -111,7 +120,7 @@ def check(tx: Transaction, act: str, instance: Instance | None = None, **facts: 
 def check_start(
     tx: Transaction, definition_id: int, variables: Variables, tenant: str | None = None, key: str | None = None
 ) -> None:
-    """Ask the host's policy about the start of a version."""
+    """Check with the host's policy whether the actor may start a process version."""
     policy: object = tx.ports.authority
     if tx.actor.id == SYSTEM.id or tx.approves or not isinstance(policy, StartPolicy):
         check(tx, "start")
@@ -122,7 +131,7 @@ def check_start(
 
 
 def check_choice(tx: Transaction, instance: Instance, element_id: str) -> None:
-    """Ask the host's policy about an act in an ad-hoc sub-process."""
+    """Check with the host's policy whether the actor may control an ad-hoc sub-process."""
     policy: object = tx.ports.authority
     if tx.actor.id == SYSTEM.id or tx.approves or not isinstance(policy, ChoicePolicy):
         check(tx, "activate", instance)
@@ -132,10 +141,10 @@ def check_choice(tx: Transaction, instance: Instance, element_id: str) -> None:
 
 
 def approves_alone(tx: Transaction, *authors: str | None, single: bool) -> bool:
-    """Tell whether the actor approves what they have asked for themselves, as `single` allows.
+    """Return whether the actor is approving their own request, which only `single` allows.
 
     Raises:
-        NotAuthorized: They are an author, and the installation has more than one administrator.
+        NotAuthorized: The actor is an author, and the installation has more than one administrator.
     """
     alone = tx.actor.id in authors
     if alone and not single:

@@ -48,7 +48,7 @@ class Bundle:
     @property
     def sha256(self) -> str:
         """A hash of the process ID and all files. Versions with the same hash have the same content."""
-        # The diagram's file name says nothing about what is executed; the names of the others are how they are found.
+        # The diagram's file name does not affect execution. Other files are looked up by name, so their names count.
         parts: Iterable[list[str]] = (
             [file.kind, "" if file.kind == "diagram" else name, file.sha256] for name, file in self.files.items()
         )
@@ -64,32 +64,32 @@ def stored_bundle(tx: Transaction, definition_id: int) -> Bundle:
 
 
 def bundle_of(file: str, process: Process, files: Files) -> Bundle:
-    """Choose what belongs to a process of a diagram among the files beside it."""
+    """Build a process's bundle from its diagram, the forms that it uses, and all other resource files."""
     forms = form_ids(files)
-    wanted = {element.user_task.form_id for element in process.elements.values() if element.user_task}
+    used_form_ids = {element.user_task.form_id for element in process.elements.values() if element.user_task}
     chosen: dict[str, tuple[str, str | None]] = {file: ("diagram", None)}
     for form_id, name in forms.items():
-        if form_id in wanted:
+        if form_id in used_form_ids:
             chosen[name] = ("form", form_id)
     for name in files:
         if is_resource(name) and name not in forms.values():
             chosen[name] = ("other", None)
-    found = {
+    bundle_files = {
         name: BundleFile(kind, form_id, hashlib.sha256(files[name]).hexdigest(), files[name])
         for name, (kind, form_id) in sorted(chosen.items())
     }
-    return Bundle(process, file, found)
+    return Bundle(process, file, bundle_files)
 
 
 def form_ids(files: Files) -> dict[str, str]:
     """Map form IDs to file names. A form without an `id` is identified by its file name without the extension."""
-    found: dict[str, str] = {}
+    names_by_id: dict[str, str] = {}
     for name, data in files.items():
         if PurePath(name).suffix in (".form", ".json"):
             try:
                 content = orjson.loads(data)
             except orjson.JSONDecodeError:
                 content = None
-            own = content.get("id") if isinstance(content, dict) else None
-            found.setdefault(str(own) if own else PurePath(name).stem, name)
-    return found
+            declared_id = content.get("id") if isinstance(content, dict) else None
+            names_by_id.setdefault(str(declared_id) if declared_id else PurePath(name).stem, name)
+    return names_by_id

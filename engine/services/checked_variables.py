@@ -1,4 +1,4 @@
-"""Variables that a caller brings, checked before any verb works with them."""
+"""Validates the variables that a caller passes, before a command uses them."""
 
 from __future__ import annotations
 
@@ -28,14 +28,14 @@ def checked_variables(tx: Transaction, variables: Mapping[str, object] | None) -
     """Return variables as they will be stored.
 
     Raises:
-        InvalidVariables: Some cannot be stored exactly.
-        LimitExceeded: They are larger than the engine takes.
+        InvalidVariables: A variable cannot be stored without loss.
+        LimitExceeded: The variables exceed the size limit.
     """
     if not variables:
         return {}
-    given: object = variables  # programs without types hand in anything
-    if not isinstance(given, Mapping):
-        raise InvalidVariables(f"Expected variables as a mapping of names, but got {type(given).__name__}.")
+    unchecked: object = variables  # untyped callers can pass anything
+    if not isinstance(unchecked, Mapping):
+        raise InvalidVariables(f"Expected variables as a mapping of names, but got {type(unchecked).__name__}.")
     prepared = variables if isinstance(variables, PreparedVariables) else PreparedVariables(variables)
     size, limit = prepared.size, tx.config.max_variables_bytes
     if size > limit:

@@ -1,4 +1,7 @@
-"""Steps that call a process in which somebody decides: to go on without them is to go on without that decision."""
+"""Finds the call activities whose called process contains a step at which a person must decide.
+
+Skipping such an activity would also skip that decision.
+"""
 
 from __future__ import annotations
 
@@ -22,28 +25,30 @@ _CALLED: Final = select(_I.id, _I.definition_id, _I.parent_element_id).where(
 
 
 def deciding_calls(tx: Transaction, definition_id: int, run_id: int) -> list[str]:
-    """Return these steps of a version, however deep the decision lies.
+    """Return the IDs of a version's call activities that lead to a person's decision, at any depth.
 
-    Where an expression names the process, it is known only while the run waits for it.
+    If an expression names the called process, that process is known only while the instance is waiting for it.
     """
     if (reserved := tx.ports.reserved) is None:
         return []
     elements = tx.models.get(tx.connection, definition_id).process.elements.values()
-    calls = {one.id: one.call for one in elements if one.call is not None}
-    found = {step for step, call in calls.items() if _leads_to_one(tx, reserved, definition_id, call, set())}
-    for child in tx.connection.execute(_CALLED, {"run": run_id}).all() if calls.keys() - found else ():
-        if child.parent_element_id not in found and (
+    calls = {element.id: element.call for element in elements if element.call is not None}
+    deciding_ids = {step for step, call in calls.items() if _leads_to_one(tx, reserved, definition_id, call, set())}
+    for child in tx.connection.execute(_CALLED, {"run": run_id}).all() if calls.keys() - deciding_ids else ():
+        if child.parent_element_id not in deciding_ids and (
             _has_one(tx, reserved, child.definition_id, set()) or deciding_calls(tx, child.definition_id, child.id)
         ):
-            found.add(child.parent_element_id)
-    return [step for step in calls if step in found]
+            deciding_ids.add(child.parent_element_id)
+    return [step for step in calls if step in deciding_ids]
 
 
 def _leads_to_one(tx: Transaction, reserved: Reserved, caller: int, call: CallSettings, seen: set[int]) -> bool:
-    bound = {"binding": call.binding, "version_tag": call.version_tag, "version": call.version}
+    binding = {"binding": call.binding, "version_tag": call.version_tag, "version": call.version}
     if not call.process_id.is_feel:
         with suppress(ProcessNotFound):
-            return _has_one(tx, reserved, find_called(tx, caller, {"process_id": call.process_id.text, **bound}), seen)
+            return _has_one(
+                tx, reserved, find_called(tx, caller, {"process_id": call.process_id.text, **binding}), seen
+            )
     return False
 
 
@@ -54,5 +59,5 @@ def _has_one(tx: Transaction, reserved: Reserved, definition_id: int, seen: set[
     process = tx.models.get(tx.connection, definition_id).process
     if reserved.steps(process) or reserved.required(process):
         return True
-    calls = (one.call for one in process.elements.values() if one.call is not None)
+    calls = (element.call for element in process.elements.values() if element.call is not None)
     return any(_leads_to_one(tx, reserved, definition_id, call, seen) for call in calls)

@@ -1,4 +1,4 @@
-"""Versions of decisions: a new one of each whose files differ from its newest."""
+"""Stores versions of DMN decisions. A decision gets a new version when its files change."""
 
 from __future__ import annotations
 
@@ -26,34 +26,38 @@ _KEEP: Final = {
 
 
 def define_decisions(
-    tx: Transaction, deployment_id: int, files: Mapping[str, bytes], read: DecisionFiles, version_tag: str | None
+    tx: Transaction,
+    deployment_id: int,
+    files: Mapping[str, bytes],
+    decision_files: DecisionFiles,
+    version_tag: str | None,
 ) -> list[tuple[DecisionDefinition, bool]]:
-    """Make the decisions of a bundle's files known; each is returned with whether this is a new version of it."""
-    found = []
-    for file in read.files.values():
+    """Store the decisions of a bundle. Return each version with whether it was newly created."""
+    versions = []
+    for file in decision_files.files.values():
         names = sorted({file.file, *(other.file for other in file.imported())})
         hashes = {name: hashlib.sha256(files[name]).hexdigest() for name in names}
         for name, sha256 in hashes.items():
             keep_content(tx, sha256, files[name])
-        text = codec.dumps_canonical(hashes).decode()
+        hashes_json = codec.dumps_canonical(hashes).decode()
         for element in file.own():
             newest = tx.connection.execute(_NEWEST, {"key": element.id}).first()
-            if newest is not None and newest.files == text:
-                found.append((decision_view(newest), False))
+            if newest is not None and newest.files == hashes_json:
+                versions.append((decision_view(newest), False))
                 continue
             row = {
                 "deployment_id": deployment_id,
                 "key": element.id,
-                # Two at once would choose the same number: one is refused by the database and tries again.
+                # If two deployments choose the same number, the database rejects one, which then retries.
                 "version": (newest.version if newest is not None else 0) + 1,
                 "version_tag": version_tag or element.version_tag,
                 "name": element.name,
                 "file": file.file,
-                "files": text,
+                "files": hashes_json,
                 "deployed_at": tx.now,
             }
-            found.append((decision_view(tx.connection.execute(_DEFINE, row).one()), True))
-    return found
+            versions.append((decision_view(tx.connection.execute(_DEFINE, row).one()), True))
+    return versions
 
 
 def deployed_decisions(tx: Transaction) -> frozenset[str]:
@@ -68,7 +72,7 @@ def is_newest_in(tx: Transaction, decision_id: str, hashes: Collection[str]) -> 
 
 
 def keep_content(tx: Transaction, sha256: str, content: bytes) -> None:
-    """Keep a file under its hash, once."""
+    """Store a file's content under its hash, unless it is already stored."""
     tx.connection.execute(_KEEP[tx.connection.dialect.name], {"sha256": sha256, "content": content})
 
 

@@ -64,4 +64,6 @@ class Decisions:
         siblings = tx.connection.execute(
             select(_D).where(_D.c.deployment_id == row.deployment_id, _D.c.file == row.file)
         )
-        return DecisionEvaluation(decision_view(row), outcome, {one.name: decision_view(one) for one in siblings})
+        return DecisionEvaluation(
+            decision_view(row), outcome, {sibling.name: decision_view(sibling) for sibling in siblings}
+        )

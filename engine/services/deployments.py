@@ -1,4 +1,4 @@
-"""Deployments: check files at the gate, store them as new versions, read what is deployed."""
+"""Validates files, stores them as new process versions, and reads the deployed versions."""
 
 from __future__ import annotations
 
@@ -79,7 +79,7 @@ _NAME_TASKS: Final = insert(TaskNameRow)
 
 @dataclasses.dataclass(frozen=True, slots=True)
 class _Act:
-    """One deployment: what all its versions share."""
+    """The data that all process versions of one deployment share."""
 
     deployment_id: int
     files: Files
@@ -129,8 +129,8 @@ class Deployments:
         check(tx, "deploy")
         hold_versions(tx)
         result = self._validate(files)
-        processes = [one for file in result.definitions for one in executable_processes(file)]
-        decisions = [one.id for file in result.decisions.files.values() for one in file.own()]
+        processes = [process for file in result.definitions for process in executable_processes(file)]
+        decisions = [decision.id for file in result.decisions.files.values() for decision in file.own()]
         check_target(tx, "deploy", processes=processes, decisions=decisions)
         if not result.deployable:
             raise DeploymentRejected(result.problems)
@@ -145,24 +145,24 @@ class Deployments:
                 "warnings": codec.dumps(warnings).decode(),
             },
         ).scalar_one()
-        act = _Act(
+        context = _Act(
             deployment_id, {**files, **forms_inside(result.definitions)}, note, version_tag, author or tx.actor.id
         )
-        found = [
-            self._define(act, definitions, process)
+        process_versions = [
+            self._define(context, definitions, process)
             for definitions in result.definitions
             for process in executable_processes(definitions)
         ]
-        decided = define_decisions(tx, act.deployment_id, files, result.decisions, version_tag)
+        decision_versions = define_decisions(tx, context.deployment_id, files, result.decisions, version_tag)
         tx.dispatch()
         return Deployment(
             id=deployment_id,
-            definitions=tuple(definition for definition, _created in found),
-            decisions=tuple(decision for decision, _created in decided),
-            created=any(created for _definition, created in (*found, *decided)),
+            definitions=tuple(definition for definition, _created in process_versions),
+            decisions=tuple(decision for decision, _created in decision_versions),
+            created=any(created for _definition, created in (*process_versions, *decision_versions)),
             warnings=result.warnings,
             at=tx.now,
-            new_ids=frozenset(definition.id for definition, created in found if created),
+            new_ids=frozenset(definition.id for definition, created in process_versions if created),
         )
 
     def lock(self) -> None:
@@ -256,16 +256,16 @@ class Deployments:
         Raises:
             NotFound: The version has no form with this ID.
         """
-        known = self._tx.models.get(self._tx.connection, definition_id).forms
-        if form_id not in known:
+        cached_forms = self._tx.models.get(self._tx.connection, definition_id).forms
+        if form_id not in cached_forms:
             values = {"definition": definition_id, "form": form_id}
             content = _FORM.scalar(self._tx.connection, values)
             if content is None:
                 raise NotFound(
                     f"Expected a form {form_id!r} in the bundle, but there is none.", definition_id=definition_id
                 )
-            known[form_id] = bytes(content)
-        return known[form_id]
+            cached_forms[form_id] = bytes(content)
+        return cached_forms[form_id]
 
     def warnings(self, definition_id: int) -> tuple[Problem, ...]:
         """Return the validation warnings that were recorded when a version was deployed.
@@ -273,10 +273,10 @@ class Deployments:
         Raises:
             ProcessNotFound: The process version does not exist.
         """
-        told = self._tx.connection.execute(_WARNINGS, {"key": definition_id}).scalar()
-        if told is None:
+        warnings_json = self._tx.connection.execute(_WARNINGS, {"key": definition_id}).scalar()
+        if warnings_json is None:
             raise ProcessNotFound(definition_id=definition_id)
-        return tuple(Problem(**{**row, "severity": Severity(row["severity"])}) for row in codec.loads(told))
+        return tuple(Problem(**{**row, "severity": Severity(row["severity"])}) for row in codec.loads(warnings_json))
 
     def bundle(self, definition_id: int) -> Bundle:
         """Return a process version with all its files.
@@ -293,16 +293,18 @@ class Deployments:
             ProcessNotFound: The process version does not exist.
         """
         definition = self._tx.models.get(self._tx.connection, definition_id).definition
-        own = self.bundle(definition_id)
-        found: dict[str, bytes] = {}
-        for process in executable_processes(read_recent(own.files[own.file].content, own.file, self._limits())):
+        bundle = self.bundle(definition_id)
+        sibling_files: dict[str, bytes] = {}
+        for process in executable_processes(
+            read_recent(bundle.files[bundle.file].content, bundle.file, self._limits())
+        ):
             if process.id == definition.key:
                 continue
-            at_that_time = {"process": process.id, "deployment": definition.deployment_id}
-            beside = self._tx.connection.execute(_AT_THAT_TIME, at_that_time).one()
-            files = self.bundle(beside.id).files
-            found |= {name: file.content for name, file in files.items() if file.kind != "diagram"}
-        return found | {name: file.content for name, file in own.files.items()}
+            parameters = {"process": process.id, "deployment": definition.deployment_id}
+            sibling = self._tx.connection.execute(_AT_THAT_TIME, parameters).one()
+            files = self.bundle(sibling.id).files
+            sibling_files |= {name: file.content for name, file in files.items() if file.kind != "diagram"}
+        return sibling_files | {name: file.content for name, file in bundle.files.items()}
 
     def resources(self, definition_id: int) -> list[str]:
         """List the names of the files that were deployed with a version."""
@@ -311,59 +313,60 @@ class Deployments:
 
     def called_from(self, processes: Sequence[Process]) -> list[dict[str, bytes]]:
         """Return the files of all deployed processes that these call, directly or indirectly, dependencies first."""
-        found: list[dict[str, bytes]] = []
-        self._add_called(processes, {process.id for process in processes}, found)
-        return found
+        file_sets: list[dict[str, bytes]] = []
+        self._add_called(processes, {process.id for process in processes}, file_sets)
+        return file_sets
 
-    def _add_called(self, processes: Iterable[Process], seen: set[str], found: list[dict[str, bytes]]) -> None:
+    def _add_called(self, processes: Iterable[Process], seen: set[str], file_sets: list[dict[str, bytes]]) -> None:
         for process_id in sorted(called_by(processes) - seen):
             seen.add(process_id)
             row = self._tx.connection.execute(_LATEST, {"process": process_id}).first()
             if row is not None:
-                self._add_called([self.process(row.id)], seen, found)
-                found.append(self.files(row.id))
+                self._add_called([self.process(row.id)], seen, file_sets)
+                file_sets.append(self.files(row.id))
 
     def _validate(self, files: Files) -> GateResult:
         deployed = frozenset(self._tx.connection.execute(select(_D.key).distinct()).scalars())
         messages = frozenset(self._tx.ports.messages)
         known = Known(processes=deployed, decisions=deployed_decisions(self._tx), messages=messages)
         result = validate(files, rules=self._tx.ports.rules, limits=self._limits(), known=known)
-        found = of_change(self._tx, self, result, deployed, files)
-        return dataclasses.replace(result, problems=(*result.problems, *found))
+        change_problems = of_change(self._tx, self, result, deployed, files)
+        return dataclasses.replace(result, problems=(*result.problems, *change_problems))
 
-    def _define(self, act: _Act, definitions: Definitions, process: Process) -> tuple[ProcessDefinition, bool]:
+    def _define(self, context: _Act, definitions: Definitions, process: Process) -> tuple[ProcessDefinition, bool]:
+        """Store a new version of a process unless it is unchanged. Return the version and whether it is new."""
         tx = self._tx
-        bundle = bundle_of(definitions.file, process, act.files)
+        bundle = bundle_of(definitions.file, process, context.files)
         bundle_hash = bundle.sha256
         newest = tx.connection.execute(_LATEST, {"process": process.id}).first()
         if newest is not None and newest.bundle_hash == bundle_hash:
             return definition_view(newest), False
         row: dict[str, Any] = {
-            "deployment_id": act.deployment_id,
+            "deployment_id": context.deployment_id,
             "key": process.id,
             "version": (newest.version if newest is not None else 0) + 1,
-            "version_tag": act.version_tag or process.version_tag,
+            "version_tag": context.version_tag or process.version_tag,
             "name": process.name,
             "bundle_hash": bundle_hash,
             "file": definitions.file,
             "deployed_at": tx.now,
-            "author": act.author,
-            "note": act.note,
+            "author": context.author,
+            "note": context.note,
             "jobs_see_scope": True,
         }
         definition_id: int = tx.connection.execute(_DEFINE, row).scalar_one()
         tx.deployed.append(definition_id)
         for name, file in bundle.files.items():
             keep_content(tx, file.sha256, file.content)
-            kept = {"name": name, "kind": file.kind, "form_id": file.form_id, "sha256": file.sha256}
-            tx.connection.execute(_BUNDLE, {"definition_id": definition_id, **kept})
-        named = [
+            file_row = {"name": name, "kind": file.kind, "form_id": file.form_id, "sha256": file.sha256}
+            tx.connection.execute(_BUNDLE, {"definition_id": definition_id, **file_row})
+        task_names = [
             {"definition_id": definition_id, "element_id": element.id, "words": fold(element.name or element.id)}
             for element in process.elements.values()
             if element.user_task
         ]
-        if named:
-            tx.connection.execute(_NAME_TASKS, named)
+        if task_names:
+            tx.connection.execute(_NAME_TASKS, task_names)
         try:
             replace_start_events(tx, definition_id, process)
         except StepFailed as failure:

@@ -1,4 +1,4 @@
-"""Moves the due moments of open tasks, one or hundreds at once, each with its timers, line of history and event."""
+"""Changes the due dates of open tasks in bulk, with their timers, audit entries and events."""
 
 from __future__ import annotations
 
@@ -27,7 +27,8 @@ _T: Final = TaskRow.__table__.c
 _J: Final = JobRow.__table__.c
 _TASKS: Final = select(TaskRow.__table__).where(_T.id.in_(bindparam("keys", expanding=True)), OPEN_TASK).order_by(_T.id)
 _OWNERS: Final = select(_T.instance_id).where(_T.id.in_(bindparam("keys", expanding=True)), OPEN_TASK)
-# What was read must still be so: on PostgreSQL the row may have been read before its instance was locked.
+# The update checks the state and the assignee again, because on PostgreSQL the row may have been read before its
+# instance was locked.
 _CHANGE: Final = Prepared(
     update(TaskRow)
     .where(_T.id == bindparam("key"), OPEN_TASK, _T.assignee.is_not_distinct_from(bindparam("seen_assignee")))
@@ -50,7 +51,7 @@ _MOVE_NAMED: Final = Prepared(
 
 @dataclass(frozen=True, slots=True)
 class DueMove:
-    """An open task, as read under the lock of its run, and its new due moment."""
+    """An open task, read while its instance was locked, and its new due date."""
 
     run: Run
     row: Mapping[str, Any]
@@ -58,15 +59,15 @@ class DueMove:
 
 
 def lock_tasks(tx: Transaction, keys: Iterable[int]) -> list[tuple[Run, dict[str, Any]]]:
-    """Lock the runs of tasks, in the order of their numbers, and return those that are open."""
-    wanted = {"keys": list(keys)}
-    runs = lock_runs(tx, _OWNERS, wanted)
-    rows = tx.connection.execute(_TASKS, wanted).mappings()
-    return [(runs[row["instance_id"]], dict(row)) for row in rows if row["instance_id"] in runs]
+    """Lock the tasks' instances in ID order, and return each open task with its instance."""
+    parameters = {"keys": list(keys)}
+    instances = lock_runs(tx, _OWNERS, parameters)
+    rows = tx.connection.execute(_TASKS, parameters).mappings()
+    return [(instances[row["instance_id"]], dict(row)) for row in rows if row["instance_id"] in instances]
 
 
 def move_due(tx: Transaction, moves: Sequence[DueMove], *, reason: str, order_ref: str) -> list[dict[str, Any]]:
-    """Give tasks their new due moments and return their rows; a few statements for all of them."""
+    """Set the new due dates of tasks with a few batched statements, and return the updated rows."""
     changed = [{**move.row, "due_at": move.due_at} for move in moves]
     for move, row in zip(moves, changed, strict=True):
         parameters = {"key": row["id"], "seen_assignee": row["assignee"], "new_due": row["due_at"]}
@@ -84,14 +85,14 @@ def move_due(tx: Transaction, moves: Sequence[DueMove], *, reason: str, order_re
 
 
 def _move_timers(tx: Transaction, move: DueMove) -> None:
-    """Let timers at the task's boundary follow: those that fire at its due moment, and those that stand for it."""
+    """Move the task's boundary timers that are bound to its due date or that fire exactly at the old one."""
     elements = move.run.deployed.process.elements
     previous = move.row["due_at"]
     for event in elements[move.row["element_id"]].boundary:
         timer = {"run": move.run.id, "event": event}
-        if stands_for_due(elements[event]):  # without a due moment it waits
+        if stands_for_due(elements[event]):  # without a due date, the timer never fires
             _MOVE_NAMED.put(tx.connection, {**timer, "at": move.due_at or NEVER})
         elif move.due_at is not None and previous is not None:
-            of_task = {"of": move.row["part"], "seen_due": previous, "new_due": move.due_at}
-            _MOVE_TIMER.put(tx.connection, {**timer, **of_task})
+            task_parameters = {"of": move.row["part"], "seen_due": previous, "new_due": move.due_at}
+            _MOVE_TIMER.put(tx.connection, {**timer, **task_parameters})
         tx.will_be_due(move.due_at or NEVER)

@@ -1,9 +1,8 @@
-"""Takes a person's name out of what the engine keeps, the audit trail too, so that every chain still proves itself.
+"""Erases a person's name from the engine's data, including the audit log, which remains verifiable.
 
-A line of history from which something is taken keeps its hash, so that the chain hangs together as before. What it
-reads now is attested by a later line of the same chain, `values_erased`, under the name and the reason of who took it
-out: verification accepts exactly that text and no other. Whoever still has the old text (a backup, a copy) can prove it
-by the old hash.
+An edited audit entry keeps its original hash, so the chain stays intact. A later `values_erased` entry in the same
+chain attests the new content and records who erased it and why. Verification accepts only that exact content. Anyone
+who still has the old text, for example in a backup, can prove it against the original hash.
 """
 
 from __future__ import annotations
@@ -43,12 +42,12 @@ _TEXT: Final[Mapping[str, tuple[str, ...]]] = {
     "bpm_migration_batch": ("reason",),
 }
 Progress = Callable[[int, int], None]
-"""Told how many chains of how many are done."""
+"""A callback that receives the number of finished audit chains and the total."""
 
 
 @dataclass(frozen=True, slots=True)
 class Found:
-    """In how many rows of a table something stands."""
+    """The number of rows in a table that contain a text."""
 
     table: str
     rows: int
@@ -79,14 +78,14 @@ class Erasure:
         check(self._tx, "erase")
         if len(text.strip()) < SHORTEST:
             raise ValueError(f"Expected at least {SHORTEST} signs to take out, but got {len(text.strip())}.")
-        lines = self._erase_history(text, instead, reason, progress)
+        changed_entries = self._erase_history(text, instead, reason, progress)
         for name, columns in _JSON.items():
             self._replace(_table(name), columns, _as_json(text), _as_json(instead))
         for name, columns in _TEXT.items():
             self._replace(_table(name), columns, text, instead)
-        return lines
+        return changed_entries
 
-    def _erase_history(self, text: str, instead: str, reason: str, progress: Progress | None) -> int:
+    def _erase_history(self, text: str, replacement: str, reason: str, progress: Progress | None) -> int:
         chains = self._tx.connection.scalars(
             select(_H.instance_id)
             .where(self._stands_in(_H.details, _as_json(text)))
@@ -95,26 +94,27 @@ class Erasure:
         ).all()
         total = 0
         for done, instance_id in enumerate(chains, 1):
-            total += self._erase_chain(instance_id, text, instead, reason)
+            total += self._erase_chain(instance_id, text, replacement, reason)
             if progress is not None:
                 progress(done, len(chains))
         return total
 
-    def _erase_chain(self, instance_id: int, text: str, instead: str, reason: str) -> int:
-        run = lock_run(self._tx, instance_id)
+    def _erase_chain(self, instance_id: int, text: str, replacement: str, reason: str) -> int:
+        """Erase a text from one instance's audit entries, attest their new content, and return their number."""
+        instance = lock_run(self._tx, instance_id)
         previous = func.lag(_H.hash).over(order_by=_H.seq).label("previous")
-        lines = select(HistoryRow.__table__, previous).where(_H.instance_id == instance_id).subquery()
-        which = select(lines).where(self._stands_in(lines.c.details, _as_json(text))).order_by(lines.c.seq)
+        entries = select(HistoryRow.__table__, previous).where(_H.instance_id == instance_id).subquery()
+        matching = select(entries).where(self._stands_in(entries.c.details, _as_json(text))).order_by(entries.c.seq)
         changed: dict[int, str] = {}
-        for rows in _batches(self._tx.connection.execute(which).all()):
+        for rows in _batches(self._tx.connection.execute(matching).all()):
             attested = {}
             for row in rows:
-                details = _dumps(_replaced(orjson.loads(row.details), text, instead))
-                line = Line(instance_id, row.seq, row.at, row.actor, row.capacity, row.kind, row.element_id, details)
-                attested[str(row.seq)] = digest(bytes(row.previous or GENESIS), line).hex()
+                details = _dumps(_replaced(orjson.loads(row.details), text, replacement))
+                entry = Line(instance_id, row.seq, row.at, row.actor, row.capacity, row.kind, row.element_id, details)
+                attested[str(row.seq)] = digest(bytes(row.previous or GENESIS), entry).hex()
                 changed[row.seq] = details
-            run.record(ERASED, None, {"lines": attested, "reason": reason}, by=self._tx.actor)
-        run.save()
+            instance.record(ERASED, None, {"lines": attested, "reason": reason}, by=self._tx.actor)
+        instance.save()
         change = (
             update(HistoryRow)
             .where(_H.instance_id == bindparam("run"), _H.seq == bindparam("line"))
@@ -125,8 +125,8 @@ class Erasure:
         return len(changed)
 
     def _count(self, table: Table, columns: Iterable[str], text: str) -> int:
-        found = or_(*(self._stands_in(table.c[column], text) for column in columns))
-        statement = select(func.count()).select_from(table).where(found)
+        has_match = or_(*(self._stands_in(table.c[column], text) for column in columns))
+        statement = select(func.count()).select_from(table).where(has_match)
         return int(self._tx.connection.execute(statement).scalar_one())
 
     def _replace(self, table: Table, columns: Iterable[str], text: str, instead: str) -> None:
@@ -135,34 +135,37 @@ class Erasure:
             if name == "data":
                 self._replace_bytes(table, text.encode(), instead.encode())
                 continue
-            changed = (
+            statement = (
                 update(table).where(self._stands_in(column, text)).values({name: func.replace(column, text, instead)})
             )
-            self._tx.connection.execute(changed)
+            self._tx.connection.execute(statement)
 
-    def _replace_bytes(self, table: Table, text: bytes, instead: bytes) -> None:
-        """Replace in the state of runs, each under its lock: who works on one now would write the old state back."""
-        runs = select(table.c.instance_id).where(self._stands_in(table.c.data, text)).distinct()
-        for run in self._tx.connection.scalars(runs.order_by(table.c.instance_id)).all():
-            lock_run(self._tx, run)
+    def _replace_bytes(self, table: Table, text: bytes, replacement: bytes) -> None:
+        """Replace a text in the saved state of instances.
+
+        Each instance is locked first, because a concurrent transaction would otherwise write the old state back.
+        """
+        instance_ids = select(table.c.instance_id).where(self._stands_in(table.c.data, text)).distinct()
+        for instance_id in self._tx.connection.scalars(instance_ids.order_by(table.c.instance_id)).all():
+            lock_run(self._tx, instance_id)
         keys = list(table.primary_key.columns)
-        found = select(*keys, table.c.data).where(self._stands_in(table.c.data, text))
-        for *key, data in self._tx.connection.execute(found).all():
-            same = [column == value for column, value in zip(keys, key, strict=True)]
-            changed = update(table).where(*same).values(data=bytes(data).replace(text, instead))
-            self._tx.connection.execute(changed)
+        matching = select(*keys, table.c.data).where(self._stands_in(table.c.data, text))
+        for *key, data in self._tx.connection.execute(matching).all():
+            key_conditions = [column == value for column, value in zip(keys, key, strict=True)]
+            statement = update(table).where(*key_conditions).values(data=bytes(data).replace(text, replacement))
+            self._tx.connection.execute(statement)
 
     def _stands_in(self, column: ColumnElement[Any], text: str | bytes) -> ColumnElement[bool]:
         if self._tx.connection.dialect.name == "sqlite":
             return func.instr(column, text) > 0
         if isinstance(text, bytes) or column.name == "data":
-            sought = text if isinstance(text, bytes) else text.encode()
-            return func.position(literal(sought).op("IN")(column)) > 0
+            needle = text if isinstance(text, bytes) else text.encode()
+            return func.position(literal(needle).op("IN")(column)) > 0
         return func.strpos(column, text) > 0
 
 
 SHORTEST: Final = 4
-"""Signs of the shortest text that may be taken out."""
+"""The minimum number of characters in a text to erase."""
 
 
 def _table(name: str) -> Table:
@@ -177,13 +180,15 @@ def _dumps(value: object) -> str:
     return orjson.dumps(value, option=orjson.OPT_SORT_KEYS).decode()
 
 
-def _replaced(value: Any, text: str, instead: str) -> Any:
+def _replaced(value: Any, text: str, replacement: str) -> Any:
     if isinstance(value, str):
-        return value.replace(text, instead)
+        return value.replace(text, replacement)
     if isinstance(value, list):
-        return [_replaced(each, text, instead) for each in value]
+        return [_replaced(member, text, replacement) for member in value]
     if isinstance(value, dict):
-        return {_replaced(key, text, instead): _replaced(each, text, instead) for key, each in value.items()}
+        return {
+            _replaced(key, text, replacement): _replaced(member, text, replacement) for key, member in value.items()
+        }
     return value
 
 

@@ -1,4 +1,4 @@
-"""The audit trail: read it, and prove that nobody altered, removed or re-ordered a line."""
+"""Reads the audit log, and verifies that no entry was altered, removed or reordered."""
 
 from __future__ import annotations
 
@@ -57,9 +57,9 @@ class History:
         Raises:
             InstanceNotFound: The instance does not exist.
         """
-        run = lock_run(self._tx, number(instance_id, InstanceNotFound))
-        run.record(kind, element_id, details, by=self._tx.actor)
-        run.save()
+        instance = lock_run(self._tx, number(instance_id, InstanceNotFound))
+        instance.record(kind, element_id, details, by=self._tx.actor)
+        instance.save()
 
     def of_instance(
         self, instance_id: str, *, limit: int = 1_000, after: int = 0, kinds: tuple[str, ...] | None = None
@@ -85,15 +85,15 @@ class History:
 
     def latest_of(self, instance_ids: Collection[str], *, kinds: tuple[str, ...]) -> dict[str, HistoryEntry]:
         """Return each instance's latest audit entry of the given kinds. Instances without one are omitted."""
-        runs = {int(run) for run in instance_ids}
+        instance_numbers = {int(instance_id) for instance_id in instance_ids}
         last = (
             select(_H.instance_id, func.max(_H.seq).label("seq"))
-            .where(_H.instance_id.in_(runs), _H.kind.in_(kinds))
+            .where(_H.instance_id.in_(instance_numbers), _H.kind.in_(kinds))
             .group_by(_H.instance_id)
             .subquery()
         )
-        wanted = _ENTRIES.join(last, (last.c.instance_id == _H.instance_id) & (last.c.seq == _H.seq))
-        return {str(row.instance_id): _entry(row) for row in self._tx.connection.execute(wanted)}
+        statement = _ENTRIES.join(last, (last.c.instance_id == _H.instance_id) & (last.c.seq == _H.seq))
+        return {str(row.instance_id): _entry(row) for row in self._tx.connection.execute(statement)}
 
     def entered(self, instance_id: str) -> frozenset[str]:
         """Return the IDs of all elements that an instance has entered.
@@ -101,29 +101,36 @@ class History:
         Raises:
             InstanceNotFound: The instance does not exist.
         """
-        run = number(instance_id, InstanceNotFound)
-        entered = frozenset(self._tx.connection.execute(_ENTERED, {"run": run}).scalars())
+        instance_number = number(instance_id, InstanceNotFound)
+        entered = frozenset(self._tx.connection.execute(_ENTERED, {"run": instance_number}).scalars())
         if not entered:
             self._existing(instance_id)
         return entered
 
     def _lines(
-        self, chosen: Select[*tuple[Any, ...]], instance_id: str, limit: int, after: int, kinds: tuple[str, ...] | None
+        self,
+        statement: Select[*tuple[Any, ...]],
+        instance_id: str,
+        limit: int,
+        after: int,
+        kinds: tuple[str, ...] | None,
     ) -> list[HistoryEntry]:
         values = {"run": number(instance_id, InstanceNotFound), "after": after, "most": bounded(self._tx, limit)}
         entries = [
             _entry(row)
-            for row in self._tx.connection.execute(_of_kinds(chosen, None if kinds is None else tuple(kinds)), values)
+            for row in self._tx.connection.execute(
+                _of_kinds(statement, None if kinds is None else tuple(kinds)), values
+            )
         ]
         if not entries:
             self._existing(instance_id)
         return entries
 
     def _existing(self, instance_id: str) -> int:
-        run = number(instance_id, InstanceNotFound)
-        if self._tx.connection.execute(_EXISTS, {"run": run}).first() is None:
+        instance_number = number(instance_id, InstanceNotFound)
+        if self._tx.connection.execute(_EXISTS, {"run": instance_number}).first() is None:
             raise InstanceNotFound(instance_id=instance_id)
-        return run
+        return instance_number
 
     def export(self, file: BinaryIO, progress: Progress | None = None) -> int:
         """Write all audit entries as they were hashed, and return the count.
@@ -140,19 +147,19 @@ class History:
             anchored: The value of `AnchorSeries.anchored`, to compare the chains with anchors.
         """
         findings: list[AuditFinding] = []
-        seen = verify_chains_of(self._tx.connection, found=findings.append, anchored=anchored, progress=progress)
+        summary = verify_chains_of(self._tx.connection, found=findings.append, anchored=anchored, progress=progress)
         return AuditReport(
-            instances=seen.chains,
-            entries=seen.lines,
+            instances=summary.chains,
+            entries=summary.lines,
             findings=tuple(findings),
-            heads=seen.heads,
-            erased=seen.erased,
+            heads=summary.heads,
+            erased=summary.erased,
         )
 
 
 @lru_cache(maxsize=64)
 def _of_kinds(statement: Select[*tuple[Any, ...]], kinds: tuple[str, ...] | None) -> Select[*tuple[Any, ...]]:
-    """Narrow a statement once, because building it costs more than running it."""
+    """Add a filter by kind. The result is cached, because building a statement costs more than running it."""
     return statement if kinds is None else statement.where(_H.kind.in_(kinds))
 
 

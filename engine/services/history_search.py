@@ -1,4 +1,4 @@
-"""Finds lines in the histories of all instances, the latest first."""
+"""Searches the audit entries of all instances, newest first."""
 
 from __future__ import annotations
 
@@ -38,63 +38,79 @@ class HistoryFilter:
     """The time, instance ID and `seq` of the last entry of the previous page."""
 
 
-def lines_wanted(wanted: HistoryFilter, limit: int) -> Select[Any]:
-    """Return the question for a page of lines, each with the hash before it as `previous`.
+def lines_wanted(criteria: HistoryFilter, limit: int) -> Select[Any]:
+    """Build the query for one page of audit entries, each with the preceding hash as `previous`.
 
     Raises:
-        InvalidArgument: Lines of routine are wanted of all runs.
+        InvalidArgument: The filter asks for routine entries without limiting the instances.
     """
-    if wanted.with_asked and wanted.actor is not None and wanted.actor != SYSTEM.id:
-        of_kind = _H.kind.in_(wanted.kinds)
-        asked = _page(replace(wanted, actor=None), and_(of_kind, BY_PEOPLE, _asked_for_by(wanted.actor)), limit)
-        found = union_all(*(select(one.subquery()) for one in (_page(wanted, of_kind, limit), asked))).subquery()
-    elif wanted.business_keys is not None or wanted.actor not in {None, SYSTEM.id} or not wanted.kinds:
-        found = _page(wanted, _H.kind.in_(wanted.kinds), limit).subquery()
-    else:  # the index gives the latest of one kind at once, but not those of several
-        if routine := sorted(set(wanted.kinds).intersection(ROUTINE)):
+    if criteria.with_asked and criteria.actor is not None and criteria.actor != SYSTEM.id:
+        of_kind = _H.kind.in_(criteria.kinds)
+        requested_repairs = _page(
+            replace(criteria, actor=None), and_(of_kind, BY_PEOPLE, _asked_for_by(criteria.actor)), limit
+        )
+        entries = union_all(
+            *(select(page.subquery()) for page in (_page(criteria, of_kind, limit), requested_repairs))
+        ).subquery()
+    elif criteria.business_keys is not None or criteria.actor not in {None, SYSTEM.id} or not criteria.kinds:
+        entries = _page(criteria, _H.kind.in_(criteria.kinds), limit).subquery()
+    else:  # the index finds the latest entries of only one kind quickly, so each kind gets a query
+        if routine := sorted(set(criteria.kinds).intersection(ROUTINE)):
             raise InvalidArgument(f"Expected business keys to look for {', '.join(routine)} in, but got none.")
-        each = (and_(_H.kind == kind, NO_ROUTINE) for kind in sorted(set(wanted.kinds)))
-        found = union_all(*(select(_page(wanted, of_kind, limit).subquery()) for of_kind in each)).subquery()
+        kind_conditions = (and_(_H.kind == kind, NO_ROUTINE) for kind in sorted(set(criteria.kinds)))
+        entries = union_all(
+            *(select(_page(criteria, of_kind, limit).subquery()) for of_kind in kind_conditions)
+        ).subquery()
     before = HistoryRow.__table__.alias("before")
-    previous = select(before.c.hash).where(before.c.instance_id == found.c.instance_id, before.c.seq == found.c.seq - 1)
-    latest = select(found).order_by(found.c.at.desc(), found.c.instance_id.desc(), found.c.seq.desc()).limit(limit)
+    previous = select(before.c.hash).where(
+        before.c.instance_id == entries.c.instance_id, before.c.seq == entries.c.seq - 1
+    )
+    latest = (
+        select(entries).order_by(entries.c.at.desc(), entries.c.instance_id.desc(), entries.c.seq.desc()).limit(limit)
+    )
     return latest.add_columns(previous.scalar_subquery().label("previous"))
 
 
 def _page(wanted: HistoryFilter, of_kind: ColumnElement[bool], limit: int) -> Select[Any]:
-    lines = select(HistoryRow.__table__).where(of_kind)
+    statement = select(HistoryRow.__table__).where(of_kind)
     if wanted.actor is not None:
-        lines = lines.where(_H.actor == wanted.actor)
+        statement = statement.where(_H.actor == wanted.actor)
     if wanted.actor not in {None, SYSTEM.id}:
-        lines = lines.where(BY_PEOPLE)
+        statement = statement.where(BY_PEOPLE)
     if wanted.since is not None:
-        lines = lines.where(_H.at >= wanted.since)
+        statement = statement.where(_H.at >= wanted.since)
     if wanted.until is not None:
-        lines = lines.where(_H.at < wanted.until)
+        statement = statement.where(_H.at < wanted.until)
     if wanted.business_keys is not None:
-        lines = lines.where(*_of_keys(wanted.business_keys))
+        statement = statement.where(*_of_keys(wanted.business_keys))
     if wanted.before is not None:
         at, instance, seq = wanted.before
-        lines = lines.where(_H.at <= at, or_(_H.at < at, tuple_(_H.instance_id, _H.seq) < (instance, seq)))
-    return lines.order_by(_H.at.desc(), _H.instance_id.desc(), _H.seq.desc()).limit(limit)
+        statement = statement.where(_H.at <= at, or_(_H.at < at, tuple_(_H.instance_id, _H.seq) < (instance, seq)))
+    return statement.order_by(_H.at.desc(), _H.instance_id.desc(), _H.seq.desc()).limit(limit)
 
 
 def _asked_for_by(person: str) -> ColumnElement[bool]:
-    """Whether another has written a line in approving a repair of this person."""
-    names_them = _H.details.contains(f'"asked_by":{json.dumps(person, ensure_ascii=False)}', autoescape=True)
-    repairs = select(_H.actor, _H.at).where(_H.kind == "instance_repaired", NO_ROUTINE, _H.actor != person, names_them)
+    """Match the entries that someone else wrote when approving a repair that this person requested."""
+    names_requester = _H.details.contains(f'"asked_by":{json.dumps(person, ensure_ascii=False)}', autoescape=True)
+    repairs = select(_H.actor, _H.at).where(
+        _H.kind == "instance_repaired", NO_ROUTINE, _H.actor != person, names_requester
+    )
     return tuple_(_H.actor, _H.at).in_(repairs.correlate(None))
 
 
 def _of_keys(keys: Mapping[str, str]) -> tuple[ColumnElement[bool], ...]:
-    def runs(named: Collection[str]) -> Select[Any]:
-        return select(_I.id).where(_I.business_key.in_(named))
+    """Match the entries of these business keys. A key's text limits them to operations that mention it."""
 
-    def acts(key: str, text: str) -> ColumnElement[bool]:
-        naming = HistoryRow.__table__.alias().c
-        holds = (naming.instance_id.in_(runs([key])), naming.details.contains(text, autoescape=True))
-        found = select(naming.instance_id, naming.at, naming.actor).where(*holds)
-        return tuple_(_H.instance_id, _H.at, _H.actor).in_(found)
+    def select_instances(business_keys: Collection[str]) -> Select[Any]:
+        return select(_I.id).where(_I.business_key.in_(business_keys))
 
-    whole = _H.instance_id.in_(runs([key for key, text in keys.items() if not text]))
-    return _H.instance_id.in_(runs(list(keys))), or_(whole, *(acts(key, text) for key, text in keys.items() if text))
+    def operation_mentions(key: str, text: str) -> ColumnElement[bool]:
+        entry = HistoryRow.__table__.alias().c
+        conditions = (entry.instance_id.in_(select_instances([key])), entry.details.contains(text, autoescape=True))
+        operations = select(entry.instance_id, entry.at, entry.actor).where(*conditions)
+        return tuple_(_H.instance_id, _H.at, _H.actor).in_(operations)
+
+    has_unrestricted_key = _H.instance_id.in_(select_instances([key for key, text in keys.items() if not text]))
+    return _H.instance_id.in_(select_instances(list(keys))), or_(
+        has_unrestricted_key, *(operation_mentions(key, text) for key, text in keys.items() if text)
+    )

@@ -1,4 +1,4 @@
-"""Idempotency: the same command under the same key is done once and answered alike."""
+"""Executes a command only once per idempotency key, and returns the same result when it is repeated."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ _STATES: Final[Mapping[type, type[Enum]]] = {Task: TaskState, Instance: Instance
 
 
 class Commands:
-    """The idempotency keys of one unit of work; its verbs are numbered in order."""
+    """Tracks the idempotency keys of one unit of work. Commands that share its key are numbered in order."""
 
     def __init__(self, tx: Transaction, key: str | None) -> None:
         self._tx = tx
@@ -42,29 +42,34 @@ class Commands:
         self.replayed = False
 
     def once(
-        self, kind: type[T], verb: str, arguments: Mapping[str, object], act: Callable[[], T], key: str | None
+        self,
+        kind: type[T],
+        command_name: str,
+        arguments: Mapping[str, object],
+        execute: Callable[[], T],
+        key: str | None,
     ) -> T:
-        """Do a verb, or give the answer that it had.
+        """Execute a command, or return its stored result if the key was already used for it.
 
         Raises:
-            IdempotencyMismatch: The key was used for something else.
-            InvalidArgument: The key is empty, or no text that can be stored.
+            IdempotencyMismatch: The key was used for a different command.
+            InvalidArgument: The key is empty or cannot be stored.
         """
         if _usable(key) is None and self._key is not None:
             self._verbs += 1
             key = f"{self._key}#{self._verbs}"
         if key is None:
-            return act()
-        content = codec.dumps_canonical({"verb": verb, "actor": self._tx.actor.id, **arguments})
+            return execute()
+        content = codec.dumps_canonical({"verb": command_name, "actor": self._tx.actor.id, **arguments})
         digest = hashlib.sha256(content).hexdigest()
         if not self._reserve(key, digest):
             return self._repeat(kind, key, digest)
-        answer = act()
-        _ANSWER.put(self._tx.connection, {"this": key, "text": _write(answer)})
-        return answer
+        result = execute()
+        _ANSWER.put(self._tx.connection, {"this": key, "text": _write(result)})
+        return result
 
     def _reserve(self, key: str, digest: str) -> bool:
-        """Take the key; another transaction with the same key is waited for."""
+        """Insert the key and return whether it is new. This waits for any transaction with the same key."""
         row = {"key": key, "digest": digest, "answer": None, "at": self._tx.now}
         statement = _ADD[self._tx.connection.dialect.name]
         return statement.run(self._tx.connection, row) == 1
@@ -79,7 +84,7 @@ class Commands:
 
 
 def _usable(key: str | None) -> str | None:
-    """Return a key as it is; one that somebody forgot to fill in would make different commands one."""
+    """Return the key if it is valid. An empty key would make different commands count as the same."""
     if key is not None and not (key and storable(key)):
         raise InvalidArgument(f"Expected an idempotency key that can be stored, but got {key!r}.")
     return key

@@ -1,4 +1,4 @@
-"""Ids as the door shows them (text) and as the tables hold them (numbers)."""
+"""Converts the text IDs of the public API to the integer IDs of the database."""
 
 from __future__ import annotations
 
@@ -12,11 +12,11 @@ _MOST_DIGITS: Final = 100  # `int` refuses very long texts
 
 
 def number(text: str | int, missing: type[NotFound]) -> int:
-    """Read an id; what is no id at all is simply not found.
+    """Parse an ID. A malformed ID is treated as one that does not exist.
 
     Raises:
-        NotFound: Of the class `missing`.
-        InvalidArgument: It is neither a text nor a number.
+        NotFound: The text is not a valid ID. The error has the class `missing`.
+        InvalidArgument: The ID is neither a string nor an integer.
     """
     expect("id", text, (str, int))
     if isinstance(text, int):

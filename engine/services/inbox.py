@@ -1,4 +1,4 @@
-"""What a person finds: mine, can take, waiting for others, done; by page, with counts by due moment."""
+"""Reads a person's task lists (assigned, claimable, waiting, done) by page, with counts by due date."""
 
 from __future__ import annotations
 
@@ -35,16 +35,16 @@ from engine.views import Task
 LONGEST_PAGE: Final = 200
 COUNT_LIMIT: Final = 999
 """The largest exact count of an inbox list. Counting stops above it to keep the query fast."""
-_FEW: Final = 6_000  # open tasks at some steps, each looked at in the index alone
-_FEW_TASKS: Final = 3_000  # open ones of the subjects of a person: all are read and sorted
-_SOME_STEPS: Final = 5_000  # done by a person: their subjects are gathered quicker than asked for with each task
+_FEW: Final = 6_000  # up to this many open tasks are scanned by step, in the index alone
+_FEW_TASKS: Final = 3_000  # up to this many open tasks of a person's subjects are read and sorted
+_SOME_STEPS: Final = 5_000  # up to this many, collecting their subjects beats a lookup per task
 PART_LIMIT: Final = 99
 """The largest exact count of a section of an inbox list, such as the overdue tasks or the search results."""
 _AFTER: Final = "%Y-%m-%dT%H:%M:%S.%f%z"
 
 
 _SORTED: Final = frozenset({Walk.WAITING_BY_SUBJECT, Walk.WAITING_BY_STEP})
-"""Where all of a list is looked at and sorted."""
+"""The scans that read and sort a whole list."""
 
 
 class TaskList(StrEnum):
@@ -110,8 +110,8 @@ class Inbox:
 
     def prefetch_mine(self, wanted: InboxFilter, *, limit: int) -> None:
         """Prefetch the first `page` of `TaskList.MINE` with the next query, to save a database round trip."""
-        if self._tx.locks_rows and (question := self._question(TaskList.MINE, wanted)) is not None:
-            first = question.up_to(min(limit, LONGEST_PAGE) + 1)
+        if self._tx.locks_rows and (query := self._question(TaskList.MINE, wanted)) is not None:
+            first = query.up_to(min(limit, LONGEST_PAGE) + 1)
             page_of(first.shape).ahead(self._tx.connection, first.values)
 
     def page(
@@ -138,22 +138,22 @@ class Inbox:
             InvalidArgument: `after` is not a value from an earlier page.
         """
         limit = min(limit, LONGEST_PAGE)
-        question = self._question(which, wanted)
+        query = self._question(which, wanted)
         cursor = _cursor(after)
         rows: Sequence[Any] = []
-        if question is not None:
-            question = question.up_to(limit + 1)
-            if bounds and question.shape.walk in _SORTED:
+        if query is not None:
+            query = query.up_to(limit + 1)
+            if bounds and query.shape.walk in _SORTED:
                 apart = apart if wanted.came_late is None else None
-                rows = self._page_and_counts((which, wanted, tuple(bounds)), question.after(cursor), apart)
+                rows = self._page_and_counts((which, wanted, tuple(bounds)), query.after(cursor), apart)
             else:
-                rows = self._page(question, cursor)
+                rows = self._page(query, cursor)
             if which is TaskList.WAITING:
-                rows = sorted([*rows, *self._page(question.by(Walk.HANDED), cursor)], key=_urgency)
-        shown = rows[:limit]
+                rows = sorted([*rows, *self._page(query.by(Walk.HANDED), cursor)], key=_urgency)
+        page_rows = rows[:limit]
         column = T.ended_at.key if which is TaskList.DONE else T.due_at.key
-        following = _token(shown[-1], column) if len(rows) > limit else None
-        return TaskPage(tuple(self._view(row) for row in shown), following)
+        next_token = _token(page_rows[-1], column) if len(rows) > limit else None
+        return TaskPage(tuple(self._view(row) for row in page_rows), next_token)
 
     def count(self, which: TaskList, wanted: InboxFilter) -> int:
         """Count the tasks in an inbox list, stopping at `COUNT_LIMIT + 1`."""
@@ -161,16 +161,20 @@ class Inbox:
 
     def counts(self, limits: Mapping[TaskList, int], wanted: InboxFilter) -> dict[TaskList, int]:
         """Count the tasks in several inbox lists, stopping at one more than each list's limit."""
-        whole = not (wanted.task_id or wanted.text.strip() or wanted.process_id or wanted.due_from or wanted.due_before)
-        ask = self._list if whole else self._question  # all that waits is counted through the subjects, up to the limit
-        asked = {which: question for which in limits if (question := ask(which, wanted)) is not None}
-        found = self._count((question, limits[which] + 1) for which, question in asked.items())
-        return dict.fromkeys(limits, 0) | dict(zip(asked, found, strict=True))
+        is_unfiltered = not (
+            wanted.task_id or wanted.text.strip() or wanted.process_id or wanted.due_from or wanted.due_before
+        )
+        build_query = (
+            self._list if is_unfiltered else self._question
+        )  # all that waits is counted through the subjects, up to the limit
+        queries = {which: query for which in limits if (query := build_query(which, wanted)) is not None}
+        totals = self._count((query, limits[which] + 1) for which, query in queries.items())
+        return dict.fromkeys(limits, 0) | dict(zip(queries, totals, strict=True))
 
     def count_part(self, which: TaskList, wanted: InboxFilter) -> int:
         """Count the tasks in a filtered section of an inbox list, stopping at `PART_LIMIT + 1`."""
-        known = self._parts.get((which, wanted))
-        return self.counts({which: PART_LIMIT}, wanted)[which] if known is None else min(known, PART_LIMIT + 1)
+        cached = self._parts.get((which, wanted))
+        return self.counts({which: PART_LIMIT}, wanted)[which] if cached is None else min(cached, PART_LIMIT + 1)
 
     def count_by_due(
         self, which: TaskList, wanted: InboxFilter, bounds: Sequence[dt.datetime], parts: Sequence[int] | None = None
@@ -179,164 +183,168 @@ class Inbox:
 
         Each count stops at `PART_LIMIT + 1`. `parts` selects intervals by index.
         """
-        places = range(len(bounds) + 1) if parts is None else parts
-        known = self._by_due.get((which, wanted, tuple(bounds)))
-        if known is not None:
-            return tuple(known[place] for place in places)
-        question = self._question(which, wanted)
-        if question is None:
-            return (0,) * len(places)
-        if question.shape.walk in _SORTED:
-            found = [self._counted_by_due(each, bounds) for each in (question, question.by(Walk.HANDED))]
-            return tuple(min(sum(each[place] for each in found), PART_LIMIT + 1) for place in places)
+        indexes = range(len(bounds) + 1) if parts is None else parts
+        cached = self._by_due.get((which, wanted, tuple(bounds)))
+        if cached is not None:
+            return tuple(cached[index] for index in indexes)
+        query = self._question(which, wanted)
+        if query is None:
+            return (0,) * len(indexes)
+        if query.shape.walk in _SORTED:
+            scan_counts = [self._counted_by_due(scan, bounds) for scan in (query, query.by(Walk.HANDED))]
+            return tuple(min(sum(counts[index] for counts in scan_counts), PART_LIMIT + 1) for index in indexes)
         ends = [None, *bounds, None]
-        wished = [question.within(ends[place], ends[place + 1]) for place in places]
-        counted = iter(self._count((part, PART_LIMIT + 1) for part in wished if part is not None))
-        return tuple(0 if part is None else next(counted) for part in wished)
+        interval_queries = [query.within(ends[index], ends[index + 1]) for index in indexes]
+        counted = iter(self._count((part, PART_LIMIT + 1) for part in interval_queries if part is not None))
+        return tuple(0 if part is None else next(counted) for part in interval_queries)
 
-    def _page_and_counts(self, asked: _Asked, question: Question, apart: CameLate | None) -> Sequence[Any]:
-        """Return the rows of a page, and keep how many of all its pages are due when."""
-        which, wanted, bounds = asked
-        values = question.values | {f"bound_{position}": bound for position, bound in enumerate(bounds)}
-        rows = page_and_counts(question.shape, len(bounds), apart, PART_LIMIT + 1).rows(self._tx.connection, values)
+    def _page_and_counts(self, cache_key: _Asked, query: Question, apart: CameLate | None) -> Sequence[Any]:
+        """Return the rows of a page, and cache the whole list's counts by due date."""
+        which, criteria, bounds = cache_key
+        values = query.values | {f"bound_{position}": bound for position, bound in enumerate(bounds)}
+        rows = page_and_counts(query.shape, len(bounds), apart, PART_LIMIT + 1).rows(self._tx.connection, values)
         if rows:
             before = [0, *(rows[0][f"before_{position}"] for position in range(len(bounds))), rows[0]["all"]]
-            handed = self._counted_by_due(question.by(Walk.HANDED), bounds)
-            found = [end - start + more for (start, end), more in zip(pairwise(before), handed, strict=True)]
-            self._by_due[asked] = tuple(min(number, PART_LIMIT + 1) for number in found)
-            passed = replace(wanted, due_before=min(bounds[0], wanted.due_before or NEVER))
-            self._parts[which, passed] = found[0]
+            handed = self._counted_by_due(query.by(Walk.HANDED), bounds)
+            counts = [end - start + more for (start, end), more in zip(pairwise(before), handed, strict=True)]
+            self._by_due[cache_key] = tuple(min(count, PART_LIMIT + 1) for count in counts)
+            overdue = replace(criteria, due_before=min(bounds[0], criteria.due_before or NEVER))
+            self._parts[which, overdue] = counts[0]
             if apart is not None and not handed[0]:
-                self._parts[which, replace(passed, came_late=apart)] = rows[0]["apart"]
-                if rows[0]["apart"] <= PART_LIMIT:  # else it is not known how many of them are left
-                    others = replace(passed, came_late=replace(apart, wanted=not apart.wanted))
-                    self._parts[which, others] = found[0] - rows[0]["apart"]
+                self._parts[which, replace(overdue, came_late=apart)] = rows[0]["apart"]
+                if rows[0]["apart"] <= PART_LIMIT:  # a capped count would leave the remainder unknown
+                    others = replace(overdue, came_late=replace(apart, wanted=not apart.wanted))
+                    self._parts[which, others] = counts[0] - rows[0]["apart"]
         return rows
 
-    def _counted_by_due(self, question: Question, bounds: Sequence[dt.datetime]) -> list[int]:
-        """Count a short list by due moment."""
-        values = question.values | {f"bound_{position}": bound for position, bound in enumerate(bounds)}
-        rows = counts_by_due(question.shape, len(bounds)).rows(self._tx.connection, values)
-        found = {row["within"]: row["found"] for row in rows}
-        return [found.get(place, 0) for place in range(len(bounds) + 1)]
+    def _counted_by_due(self, query: Question, bounds: Sequence[dt.datetime]) -> list[int]:
+        """Count the tasks of a short list by due date."""
+        values = query.values | {f"bound_{position}": bound for position, bound in enumerate(bounds)}
+        rows = counts_by_due(query.shape, len(bounds)).rows(self._tx.connection, values)
+        counts = {row["within"]: row["found"] for row in rows}
+        return [counts.get(index, 0) for index in range(len(bounds) + 1)]
 
     def _page(self, question: Question, cursor: Cursor | None) -> Sequence[Any]:
-        stretches = question.stretches
+        segments = question.stretches
         if question.shape.walk is Walk.WAITING_BY_URGENCY and cursor is not None and cursor.at is None:
-            stretches = [stretch for stretch in stretches if stretch.shape.undated]  # the others are behind it
+            segments = [segment for segment in segments if segment.shape.undated]  # the dated tasks are past
         rows: list[Any] = []
-        for asked in (stretch.after(cursor) for stretch in stretches):
+        for page_query in (segment.after(cursor) for segment in segments):
             if len(rows) < question.shape.limit:
-                rows += page_of(asked.shape).rows(self._tx.connection, asked.values)
+                rows += page_of(page_query.shape).rows(self._tx.connection, page_query.values)
         return rows[: question.shape.limit]
 
-    def _count(self, questions: Iterable[tuple[Question, int]]) -> list[int]:
-        """Count what is asked for, each up to its limit; where the first stretch reaches that, no other is asked."""
-        asked = [(question.up_to(limit).to_be_counted, limit) for question, limit in questions]
-        found = self._sums([stretches[:1] for stretches, _limit in asked])
+    def _count(self, queries: Iterable[tuple[Question, int]]) -> list[int]:
+        """Count each query up to its limit. Later segments are skipped if the first one reaches the limit."""
+        segmented = [(query.up_to(limit).to_be_counted, limit) for query, limit in queries]
+        first_counts = self._sums([segments[:1] for segments, _limit in segmented])
         rest = [
-            stretches[1:] if number < limit else [] for number, (stretches, limit) in zip(found, asked, strict=True)
+            segments[1:] if count < limit else []
+            for count, (segments, limit) in zip(first_counts, segmented, strict=True)
         ]
-        numbers = zip(found, self._sums(rest), asked, strict=True)
-        return [min(number + more, limit) for number, more, (_stretches, limit) in numbers]
+        numbers = zip(first_counts, self._sums(rest), segmented, strict=True)
+        return [min(count + more, limit) for count, more, (_segments, limit) in numbers]
 
-    def _sums(self, asked: Sequence[Sequence[Question]]) -> list[int]:
-        """Return how many the stretches of each list have together; all are asked at once."""
-        each = [(count_of(stretch.shape), stretch.values) for stretches in asked for stretch in stretches]
-        rows = iter(first_rows(self._tx.connection, *each) if each else [])
-        return [sum(row["found"] for row in islice(rows, len(stretches)) if row is not None) for stretches in asked]
+    def _sums(self, segment_lists: Sequence[Sequence[Question]]) -> list[int]:
+        """Return the total count of each list's segments. All queries are sent together."""
+        statements = [(count_of(segment.shape), segment.values) for segments in segment_lists for segment in segments]
+        rows = iter(first_rows(self._tx.connection, *statements) if statements else [])
+        return [
+            sum(row["found"] for row in islice(rows, len(segments)) if row is not None) for segments in segment_lists
+        ]
 
-    def _question(self, which: TaskList, wanted: InboxFilter) -> Question | None:
-        """Return a list as a question; None where no task can be in it."""
-        question = self._list(which, wanted)
-        if question is not None and which is TaskList.WAITING:
-            question = self._waiting_question(wanted, question)
-        if question is None or (wanted.due_from is None and wanted.due_before is None):
-            return question
-        return question.within(wanted.due_from, wanted.due_before, undated=wanted.without_due)
+    def _question(self, which: TaskList, criteria: InboxFilter) -> Question | None:
+        """Build the query for a list, or return None if no task can match."""
+        query = self._list(which, criteria)
+        if query is not None and which is TaskList.WAITING:
+            query = self._waiting_question(criteria, query)
+        if query is None or (criteria.due_from is None and criteria.due_before is None):
+            return query
+        return query.within(criteria.due_from, criteria.due_before, undated=criteria.without_due)
 
-    def _list(self, which: TaskList, wanted: InboxFilter) -> Question | None:
-        """Return a list whatever its due moments, what waits through the subjects."""
-        names = [f"u:{wanted.person}", *(f"g:{group}" for group in sorted(wanted.groups))]
-        values: dict[str, Any] = {"person": wanted.person, "holder": NOBODY}
-        walk, withheld = Walk.HELD, wanted.withheld
+    def _list(self, which: TaskList, criteria: InboxFilter) -> Question | None:
+        """Build the query for a list without its due date filter. The waiting list is scanned by subject."""
+        names = [f"u:{criteria.person}", *(f"g:{group}" for group in sorted(criteria.groups))]
+        values: dict[str, Any] = {"person": criteria.person, "holder": NOBODY}
+        walk, withheld = Walk.HELD, criteria.withheld
         unclaimed = len(names) if which is TaskList.TO_DO else 0
         if which in {TaskList.MINE, TaskList.TO_DO}:
             names.append(ANYBODY)
-            values["holder"] = wanted.person
+            values["holder"] = criteria.person
         elif which is not TaskList.TAKEABLE:
             walk = Walk.DONE if which is TaskList.DONE else Walk.WAITING_BY_SUBJECT
         if walk is Walk.HELD:
             withheld = None
-        sought: Sought | None = None
-        if wanted.text.strip():
-            own = Named("", frozenset({wanted.person}), wanted.groups)
-            sought, words = self._seek(wanted).sought(None if which is TaskList.WAITING else own)
-            values |= words
-            if sought is None:
+        search: Sought | None = None
+        if criteria.text.strip():
+            own_names = Named("", frozenset({criteria.person}), criteria.groups)
+            search, search_values = self._seek(criteria).sought(None if which is TaskList.WAITING else own_names)
+            values |= search_values
+            if search is None:
                 return None
-        values |= {f"name_{place}": name for place, name in enumerate(names)}
+        values |= {f"name_{index}": name for index, name in enumerate(names)}
         values |= dict(withheld.values) if withheld is not None else {}
-        values |= {"process": wanted.process_id}
-        values |= {"task": number(wanted.task_id, TaskNotFound)} if wanted.task_id is not None else {}
-        whole = Shape(
+        values |= {"process": criteria.process_id}
+        values |= {"task": number(criteria.task_id, TaskNotFound)} if criteria.task_id is not None else {}
+        shape = Shape(
             walk=walk,
             names=len(names),
             unclaimed=unclaimed,
-            process=bool(wanted.process_id),
-            sought=sought,
+            process=bool(criteria.process_id),
+            sought=search,
             withheld=withheld.keys if withheld is not None else None,
-            came_late=wanted.came_late,
-            task=wanted.task_id is not None,
+            came_late=criteria.came_late,
+            task=criteria.task_id is not None,
         )
-        return Question(whole, values)
+        return Question(shape, values)
 
-    def _seek(self, wanted: InboxFilter) -> Found:
-        asked = (wanted.text, wanted.named)
-        if asked not in self._sought:
-            self._sought[asked] = seek(self._tx.connection, *asked)
-        return self._sought[asked]
+    def _seek(self, criteria: InboxFilter) -> Found:
+        cache_key = (criteria.text, criteria.named)
+        if cache_key not in self._sought:
+            self._sought[cache_key] = seek(self._tx.connection, *cache_key)
+        return self._sought[cache_key]
 
-    def _waiting_question(self, wanted: InboxFilter, question: Question) -> Question:
-        """Return what waits in the way that is the quickest: every way ends soon where the others would not.
+    def _waiting_question(self, criteria: InboxFilter, query: Question) -> Question:
+        """Choose the fastest scan for the waiting list. Each scan is fast where the others are slow.
 
-        Through the subjects of which the person has done a step, where those are few. Who has more finds what stands
-        at few steps through those, and the rest along the due moments, in every stretch of which there is enough of it.
+        If the person has completed steps for only a few subjects, the list is scanned by subject. Otherwise it is
+        scanned by step if the requested steps have few open tasks. In all other cases it is scanned by due date, where
+        matches are then frequent enough to fill a page quickly.
         """
-        sought = question.shape.sought
-        if wanted.task_id is not None:
-            return question.by(Walk.WAITING_BY_URGENCY)
-        if sought is not None and sought.first.only_few_subjects:
-            return question.by(Walk.WAITING_BY_SUBJECT)
-        size = self._size_of(wanted)
+        search = query.shape.sought
+        if criteria.task_id is not None:
+            return query.by(Walk.WAITING_BY_URGENCY)
+        if search is not None and search.first.only_few_subjects:
+            return query.by(Walk.WAITING_BY_SUBJECT)
+        size = self._size_of(criteria)
         if size.is_small:
-            return question.by(Walk.WAITING_BY_SUBJECT)
-        question = Question(question.shape._replace(gathers_subjects=size.steps <= _SOME_STEPS), question.values)
-        few = question.shape.is_at_steps and self._are_few_at_steps(wanted, question)
-        return question.by(Walk.WAITING_BY_STEP if few else Walk.WAITING_BY_URGENCY)
+            return query.by(Walk.WAITING_BY_SUBJECT)
+        query = Question(query.shape._replace(gathers_subjects=size.steps <= _SOME_STEPS), query.values)
+        few = query.shape.is_at_steps and self._are_few_at_steps(criteria, query)
+        return query.by(Walk.WAITING_BY_STEP if few else Walk.WAITING_BY_URGENCY)
 
-    def _are_few_at_steps(self, wanted: InboxFilter, question: Question) -> bool:
-        """Tell whether few open tasks stand at the steps asked for, whosever they are."""
-        asked = (wanted.text, wanted.process_id)
-        if asked not in self._few_at_steps:
-            shape = question.shape._replace(walk=Walk.OPEN_AT_STEPS, withheld=None, gathers_subjects=False)
+    def _are_few_at_steps(self, criteria: InboxFilter, query: Question) -> bool:
+        """Return whether the requested steps have few open tasks, counting everyone's tasks."""
+        cache_key = (criteria.text, criteria.process_id)
+        if cache_key not in self._few_at_steps:
+            shape = query.shape._replace(walk=Walk.OPEN_AT_STEPS, withheld=None, gathers_subjects=False)
             shapes = [shape]
             if shape.sought is not None and shape.sought.first.only_steps and shape.sought.without_first():
-                shapes.insert(0, shape._replace(sought=Sought((shape.sought.first,))))  # the index alone knows these
-            counted = (self._count([(Question(each, question.values), _FEW + 1)])[0] for each in shapes)
-            self._few_at_steps[asked] = any(found <= _FEW for found in counted)
-        return self._few_at_steps[asked]
+                shapes.insert(0, shape._replace(sought=Sought((shape.sought.first,))))  # needs only the index
+            counted = (self._count([(Question(candidate, query.values), _FEW + 1)])[0] for candidate in shapes)
+            self._few_at_steps[cache_key] = any(count <= _FEW for count in counted)
+        return self._few_at_steps[cache_key]
 
-    def _size_of(self, wanted: InboxFilter) -> _Size:
-        """Return how much a person may wait for."""
-        asked = (wanted.person, wanted.withheld)
-        if asked not in self._sizes:
-            keys, values = (wanted.withheld.keys, wanted.withheld.values) if wanted.withheld else (None, {})
+    def _size_of(self, criteria: InboxFilter) -> _Size:
+        """Estimate the size of a person's waiting list."""
+        cache_key = (criteria.person, criteria.withheld)
+        if cache_key not in self._sizes:
+            keys, values = (criteria.withheld.keys, criteria.withheld.values) if criteria.withheld else (None, {})
             statement = size_of(_SOME_STEPS + 1, _FEW_TASKS + 1, keys)
-            row = statement.row(self._tx.connection, {"person": wanted.person, **values})
+            row = statement.row(self._tx.connection, {"person": criteria.person, **values})
             assert row is not None
-            self._sizes[asked] = _Size(**row)
-        return self._sizes[asked]
+            self._sizes[cache_key] = _Size(**row)
+        return self._sizes[cache_key]
 
     def _view(self, row: Any) -> Task:
         return task_view(row, self._tx.models.get(self._tx.connection, row["definition_id"]).definition)
@@ -344,14 +352,14 @@ class Inbox:
 
 @dataclass(frozen=True, slots=True)
 class _Size:
-    """How many steps a person has done, and how many tasks are open of the same subjects; each up to a limit."""
+    """Capped counts of the steps that a person has completed and the open tasks of the same subjects."""
 
     steps: int
     tasks: int
 
     @property
     def is_small(self) -> bool:
-        """Tell whether all of these tasks can be read and sorted."""
+        """Whether the list is small enough to read and sort in full."""
         return self.steps <= _SOME_STEPS and self.tasks <= _FEW_TASKS
 
 

@@ -1,4 +1,4 @@
-"""What the files of a bundle promise each other: processes that are called, forms that are shown."""
+"""Checks the references between the files of a bundle: called processes, decisions and forms."""
 
 from __future__ import annotations
 
@@ -20,19 +20,19 @@ _FORM_SUFFIXES: Final = frozenset({".form", ".json"})
 
 @dataclass(frozen=True, slots=True)
 class Known:
-    """What is there beside a bundle: ids of deployed processes and decisions, and of forms the host brings itself."""
+    """The IDs that exist outside a bundle: deployed processes and decisions, and the host's own forms."""
 
     processes: frozenset[str] = frozenset()
     forms: frozenset[str] = frozenset()
     decisions: frozenset[str] = frozenset()
-    messages: frozenset[str] = frozenset()  # names of messages that something else sends
-    called: frozenset[str] = frozenset()  # processes that something else calls, which may catch their errors
+    messages: frozenset[str] = frozenset()  # names of messages that are sent from outside the bundle
+    called: frozenset[str] = frozenset()  # processes with an outside caller, which may catch their errors
 
 
 def check_bundle(
     executed: Iterable[tuple[Definitions, Process]], forms: frozenset[str], known: Known
 ) -> Iterator[Problem]:
-    """Yield calls into nothing, rings of calls, forms that are missing, and processes that stand twice."""
+    """Yield problems for calls to missing processes, call cycles, missing forms and duplicate processes."""
     executed = tuple(executed)
     files: dict[str, str] = {}
     for definitions, process in executed:
@@ -41,12 +41,12 @@ def check_bundle(
             yield c.DUPLICATE_PROCESS.problem(
                 element_id=process.id, file=definitions.file, line=process.line, id=process.id, other=other
             )
-    waiting = {process.id for _, process in executed if not _can_be_called(process)}
+    uncallable_ids = {process.id for _, process in executed if not _can_be_called(process)}
     for definitions, process in executed:
         for element in process.elements.values():
             yield from _check_call(element, definitions.file, files, known)
             called = element.call.process_id.text.strip() if element.call is not None else ""
-            if called in waiting:
+            if called in uncallable_ids:
                 yield c.CALL_WITHOUT_START.problem(
                     element_id=element.id, file=definitions.file, line=element.line, process=called
                 )
@@ -57,7 +57,7 @@ def check_bundle(
 def check_decisions(
     executed: Iterable[tuple[Definitions, Process]], decisions: DecisionFiles, known: Known
 ) -> Iterator[Problem]:
-    """Yield decisions that stand twice, and business rule tasks whose decision is missing."""
+    """Yield problems for duplicate decisions and for business rule tasks whose decision is missing."""
     files: dict[str, str] = {}
     for file in decisions.files.values():
         for decision in file.own():
@@ -78,7 +78,7 @@ def check_decisions(
 
 
 def read_forms(resources: Mapping[str, bytes]) -> tuple[dict[str, dict[str, Any]], list[Problem]]:
-    """Return the bundle's forms by id: the `id` in the form, else its file name; and what is wrong with them."""
+    """Return the bundle's forms by ID, and their problems. A form without an `id` uses its file name."""
     problems: list[Problem] = []
     forms: dict[str, dict[str, Any]] = {}
     files: dict[str, str] = {}
@@ -95,8 +95,8 @@ def read_forms(resources: Mapping[str, bytes]) -> tuple[dict[str, dict[str, Any]
         if not isinstance(form, dict):
             problems.append(c.FORM_JSON.problem(file=name, reason="it holds something else"))
             continue
-        written = form.get("id")
-        form_id = written if isinstance(written, str) and written else path.stem
+        declared_id = form.get("id")
+        form_id = declared_id if isinstance(declared_id, str) and declared_id else path.stem
         forms.setdefault(form_id, form)
         other = files.setdefault(form_id, name)
         if other != name:
@@ -105,7 +105,7 @@ def read_forms(resources: Mapping[str, bytes]) -> tuple[dict[str, dict[str, Any]
 
 
 def called_by(processes: Iterable[Process]) -> frozenset[str]:
-    """Return the ids of processes that a call activity of these names, or may name by an expression."""
+    """Return the IDs of the processes that these processes call. A computed ID is returned as its text."""
     return frozenset(
         element.call.process_id.text
         for process in processes
@@ -115,11 +115,14 @@ def called_by(processes: Iterable[Process]) -> frozenset[str]:
 
 
 def _can_be_called(process: Process) -> bool:
-    """Tell whether a process begins without an event; one in which nothing begins at all is reported as such."""
-    inside = [process.elements[element_id] for element_id in process.children[process.id]]
-    starts = [element for element in inside if element.kind is ElementKind.START_EVENT]
-    plain = any(not start.events for start in starts) or any(begins_alone(element) for element in inside)
-    return plain or not any(entries(process))
+    """Return whether a process can start without an event.
+
+    A process with no start at all counts as callable, because another rule reports it.
+    """
+    children = [process.elements[element_id] for element_id in process.children[process.id]]
+    starts = [element for element in children if element.kind is ElementKind.START_EVENT]
+    has_plain_start = any(not start.events for start in starts) or any(begins_alone(element) for element in children)
+    return has_plain_start or not any(entries(process))
 
 
 def _check_call(element: Element, file: str, files: Mapping[str, str], known: Known) -> Iterator[Problem]:
@@ -149,7 +152,11 @@ def _check_form(element: Element, file: str, forms: frozenset[str]) -> Iterator[
 
 
 def _check_rings(processes: list[Process], files: Mapping[str, str]) -> Iterator[Problem]:
-    """Take away processes that call none of those left, until only rings and what leads into them remain."""
+    """Report processes that call each other in a cycle.
+
+    Processes that call none of the remaining ones are removed repeatedly, which leaves only the cycles and their
+    callers.
+    """
     calls: dict[str, set[str]] = {}
     callers: dict[str, set[str]] = {}
     for process in processes:
@@ -165,6 +172,8 @@ def _check_rings(processes: list[Process], files: Mapping[str, str]) -> Iterator
             calls[caller].discard(process_id)
             if not calls[caller]:
                 waiting.append(caller)
-    ring = sorted(process_id for process_id, called in calls.items() if called)
-    if ring:
-        yield c.CALL_RECURSION.problem(element_id=ring[0], file=files[ring[0]], processes=", ".join(ring))
+    cycle_ids = sorted(process_id for process_id, called in calls.items() if called)
+    if cycle_ids:
+        yield c.CALL_RECURSION.problem(
+            element_id=cycle_ids[0], file=files[cycle_ids[0]], processes=", ".join(cycle_ids)
+        )

@@ -51,7 +51,7 @@ def group_by_cause(
         check: The validation. It runs at most eight more times, for the first six gaps.
         previous: Returns the BPMN file of a process before the change, given its id, or None for a new process.
     """
-    names = sorted({one.file for one in problems} & files.keys()) if len(problems) > 1 else []
+    names = sorted({problem.file for problem in problems} & files.keys()) if len(problems) > 1 else []
     graphs = {name: graph for name in names if not is_resource(name) and (graph := _graph(name, files[name]))}
 
     def after_closing(closed: Sequence[Gap]) -> Sequence[Problem]:
@@ -59,31 +59,40 @@ def group_by_cause(
         return check({**files, **changed})
 
     gaps = [gap for graph in graphs.values() for gap in _deleted(graph, previous)]
-    gaps = sorted(gaps, key=lambda gap: not any(_touches(gap, one) for one in problems))[:_MOST_GAPS]
-    rest = after_closing(gaps) if gaps else problems
-    if guesses := list(islice(_guessed(graphs, rest), _MOST_GAPS - len(gaps))):
+    gaps = sorted(gaps, key=lambda gap: not any(_touches(gap, problem) for problem in problems))[:_MOST_GAPS]
+    remaining = after_closing(gaps) if gaps else problems
+    if guesses := list(islice(_guessed(graphs, remaining), _MOST_GAPS - len(gaps))):
         gaps += guesses
-        rest = after_closing(gaps)
-    independent = set(map(_key, rest))
-    errors = (one for one in rest if one.severity is Severity.ERROR and not isinstance(one, StuckProblem))
+        remaining = after_closing(gaps)
+    independent = set(map(_key, remaining))
+    errors = (
+        problem for problem in remaining if problem.severity is Severity.ERROR and not isinstance(problem, StuckProblem)
+    )
     if set(map(_key, errors)) - set(map(_key, problems)):
         # Closing a gap brought a new error. Stuck paths are not searched for then, so their absence proves nothing.
-        stuck = (one for one in problems if isinstance(one, StuckProblem))
-        independent |= {_key(one) for one in stuck if not any(_touches(gap, one) for gap in gaps)}
-    caused = {gap: set(map(_key, problems)) - independent for gap in gaps}
-    if len(gaps) > 1 and any(caused.values()):
-        caused = {gap: set(map(_key, after_closing([other for other in gaps if other is not gap]))) for gap in gaps}
+        stuck = (problem for problem in problems if isinstance(problem, StuckProblem))
+        independent |= {_key(problem) for problem in stuck if not any(_touches(gap, problem) for gap in gaps)}
+    caused_by_gap = {gap: set(map(_key, problems)) - independent for gap in gaps}
+    if len(gaps) > 1 and any(caused_by_gap.values()):
+        caused_by_gap = {
+            gap: set(map(_key, after_closing([other for other in gaps if other is not gap]))) for gap in gaps
+        }
 
-    found: dict[Gap | int, list[Problem]] = {}
+    problems_by_cause: dict[Gap | int, list[Problem]] = {}
     for number, problem in enumerate(problems):
-        cause = None if _key(problem) in independent else _cause(problem, caused)
-        found.setdefault(cause or number, []).append(problem)
-    return [_group(key, own) if isinstance(key, Gap) else ProblemGroup(tuple(own)) for key, own in found.items()]
+        cause = None if _key(problem) in independent else _cause(problem, caused_by_gap)
+        problems_by_cause.setdefault(cause or number, []).append(problem)
+    return [
+        _group(key, grouped) if isinstance(key, Gap) else ProblemGroup(tuple(grouped))
+        for key, grouped in problems_by_cause.items()
+    ]
 
 
-def _cause(problem: Problem, caused: Mapping[Gap, set[tuple[object, ...]]]) -> Gap | None:
+def _cause(problem: Problem, caused_by_gap: Mapping[Gap, set[tuple[object, ...]]]) -> Gap | None:
     """Prefer a gap that causes the problem by itself, and among those the one beside it."""
-    return max(caused, key=lambda gap: (_key(problem) in caused[gap], _touches(gap, problem)), default=None)
+    return max(
+        caused_by_gap, key=lambda gap: (_key(problem) in caused_by_gap[gap], _touches(gap, problem)), default=None
+    )
 
 
 def _graph(name: str, data: bytes) -> Graph | None:
@@ -95,14 +104,16 @@ def _graph(name: str, data: bytes) -> Graph | None:
 def _deleted(graph: Graph, previous: Callable[[str], bytes | None]) -> Iterator[Gap]:
     for process in graph.root.iterchildren("{*}process"):
         if (data := previous(process.get("id", ""))) and (old := _graph(graph.file, data)):
-            scopes = {one.get("id") for one in process.iter("{*}*")}
+            scopes = {xml.get("id") for xml in process.iter("{*}*")}
             yield from (gap for gap in deleted(old, graph) if gap.additions[0][0] in scopes)
 
 
 def _guessed(graphs: Mapping[str, Graph], problems: Sequence[Problem]) -> Iterator[Gap]:
     for name, graph in graphs.items():
-        own = [(one.rule, one.element_id) for one in problems if one.file == name and one.element_id]
-        dead_ends, cut_off = ([key for rule, key in own if rule in rules] for rules in (_DEAD_ENDS, _CUT_OFF))
+        file_problems = [
+            (problem.rule, problem.element_id) for problem in problems if problem.file == name and problem.element_id
+        ]
+        dead_ends, cut_off = ([key for rule, key in file_problems if rule in rules] for rules in (_DEAD_ENDS, _CUT_OFF))
         yield from guessed(graph, dead_ends, cut_off)
 
 
@@ -116,7 +127,7 @@ def _touches(gap: Gap, problem: Problem) -> bool:
 
 
 def _group(gap: Gap, problems: Sequence[Problem]) -> ProblemGroup:
-    names = (" ".join(one.get("name", "").split()) for _scope, one in gap.additions if one.get("id") in gap.removed)
+    names = (" ".join(xml.get("name", "").split()) for _scope, xml in gap.additions if xml.get("id") in gap.removed)
     is_flow = len(gap.additions) == 1 and not (gap.is_guess or gap.removed)
     flow = (gap.sources[0], gap.targets[0]) if is_flow else None
     return ProblemGroup(tuple(problems), (*gap.sources, *gap.targets), tuple(names), flow)

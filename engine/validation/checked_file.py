@@ -1,4 +1,4 @@
-"""One BPMN file, read and checked by itself; what it promises to other files is asked of the bundle."""
+"""Reads and validates one BPMN file on its own. References to other files are checked with the bundle."""
 
 from __future__ import annotations
 
@@ -35,6 +35,7 @@ from engine.validation.structure import check_structure
 from engine.validation.unknown_elements import check_unread
 from engine.validation.whitelist import check_whitelist
 
+# Maps a rule to another rule that explains it when both are reported for the same element.
 _CAUSES: Final = {
     SCRIPT_MISSING.code: FOREIGN_SCRIPT.code,
     WORK_MISSING.code: FOREIGN_CODE.code,
@@ -47,7 +48,7 @@ _CAUSES: Final = {
 
 @dataclass(frozen=True, slots=True)
 class CheckedFile:
-    """A file with its own problems; without definitions it is no BPMN XML, or beyond the limits."""
+    """A file and its problems. `definitions` is None if the file is not BPMN XML or exceeds the limits."""
 
     name: str
     problems: tuple[Problem, ...]
@@ -57,7 +58,7 @@ class CheckedFile:
 
 
 def check_file(name: str, data: bytes, limits: Limits) -> CheckedFile:
-    """Read a file and check all that it says of itself."""
+    """Read a file and run every check that needs no other file."""
     try:
         definitions = read_recent(data, name, limits)
     except UnreadableXml as error:
@@ -67,17 +68,17 @@ def check_file(name: str, data: bytes, limits: Limits) -> CheckedFile:
 
 
 def executable_processes(definitions: Definitions) -> tuple[Process, ...]:
-    """Return the processes of a file that are run; the others are drawings."""
+    """Return the processes of a file that are marked as executable."""
     return tuple(process for process in definitions.processes if process.executable)
 
 
 def executed_in(files: Iterable[CheckedFile]) -> list[tuple[Definitions, Process]]:
-    """Return the processes of files that are run, each with its file."""
+    """Return the executable processes of the files, each with its file's definitions."""
     return [(file.definitions, process) for file in files if file.definitions is not None for process in file.executed]
 
 
 def _check(definitions: Definitions) -> list[Problem]:
-    """Check the processes; without an executable one the drawings are checked, so that all reasons are told at once."""
+    """Check the executable processes, or all processes if none is executable, to report everything at once."""
     report = Report(definitions.file)
     executable = executable_processes(definitions)
     checked = executable or definitions.processes
@@ -107,7 +108,7 @@ def _check(definitions: Definitions) -> list[Problem]:
 
 
 def _without_consequences(problems: Sequence[Problem]) -> list[Problem]:
-    """Leave out that a setting is missing where another engine's stands in its place, or a reference leads nowhere."""
+    """Omit "missing setting" problems that result from a foreign setting or a dangling reference."""
     causes = {(problem.element_id, problem.rule) for problem in problems}
     return [
         problem

@@ -1,4 +1,4 @@
-"""What undoes what: handlers and their associations, what may be named to be undone, cancel events of transactions."""
+"""Checks compensation handlers, their associations and targets, and the cancel events of transactions."""
 
 from __future__ import annotations
 
@@ -14,10 +14,12 @@ _NOTHING_UNDOES = "has no compensation boundary event"
 
 
 def check_compensation(process: Process, report: Report) -> None:
-    """Report handlers that are not one, targets that cannot be undone, and cancel events outside transactions."""
+    """Report invalid handlers, targets that cannot be compensated, and cancel events outside transactions."""
     handlers = {handler for element in process.elements.values() for handler in element.handlers}
-    cancelling = [one for one in process.elements.values() if one.kind is ElementKind.END_EVENT and _cancels(one)]
-    cancelled = {found.id for end in cancelling if (found := _called_off_by(end, process)) is not None}
+    cancel_ends = [
+        element for element in process.elements.values() if element.kind is ElementKind.END_EVENT and _cancels(element)
+    ]
+    cancelled = {transaction.id for end in cancel_ends if (transaction := _called_off_by(end, process)) is not None}
     for element in process.elements.values():
         if element.for_compensation and not element.triggered_by_event:
             for flow in (*element.incoming, *element.outgoing):
@@ -37,16 +39,16 @@ def check_compensation(process: Process, report: Report) -> None:
 
 def _check_host(host: Element, process: Process, report: Report) -> None:
     boundaries = [process.elements[boundary] for boundary in host.boundary]
-    ways = [event for event in boundaries if _has(event, EventKind.COMPENSATE)]
-    ways += [
+    compensations = [event for event in boundaries if _has(event, EventKind.COMPENSATE)]
+    compensations += [
         handler
         for handler in (process.elements[element_id] for element_id in process.children.get(host.id, ()))
         if handler.triggered_by_event and _undoes(handler, process)
     ]
-    if len(ways) > 1:
-        report(c.COMPENSATION_DOUBLED, ways[1], host=host.id, count=len(ways))
-    if ways and host.for_compensation:
-        report(c.COMPENSATION_OF_UNDOING, ways[0], host=host.id)
+    if len(compensations) > 1:
+        report(c.COMPENSATION_DOUBLED, compensations[1], host=host.id, count=len(compensations))
+    if compensations and host.for_compensation:
+        report(c.COMPENSATION_OF_UNDOING, compensations[0], host=host.id)
 
 
 def _check_compensate(element: Element, definition: EventDefinition, process: Process, report: Report) -> None:
@@ -61,18 +63,18 @@ def _check_compensate(element: Element, definition: EventDefinition, process: Pr
         elif not handler.for_compensation or handler.scope != element.scope:
             report(c.COMPENSATION_HANDLER, element, what=handler.id)
     elif element.kind is ElementKind.START_EVENT:
-        around = process.elements.get(element.scope)
-        if around is not None and around.triggered_by_event and around.scope == process.id:
+        parent = process.elements.get(element.scope)
+        if parent is not None and parent.triggered_by_event and parent.scope == process.id:
             report(c.COMPENSATION_SCOPE, element)
     elif element.kind in _THROWING and definition.reference is not None:
-        what = _why_not(process.elements.get(definition.reference), element, process)
-        if what is not None:
-            tell = report.warn if what == _NOTHING_UNDOES else report
-            tell(c.COMPENSATION_TARGET, element, activity=definition.reference, what=what)
+        reason = _why_not(process.elements.get(definition.reference), element, process)
+        if reason is not None:
+            add_problem = report.warn if reason == _NOTHING_UNDOES else report
+            add_problem(c.COMPENSATION_TARGET, element, activity=definition.reference, what=reason)
 
 
 def _why_not(target: Element | None, thrower: Element, process: Process) -> str | None:
-    """Return why an activity cannot be undone from here; None when it can."""
+    """Return why the throw event cannot compensate the target, or None if it can."""
     if target is None or target.kind not in ACTIVITIES:
         return "is none"
     if target.scope not in set(_scopes(thrower, process)):
@@ -84,12 +86,12 @@ def _why_not(target: Element | None, thrower: Element, process: Process) -> str 
 
 
 def _scopes(element: Element, process: Process) -> Iterator[str]:
-    """Yield the scopes that an event undoes in: its own; for an event sub-process the one around it, too."""
+    """Yield the scopes that an event can compensate: its own, and the parents of event sub-processes."""
     yield element.scope
-    around = process.elements.get(element.scope)
-    while around is not None and around.triggered_by_event:
-        yield around.scope
-        around = process.elements.get(around.scope)
+    parent = process.elements.get(element.scope)
+    while parent is not None and parent.triggered_by_event:
+        yield parent.scope
+        parent = process.elements.get(parent.scope)
 
 
 def _check_cancel(element: Element, process: Process, report: Report) -> None:
@@ -104,20 +106,20 @@ def _check_cancel(element: Element, process: Process, report: Report) -> None:
 
 
 def _called_off_by(end: Element, process: Process) -> Element | None:
-    """Return the transaction that a cancel end event calls off: an event sub-process does so for the scope around it.
+    """Return the transaction that a cancel end event cancels, also from within an event sub-process.
 
-    One that undoes its transaction cannot: that is over by then.
+    A compensation event sub-process cannot cancel its transaction, which has already ended by then.
     """
-    around = process.elements.get(end.scope)
-    while around is not None and around.triggered_by_event and not _undoes(around, process):
-        around = process.elements.get(around.scope)
-    return around if around is not None and around.kind is ElementKind.TRANSACTION else None
+    parent = process.elements.get(end.scope)
+    while parent is not None and parent.triggered_by_event and not _undoes(parent, process):
+        parent = process.elements.get(parent.scope)
+    return parent if parent is not None and parent.kind is ElementKind.TRANSACTION else None
 
 
 def _undoes(handler: Element, process: Process) -> bool:
-    """Tell whether an event sub-process begins with compensation."""
-    inside = (process.elements[element_id] for element_id in process.children[handler.id])
-    return any(one.kind is ElementKind.START_EVENT and _has(one, EventKind.COMPENSATE) for one in inside)
+    """Return whether an event sub-process has a compensation start event."""
+    children = (process.elements[element_id] for element_id in process.children[handler.id])
+    return any(child.kind is ElementKind.START_EVENT and _has(child, EventKind.COMPENSATE) for child in children)
 
 
 def _cancels(event: Element) -> bool:

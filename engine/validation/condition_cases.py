@@ -1,9 +1,9 @@
-"""Which case conditions leave out: one value of each kind that they can tell apart is tried, in every combination.
+"""Finds a case that a set of conditions does not cover, by trying combinations of typical values.
 
-Comparisons with constants, and of variables with each other, divide the values of a variable into a few groups, so
-that trying one of each is as good as trying all. What no such comparison is (a function, arithmetic) is taken as a
-value of its own: that all cases are covered can then still be shown, that one is missed cannot. Numbers are as fine as
-the constants: nothing between 5 and 6 is a case.
+Comparisons with constants and between variables divide a variable's values into a few classes, so trying one value per
+class is as good as trying all. Any other operand, such as a function call or arithmetic, is treated as an independent
+variable. Full coverage can then still be proved, but a missed case cannot. Numbers have the precision of the constants,
+so with 5 and 6 no value between them is tried.
 """
 
 from __future__ import annotations
@@ -41,10 +41,10 @@ from engine.feel.tree import (
 from engine.feel.values import Kind, Value, kind_of
 
 Choices = Mapping[str, frozenset[str]]
-"""The texts that a variable can have, where they are known."""
+"""The possible text values of each variable for which they are known."""
 
 _NOW: Final = dt.datetime(2026, 1, 1, tzinfo=dt.UTC)
-_MOST: Final = 500  # combinations
+_MOST: Final = 500
 OTHER_TEXT: Final = "something else"
 _ALIKE: Final = ("=", "!=")
 _TRUE: Final = Literal(value=True)
@@ -58,7 +58,7 @@ _STEPS: Final = {
 
 @dataclass(frozen=True, slots=True)
 class Verdict:
-    """Whether all cases are covered; if not, one that is missed, or nothing where it cannot be told."""
+    """Whether all cases are covered. If not, `missed` describes a missed case, or is empty if unknown."""
 
     covered: bool
     missed: str = ""
@@ -74,7 +74,7 @@ class Undecided(Exception):
 
 def missed_case(conditions: Sequence[str], choices: Choices) -> Verdict:
     """Find a case in which none of the conditions holds."""
-    return _missed_case(tuple(conditions), tuple(sorted(choices.items(), key=lambda one: one[0])))
+    return _missed_case(tuple(conditions), tuple(sorted(choices.items(), key=lambda entry: entry[0])))
 
 
 @lru_cache(maxsize=1_000)
@@ -93,10 +93,10 @@ def _try_all(closures: Sequence[Closure], terms: Terms) -> Verdict:
         return _UNKNOWN
     is_sure = True
     for case in combinations(values):
-        found = {closure(Run(case, _NOW, dt.UTC, None)) for closure in closures}
-        if True in found:
+        results = {closure(Run(case, _NOW, dt.UTC, None)) for closure in closures}
+        if True in results:
             continue
-        if found == {False} and not terms.guessed:
+        if results == {False} and not terms.guessed:
             return Verdict(covered=False, missed=_told(case, values, closures, terms))
         is_sure = False
     return _COVERED if is_sure else _UNKNOWN
@@ -105,23 +105,24 @@ def _try_all(closures: Sequence[Closure], terms: Terms) -> Verdict:
 def _told(
     case: Mapping[str, Value], values: Mapping[str, Sequence[Value]], closures: Sequence[Closure], terms: Terms
 ) -> str:
-    """Say a case by those of its variables on which it hangs."""
-    free: dict[str, Sequence[Value]] = {}
+    """Describe a missed case, naming only the variables that it depends on."""
+    irrelevant: dict[str, Sequence[Value]] = {}
     for name in case:
-        wider = {**free, name: values[name]}
+        wider = {**irrelevant, name: values[name]}
         if all(
             closure(Run({**case, **other}, _NOW, dt.UTC, None)) is False
             for other in combinations(wider)
             for closure in closures
         ):
-            free = wider
-    told = [name for name in case if name not in free] or list(case)  # where no case has a way, any is one
-    return ", ".join(f"{terms.shown(name)} = {spelled(case[name])}" for name in told)
+            irrelevant = wider
+    # if no variable matters, name them all
+    relevant_names = [name for name in case if name not in irrelevant] or list(case)
+    return ", ".join(f"{terms.shown(name)} = {spelled(case[name])}" for name in relevant_names)
 
 
 def combinations(values: Mapping[str, Sequence[Value]]) -> Iterator[dict[str, Value]]:
     """Yield every way to give each name one of its values."""
-    return (dict(zip(values, each, strict=True)) for each in product(*values.values()))
+    return (dict(zip(values, combination, strict=True)) for combination in product(*values.values()))
 
 
 @dataclass(eq=False, slots=True)
@@ -134,10 +135,10 @@ class _Group:
 
 
 class Terms:
-    """What conditions compare: each is replaced by a name of its own."""
+    """Collects the operands (terms) that conditions compare, and replaces each with a generated name."""
 
     def __init__(self, choices: Choices) -> None:
-        self.guessed = False  # whether some of them may hang together in a way that is not seen
+        self.guessed = False  # whether some terms may depend on each other in a hidden way
         self._choices = choices
         self._names: dict[Node, str] = {}
         self._groups: dict[str, _Group] = {}
@@ -152,12 +153,12 @@ class Terms:
             case Call(Name("not") as function, (part,), None):
                 node = Call(function, (self.boolean(part),), None)
             case If(branches, otherwise):
-                ways = tuple((self.boolean(test), self.boolean(value)) for test, value in branches)
-                node = If(ways, self.boolean(otherwise))
+                new_branches = tuple((self.boolean(test), self.boolean(value)) for test, value in branches)
+                node = If(new_branches, self.boolean(otherwise))
             case Literal(bool()):
                 pass
-            case Comparison(sign, left, right):
-                node = Comparison(sign, *self._related((left, right), ordered=sign not in _ALIKE))
+            case Comparison(operator, left, right):
+                node = Comparison(operator, *self._related((left, right), ordered=operator not in _ALIKE))
             case Between(value, low, high):
                 node = Between(*self._related((value, low, high), ordered=True))
             case In(value, tests):
@@ -168,8 +169,8 @@ class Terms:
 
     def _test(self, value: Node, test: Node) -> Node:
         match test:
-            case UnaryRange(sign, end):
-                test = UnaryRange(sign, self._related((value, end), ordered=sign not in _ALIKE)[1])
+            case UnaryRange(operator, end):
+                test = UnaryRange(operator, self._related((value, end), ordered=operator not in _ALIKE)[1])
             case RangeOf(start, end):
                 _, start, end = self._related((value, start, end), ordered=True)
                 test = replace(test, start=start, end=end)
@@ -184,9 +185,9 @@ class Terms:
     def _related(self, nodes: Sequence[Node], *, ordered: bool) -> list[Node]:
         """Replace operands that are compared with each other."""
         operands = [self._operand(node) for node in nodes]
-        named = [self._groups[node.name] for node in operands if isinstance(node, Name)]
-        group = named[0] if named else _Group()
-        for other in named[1:]:
+        groups = [self._groups[node.name] for node in operands if isinstance(node, Name)]
+        group = groups[0] if groups else _Group()
+        for other in groups[1:]:
             if other is not group:
                 group.names |= other.names
                 group.constants += other.constants
@@ -214,20 +215,23 @@ class Terms:
 
     def shown(self, name: str) -> str:
         """Return a term as it is written."""
-        return next(path_of(node) for node, known in self._names.items() if known == name)
+        return next(path_of(node) for node, term_name in self._names.items() if term_name == name)
 
     def values(self) -> dict[str, Sequence[Value]]:
-        """Return for each term one value of each kind that the conditions tell apart."""
+        """Return, for each term, one value of each class that the conditions distinguish."""
         self.guessed |= any(base in self._names for node in self._names for base in _bases(node))
-        found: dict[str, Sequence[Value]] = {name: _representatives(self._groups[name]) for name in self._groups}
+        values_by_term: dict[str, Sequence[Value]] = {
+            name: _representatives(self._groups[name]) for name in self._groups
+        }
         for node, name in self._names.items():
-            chosen = self._choices.get(path_of(node)) if is_variable(node) else None
-            if chosen and not self._groups[name].ordered:
-                found[name] = sorted(chosen)
-        return found
+            choices = self._choices.get(path_of(node)) if is_variable(node) else None
+            if choices and not self._groups[name].ordered:
+                values_by_term[name] = sorted(choices)
+        return values_by_term
 
 
 def _representatives(group: _Group) -> list[Value]:
+    """Return the group's constants, and enough other values for all its terms to differ."""
     if not all(isinstance(value, Hashable) for value in group.constants):
         raise Undecided
     constants = list(dict.fromkeys(value for value in group.constants if value is not None))
@@ -235,30 +239,33 @@ def _representatives(group: _Group) -> list[Value]:
     kind = kinds.pop()
     if kinds:
         raise Undecided
-    beside = range(1, len(group.names) + 1)
+    distances = range(1, len(group.names) + 1)
     if kind is Kind.BOOLEAN:
-        found: list[Value] = [False, True]
+        values: list[Value] = [False, True]
     elif kind is Kind.STRING and not group.ordered:
-        found = [*(OTHER_TEXT if number == 1 else f"{OTHER_TEXT} {number}" for number in beside), *constants]
+        values = [*(OTHER_TEXT if number == 1 else f"{OTHER_TEXT} {number}" for number in distances), *constants]
     elif kind is Kind.NUMBER:
         numbers = constants or [0]
         finest = min(0, *(int(Decimal(number).as_tuple().exponent) for number in numbers))
         step = Decimal(1).scaleb(finest) if finest else 1
-        found = [*numbers, *(number + sign * many * step for number in numbers for many in beside for sign in (1, -1))]
+        values = [
+            *numbers,
+            *(number + sign * distance * step for number in numbers for distance in distances for sign in (1, -1)),
+        ]
     else:
-        found = [*constants, *_neighbours(kind, constants, beside)]
-    return list(dict.fromkeys([*found, None] if None in group.constants else found))
+        values = [*constants, *_neighbours(kind, constants, distances)]
+    return list(dict.fromkeys([*values, None] if None in group.constants else values))
 
 
-def _neighbours(kind: Kind, constants: Sequence[Value], beside: range) -> Iterator[Value]:
-    for value, many, sign in product(constants, beside, (1, -1)):
+def _neighbours(kind: Kind, constants: Sequence[Value], distances: range) -> Iterator[Value]:
+    for value, distance, sign in product(constants, distances, (1, -1)):
         if kind is Kind.MONTHS:
-            yield YearsMonthsDuration(value.months + sign * many)
+            yield YearsMonthsDuration(value.months + sign * distance)
             continue
         if kind not in _STEPS:
             raise Undecided
         try:
-            yield value + sign * many * _STEPS[kind]
+            yield value + sign * distance * _STEPS[kind]
         except (OverflowError, TypeError) as error:
             raise Undecided from error
 

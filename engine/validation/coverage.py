@@ -1,4 +1,4 @@
-"""Whether a decision has a way for every case: by its conditions, and by what people can choose in forms."""
+"""Checks that a step's outgoing conditions cover every case, given the options that forms offer."""
 
 from __future__ import annotations
 
@@ -14,16 +14,16 @@ from engine.validation.condition_cases import Choices, missed_case
 from engine.validation.report import Report
 
 Forms = Mapping[str, Mapping[str, Any]]
-"""Forms as they stand in their files, by id."""
+"""The parsed JSON of each form, by form ID."""
 
 Texts = Mapping[str, frozenset[str] | None]
-"""What fields can hold: some texts, or anything."""
+"""The possible texts of each field, or None for a field that can hold anything."""
 
 _CHOOSING: Final = frozenset({"radio", "select"})
 
 
 def check_coverage(process: Process, forms: Forms, report: Report) -> None:
-    """Warn where a token may find no way: with a case that is missed, where one can be told."""
+    """Warn where a token may have no flow to take, and name a missed case if one can be determined."""
     choices: Choices | None = None
     for element in process.elements.values():
         conditions = [process.flows[flow_id].condition for flow_id in element.outgoing]
@@ -40,20 +40,20 @@ def check_coverage(process: Process, forms: Forms, report: Report) -> None:
 
 
 def _choices(process: Process, forms: Forms) -> Choices:
-    """Return the texts that variables can have because people choose them; what is also made otherwise is left out."""
-    found: dict[str, frozenset[str]] = {}
-    made: set[str] = set()
+    """Return the possible texts of each variable, omitting variables that some step can set freely."""
+    choices: dict[str, frozenset[str]] = {}
+    unrestricted: set[str] = set()
     for element in process.elements.values():
         for variable, texts in _brought(element, forms):
             if texts is None:
-                made.add(variable)
+                unrestricted.add(variable)
             else:
-                found[variable] = found.get(variable, frozenset()) | texts
-    return {variable: texts for variable, texts in found.items() if variable not in made}
+                choices[variable] = choices.get(variable, frozenset()) | texts
+    return {variable: texts for variable, texts in choices.items() if variable not in unrestricted}
 
 
 def _brought(element: Element, forms: Forms) -> Iterator[tuple[str, frozenset[str] | None]]:
-    """Yield the variables that an element gives values, with all texts that it may give; None for any."""
+    """Yield each variable that an element sets, with its possible texts, or None if it can be anything."""
     form = forms.get((element.user_task.form_id or "").strip()) if element.user_task is not None else None
     fields = dict(_fields(form)) if form is not None else {}
     if not element.outputs:
@@ -65,14 +65,14 @@ def _brought(element: Element, forms: Forms) -> Iterator[tuple[str, frozenset[st
 
 
 def _mapped(mapping: Mapping_, fields: Texts) -> Iterator[tuple[str, frozenset[str] | None]]:
-    """Yield what a mapping gives its target, and the parts of a context that it makes."""
+    """Yield the possible texts of a mapping's target, and of each entry if the source is a context."""
     if not mapping.source.is_feel:
         yield mapping.target, frozenset({mapping.source.text})
         return
     try:
         tree = compile_expression(mapping.source.text).tree
     except FeelSyntaxError:
-        return  # reported as such
+        return  # the expression check reports this
     yield mapping.target, _texts(tree, fields)
     for name, value in tree.entries if isinstance(tree, Context) else ():
         yield f"{mapping.target}.{name}", _texts(value, fields)
@@ -85,7 +85,7 @@ def _texts(value: Node, fields: Texts) -> frozenset[str] | None:
 
 
 def _fields(form: Mapping[str, Any]) -> Iterator[tuple[str, frozenset[str] | None]]:
-    """Yield the keys of a form's fields, with what can be chosen."""
+    """Yield the key of each field in a form, with its options."""
     waiting: list[object] = [form]
     while waiting:
         part = waiting.pop()
@@ -101,6 +101,6 @@ def _chosen(field: Mapping[str, Any]) -> frozenset[str] | None:
     values = field.get("values")
     if field.get("type") not in _CHOOSING or not isinstance(values, list):
         return None
-    found = [each.get("value") if isinstance(each, Mapping) else None for each in values]
-    texts = frozenset(value for value in found if isinstance(value, str))
-    return texts if texts and None not in found else None
+    option_values = [option.get("value") if isinstance(option, Mapping) else None for option in values]
+    texts = frozenset(value for value in option_values if isinstance(value, str))
+    return texts if texts and None not in option_values else None

@@ -1,4 +1,4 @@
-"""Parallel joins that can never fire: a flow into one is never reached, or a decision chooses between its flows."""
+"""Finds parallel joins that can never fire, because an incoming flow is unreachable or an alternative."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from engine.validation.report import Report
 
 
 def check_dead_joins(process: Process, report: Report) -> None:
-    """Warn of each such join, with the flows on which it would wait for ever."""
+    """Warn about each join that can never fire, naming the flows that it would wait for forever."""
     joins = [
         element
         for element in process.elements.values()
@@ -19,12 +19,18 @@ def check_dead_joins(process: Process, report: Report) -> None:
     if not joins:
         return
     reached = reached_elements(process, patient_joins=False)
-    patient = reached_elements(process, patient_joins=True)
+    reached_with_waiting = reached_elements(process, patient_joins=True)
     alternatives = Alternatives(process, entries_of(process, process.id))
     for element in joins:
         sources = [process.flows[flow_id].source for flow_id in element.incoming]
-        if element.id in reached and element.id not in patient and any(source in patient for source in sources):
-            missing = [flow_id for flow_id in element.incoming if process.flows[flow_id].source not in patient]
+        if (
+            element.id in reached
+            and element.id not in reached_with_waiting
+            and any(source in reached_with_waiting for source in sources)
+        ):
+            missing = [
+                flow_id for flow_id in element.incoming if process.flows[flow_id].source not in reached_with_waiting
+            ]
             report(c.JOIN_NEVER_FIRES, element, flows=", ".join(missing))
         elif flows := alternatives.into(element):
             report(c.JOIN_NEVER_FIRES, element, flows=", ".join(flows))

@@ -1,7 +1,7 @@
-"""Flows that are alternatives of one decision: by dominators, after Cooper, Harvey and Kennedy (2001).
+"""Finds mutually exclusive flows with the dominator algorithm of Cooper, Harvey and Kennedy (2001).
 
-A flow out of a decision dominates what only it leads to. Where two flows into a join are dominated by different flows
-out of one decision that is met once, a token comes along one of them only.
+A flow out of a decision dominates the nodes that can be reached only through it. If two flows into a join are dominated
+by different flows of a decision that is passed only once, a token arrives on only one of them.
 """
 
 from __future__ import annotations
@@ -29,11 +29,11 @@ class Alternatives:
 
     def into(self, join: Element) -> list[str]:
         """Return flows into a join that cannot all bring a token, because one decision chooses between them."""
-        top = self._dominator.get(join.id)
+        join_dominator = self._dominator.get(join.id)
         chosen: dict[str, dict[str, str]] = {}  # by decision: an incoming flow for each flow out of it
         for flow_id in join.incoming:
             node: str | None = self._node_of(flow_id)
-            while node is not None and node != top:
+            while node is not None and node != join_dominator:
                 if node.startswith("flow:"):
                     chosen.setdefault(self._process.flows[node[5:]].source, {}).setdefault(node, flow_id)
                 node = self._dominator.get(node)
@@ -62,48 +62,48 @@ class Alternatives:
         return node if node in self._after else self._process.flows[flow_id].source
 
 
-def _postorder(after: Mapping[str, Sequence[str]]) -> list[str]:
+def _postorder(successors: Mapping[str, Sequence[str]]) -> list[str]:
     order: list[str] = []
     seen = {_ROOT}
-    stack = [(_ROOT, iter(after[_ROOT]))]
+    stack = [(_ROOT, iter(successors[_ROOT]))]
     while stack:
         node, rest = stack[-1]
-        following = next((each for each in rest if each not in seen), None)
+        following = next((successor for successor in rest if successor not in seen), None)
         if following is None:
             order.append(node)
             stack.pop()
         else:
             seen.add(following)
-            stack.append((following, iter(after.get(following, ()))))
+            stack.append((following, iter(successors.get(following, ()))))
     return order
 
 
 def _dominators(
-    order: Sequence[str], after: Mapping[str, Sequence[str]], number: Mapping[str, int]
+    order: Sequence[str], successors: Mapping[str, Sequence[str]], post_order: Mapping[str, int]
 ) -> dict[str, str | None]:
-    before: dict[str, list[str]] = {}
+    predecessors: dict[str, list[str]] = {}
     for node in order:
-        for following in after.get(node, ()):
-            before.setdefault(following, []).append(node)
-    found: dict[str, str] = {_ROOT: _ROOT}
+        for following in successors.get(node, ()):
+            predecessors.setdefault(following, []).append(node)
+    dominators: dict[str, str] = {_ROOT: _ROOT}
     changed = True
     while changed:
         changed = False
         for node in reversed(order[:-1]):  # the root is last
-            ready = [each for each in before.get(node, ()) if each in found]
-            best = ready[0]
-            for each in ready[1:]:
-                best = _meeting(best, each, found, number)
-            if found.get(node) != best:
-                found[node] = best
+            ready = [predecessor for predecessor in predecessors.get(node, ()) if predecessor in dominators]
+            dominator = ready[0]
+            for predecessor in ready[1:]:
+                dominator = _meeting(dominator, predecessor, dominators, post_order)
+            if dominators.get(node) != dominator:
+                dominators[node] = dominator
                 changed = True
-    return {node: None if node == _ROOT else best for node, best in found.items()}
+    return {node: None if node == _ROOT else dominator for node, dominator in dominators.items()}
 
 
-def _meeting(one: str, other: str, found: Mapping[str, str], number: Mapping[str, int]) -> str:
-    while one != other:
-        while number[one] < number[other]:
-            one = found[one]
-        while number[other] < number[one]:
-            other = found[other]
-    return one
+def _meeting(left: str, right: str, dominators: Mapping[str, str], post_order: Mapping[str, int]) -> str:
+    while left != right:
+        while post_order[left] < post_order[right]:
+            left = dominators[left]
+        while post_order[right] < post_order[left]:
+            right = dominators[right]
+    return left

@@ -1,4 +1,4 @@
-"""Event-based gateways, and what begins a run by an event of its own: what may stand behind, around and in front."""
+"""Checks event-based gateways, and the gateways and receive tasks that start an instance."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ from engine.validation.catalogue import structure as c
 from engine.validation.report import Report
 
 _AWAITED: Final = frozenset({EventKind.MESSAGE, EventKind.TIMER, EventKind.SIGNAL, EventKind.CONDITIONAL})
+# For each gateway type, the events that can start an instance, and how the problem message names them.
 _STARTING: Final = {
     "Exclusive": (frozenset({EventKind.MESSAGE, EventKind.SIGNAL}), "messages and signals"),
     "Parallel": (frozenset({EventKind.MESSAGE}), "messages"),
@@ -18,9 +19,9 @@ _STARTING: Final = {
 
 
 def check_instantiating(element: Element, process: Process, report: Report) -> None:
-    """Report what keeps a receive task or event-based gateway from beginning a run."""
-    for what in _in_its_way(element, process):
-        report(c.INSTANTIATE, element, kind=element.kind, what=what)
+    """Report anything that prevents a receive task or event-based gateway from starting an instance."""
+    for obstacle in _in_its_way(element, process):
+        report(c.INSTANTIATE, element, kind=element.kind, what=obstacle)
     if element.kind is not ElementKind.EVENT_BASED_GATEWAY:
         return
     kinds, events = _STARTING[element.event_gateway_type]
@@ -31,7 +32,7 @@ def check_instantiating(element: Element, process: Process, report: Report) -> N
 
 
 def check_event_gateway(gateway: Element, process: Process, report: Report) -> None:
-    """Report what cannot be waited for behind an event-based gateway."""
+    """Report an event-based gateway whose type or successors are invalid."""
     targets = _targets(gateway, process)
     if gateway.event_gateway_type == "Parallel" and not gateway.instantiate:
         report(c.PARALLEL_EVENT_GATEWAY, gateway)
@@ -50,7 +51,7 @@ def _check_target(gateway: Element, target: Element, report: Report) -> None:
     awaited = target.kind is ElementKind.INTERMEDIATE_CATCH_EVENT and target.event_kind in _AWAITED
     if not awaited and target.kind is not ElementKind.RECEIVE_TASK:
         report(c.EVENT_GATEWAY_SUCCESSOR, gateway, target=target.id)
-    if len(target.incoming) > 1 and gateway.instantiate:  # a run would begin there, and wait there, too
+    if len(target.incoming) > 1 and gateway.instantiate:  # the event would both start and continue instances
         report(c.INSTANTIATE, target, kind=target.kind, what="a flow into it")
     elif len(target.incoming) > 1:
         report(c.EVENT_GATEWAY_SHARED, gateway, target=target.id)

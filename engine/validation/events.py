@@ -1,4 +1,4 @@
-"""What events wait for and throw: messages with their keys, signals, error and escalation codes, timers."""
+"""Checks the triggers of events: messages and their keys, signals, error and escalation codes, timers."""
 
 from __future__ import annotations
 
@@ -24,14 +24,14 @@ _CODED: Final = {EventKind.ERROR: "an error", EventKind.ESCALATION: "an escalati
 
 
 def check_events(process: Process, report: Report) -> None:
-    """Report events and message tasks that name nothing, or name it so that it cannot be found."""
+    """Report events and message tasks whose trigger is missing or can never be matched."""
     starts: dict[tuple[EventKind, str], str] = {}
     for scope, ids in process.children.items():
         _check_handlers(scope, list(_starts_of_handlers(ids, process)), report)
-    begins = frozenset(element.id for element in entries(process))
+    start_ids = frozenset(element.id for element in entries(process))
     _check_conversations(process, report)
     for element in process.elements.values():
-        if element.id in begins:
+        if element.id in start_ids:
             _check_entry(element, process, starts, report)
         if element.kind is ElementKind.RECEIVE_TASK:
             position = Position.CATCH if waits_too(element, process) else Position.START
@@ -46,14 +46,14 @@ def check_events(process: Process, report: Report) -> None:
         check_same_day(element, process, report)
         if len(element.events) > 1:
             _check_several(element, position, report)
-        if element.id in begins and not waits_too(element, process):
+        if element.id in start_ids and not waits_too(element, process):
             position = Position.START
         for definition in element.events:
             _check_definition(element, definition, position, report)
 
 
 def waits_too(element: Element, process: Process) -> bool:
-    """Tell whether a run that has begun may wait for the element's event; it then needs a correlation key."""
+    """Return whether a running instance can wait for the element's event, which then needs a key."""
     if element.kind is ElementKind.START_EVENT:
         return False
     gateway = entry_gateway(element, process)
@@ -63,7 +63,7 @@ def waits_too(element: Element, process: Process) -> bool:
 
 
 def _check_entry(element: Element, process: Process, starts: dict[tuple[EventKind, str], str], report: Report) -> None:
-    """Report two beginnings of a process that wait for the same, and names that only a running one could tell."""
+    """Report duplicate start triggers, and start names that only a running instance could compute."""
     for definition in awaited_by(element):
         name = _name(definition)
         if not name:
@@ -77,29 +77,29 @@ def _check_entry(element: Element, process: Process, starts: dict[tuple[EventKin
 
 
 def _check_conversations(process: Process, report: Report) -> None:
-    """Report beginnings whose messages go together by a correlation key: only the first would begin a run (13.2)."""
-    begun: dict[str, str] = {}
+    """Report starts whose messages share a correlation key; only the first would start an instance (13.2)."""
+    start_by_key: dict[str, str] = {}
     for element in entries(process):
-        place = (entry_gateway(element, process) or element).id
-        for key in (kept.target for kept in element.keeps):
-            other = begun.setdefault(key, place)
-            if other != place:
-                report(c.STARTS_OF_ONE_RUN, element, element=place, other=other)
+        start_id = (entry_gateway(element, process) or element).id
+        for key in (mapping.target for mapping in element.keeps):
+            other = start_by_key.setdefault(key, start_id)
+            if other != start_id:
+                report(c.STARTS_OF_ONE_RUN, element, element=start_id, other=other)
 
 
 def _check_several(element: Element, position: Position, report: Report) -> None:
-    """Report events that cannot be one of several: those that belong to a place of their own, or cannot be awaited."""
-    together = _TOGETHER[position in _THROWING]
+    """Report event definitions that cannot be combined with others in one event."""
+    combinable = _TOGETHER[position in _THROWING]
     if not (position in _THROWING or element.parallel_multiple):
-        together |= frozenset(_CODED)
-    for kind in dict.fromkeys(definition.kind for definition in element.events if definition.kind not in together):
+        combinable |= frozenset(_CODED)
+    for kind in dict.fromkeys(definition.kind for definition in element.events if definition.kind not in combinable):
         report(refused.MULTIPLE_EVENT, element, event=kind)
     if element.work is not None:
         report(refused.MISPLACED_SETTING, element, name="taskDefinition")
 
 
 def check_uncaught(process: Process, report: Report) -> None:
-    """Warn of errors that nothing around them catches; the process is called by nobody in the bundle."""
+    """Warn about errors that no enclosing scope catches, in a process that nothing calls."""
     for element in process.elements.values():
         thrown = element.events if element.kind is ElementKind.END_EVENT else ()
         for code in (definition.code for definition in thrown if definition.kind is EventKind.ERROR):
@@ -110,17 +110,19 @@ def check_uncaught(process: Process, report: Report) -> None:
 def _is_caught(element: Element, code: str, process: Process) -> bool:
     scope, inner = element.scope, element.id
     while True:
-        beside = [one for one in process.children[scope] if one != inner]  # a handler does not catch its own errors
-        around = process.elements.get(scope)
-        handlers = list(_starts_of_handlers(beside, process))
-        handlers += [process.elements[boundary] for boundary in around.boundary] if around is not None else []
+        siblings = [
+            child for child in process.children[scope] if child != inner
+        ]  # a handler does not catch its own errors
+        parent = process.elements.get(scope)
+        handlers = list(_starts_of_handlers(siblings, process))
+        handlers += [process.elements[boundary] for boundary in parent.boundary] if parent is not None else []
         for definition in (definition for handler in handlers for definition in handler.events):
             catches = definition.code is None or definition.any_code or definition.code.text == code
             if definition.kind is EventKind.ERROR and catches:
                 return True
-        if around is None:
+        if parent is None:
             return False
-        scope, inner = around.scope, around.id
+        scope, inner = parent.scope, parent.id
 
 
 def _check_definition(element: Element, definition: EventDefinition, position: Position, report: Report) -> None:
@@ -168,26 +170,30 @@ def _check_code(element: Element, definition: EventDefinition, position: Positio
 
 
 def _check_handlers(host: str, handlers: Sequence[Element], report: Report) -> None:
-    """Report two events of one activity, scope or race that catch the same: which one takes it would be chance.
+    """Report two events of one activity, scope or gateway with the same trigger, as the winner is arbitrary.
 
-    A signal reaches all of them; but of those that end what they stand at only the first one drawn is left to hear it.
+    A signal reaches all its handlers, but among interrupting handlers only the first in the file receives it.
     """
     caught: set[tuple[EventKind, str, Expression | None]] = set()
-    for handler, definition in ((one, definition) for one in handlers for definition in awaited_by(one)):
+    for handler, definition in ((event, definition) for event in handlers for definition in awaited_by(event)):
         name = _name(definition)
         if definition.kind is EventKind.TIMER or name is None:
             continue
         if definition.kind is EventKind.SIGNAL and not handler.interrupting:
             continue
-        what = (definition.kind, name, definition.message.correlation_key if definition.message is not None else None)
-        if what in caught:
+        trigger = (
+            definition.kind,
+            name,
+            definition.message.correlation_key if definition.message is not None else None,
+        )
+        if trigger in caught:
             rule = c.SIGNAL_ENDS_BOTH if definition.kind is EventKind.SIGNAL else c.DUPLICATE_HANDLER
             report(rule, handler, event=definition.kind, name=name or "all", host=host)
-        caught.add(what)
+        caught.add(trigger)
 
 
 def _rivals(element: Element, process: Process) -> list[Element]:
-    """Find the events of which one takes what comes: those on an activity, or in the race behind a gateway."""
+    """Return the events that compete for a trigger: boundary events, or an event gateway's successors."""
     if element.kind is ElementKind.EVENT_BASED_GATEWAY and element.event_gateway_type != "Parallel":
         return [process.elements[process.flows[flow_id].target] for flow_id in element.outgoing]
     return [process.elements[boundary] for boundary in element.boundary]
@@ -202,7 +208,7 @@ def _starts_of_handlers(ids: Sequence[str], process: Process) -> Iterator[Elemen
 
 
 def _name(definition: EventDefinition) -> str | None:
-    """Return by what a definition is found: name or code; empty for one that catches all, None for no such thing."""
+    """Return the name or code that an event matches: "" for a catch-all event, None if it has neither."""
     if definition.message is not None:
         return definition.message.name.text
     if definition.kind is EventKind.CANCEL:

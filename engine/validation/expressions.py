@@ -1,4 +1,4 @@
-"""Every expression of a diagram is FEEL that compiles, in every place that takes one; every target can be a name."""
+"""Checks that every expression in a diagram is valid FEEL and every target is a valid variable name."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from engine.validation.report import Report
 
 @dataclass(frozen=True, slots=True)
 class Place:
-    """An expression and where it stands; `must_be_feel` when a literal there means nothing."""
+    """An expression with the name of its setting. `must_be_feel` is set if a literal is not allowed there."""
 
     name: str
     expression: Expression | None
@@ -30,8 +30,8 @@ def check_expressions(process: Process, report: Report) -> None:
     for flow in process.flows.values():
         _check(Place("condition", flow.condition, must_be_feel=True, required=True), flow, report)
     for element in process.elements.values():
-        for place in _places(element):
-            _check(place, element, report)
+        for setting in _places(element):
+            _check(setting, element, report)
         for name, target in _targets(element):
             if not is_variable_path(target):
                 report(c.MAPPING_TARGET, element, place=name, text=target)
@@ -39,13 +39,13 @@ def check_expressions(process: Process, report: Report) -> None:
 
 def expressions_in(process: Process) -> Iterator[tuple[Element | SequenceFlow, str, str]]:
     """Yield `(element or flow, setting name, text)` for every FEEL expression in a process."""
-    places: list[tuple[Element | SequenceFlow, Place]] = [
-        (element, place) for element in process.elements.values() for place in _places(element)
+    settings: list[tuple[Element | SequenceFlow, Place]] = [
+        (element, setting) for element in process.elements.values() for setting in _places(element)
     ]
-    places += [(flow, Place("condition", flow.condition)) for flow in process.flows.values()]
-    for at, place in places:
-        if place.expression is not None and place.expression.is_feel:
-            yield at, place.name, place.expression.text
+    settings += [(flow, Place("condition", flow.condition)) for flow in process.flows.values()]
+    for owner, setting in settings:
+        if setting.expression is not None and setting.expression.is_feel:
+            yield owner, setting.name, setting.expression.text
 
 
 def is_variable_path(text: str) -> bool:
@@ -58,42 +58,45 @@ def _is_name(text: str) -> bool:
         return False
     if not (text[0].isalpha() or text[0] in "_?"):
         return False
-    return all(sign.isalnum() or sign in "_ -'" or unicodedata.category(sign) in ("Mn", "Mc") for sign in text[1:])
+    return all(
+        character.isalnum() or character in "_ -'" or unicodedata.category(character) in ("Mn", "Mc")
+        for character in text[1:]
+    )
 
 
-def _check(place: Place, at: Element | SequenceFlow, report: Report) -> None:
-    expression = place.expression
+def _check(setting: Place, owner: Element | SequenceFlow, report: Report) -> None:
+    expression = setting.expression
     if expression is None:
         return
     text = expression.text.strip()
     if expression.language:
-        report(c.FOREIGN_LANGUAGE, at, place=place.name, language=expression.language, text=text)
+        report(c.FOREIGN_LANGUAGE, owner, place=setting.name, language=expression.language, text=text)
     elif not text:
-        if place.required or expression.is_feel:
-            report(c.EXPRESSION_EMPTY, at, place=place.name)
+        if setting.required or expression.is_feel:
+            report(c.EXPRESSION_EMPTY, owner, place=setting.name)
     elif expression.is_feel:
-        if _check_feel(text, place, at, report) and expression.written:
-            report(c.EXPRESSION_TRANSLATED, at, place=place.name, text=expression.written, feel=text)
+        if _check_feel(text, setting, owner, report) and expression.written:
+            report(c.EXPRESSION_TRANSLATED, owner, place=setting.name, text=expression.written, feel=text)
     elif is_juel(text):
-        report(c.VENDOR_EXPRESSION, at, place=place.name, text=text, reason=_why_not(text))
-    elif place.must_be_feel and _check_feel(text, place, at, report):
-        report(c.EXPRESSION_EXPECTED, at, place=place.name, text=text)
+        report(c.VENDOR_EXPRESSION, owner, place=setting.name, text=text, reason=_why_not(text))
+    elif setting.must_be_feel and _check_feel(text, setting, owner, report):
+        report(c.EXPRESSION_EXPECTED, owner, place=setting.name, text=text)
 
 
-def _check_feel(text: str, place: Place, at: Element | SequenceFlow, report: Report) -> bool:
-    """Tell whether a text is FEEL; report why not."""
+def _check_feel(text: str, setting: Place, owner: Element | SequenceFlow, report: Report) -> bool:
+    """Return whether a text is valid FEEL, and report the reason if it is not."""
     try:
         compiled = compile_expression(text)
     except FeelSyntaxError as error:
-        facts = {"place": place.name, "reason": error.message, "position": error.position, "text": text}
-        report(c.FEEL_SYNTAX, at, **facts)
+        facts = {"place": setting.name, "reason": error.message, "position": error.position, "text": text}
+        report(c.FEEL_SYNTAX, owner, **facts)
         return False
-    if isinstance(compiled.tree, UnaryRange):  # a range is no use in a diagram: `=> 5` was to be `=x > 5`
+    if isinstance(compiled.tree, UnaryRange):  # useless in a diagram; `=> 5` is a typo for `=x > 5`
         reason = f"Expected a value, but got {compiled.tree.sign!r}"
-        report(c.FEEL_SYNTAX, at, place=place.name, reason=reason, position=1, text=text)
+        report(c.FEEL_SYNTAX, owner, place=setting.name, reason=reason, position=1, text=text)
         return False
-    for name in sorted(compiled.unknown_functions):  # it would be null each time
-        report(c.FEEL_FUNCTION, at, place=place.name, name=name, text=text)
+    for name in sorted(compiled.unknown_functions):  # such a call would always return null
+        report(c.FEEL_FUNCTION, owner, place=setting.name, name=name, text=text)
     return not compiled.unknown_functions
 
 

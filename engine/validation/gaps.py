@@ -24,7 +24,7 @@ class Gap:
 
     file: str
     sources: tuple[str, ...]  # the remaining nodes before the gap
-    targets: tuple[str, ...]  # and those after it
+    targets: tuple[str, ...]  # the remaining nodes after the gap
     additions: tuple[tuple[str, etree._Element], ...]  # each element with the id of its scope
     removed: tuple[str, ...] = ()  # the ids of the deleted nodes
     bridges: tuple[str, ...] = ()  # new flows that replace the deleted nodes
@@ -37,10 +37,10 @@ class Graph:
 
     def __init__(self, file: str, root: etree._Element) -> None:
         self.file, self.root = file, root
-        self.elements = {key: one for one in root.iter(f"{{{BPMN}}}*") if (key := one.get("id"))}
-        ends = {one.get("id", ""): (one.get("sourceRef", ""), one.get("targetRef", "")) for one in root.iter(_FLOW)}
+        self.elements = {key: xml for xml in root.iter(f"{{{BPMN}}}*") if (key := xml.get("id"))}
+        ends = {xml.get("id", ""): (xml.get("sourceRef", ""), xml.get("targetRef", "")) for xml in root.iter(_FLOW)}
         self.flows = {key: pair for key, pair in ends.items() if self.elements.keys() >= {key, *pair}}
-        attached = [(host, key) for key, one in self.elements.items() if (host := one.get("attachedToRef"))]
+        attached = [(host, key) for key, xml in self.elements.items() if (host := xml.get("attachedToRef"))]
         self.after: dict[str, list[str]] = defaultdict(list)
         self.before: dict[str, list[str]] = defaultdict(list)
         for source, target in (*self.flows.values(), *attached):
@@ -54,14 +54,14 @@ class Graph:
 
     def reached(self, key: str) -> set[str]:
         """Return a node and all nodes that follow it in its scope."""
-        return set(walk_from([key], lambda one: self.after[one]))
+        return set(walk_from([key], lambda node_id: self.after[node_id]))
 
     def closed(self, gaps: Iterable[Gap]) -> bytes:
         """Return the file with these gaps closed. It has no shapes for them, so it serves only for validation."""
         root = copy.deepcopy(self.root)
         elements = Graph(self.file, root).elements
         for gap in gaps:
-            for key in (*gap.bridges, *(one.get("id", "") for _scope, one in gap.additions)):
+            for key in (*gap.bridges, *(addition.get("id", "") for _scope, addition in gap.additions)):
                 if key in elements and (parent := elements[key].getparent()) is not None:
                     parent.remove(elements[key])
             for scope, element in gap.additions:
@@ -75,11 +75,15 @@ class Graph:
 def deleted(old: Graph, new: Graph) -> Iterator[Gap]:
     """Yield one gap for each connected set of deleted nodes, and for each flow that was deleted and not replaced."""
     old_pairs, new_pairs = set(old.flows.values()), set(new.flows.values())
-    lost = {key: pair for key, pair in old.flows.items() if pair not in new_pairs and old.scope(key) in new.elements}
+    lost_flows = {
+        key: pair for key, pair in old.flows.items() if pair not in new_pairs and old.scope(key) in new.elements
+    }
     added = {key: pair for key, pair in new.flows.items() if pair not in old_pairs}
 
-    def gap(nodes: list[str], flows: list[str]) -> Gap:
-        sources, targets = (tuple(lost[key][end] for key in flows if lost[key][end] not in nodes) for end in (0, 1))
+    def build_gap(nodes: list[str], flows: list[str]) -> Gap:
+        sources, targets = (
+            tuple(lost_flows[key][end] for key in flows if lost_flows[key][end] not in nodes) for end in (0, 1)
+        )
         return Gap(
             new.file,
             sources,
@@ -90,27 +94,31 @@ def deleted(old: Graph, new: Graph) -> Iterator[Gap]:
             defaults=tuple((key, flow) for key in sources if (flow := old.elements[key].get("default", "")) in flows),
         )
 
-    gone = {key for pair in lost.values() for key in pair if key not in new.elements}
-    while gone:
-        nodes = list(walk_from([min(gone)], lambda key: sorted(gone & {*old.after[key], *old.before[key]})))
-        gone.difference_update(nodes)
+    deleted_ids = {key for pair in lost_flows.values() for key in pair if key not in new.elements}
+    while deleted_ids:
+        nodes = list(
+            walk_from([min(deleted_ids)], lambda key: sorted(deleted_ids & {*old.after[key], *old.before[key]}))
+        )
+        deleted_ids.difference_update(nodes)
         if all(old.scope(key) in new.elements for key in nodes):
-            yield gap(nodes, [key for key, (source, target) in lost.items() if source in nodes or target in nodes])
+            yield build_gap(
+                nodes, [key for key, (source, target) in lost_flows.items() if source in nodes or target in nodes]
+            )
     new_sources, new_targets = ({pair[end] for pair in added.values()} for end in (0, 1))
-    for key, (source, target) in lost.items():
+    for key, (source, target) in lost_flows.items():
         if new.elements.keys() >= {source, target} and source not in new_sources and target not in new_targets:
-            yield gap([], [key])
+            yield build_gap([], [key])
 
 
 def guessed(graph: Graph, dead_ends: Collection[str], cut_off: Collection[str]) -> Iterator[Gap]:
     """Yield a flow into each part that is cut off, from the nearest dead end, or else from the nearest other node."""
     tails, heads = set(dead_ends) & graph.elements.keys(), set(cut_off) & graph.elements.keys()
     heads = {key for key in heads if graph.scope(key) in graph.elements and graph.scope(key) not in heads}
-    centres, reach = _centres(graph), {key: graph.reached(key) for key in heads}
+    centres, reachable = _centres(graph), {key: graph.reached(key) for key in heads}
     while heads:
-        first = max(sorted(heads), key=lambda key: len(reach[key]))
-        part, scope = reach[first], graph.scope(first)
-        entries = [key for key in heads if reach[key] == part]  # several, if the part begins with a loop
+        first = max(sorted(heads), key=lambda key: len(reachable[key]))
+        part, scope = reachable[first], graph.scope(first)
+        entries = [key for key in heads if reachable[key] == part]  # several, if the part begins with a loop
         outside = {key for pair in graph.flows.values() for key in pair} | tails
         outside = {key for key in outside if graph.scope(key) == scope and (key not in part or key in tails)}
         if part == {first} and first in tails:
@@ -119,7 +127,11 @@ def guessed(graph: Graph, dead_ends: Collection[str], cut_off: Collection[str]) 
             sources = (outside & tails) - part or outside & tails or {key for key in outside if graph.after[key]}
         heads -= part
         if sources:
-            _distance, source, target = min((math.dist(centres[a], centres[b]), a, b) for a in sources for b in entries)
+            _distance, source, target = min(
+                (math.dist(centres[source_id], centres[entry_id]), source_id, entry_id)
+                for source_id in sources
+                for entry_id in entries
+            )
             flow = etree.Element(_FLOW, id=f"gap_before_{target}", sourceRef=source, targetRef=target)
             before = (source,) if source in tails else ()
             tails.discard(source)
@@ -127,10 +139,10 @@ def guessed(graph: Graph, dead_ends: Collection[str], cut_off: Collection[str]) 
 
 
 def _centres(graph: Graph) -> dict[str, tuple[float, float]]:
-    found: dict[str, tuple[float, float]] = defaultdict(lambda: (0, 0))
+    centres: dict[str, tuple[float, float]] = defaultdict(lambda: (0, 0))
     for shape in graph.root.iter("{*}BPMNShape"):
         for bounds in shape.iterchildren("{*}Bounds"):
             with suppress(ValueError):
                 x, y, width, height = (float(bounds.get(name, "")) for name in ("x", "y", "width", "height"))
-                found[shape.get("bpmnElement", "")] = (x + width / 2, y + height / 2)
-    return found
+                centres[shape.get("bpmnElement", "")] = (x + width / 2, y + height / 2)
+    return centres

@@ -1,4 +1,4 @@
-"""The deploy gate: all files of a bundle → the definitions to run, and every problem at once."""
+"""Validates all files of a bundle before deployment, and returns the definitions and every problem."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ class GateResult:
 
 @dataclass(frozen=True, slots=True)
 class Resources:
-    """What goes beside the processes of a bundle: forms, decisions and texts, read once."""
+    """The files of a bundle that are not BPMN (forms, decisions and texts), parsed once."""
 
     files: Mapping[str, bytes]
     forms: Forms
@@ -73,16 +73,18 @@ def validate(
 
     `files` maps file names to content, and the extension determines each file's type. `rules` adds your own checks.
     """
-    too_many = _too_many_files(files, limits)
-    if too_many:
-        return GateResult((), tuple(too_many))
+    count_problems = _too_many_files(files, limits)
+    if count_problems:
+        return GateResult((), tuple(count_problems))
     resources = read_resources(files, limits)
     checked = [check_file(name, data, limits) for name, data in files.items() if not is_resource(name)]
     problems = [*resources.problems, *(problem for file in checked for problem in file.problems)]
-    together = check_together(checked, resources, known=known, rules=rules)
-    repeated = {problem.summary for problem in together}  # an application's rule may turn a warning into an error
+    bundle_problems = check_together(checked, resources, known=known, rules=rules)
+    repeated = {
+        problem.summary for problem in bundle_problems
+    }  # an application's rule may turn a warning into an error
     problems += [problem for problem in resources.decisions.problems if problem.summary not in repeated]
-    problems += together
+    problems += bundle_problems
     return GateResult(
         definitions=tuple(file.definitions for file in checked if file.definitions is not None),
         problems=tuple(_cut(problems, limits)),
@@ -93,16 +95,16 @@ def validate(
 
 
 def read_resources(files: Mapping[str, bytes], limits: Limits) -> Resources:
-    """Read what goes beside the processes."""
+    """Parse the forms and decisions of a bundle, and check the size of all its non-BPMN files."""
     resources = {name: data for name, data in files.items() if is_resource(name)}
-    within = {name: data for name, data in resources.items() if len(data) <= limits.max_bytes}
+    within_limit = {name: data for name, data in resources.items() if len(data) <= limits.max_bytes}
     problems = [
         TOO_LARGE.problem(file=name, limit=limits.max_bytes, size=len(data))
         for name, data in resources.items()
-        if name not in within
+        if name not in within_limit
     ]
-    forms, form_problems = read_forms(within)
-    decisions = read_decisions({name: data for name, data in within.items() if is_decision(name)}, limits)
+    forms, form_problems = read_forms(within_limit)
+    decisions = read_decisions({name: data for name, data in within_limit.items() if is_decision(name)}, limits)
     return Resources(resources, forms, decisions, (*problems, *form_problems))
 
 
@@ -113,11 +115,11 @@ def check_together(
     rules: Sequence[DefinitionRule],
     known: Known = _NOTHING_KNOWN,
 ) -> list[Problem]:
-    """Check what files promise each other, and what the host asks beside the engine."""
+    """Check the references between files, and apply the host application's rules."""
     checked = tuple(checked)
     executed = executed_in(checked)
-    inside = forms_inside(file.definitions for file in checked if file.definitions is not None)
-    forms = {**resources.forms, **read_forms(inside)[0]}
+    embedded_forms = forms_inside(file.definitions for file in checked if file.definitions is not None)
+    forms = {**resources.forms, **read_forms(embedded_forms)[0]}
     problems = [*check_bundle(executed, frozenset(forms), known)]
     problems += check_decisions(executed, resources.decisions, known)
     problems += check_messages(executed, known.messages)
@@ -130,34 +132,34 @@ def check_together(
         problems += report.problems
     for definitions in (file.definitions for file in checked if file.definitions is not None):
         for rule in rules:
-            problems += rule(definitions, {**resources.files, **inside})
+            problems += rule(definitions, {**resources.files, **embedded_forms})
     return problems
 
 
 def forms_inside(read: Iterable[Definitions]) -> dict[str, bytes]:
-    """Return the forms that stand in diagrams as the files of the bundle that they become."""
+    """Return the forms that are embedded in diagrams, as `.form` files for the bundle."""
     return {f"{form_id}.form": text.encode() for definitions in read for form_id, text in definitions.forms.items()}
 
 
 def is_resource(name: str) -> bool:
-    """Tell whether a file goes beside the processes; every other file has to be BPMN."""
+    """Return whether a file is a form, decision or text. Every other file must be BPMN."""
     return PurePosixPath(name).suffix.lower() in _RESOURCE_SUFFIXES
 
 
 def is_decision(name: str) -> bool:
-    """Tell whether a file holds decisions."""
+    """Return whether a file is a DMN file."""
     return PurePosixPath(name).suffix.lower() == ".dmn"
 
 
 def _cut(problems: list[Problem], limits: Limits) -> list[Problem]:
-    """Keep as many problems as a report may have, errors before warnings, and say how many there are."""
+    """Limit the number of problems, keeping errors first, and add one problem that states the total."""
     if len(problems) <= limits.max_problems:
         return problems
     errors = [problem for problem in problems if problem.severity is Severity.ERROR]
     warnings = [problem for problem in problems if problem.severity is not Severity.ERROR]
-    more = c.TOO_MANY_PROBLEMS if errors else c.TOO_MANY_WARNINGS
-    shown = [*errors, *warnings][: limits.max_problems]
-    return [*shown, more.problem(limit=limits.max_problems, size=len(problems))]
+    summary_rule = c.TOO_MANY_PROBLEMS if errors else c.TOO_MANY_WARNINGS
+    first_problems = [*errors, *warnings][: limits.max_problems]
+    return [*first_problems, summary_rule.problem(limit=limits.max_problems, size=len(problems))]
 
 
 def _too_many_files(files: Mapping[str, bytes], limits: Limits) -> list[Problem]:

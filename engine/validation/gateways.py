@@ -1,4 +1,4 @@
-"""Gateways: whether they merge or split, and whether what they say of it fits their flows.
+"""Checks that each gateway merges or splits, and that its declared direction matches its flows.
 
 Source: BPMN 2.0.2, 10.6.1 (sequence flow connections of gateways) and table 10.73 (gatewayDirection).
 """
@@ -18,15 +18,15 @@ _DIRECTION: Final = "gatewayDirection"
 
 def check_gateways(process: Process, unread: Iterable[Unread], report: Report) -> None:
     """Warn of gateways with one flow in and one out, and of directions that the flows contradict."""
-    said = {item.element_id: item.value for item in unread if item.attribute == _DIRECTION}
+    directions = {item.element_id: item.value for item in unread if item.attribute == _DIRECTION}
     for element in process.elements.values():
         if element.kind not in GATEWAYS:
             continue
         if len(element.incoming) == len(element.outgoing) == 1:
             report(c.GATEWAY_IDLE, element)
-        elif not _fits(said.get(element.id, ""), element):
+        elif not _fits(directions.get(element.id, ""), element):
             counts = {"incoming": len(element.incoming), "outgoing": len(element.outgoing)}
-            report(c.GATEWAY_DIRECTION, element, direction=said[element.id], **counts)
+            report(c.GATEWAY_DIRECTION, element, direction=directions[element.id], **counts)
 
 
 def _fits(direction: str, element: Element) -> bool:

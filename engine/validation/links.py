@@ -1,4 +1,4 @@
-"""Links are pairs: each throw event leads to one catch event in its scope."""
+"""Checks that each link throw event leads to exactly one catch event in its scope."""
 
 from __future__ import annotations
 
@@ -9,35 +9,35 @@ from engine.validation.report import Report
 
 
 def check_links(process: Process, report: Report) -> None:
-    """Report links that say no other half, halves without one, doubled ones, and flows where they jump."""
+    """Report links that are unnamed, unmatched or duplicated, or that have a flow in place of the jump."""
     ends = link_ends(process)
-    alone = [process.elements[throw] for throw, found in ends.items() if not found]
-    told = {(throw.scope, link_name(throw)) for throw in alone}  # at the throw event, whose reference leads elsewhere
-    joined = {throw: [element.id for element in found] for throw, found in ends.items()}
-    for ids in list(joined.values()):
+    unmatched_throws = [process.elements[throw] for throw, targets in ends.items() if not targets]
+    reported_at_throw = {(throw.scope, link_name(throw)) for throw in unmatched_throws}
+    catch_ids_by_event = {throw: [element.id for element in targets] for throw, targets in ends.items()}
+    for ids in list(catch_ids_by_event.values()):
         for catch in ids:
-            joined[catch] = max(joined.get(catch, []), ids, key=len)
+            catch_ids_by_event[catch] = max(catch_ids_by_event.get(catch, []), ids, key=len)
     for element in process.elements.values():
         if link_of(element) is None:
             continue
-        catches = element.kind is ElementKind.INTERMEDIATE_CATCH_EVENT
-        halves = joined.get(element.id, [])
-        if catches and halves and element.id != halves[0]:
-            report(c.LINK_DOUBLED, element, name=link_name(element), count=len(halves))
-        elif not halves and not (catches and (element.scope, link_name(element)) in told):
+        is_catch = element.kind is ElementKind.INTERMEDIATE_CATCH_EVENT
+        catch_ids = catch_ids_by_event.get(element.id, [])
+        if is_catch and catch_ids and element.id != catch_ids[0]:
+            report(c.LINK_DOUBLED, element, name=link_name(element), count=len(catch_ids))
+        elif not catch_ids and not (is_catch and (element.scope, link_name(element)) in reported_at_throw):
             _report_alone(element, report)
-        for flow in element.incoming if catches else element.outgoing:
+        for flow in element.incoming if is_catch else element.outgoing:
             report(c.LINK_FLOW, element, flow=flow)
 
 
 def _report_alone(element: Element, report: Report) -> None:
-    """Report a half without another one, by whatever it says of that."""
+    """Report a link event without a counterpart, using the name or references that it has."""
     definition, name = link_of(element), link_name(element)
     assert definition is not None
-    meant = ", ".join(filter(None, (definition.reference, *definition.sources)))
-    if name and not meant and element.kind is ElementKind.INTERMEDIATE_CATCH_EVENT:
-        return  # nothing jumps here, which is told as of any element that no token reaches
-    if name or meant:
-        report(c.LINK_DANGLING, element, name=f"{name} ({meant})" if name and meant else name or meant)
+    references = ", ".join(filter(None, (definition.reference, *definition.sources)))
+    if name and not references and element.kind is ElementKind.INTERMEDIATE_CATCH_EVENT:
+        return  # nothing jumps here, which the reachability check reports
+    if name or references:
+        report(c.LINK_DANGLING, element, name=f"{name} ({references})" if name and references else name or references)
     else:
         report(c.LINK_NAME_MISSING, element)

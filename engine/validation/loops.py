@@ -1,4 +1,4 @@
-"""What loop markers and multi-instance need before they can work."""
+"""Checks the settings of standard loops and multi-instance activities."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ _THROWN: Final = frozenset({EventKind.MESSAGE, EventKind.SIGNAL, EventKind.ESCAL
 
 
 def check_repetition(element: Element, report: Report) -> None:
-    """Report what is missing or wrong about how often an activity runs."""
+    """Report missing or invalid loop, multi-instance and ad-hoc output settings."""
     loop = element.standard_loop
     if loop is not None and loop.condition is None and loop.maximum is None:
         report(c.LOOP_ENDLESS, element)
@@ -41,10 +41,10 @@ def _check_multi_instance(element: Element, report: Report) -> None:
         report(WITHOUT_EFFECT, element, name="inputElement")
 
 
-def _check_results(element: Element, collects: MultiInstance | AdHoc, report: Report) -> None:
-    if collects.output_element is None and collects.output_collection is not None:
+def _check_results(element: Element, settings: MultiInstance | AdHoc, report: Report) -> None:
+    if settings.output_element is None and settings.output_collection is not None:
         report(c.MULTI_INSTANCE_PAIR, element, one="The output collection", other="an output element")
-    if collects.output_collection is None and collects.output_element is not None:
+    if settings.output_collection is None and settings.output_element is not None:
         report(c.MULTI_INSTANCE_PAIR, element, one="The output element", other="an output collection")
 
 
@@ -53,8 +53,8 @@ def _check_behavior(element: Element, loop: MultiInstance, report: Report) -> No
     if loop.behavior != "All" and not events:
         report(c.BEHAVIOR_EVENT_MISSING, element, behavior=loop.behavior)
     for event in events:
-        named = event.message is not None or event.name is not None or event.code is not None
-        if event.kind not in _THROWN or not named:
+        has_trigger_name = event.message is not None or event.name is not None or event.code is not None
+        if event.kind not in _THROWN or not has_trigger_name:
             report(c.BEHAVIOR_EVENT, element, event=event.kind)
 
 

@@ -1,4 +1,4 @@
-"""Messages that are waited for, and whether anybody sends them."""
+"""Checks that the messages which processes wait for are sent by something."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ def check_messages(
     """Warn once of each message that is waited for and that no process of the bundle sends."""
     executed = tuple(executed)
     sent = sent_elsewhere.union(*(sent_by(process) for _, process in executed))
-    if None in sent:  # a name that is worked out may be any
+    if None in sent:  # a computed name could be any message
         return
     seen: set[str] = set()
     for definitions, process in executed:
@@ -30,7 +30,7 @@ def check_messages(
 
 
 def sent_by(process: Process) -> frozenset[str | None]:
-    """Return the names of the messages that a process sends; None stands for one that is worked out."""
+    """Return the names of the messages that a process sends. None represents a computed name."""
     return frozenset(
         None if message.name.is_feel else message.name.text.strip()
         for element in process.elements.values()

@@ -1,4 +1,4 @@
-"""Whole numbers among the settings of a diagram."""
+"""Checks the integer settings of a diagram."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from engine.bpmn.model import Expression
 
 
 def is_whole_number(expression: Expression, lowest: int, highest: int | None = None) -> bool:
-    """Tell whether a literal is a whole number in a range; FEEL is not looked into."""
+    """Return whether a literal is an integer within a range. A FEEL expression is always accepted."""
     if expression.is_feel:
         return True
     text = expression.text.strip()

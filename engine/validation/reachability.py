@@ -1,4 +1,4 @@
-"""Where tokens can and cannot come: every search visits each element and flow a bounded number of times."""
+"""Finds the elements that tokens can reach. Each search visits an element a bounded number of times."""
 
 from __future__ import annotations
 
@@ -36,7 +36,10 @@ def entries_of(process: Process, scope: str) -> Iterator[str]:
 
 
 def reached_elements(process: Process, *, patient_joins: bool) -> set[str]:
-    """Spread from the entries; with patient joins a parallel gateway is passed only when all its flows came."""
+    """Return the elements that are reachable from the start of a process.
+
+    With `patient_joins`, a parallel gateway is passed only after all its incoming flows have been reached.
+    """
     links = link_targets(process)
     arrived: Counter[str] = Counter()
 
@@ -57,22 +60,24 @@ def reached_elements(process: Process, *, patient_joins: bool) -> set[str]:
 
 
 def _check_ends(process: Process, reached: set[str], report: Report) -> None:
-    """Walk backward from where tokens end; what is not met there can never end."""
+    """Report reachable elements that cannot reach an end, by walking backwards from the ends."""
     throws: dict[str, list[str]] = {}
     for throw, catch in link_targets(process).items():
         throws.setdefault(catch, []).append(throw)
-    jumping = frozenset(throw for found in throws.values() for throw in found)
+    link_throws = frozenset(throw for throw_ids in throws.values() for throw in throw_ids)
 
-    def before(element_id: str) -> Iterator[str]:
+    def predecessors(element_id: str) -> Iterator[str]:
         element = process.elements[element_id]
         yield from (process.flows[flow_id].source for flow_id in element.incoming)
         yield from throws.get(element_id, ())
         if element.attached_to is not None:
             yield element.attached_to
 
-    last = (element.id for element in process.elements.values() if not element.outgoing and element.id not in jumping)
-    ending = set(walk_from(last, before))
+    end_ids = (
+        element.id for element in process.elements.values() if not element.outgoing and element.id not in link_throws
+    )
+    can_end = set(walk_from(end_ids, predecessors))
     for ids in process.children.values():
-        stuck = [element_id for element_id in ids if element_id not in ending and element_id in reached]
+        stuck = [element_id for element_id in ids if element_id not in can_end and element_id in reached]
         if stuck:
             report(c.CANNOT_END, process.elements[stuck[0]], elements=", ".join(stuck[:20]))

@@ -1,4 +1,4 @@
-"""Where the checks of one file put what they find."""
+"""Collects the problems that the checks find in one file."""
 
 from __future__ import annotations
 
@@ -16,10 +16,10 @@ class Report:
         self.problems: list[Problem] = []
 
     def __call__(self, rule: Rule, at: Element | SequenceFlow | Process, **facts: object) -> None:
-        """Note a problem at an element, flow or process."""
+        """Record a problem at an element, flow or process."""
         problem = rule.problem(element_id=at.id or None, file=self.file, line=at.line, **facts)
         self.problems.append(problem)
 
     def warn(self, rule: Rule, at: Element, **facts: object) -> None:
-        """Note a problem where its rule says that it `only_warns`."""
+        """Record a problem as a warning, for the case that its rule describes in `only_warns`."""
         self(replace(rule, severity=Severity.WARNING), at, **facts)

@@ -1,4 +1,4 @@
-"""How elements and flows may be joined: starts, ends, boundaries, scopes, conditions, defaults, event gateways."""
+"""Checks how elements are connected: starts, ends, boundaries, scopes, conditions and default flows."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ _ASKS_NOTHING: Final = frozenset({ElementKind.PARALLEL_GATEWAY, ElementKind.EVEN
 
 
 def check_structure(process: Process, report: Report) -> None:
-    """Report what is joined as the standard does not allow."""
+    """Report connections that the standard does not allow."""
     for scope, ids in process.children.items():
         _check_starts(process, scope, [process.elements[element_id] for element_id in ids], report)
     for element in process.elements.values():
@@ -43,44 +43,44 @@ def check_structure(process: Process, report: Report) -> None:
 
 
 def _check_starts(process: Process, scope: str, elements: Sequence[Element], report: Report) -> None:
-    around = process.elements.get(scope)
-    if around is not None and around.ad_hoc is not None:
-        _check_ad_hoc(around, elements, report)
+    sub_process = process.elements.get(scope)
+    if sub_process is not None and sub_process.ad_hoc is not None:
+        _check_ad_hoc(sub_process, elements, report)
         return
     starts = [element for element in elements if element.kind is ElementKind.START_EVENT]
-    plain = [start for start in starts if around is not None or start.event_kind is EventKind.NONE]
-    alone = [element for element in elements if begins_alone(element)]
-    if around is not None and around.triggered_by_event:
+    plain_starts = [start for start in starts if sub_process is not None or start.event_kind is EventKind.NONE]
+    implicit_starts = [element for element in elements if begins_alone(element)]
+    if sub_process is not None and sub_process.triggered_by_event:
         if len(starts) != 1:
-            (report.warn if starts else report)(scopes.EVENT_SUB_PROCESS_START, around, count=len(starts))
-        plain = []
-    elif around is not None and not elements:
-        report(c.SUB_PROCESS_EMPTY, around, scope=scope)
-    elif not starts and not alone and not any(element.instantiate for element in elements):
-        report(c.NO_START, around or process, scope=scope)
+            (report.warn if starts else report)(scopes.EVENT_SUB_PROCESS_START, sub_process, count=len(starts))
+        plain_starts = []
+    elif sub_process is not None and not elements:
+        report(c.SUB_PROCESS_EMPTY, sub_process, scope=scope)
+    elif not starts and not implicit_starts and not any(element.instantiate for element in elements):
+        report(c.NO_START, sub_process or process, scope=scope)
     if starts and not any(element.kind is ElementKind.END_EVENT for element in elements):
-        report(c.NO_END, around or process, scope=scope)
-    if len(plain) > 1 and around is not None:
-        report(c.SEVERAL_STARTS, plain[1], scope=scope, count=len(plain))
-    elif len(plain) > 1:
-        report(c.SEVERAL_PLAIN_STARTS, plain[1], starts=", ".join(start.id for start in plain))
-    for element in alone if not process.global_task else ():
+        report(c.NO_END, sub_process or process, scope=scope)
+    if len(plain_starts) > 1 and sub_process is not None:
+        report(c.SEVERAL_STARTS, plain_starts[1], scope=scope, count=len(plain_starts))
+    elif len(plain_starts) > 1:
+        report(c.SEVERAL_PLAIN_STARTS, plain_starts[1], starts=", ".join(start.id for start in plain_starts))
+    for element in implicit_starts if not process.global_task else ():
         report(c.IMPLICIT_START, element, scope=scope)
 
 
 def _check_event_sub_process(element: Element, report: Report) -> None:
-    found = {
+    forbidden_features = {
         "an incoming or outgoing flow": element.incoming or element.outgoing,
         "multi-instance": element.multi_instance,
         "a loop marker": element.standard_loop,
         "the compensation marker": element.for_compensation,
         "boundary events": element.boundary,
     }
-    for what in (what for what, has in found.items() if has):
+    for what in (what for what, has in forbidden_features.items() if has):
         report(scopes.EVENT_SUB_PROCESS_PLAIN, element, what=what)
 
 
-def _check_ad_hoc(around: Element, elements: Sequence[Element], report: Report) -> None:
+def _check_ad_hoc(sub_process: Element, elements: Sequence[Element], report: Report) -> None:
     for element in elements:
         ends_all = any(event.kind in (EventKind.TERMINATE, EventKind.CANCEL) for event in element.events)
         if element.kind is ElementKind.END_EVENT and element.incoming and not ends_all:
@@ -89,7 +89,7 @@ def _check_ad_hoc(around: Element, elements: Sequence[Element], report: Report) 
             report(c.AD_HOC_CONTENT, element, kind=element.kind)
     if not any(begins_alone(element) for element in elements):
         skips_steps = any(element.incoming for element in elements)
-        (report if skips_steps else report.warn)(c.AD_HOC_EMPTY, around)
+        (report if skips_steps else report.warn)(c.AD_HOC_EMPTY, sub_process)
 
 
 def _check_ends(element: Element, report: Report) -> None:
@@ -97,17 +97,17 @@ def _check_ends(element: Element, report: Report) -> None:
         report(c.START_WITH_INCOMING if element.events else c.START_PASSED, element, flow=element.incoming[0])
     if element.kind is ElementKind.END_EVENT and element.outgoing:
         report(c.END_WITH_OUTGOING, element, flow=element.outgoing[0])
-    goes_on = element.kind in _LEADING_ON and link_of(element) is None and not _undoes(element)
-    if goes_on and not element.outgoing:
+    needs_outgoing = element.kind in _LEADING_ON and link_of(element) is None and not _undoes(element)
+    if needs_outgoing and not element.outgoing:
         report(c.EVENT_WITHOUT_OUTGOING, element, kind=element.kind)
 
 
 def _has_to_lead_on(element: Element, process: Process) -> bool:
-    """Tell whether a step stands in a flow; events, and gateways that wait for them, have rules of their own."""
+    """Return whether a step needs an outgoing flow. Events and event-based gateways have their own rules."""
     if element.kind in EVENTS or element.kind is ElementKind.EVENT_BASED_GATEWAY or process.global_task:
         return False
-    around = process.elements.get(element.scope)
-    return not (element.triggered_by_event or element.for_compensation or (around and around.ad_hoc))
+    parent = process.elements.get(element.scope)
+    return not (element.triggered_by_event or element.for_compensation or (parent and parent.ad_hoc))
 
 
 def _undoes(element: Element) -> bool:
@@ -129,9 +129,9 @@ def _check_decision(element: Element, process: Process, report: Report) -> None:
             report(c.DEFAULT_NOT_ALLOWED, element, kind=element.kind, flow=default)
         elif process.flows[default].source != element.id:
             report(c.DEFAULT_NOT_OUTGOING, element, flow=default)
-    bare = [flow_id for flow_id in element.outgoing if process.flows[flow_id].condition is None]
+    unconditional = [flow_id for flow_id in element.outgoing if process.flows[flow_id].condition is None]
     if element.kind in _DECIDING and len(element.outgoing) > 1:
-        for flow_id in bare:
+        for flow_id in unconditional:
             if flow_id != default:
                 report(c.CONDITION_MISSING, process.flows[flow_id], flow=flow_id)
 

@@ -1,4 +1,4 @@
-"""The whitelist as a page for people: `docs/engine/bpmn-support.md` is what `as_markdown` returns."""
+"""Generates `docs/engine/bpmn-support.md` from the whitelist of supported BPMN features."""
 
 from __future__ import annotations
 
@@ -64,7 +64,7 @@ _GROUPS: Final = (
     ("End", (Position.END,)),
     ("Boundary, interrupting or not", (Position.BOUNDARY, Position.BOUNDARY_NON_INTERRUPTING)),
 )
-"""The positions of events; those of one line take the same events."""
+"""The event positions by heading. The positions in one group support the same events."""
 
 _IRREGULAR = """\
 - A compensation boundary event without a handler compensates nothing (`compensation_handler`).
@@ -118,7 +118,7 @@ DATA: Final = (
         "These define the input and output lists of a multi-instance activity, and the variables for one item.",
     ),
 )
-"""What becomes of data; an object without a value is null, and nothing waits for one."""
+"""How the engine treats each data construct. A data object without a value is null, and no step waits for it."""
 
 
 def as_markdown() -> str:
@@ -134,7 +134,9 @@ def _lines() -> Iterator[str]:
     yield _verdicts((f"`{kind.value}`", rule) for kind, rule in KINDS.items() if kind not in EVENTS)
     yield "\n## Events\n\nSupported event types depend on the position. `none` is an event without a trigger.\n"
     for name, positions in _GROUPS:
-        (executed,) = {tuple(event.value for event in EventKind if EVENTS_AT[event, at] is None) for at in positions}
+        (executed,) = {
+            tuple(event.value for event in EventKind if EVENTS_AT[event, position] is None) for position in positions
+        }
         yield f"- **{name}**: {', '.join(executed)}"
     refusals = sorted({f"`{rule.code}`" for rule in EVENTS_AT.values() if rule is not None})
     yield "\nValidation rejects an event in a position that does not support its type, such as a timer as an end event."
@@ -168,4 +170,4 @@ def _verdicts(entries: Iterable[tuple[str, Rule | None]]) -> str:
     for name, rule in entries:
         verdict = "The engine executes" if rule is None else f"The rule `{rule.code}` rejects"
         names.setdefault(f"{verdict} these BPMN constructs", []).append(name)
-    return "\n\n".join("\n- ".join([f"{verdict}:\n", *each]) for verdict, each in names.items())
+    return "\n\n".join("\n- ".join([f"{verdict}:\n", *constructs]) for verdict, constructs in names.items())

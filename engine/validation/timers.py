@@ -1,4 +1,4 @@
-"""Timer texts: ISO 8601 durations, moments with a zone, repeating intervals, cron; and where they may stand."""
+"""Checks timer values: ISO 8601 durations, dates with time zones, repeating intervals and cron."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ _DAY: Final = re.compile(r'(?:@"|date\(\s*")?(\d{4}-\d\d-\d\d)(?:"\s*\)?)?', re.
 _WITH_TIME: Final = re.compile(r"now\(|date and time\(|\dT\d")
 _LONGEST: Final = 200  # characters
 _DAYS: Final = (366.0, 31.0, 7.0, 1.0, 1 / 24, 1 / 1440, 1 / 86400)
-_MOST_DAYS: Final = 366 * 1000  # beyond a thousand years no calendar can add it up
+_MOST_DAYS: Final = 366 * 1000  # longer durations risk overflowing date arithmetic
 
 _EXPECTED: Final[Mapping[TimerKind, tuple[str, str]]] = {
     TimerKind.DURATION: ("an ISO 8601 duration", "P5D or PT12H"),
@@ -42,11 +42,11 @@ TIMED: Final = (
     Position.BOUNDARY,
     Position.BOUNDARY_NON_INTERRUPTING,
 )
-"""Where a timer stands, of whatever kind; a repetition ends with its first firing where the event comes once."""
+"""The positions that allow any kind of timer. If the event occurs only once, a cycle ends at its first firing."""
 
 
 def is_duration(text: str) -> bool:
-    """Tell whether a text is an ISO 8601 duration that is not negative, and not longer than a thousand years."""
+    """Return whether a text is a non-negative ISO 8601 duration of at most a thousand years."""
     match = _DURATION.fullmatch(text) if len(text) <= _LONGEST else None
     if match is None:
         return False
@@ -54,7 +54,7 @@ def is_duration(text: str) -> bool:
 
 
 def is_moment(text: str) -> bool:
-    """Tell whether a text is an ISO 8601 date, or date and time."""
+    """Return whether a text is an ISO 8601 date, or date and time."""
     if len(text) > _LONGEST:
         return False
     try:
@@ -65,14 +65,15 @@ def is_moment(text: str) -> bool:
 
 
 def is_span(text: str) -> bool:
-    """Tell whether a text is an ISO 8601 interval: a duration, two moments, or a duration from or up to one."""
+    """Return whether a text is an ISO 8601 interval: a duration, two dates, or a duration and a date."""
     return is_duration(text) or (len(text) <= _LONGEST and "/" in text and _is_interval(parts_of(text)))
 
 
 def is_cycle(text: str) -> bool:
-    """Tell whether a text is cron, or a repeating interval: R, how often, and a duration above zero or two moments.
+    """Return whether a text is a cron expression or an ISO 8601 repeating interval.
 
-    A duration may have a start before it, or an end behind it.
+    A repeating interval is `R` with an optional count, followed by two dates or a positive duration. The duration may
+    have a start before it or an end after it.
     """
     if len(text) > _LONGEST:
         return False
@@ -88,22 +89,22 @@ def _is_interval(parts: Sequence[str]) -> bool:
     durations = [part for part in parts if is_duration(part)]
     match durations, moments:
         case [], [start, end]:
-            found = not _is_later(start, end)
+            is_positive = not _is_later(start, end)
         case [duration], [] | [_]:
-            found = re.search(r"[1-9]", duration) is not None
+            is_positive = re.search(r"[1-9]", duration) is not None
         case _:
-            found = False
-    return found and len(moments) + len(durations) == len(parts)
+            is_positive = False
+    return is_positive and len(moments) + len(durations) == len(parts)
 
 
 def _is_later(start: str, end: str) -> bool:
-    """Tell whether a start is not before its end; of one without a zone beside one with it nothing is told."""
+    """Return whether the start is at or after the end. Return False if only one of them has a time zone."""
     first, last = read_moment(start), read_moment(end)
     return (first.tzinfo is None) == (last.tzinfo is None) and first >= last
 
 
 def is_cron(text: str) -> bool:
-    """Tell whether a text is a cron expression of six fields that names a day of the calendar."""
+    """Return whether a text is a six-field cron expression that matches a real date."""
     try:
         read_cron(text).after(_SOME_DAY, dt.UTC)
     except UnreadableCron:
@@ -115,7 +116,7 @@ _IS: Final = {TimerKind.DURATION: is_span, TimerKind.DATE: is_moment, TimerKind.
 
 
 def check_timers(element: Element, report: Report) -> None:
-    """Report timers without a value, or with a text that is none."""
+    """Report timers whose value is missing or invalid."""
     for definition in element.events:
         if definition.kind is not EventKind.TIMER:
             continue
@@ -129,7 +130,7 @@ def check_timers(element: Element, report: Report) -> None:
 
 
 def check_same_day(element: Element, process: Process, report: Report) -> None:
-    """Report a timer that may fire in the night before its task is due, though both name one day."""
+    """Report a timer that may fire at the start of the day at whose end its task is due."""
     host = process.elements.get(element.attached_to or "")
     due = None if host is None or host.user_task is None else host.user_task.due_date
     if host is None or due is None or element.properties.get("saanphaen:at") == "due":
@@ -140,7 +141,7 @@ def check_same_day(element: Element, process: Process, report: Report) -> None:
 
 
 def _is_same_day(timer: Expression, due: Expression) -> bool:
-    """Tell whether a timer names the day of a due date without a time, or both are one expression that may."""
+    """Return whether a timer names the due date's day without a time, or shares an expression that might."""
     text, due_text = timer.text.strip(), due.text.strip()
     if day := _DAY.fullmatch(text):
         return day[1] in due_text and (not due.is_feel or _DAY.fullmatch(due_text) is not None)
@@ -165,7 +166,8 @@ def _check_text(kind: TimerKind, value: Expression, element: Element, report: Re
     if value.is_feel or "${" in text or "#{" in text:
         return
     if _IS[kind](text):
-        moment = next((part for part in parts_of(text) if is_moment(part)), None)  # its zone is that of the next, too
+        # its zone also applies to the end
+        moment = next((part for part in parts_of(text) if is_moment(part)), None)
         if moment is not None and read_moment(moment).tzinfo is None:
             report(c.TIMER_WITHOUT_ZONE, element, value=moment)
     elif (zone := _unknown_zone(text)) is not None:

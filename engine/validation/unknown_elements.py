@@ -1,4 +1,4 @@
-"""What the reader found no place for: an explicit list says what is harmless; everything else is a problem."""
+"""Classifies the XML that the reader left unread. Anything not listed as harmless is a problem."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from engine.validation.catalogue import refused as c
 _ADDRESS: Final = re.compile(r"\s*([a-z][a-z0-9+.-]*://|urn:|##)", re.IGNORECASE)
 _XSI: Final = "http://www.w3.org/2001/XMLSchema-instance"
 
-# Notes, drawings and declarations that no token ever meets.
+# Notes, drawings and declarations that are never executed.
 HARMLESS_ELEMENTS: Final = frozenset(
     {
         "documentation",
@@ -68,14 +68,14 @@ HARMLESS_ELEMENTS: Final = frozenset(
     }
 )
 
-# What stands beside the processes and shows how they talk, with flows and events of its own.
+# Root elements that describe how processes communicate. Their own flows and events are not executed.
 _BESIDE: Final = frozenset({(BPMN, "choreography"), (BPMN, "globalChoreographyTask"), (BPMN, "globalConversation")})
 
-# Who does a step is an instruction where people do it; anywhere else it describes.
+# A resource role assigns the work on a user task. On any other element it is only a description.
 _ROLES: Final = frozenset({"potentialOwner", "humanPerformer", "performer", "resourceRole"})
 _OF_PEOPLE: Final = frozenset({f"{{{BPMN}}}userTask", f"{{{BPMN}}}globalUserTask"})
 
-# Attributes that change nothing, whatever they hold; their owner does not matter.
+# Attributes that have no effect, whatever their value or element.
 HARMLESS_ATTRIBUTES: Final = frozenset(
     {
         "id",
@@ -98,11 +98,11 @@ HARMLESS_ATTRIBUTES: Final = frozenset(
     }
 )
 
-# Attributes that change nothing as long as they hold this.
+# Attributes that have no effect if they have one of these values.
 HARMLESS_VALUES: Final[Mapping[str, frozenset[str]]] = {
     "implementation": frozenset(
         {"", "##unspecified", "##Unspecified", "##WebService", "##Other", "webService", "unspecified", "other"}
-        | {"http://docs.oasis-open.org/ns/bpel4people/ws-humantask/protocol/200803"}  # the standard's own for people
+        | {"http://docs.oasis-open.org/ns/bpel4people/ws-humantask/protocol/200803"}  # WS-HumanTask
     ),
     "isForCompensation": frozenset({"false", "0"}),
     "instantiate": frozenset({"false", "0"}),
@@ -140,11 +140,11 @@ _TEMPLATES: Final = (
     "modelerTemplateIcon",
     "modelerConfigurationTemplate",
     "modelerConfigurationName",
-    "properties",  # which the reader keeps where it can
+    "properties",  # the reader keeps these where the model allows it
 )
 _HARMLESS: Final = frozenset({(BPMN, name) for name in HARMLESS_ELEMENTS} | {(ZEEBE, name) for name in _TEMPLATES})
 
-# Engines whose extensions say what is to be done.
+# The namespaces of other engines, whose extensions affect execution.
 ENGINE_NAMESPACES: Final = (
     "http://camunda.org/schema/1.0/bpmn",
     "http://activiti.",
@@ -186,7 +186,7 @@ _ELEMENT_RULES: Final[Mapping[tuple[str, str], Rule]] = {
     (BPMN, "performer"): c.RESOURCE_ROLE,
     (BPMN, "resourceRole"): c.RESOURCE_ROLE,
 }
-# What other engines call by these names, whichever of them it is.
+# The rules for other engines' extensions, by local name. They apply in every engine's namespace.
 _FOREIGN_RULES: Final[Mapping[str, Rule]] = {
     **dict.fromkeys(("executionListener", "taskListener", "eventListener"), c.LISTENER),
     **dict.fromkeys(("formData", "formProperty", "formField"), c.EMBEDDED_FORM),
@@ -200,63 +200,71 @@ _FOREIGN_RULES: Final[Mapping[str, Rule]] = {
 _NAMESPACE_RULES: Final = {ZEEBE: c.MISPLACED_SETTING, SAANPHAEN: c.MISPLACED_SETTING, BPMN: c.NOT_EXECUTED}
 _ATTRIBUTE_RULES: Final[Mapping[str, Rule]] = {
     "scriptFormat": c.FOREIGN_SCRIPT,
-    "protocol": WITHOUT_EFFECT,  # by which the partners of a transaction would agree
+    "protocol": WITHOUT_EFFECT,  # the commit protocol of a transaction
 }
 
 
 def verdict(unread: Unread) -> Rule | None:
     """Return the rule that an unread element or attribute breaks; None when it is known to be harmless."""
     tag = unread.attribute or unread.tag
-    space, name = namespace(tag), local(tag)
-    if unread.attribute and not space:
+    tag_namespace, name = namespace(tag), local(tag)
+    if unread.attribute and not tag_namespace:
         return _attribute_verdict(unread, name)
-    if space.startswith(HARMLESS_NAMESPACES) or (space, name) in _HARMLESS:
+    if tag_namespace.startswith(HARMLESS_NAMESPACES) or (tag_namespace, name) in _HARMLESS:
         return None
-    if space == BPMN and name in _ROLES and unread.owner not in _OF_PEOPLE:
+    if tag_namespace == BPMN and name in _ROLES and unread.owner not in _OF_PEOPLE:
         return None
-    if space == BPMN and name.startswith("signavio"):
-        return None  # colours and the like, which other tools write on without their namespace
-    if space.startswith(ENGINE_NAMESPACES):
+    if tag_namespace == BPMN and name.startswith("signavio"):
+        return None  # Signavio styling that other tools have saved in the BPMN namespace
+    if tag_namespace.startswith(ENGINE_NAMESPACES):
         return _FOREIGN_RULES.get(name, c.FOREIGN_EXTENSION)
-    return _ELEMENT_RULES.get((space, name)) or _NAMESPACE_RULES.get(space, c.UNKNOWN_EXTENSION)
+    return _ELEMENT_RULES.get((tag_namespace, name)) or _NAMESPACE_RULES.get(tag_namespace, c.UNKNOWN_EXTENSION)
 
 
 def check_unread(
     unread: Iterable[Unread], file: str, *, drawings: frozenset[str], refused: frozenset[str]
 ) -> Iterator[Problem]:
-    """Yield what was not read and matters; processes that stay drawings and refused elements have had their word."""
-    said: set[str] = set()
+    """Yield a problem for each unread element or attribute that matters.
+
+    Non-executable processes (`drawings`) and elements that the whitelist rejected (`refused`) have already been
+    reported.
+    """
+    reported_tags: set[str] = set()
     unread = tuple(unread)
-    coded = {item.element_id for item in unread if item.attribute and verdict(item) is c.FOREIGN_CODE}
-    languages = {item.element_id for item in unread if item.attribute == "scriptFormat" and verdict(item) is not None}
-    for item in unread:
-        if item.tag == f"{{{BPMN}}}script" and not item.attribute and item.element_id in languages:
-            continue  # refused by its language
-        if local(item.tag) == "field" and item.element_id in coded:
-            continue  # refused with the code that it is handed to
-        if item.process in drawings and item.process:
+    ids_with_foreign_code = {
+        entry.element_id for entry in unread if entry.attribute and verdict(entry) is c.FOREIGN_CODE
+    }
+    ids_with_foreign_script = {
+        entry.element_id for entry in unread if entry.attribute == "scriptFormat" and verdict(entry) is not None
+    }
+    for entry in unread:
+        if entry.tag == f"{{{BPMN}}}script" and not entry.attribute and entry.element_id in ids_with_foreign_script:
+            continue  # already rejected for its language
+        if local(entry.tag) == "field" and entry.element_id in ids_with_foreign_code:
+            continue  # the code that receives this field is already rejected
+        if entry.process in drawings and entry.process:
             continue
-        rule = verdict(item) or (c.NOT_EXECUTED if item.inside and not _stands_beside(item) else None)
-        if rule is None or (item.element_id in refused and rule in (c.NOT_EXECUTED, c.MISPLACED_SETTING)):
+        rule = verdict(entry) or (c.NOT_EXECUTED if entry.inside and not _stands_beside(entry) else None)
+        if rule is None or (entry.element_id in refused and rule in (c.NOT_EXECUTED, c.MISPLACED_SETTING)):
             continue
-        tag = item.attribute or item.tag
-        if rule is c.UNKNOWN_EXTENSION:  # once for each kind: such files have one at every shape
-            if tag in said:
+        tag = entry.attribute or entry.tag
+        if rule is c.UNKNOWN_EXTENSION:  # report each tag once, because such files repeat it on every shape
+            if tag in reported_tags:
                 continue
-            said.add(tag)
+            reported_tags.add(tag)
         yield rule.problem(
-            element_id=item.element_id,
+            element_id=entry.element_id,
             file=file,
-            line=item.line,
-            name=item.inside if verdict(item) is None else local(tag),
+            line=entry.line,
+            name=entry.inside if verdict(entry) is None else local(tag),
             namespace=namespace(tag) or 'xmlns=""',
-            value=item.value,
+            value=entry.value,
         )
 
 
-def _stands_beside(item: Unread) -> bool:
-    """Tell whether what an element holds belongs to no process."""
-    return not item.process and (namespace(item.tag), local(item.tag)) in _BESIDE
+def _stands_beside(unread: Unread) -> bool:
+    """Return whether an element is a choreography or conversation outside any process."""
+    return not unread.process and (namespace(unread.tag), local(unread.tag)) in _BESIDE
 
 
 def _attribute_verdict(unread: Unread, name: str) -> Rule | None:
@@ -265,5 +273,5 @@ def _attribute_verdict(unread: Unread, name: str) -> Rule | None:
     if name in HARMLESS_ATTRIBUTES or unread.value.strip() in HARMLESS_VALUES.get(name, ()):
         return None
     if name == "implementation" and _ADDRESS.match(unread.value):
-        return WITHOUT_EFFECT  # how it is to be reached; what is to be done is said beside it
+        return WITHOUT_EFFECT  # a URI only says how to reach a service; other settings define the work
     return _ATTRIBUTE_RULES.get(name, c.NOT_EXECUTED)

@@ -1,4 +1,4 @@
-"""Files that may have nothing to do with each other: each is judged by itself, with those that it refers to."""
+"""Validates files that may be unrelated, each together with only the files that it refers to."""
 
 from __future__ import annotations
 
@@ -30,60 +30,76 @@ def validate_each(
     Unrelated files may use the same IDs.
     """
     decisions = {name: data for name, data in files.items() if is_decision(name)}
-    found = {name: _decision(name, decisions, limits) for name in decisions}
-    plain = {name: data for name, data in files.items() if is_resource(name) and name not in decisions}
-    found |= {name: GateResult((), read_resources({name: data}, limits).problems) for name, data in plain.items()}
-    read = {name: one for result in found.values() for name, one in result.decisions.files.items()}
-    beside = Resources({**plain, **decisions}, read_resources(plain, limits).forms, DecisionFiles(read, ()), ())
+    results = {name: _decision(name, decisions, limits) for name in decisions}
+    other_resources = {name: data for name, data in files.items() if is_resource(name) and name not in decisions}
+    results |= {
+        name: GateResult((), read_resources({name: data}, limits).problems) for name, data in other_resources.items()
+    }
+    decision_files = {
+        name: decision_file for result in results.values() for name, decision_file in result.decisions.files.items()
+    }
+    resources = Resources(
+        {**other_resources, **decisions},
+        read_resources(other_resources, limits).forms,
+        DecisionFiles(decision_files, ()),
+        (),
+    )
 
     checked = {name: check_file(name, data, limits) for name, data in files.items() if not is_resource(name)}
     executed = executed_in(checked.values())
     sent = frozenset(name for _, process in executed for name in sent_by(process) if name is not None)
     known = Known(called=called_by(process for _, process in executed), messages=sent)
-    homes: dict[str, list[str]] = {}
+    files_by_process: dict[str, list[str]] = {}
     for file in checked.values():
         for process in file.executed:
-            homes.setdefault(process.id, []).append(file.name)
+            files_by_process.setdefault(process.id, []).append(file.name)
     for name, file in checked.items():
         problems = [*file.problems]
-        together = check_together(_with_called(file, checked, homes), beside, known=known, rules=rules)
-        problems += (problem for problem in together if problem.file == name)
-        found[name] = GateResult(
+        bundle_problems = check_together(
+            _with_called(file, checked, files_by_process), resources, known=known, rules=rules
+        )
+        problems += (problem for problem in bundle_problems if problem.file == name)
+        results[name] = GateResult(
             definitions=() if file.definitions is None else (file.definitions,),
             problems=tuple(problems),
             unreadable=frozenset({name} if file.definitions is None else ()),
             not_bpmn=frozenset(() if file.is_bpmn else {name}),
         )
-    return {name: found[name] for name in files}
+    return {name: results[name] for name in files}
 
 
 def _decision(name: str, decisions: Mapping[str, bytes], limits: Limits) -> GateResult:
-    """Judge a decision file with those that it imports."""
+    """Validate a decision file together with the files that it imports."""
     data = decisions[name]
     if len(data) > limits.max_bytes:
         return GateResult((), read_resources({name: data}, limits).problems)
-    beside = needed_with(name, decisions, limits) if _IMPORT in data else {name: data}
-    read = read_decisions(beside, limits)
-    problems = tuple(problem for problem in read.problems if problem.file == name)
-    own = {file: found for file, found in read.files.items() if file == name}
-    no_dmn = frozenset({name} if any(problem.rule in _NO_DMN for problem in problems) else ())
-    return GateResult((), problems, no_dmn, no_dmn, DecisionFiles(own, problems))
+    with_imports = needed_with(name, decisions, limits) if _IMPORT in data else {name: data}
+    parsed = read_decisions(with_imports, limits)
+    problems = tuple(problem for problem in parsed.problems if problem.file == name)
+    this_file = {file: decision_file for file, decision_file in parsed.files.items() if file == name}
+    unreadable = frozenset({name} if any(problem.rule in _NO_DMN for problem in problems) else ())
+    return GateResult((), problems, unreadable, unreadable, DecisionFiles(this_file, problems))
 
 
 def _with_called(
-    file: CheckedFile, checked: Mapping[str, CheckedFile], homes: Mapping[str, Sequence[str]]
+    file: CheckedFile, checked: Mapping[str, CheckedFile], files_by_process: Mapping[str, Sequence[str]]
 ) -> list[CheckedFile]:
-    """Return a file behind those whose processes it calls, directly or not; of several homes the nearest."""
+    """Return the files whose processes a file calls, directly or indirectly, followed by the file itself.
+
+    If several files define a process, one in the same folder is preferred.
+    """
     needed = {file.name: file}
-    inside = {process.id for process in file.executed}
+    included_ids = {process.id for process in file.executed}
     waiting = [file]
     while waiting:
-        for process_id in called_by(waiting.pop().executed) - inside:
-            if process_id not in homes:
+        for process_id in called_by(waiting.pop().executed) - included_ids:
+            if process_id not in files_by_process:
                 continue
-            near = [name for name in homes[process_id] if PurePath(name).parent == PurePath(file.name).parent]
-            called = checked[(near or homes[process_id])[0]]
+            same_folder = [
+                name for name in files_by_process[process_id] if PurePath(name).parent == PurePath(file.name).parent
+            ]
+            called = checked[(same_folder or files_by_process[process_id])[0]]
             needed[called.name] = called
-            inside |= {process.id for process in called.executed}
+            included_ids |= {process.id for process in called.executed}
             waiting.append(called)
     return [*(other for other in needed.values() if other is not file), file]

@@ -1,4 +1,4 @@
-"""The table of what the engine executes: element × event × position × marker; what has no row of its own is refused."""
+"""Lists the elements, events, positions and markers that the engine executes. All others are rejected."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from engine.validation.report import Report
 
 
 class Position(StrEnum):
-    """Where an event stands."""
+    """The position of an event in a process."""
 
     START = "start event"
     SUB_PROCESS_START = "start event of a sub-process"
@@ -29,7 +29,7 @@ class Position(StrEnum):
 
 
 KINDS: Final[Mapping[ElementKind, Rule | None]] = {
-    **dict.fromkeys(EVENTS),  # by EVENTS_AT
+    **dict.fromkeys(EVENTS),  # events are checked against EVENTS_AT
     ElementKind.TASK: None,
     ElementKind.USER_TASK: None,
     ElementKind.MANUAL_TASK: None,
@@ -48,33 +48,33 @@ KINDS: Final[Mapping[ElementKind, Rule | None]] = {
     ElementKind.COMPLEX_GATEWAY: None,
     ElementKind.EVENT_BASED_GATEWAY: None,
 }
-"""None: executed."""
+"""The rule that rejects each kind of element, or None if the engine executes it."""
 
 _YES: Final = None
 _NOT: Final = c.EVENT_POSITION  # the standard has no such event there
 _SUB: Final = c.SUB_PROCESS_START
 
-# fmt: off
+
 _ROWS: Final[Mapping[EventKind, tuple[Rule | None, ...]]] = {
     #                       start sub-start event-sub non-int. catch throw end  boundary non-interrupting
-    EventKind.NONE:        (_YES, _YES,     _NOT,     _NOT,    _NOT, _YES, _YES, _NOT, _NOT),
-    EventKind.MESSAGE:     (_YES, _SUB,     _YES,     _YES,    _YES, _YES, _YES, _YES, _YES),
-    EventKind.TIMER:       (_YES, _SUB,     _YES,     _YES,    _YES, _NOT, _NOT, _YES, _YES),
-    EventKind.SIGNAL:      (_YES, _SUB,     _YES,     _YES,    _YES, _YES, _YES, _YES, _YES),
-    EventKind.ERROR:       (_NOT, _SUB,     _YES,     _YES,    _NOT, _NOT, _YES, _YES, _YES),
-    EventKind.ESCALATION:  (_NOT, _SUB,     _YES,     _YES,    _NOT, _YES, _YES, _YES, _YES),
-    EventKind.TERMINATE:   (_NOT, _NOT,     _NOT,     _NOT,    _NOT, _NOT, _YES, _NOT, _NOT),
-    EventKind.CONDITIONAL: (_YES, _SUB,     _YES,     _YES,    _YES, _NOT, _NOT, _YES, _YES),
-    EventKind.LINK:        (_NOT, _NOT,     _NOT,     _NOT,    _YES, _YES, _NOT, _NOT, _NOT),
-    EventKind.COMPENSATE:  (_NOT, _NOT,     _YES,     _YES,    _NOT, _YES, _YES, _YES, _YES),
-    EventKind.CANCEL:      (_NOT, _NOT,     _NOT,     _NOT,    _NOT, _NOT, _YES, _YES, _YES),
+    EventKind.NONE: (_YES, _YES, _NOT, _NOT, _NOT, _YES, _YES, _NOT, _NOT),
+    EventKind.MESSAGE: (_YES, _SUB, _YES, _YES, _YES, _YES, _YES, _YES, _YES),
+    EventKind.TIMER: (_YES, _SUB, _YES, _YES, _YES, _NOT, _NOT, _YES, _YES),
+    EventKind.SIGNAL: (_YES, _SUB, _YES, _YES, _YES, _YES, _YES, _YES, _YES),
+    EventKind.ERROR: (_NOT, _SUB, _YES, _YES, _NOT, _NOT, _YES, _YES, _YES),
+    EventKind.ESCALATION: (_NOT, _SUB, _YES, _YES, _NOT, _YES, _YES, _YES, _YES),
+    EventKind.TERMINATE: (_NOT, _NOT, _NOT, _NOT, _NOT, _NOT, _YES, _NOT, _NOT),
+    EventKind.CONDITIONAL: (_YES, _SUB, _YES, _YES, _YES, _NOT, _NOT, _YES, _YES),
+    EventKind.LINK: (_NOT, _NOT, _NOT, _NOT, _YES, _YES, _NOT, _NOT, _NOT),
+    EventKind.COMPENSATE: (_NOT, _NOT, _YES, _YES, _NOT, _YES, _YES, _YES, _YES),
+    EventKind.CANCEL: (_NOT, _NOT, _NOT, _NOT, _NOT, _NOT, _YES, _YES, _YES),
 }
-# fmt: on
+
 
 EVENTS_AT: Final[Mapping[tuple[EventKind, Position], Rule | None]] = {
     (event, position): rule for event, row in _ROWS.items() for position, rule in zip(Position, row, strict=True)
 }
-"""None: executed."""
+"""The rule that rejects each kind of event in each position, or None if the engine executes it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -88,25 +88,39 @@ class Marker:
 
 
 MARKERS: Final = (
-    Marker("parallel multi-instance", lambda e: bool(e.multi_instance and not e.multi_instance.sequential), None),
-    Marker("sequential multi-instance", lambda e: bool(e.multi_instance and e.multi_instance.sequential), None),
+    Marker(
+        "parallel multi-instance",
+        lambda element: bool(element.multi_instance and not element.multi_instance.sequential),
+        None,
+    ),
+    Marker(
+        "sequential multi-instance",
+        lambda element: bool(element.multi_instance and element.multi_instance.sequential),
+        None,
+    ),
     Marker(
         "multi-instance that throws events (behavior None, One or Complex)",
-        lambda e: bool(e.multi_instance and e.multi_instance.behavior != "All"),
+        lambda element: bool(element.multi_instance and element.multi_instance.behavior != "All"),
         None,
     ),
-    Marker("start or completion quantity above 1", lambda e: e.start_quantity > 1 or e.completion_quantity > 1, None),
-    Marker("standard loop", lambda e: e.standard_loop is not None, None),
-    Marker("compensation activity (isForCompensation)", lambda e: e.for_compensation, None),
-    Marker("event sub-process (triggeredByEvent)", lambda e: e.triggered_by_event, None),
-    Marker("several event definitions", lambda e: len(e.events) > 1 and not e.parallel_multiple, None),
-    Marker("parallel multiple event", lambda e: e.parallel_multiple, None),
+    Marker(
+        "start or completion quantity above 1",
+        lambda element: element.start_quantity > 1 or element.completion_quantity > 1,
+        None,
+    ),
+    Marker("standard loop", lambda element: element.standard_loop is not None, None),
+    Marker("compensation activity (isForCompensation)", lambda element: element.for_compensation, None),
+    Marker("event sub-process (triggeredByEvent)", lambda element: element.triggered_by_event, None),
+    Marker(
+        "several event definitions", lambda element: len(element.events) > 1 and not element.parallel_multiple, None
+    ),
+    Marker("parallel multiple event", lambda element: element.parallel_multiple, None),
     Marker(
         "instantiating receive task or event-based gateway",
-        lambda e: e.instantiate,
+        lambda element: element.instantiate,
         None,
     ),
-    Marker("event-based gateway of type Parallel", lambda e: e.event_gateway_type != "Exclusive", None),
+    Marker("event-based gateway of type Parallel", lambda element: element.event_gateway_type != "Exclusive", None),
 )
 
 _POSITIONS: Final = {
@@ -117,21 +131,21 @@ _POSITIONS: Final = {
 
 
 def position_of(element: Element, process: Process) -> Position:
-    """Return where an event stands."""
+    """Return the position of an event."""
     if element.kind is ElementKind.BOUNDARY_EVENT:
         return Position.BOUNDARY if element.interrupting else Position.BOUNDARY_NON_INTERRUPTING
     if element.kind is not ElementKind.START_EVENT:
         return _POSITIONS[element.kind]
-    around = process.elements.get(element.scope)
-    if around is None:
+    parent = process.elements.get(element.scope)
+    if parent is None:
         return Position.START
-    if not around.triggered_by_event:
+    if not parent.triggered_by_event:
         return Position.SUB_PROCESS_START
     return Position.EVENT_SUB_PROCESS_START if element.interrupting else Position.EVENT_SUB_PROCESS_NON_INTERRUPTING
 
 
 def check_whitelist(process: Process, report: Report) -> frozenset[str]:
-    """Report every element that is not executed; return the ids of those refused for what they are."""
+    """Report every unsupported element. Return the IDs of the elements rejected for their kind or event."""
     refused: set[str] = set()
     for element in process.elements.values():
         for rule, facts in _refusals(element, process):

@@ -1,4 +1,4 @@
-"""Every rule of the deploy gate by its stable code: what it says is wrong, and how to mend it."""
+"""Collects every validation rule by its stable code. A rule has a message and a remedy."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Rules: what the files of a bundle must hold, and what they promise each other."""
+"""Validation rules for the content of a bundle and the references between its files."""
 
 from __future__ import annotations
 

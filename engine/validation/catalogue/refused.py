@@ -1,4 +1,4 @@
-"""Rules: what this engine does not execute, and what has no place in the executable model."""
+"""Validation rules for elements and settings that this engine does not execute."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Rules: event sub-processes, links, conditions, compensation and transactions."""
+"""Validation rules for event sub-processes, links, conditions, compensation and transactions."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Rules: what events, expressions and tasks need before they can work."""
+"""Validation rules for the settings that events, expressions and tasks require."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Rules: how elements and flows may be joined, and where tokens can come."""
+"""Validation rules for how elements and flows are connected, and which elements tokens can reach."""
 
 from __future__ import annotations
 

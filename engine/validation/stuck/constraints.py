@@ -31,16 +31,20 @@ class Solution:
     example: tuple[tuple[Node, Value], ...] = ()
 
 
-def related(constraints: Collection[Node], to: Iterable[Node]) -> frozenset[Node]:
+def related(constraints: Collection[Node], expressions: Iterable[Node]) -> frozenset[Node]:
     """Return the constraints that share a symbol with these expressions, directly or through each other."""
     if not constraints:
         return frozenset()
-    symbols = {symbol for node in to for symbol in symbols_in(node)}
-    found = {one for one in constraints if reads_clock(one)}
-    while more := [one for one in constraints if one not in found and not symbols.isdisjoint(symbols_in(one))]:
-        found.update(more)
-        symbols.update(symbol for one in more for symbol in symbols_in(one))
-    return frozenset(found)
+    symbols = {symbol for node in expressions for symbol in symbols_in(node)}
+    connected = {constraint for constraint in constraints if reads_clock(constraint)}
+    while more := [
+        constraint
+        for constraint in constraints
+        if constraint not in connected and not symbols.isdisjoint(symbols_in(constraint))
+    ]:
+        connected.update(more)
+        symbols.update(symbol for constraint in more for symbol in symbols_in(constraint))
+    return frozenset(connected)
 
 
 @lru_cache(maxsize=4096)
@@ -54,7 +58,7 @@ def solve(constraints: frozenset[Node]) -> Solution | None:
 
 def _solve(constraints: Sequence[Node]) -> Solution | None:
     terms = Terms({})
-    tests = [compile_tree(terms.boolean(one)) for one in constraints]
+    tests = [compile_tree(terms.boolean(constraint)) for constraint in constraints]
     values = terms.values()
     nodes: dict[str, Node] = {}
     expected: dict[str, list[Value]] = {}
@@ -66,40 +70,48 @@ def _solve(constraints: Sequence[Node]) -> Solution | None:
     if math.prod(map(len, values.values())) > _MAX_CASES:
         return Solution()
 
-    def first(cases: Iterable[dict[str, Value]]) -> dict[str, Value] | None:
-        return next((c for c in cases if all(test(Run(c, ANY_TIME, dt.UTC, None)) is True for test in tests)), None)
+    def first_satisfying(cases: Iterable[dict[str, Value]]) -> dict[str, Value] | None:
+        return next(
+            (
+                candidate
+                for candidate in cases
+                if all(test(Run(candidate, ANY_TIME, dt.UTC, None)) is True for test in tests)
+            ),
+            None,
+        )
 
-    usual = list(combinations(expected))
-    case = first(usual) or first(combinations(values))
+    expected_cases = list(combinations(expected))
+    case = first_satisfying(expected_cases) or first_satisfying(combinations(values))
     if case is None:
         return None
     # "Not a" at one gateway and "not b" at another need a third value, which may not exist.
-    invented = case not in usual and all(
-        any(test(Run(other, ANY_TIME, dt.UTC, None)) is True for other in usual) for test in tests
+    invented = case not in expected_cases and all(
+        any(test(Run(other, ANY_TIME, dt.UTC, None)) is True for other in expected_cases) for test in tests
     )
     example = tuple((nodes[name], value) for name, value in case.items())
-    return Solution(not invented and _are_independent(nodes.values()), case in usual, example)
+    return Solution(not invented and _are_independent(nodes.values()), case in expected_cases, example)
 
 
 def _is_expected(term: Node, value: Value, constants: Sequence[Value], *, ordered: bool) -> bool:
-    named = [constant for constant in constants if constant is not None]
+    """Return whether a form or the diagram's constants suggest that the term can really have this value."""
+    non_null = [constant for constant in constants if constant is not None]
     if value is None:
         return False
-    if isinstance(value, bool) or value in named or not named:
+    if isinstance(value, bool) or value in non_null or not non_null:
         return True
     if isinstance(term, Symbol) and term.origin is Origin.TYPED:
         return not isinstance(value, int | Decimal) or value >= 0
-    return ordered and bool(min(named) <= value <= max(named))
+    return ordered and bool(min(non_null) <= value <= max(non_null))
 
 
 def _are_independent(terms: Collection[Node]) -> bool:
     if any(symbol.origin is Origin.UNKNOWN for term in terms for symbol in symbols_in(term)):
         return False
-    return not any(_may_depend(one, other) for one, other in permutations(terms, 2))
+    return not any(_may_depend(term, other) for term, other in permutations(terms, 2))
 
 
-def _may_depend(one: Node, other: Node) -> bool:
-    if is_variable(one) and is_variable(other):
-        return one in parts_of(other)
-    own, others = set(symbols_in(one)), set(symbols_in(other))
-    return own == others or bool(own & others)
+def _may_depend(term: Node, other: Node) -> bool:
+    if is_variable(term) and is_variable(other):
+        return term in parts_of(other)
+    symbols, other_symbols = set(symbols_in(term)), set(symbols_in(other))
+    return symbols == other_symbols or bool(symbols & other_symbols)

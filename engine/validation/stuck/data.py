@@ -1,4 +1,4 @@
-"""What the search knows about the variables on one path, and how a condition splits that knowledge."""
+"""Tracks the symbolic values of the variables on one path, and branches them on conditions."""
 
 from __future__ import annotations
 
@@ -24,8 +24,8 @@ class Data:
 
     def value(self, expression: Node) -> Node:
         """Evaluate an expression as far as possible. A variable that nothing has set is external data."""
-        known = dict(self.variables)
-        values = tuple((Name(name), known.get(name) or external(name)) for name in sorted(variables_in(expression)))
+        variables = dict(self.variables)
+        values = tuple((Name(name), variables.get(name) or external(name)) for name in sorted(variables_in(expression)))
         return substituted(expression, values)
 
     def updated(self, values: Mapping[str, Node]) -> Data:
@@ -33,8 +33,8 @@ class Data:
         return self._with_variables(tuple(sorted({**dict(self.variables), **values}.items()))) if values else self
 
     def only(self, keep: Callable[[str], bool]) -> Data:
-        """Return the data without the other variables."""
-        return self._with_variables(tuple(item for item in self.variables if keep(item[0])))
+        """Return the data with only the variables whose name `keep` accepts."""
+        return self._with_variables(tuple(variable for variable in self.variables if keep(variable[0])))
 
     def constrained(self, *constraints: Node) -> Data:
         """Return the data with further constraints."""
@@ -45,8 +45,12 @@ class Data:
         return replace(self, certain=False)
 
     def fresh(self, symbol: Symbol) -> Symbol:
-        """Return a copy of a symbol that differs from those of earlier rounds of a loop."""
-        used = {one for node in (*dict(self.variables).values(), *self.constraints) for one in symbols_in(node)}
+        """Return a copy of a symbol that is distinct from the symbols of earlier loop iterations."""
+        used = {
+            used_symbol
+            for node in (*dict(self.variables).values(), *self.constraints)
+            for used_symbol in symbols_in(node)
+        }
         while symbol in used:
             symbol = replace(symbol, visit=symbol.visit + 1)
         return symbol
@@ -70,7 +74,7 @@ class Branch:
     data: Data
     holding: tuple[int, ...] = ()  #: The positions of the conditions that are true.
     failed: bool = False  #: Whether a condition was neither true nor false.
-    assumed: tuple[Node, ...] = ()  #: What this result requires of the symbols.
+    assumed: tuple[Node, ...] = ()  # The constraints that this result puts on the symbols.
     narrows: bool = False  #: Whether that is more than the earlier constraints imply.
 
 
@@ -80,12 +84,12 @@ def branches(
     """Yield the possible results of conditions. `total` says that the process continues if none of them holds."""
     symbols = {symbol for condition in conditions for symbol in symbols_in(data.value(condition))}
     presumed = [symbol for symbol in symbols if symbol.origin is Origin.PRESUMED]
-    usual = data
+    presumed_data = data
     for symbol in presumed:
-        usual = usual.bound(symbol, symbol.presumed)
+        presumed_data = presumed_data.bound(symbol, symbol.presumed)
         data = data.bound(symbol, data.fresh(replace(symbol, origin=Origin.EXTERNAL)))
     # If the gateway cannot work with the presumed values, the author expects something else to set them.
-    for branch in _tested(usual, conditions, first_only=first_only) if presumed else ():
+    for branch in _tested(presumed_data, conditions, first_only=first_only) if presumed else ():
         if not branch.failed and (total or branch.holding):
             data = data.uncertain()
             yield branch
@@ -93,6 +97,7 @@ def branches(
 
 
 def _tested(data: Data, conditions: Sequence[Node], *, first_only: bool) -> Iterator[Branch]:
+    """Test the conditions in order, branching on each form option and each undecided result."""
     waiting = [(0, Branch(data))]
     while waiting:
         position, branch = waiting.pop()
@@ -145,7 +150,9 @@ def _concluded(branch: Branch, *, first_only: bool) -> Branch:
     for constraint in _grouped(branch.assumed):
         earlier = related(data.constraints, [constraint])
         solution = solve(earlier | {constraint})
-        # An alternative that somebody has drawn can be taken, unless the path so far says something about its data.
-        is_free = first_only and not earlier and all(one.origin is not Origin.UNKNOWN for one in symbols_in(constraint))
+        # A flow that the author drew is assumed to be possible, unless the path so far constrains its data.
+        is_free = (
+            first_only and not earlier and all(symbol.origin is not Origin.UNKNOWN for symbol in symbols_in(constraint))
+        )
         data = (data if is_free or (solution and solution.certain) else data.uncertain()).constrained(constraint)
     return replace(branch, data=data)

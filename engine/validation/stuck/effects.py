@@ -28,8 +28,8 @@ from engine.validation.stuck.symbols import (
 )
 
 MAX_BRANCHES: Final = 256
-_MAX_VALUES: Final = 24  # of one assignment that reads its own target, such as a counter
-_MAX_PARTS: Final = 200  # of one value
+_MAX_VALUES: Final = 24  # distinct values of an assignment that reads its own target, such as a counter
+_MAX_PARTS: Final = 200  # expression nodes in one value
 _SAVED: Final = "\0"  # marks the copy of an outer variable, which is kept while a step has its own scope
 
 
@@ -39,9 +39,11 @@ def trimmed(data: Data, live: Collection[str]) -> Data:
     An uncertain path proves nothing about data, so it follows all flows and keeps only outcomes that are still open.
     """
     if not data.certain:
-        outcomes = (item for item in data.variables if any(symbol.is_outcome for symbol in symbols_in(item[1])))
+        outcomes = (
+            variable for variable in data.variables if any(symbol.is_outcome for symbol in symbols_in(variable[1]))
+        )
         data = Data(tuple(outcomes), certain=False)
-    variables = tuple(item for item in data.variables if item[0] in live or _SAVED in item[0])
+    variables = tuple(variable for variable in data.variables if variable[0] in live or _SAVED in variable[0])
     constraints = data.constraints and _live_constraints(data.constraints, variables, frozenset(live))
     return Data(variables, constraints, data.certain)
 
@@ -90,35 +92,43 @@ class Effects:
         if step.keeps_data:
             return [data]
         saved = {f"{step.key}{_SAVED}{name}": value for name, value in data.variables if _is_local(step, name)}
-        found = self._assign_all(step, [data.updated(saved)], step.inputs)
+        variants = self._assign_all(step, [data.updated(saved)], step.inputs)
         if step.called is None or step.element.call is None:
-            return found
+            return variants
         if not step.element.call.propagate_all_parent_variables:
             passed = {root_of(target) for target, _value in step.inputs}
-            found = [one.only(lambda name: name in passed or _SAVED in name) for one in found]
-        return [one.updated({**self.initial(step.called), **dict(one.variables)}) for one in found]
+            variants = [variant.only(lambda name: name in passed or _SAVED in name) for variant in variants]
+        return [variant.updated({**self.initial(step.called), **dict(variant.variables)}) for variant in variants]
 
     def leave(self, step: Step, data: Data, *, completed: bool = True) -> list[Data]:
         """Apply the step's results and output mappings, and close its scope."""
         if step.keeps_data:
             return [data]
         if step.called:
-            unset, own = self.initial(step.called), dict(data.variables)
-            data = data.updated({n: v for n, v in _saved(step, data).items() if own.get(n) in (None, unset.get(n))})
+            unset, current = self.initial(step.called), dict(data.variables)
+            data = data.updated(
+                {
+                    name: value
+                    for name, value in _saved(step, data).items()
+                    if current.get(name) in (None, unset.get(name))
+                }
+            )
         elif not completed:
             return [_closed(step, data, ())]
         data = self._with_undeclared(step, data) if step.has_undeclared_results else data
-        found = self._assign_all(step, self._submitted(step, data), [*step.results, *step.outputs])
-        found = [_closed(step, one, {root_of(target) for target, _value in step.outputs}) for one in found]
+        variants = self._assign_all(step, self._submitted(step, data), [*step.results, *step.outputs])
+        variants = [
+            _closed(step, variant, {root_of(target) for target, _value in step.outputs}) for variant in variants
+        ]
         if step.element.multi_instance or step.element.standard_loop or step.element.ad_hoc:
             answers = () if step.element.ad_hoc else step.graph.answers
-            found = [forgotten(one, step.writes_inside.difference(answers)) for one in found]
-        return self._assign_all(step, found, [(step.collection, Symbol(step.collection, writer=step.key))])
+            variants = [forgotten(variant, step.writes_inside.difference(answers)) for variant in variants]
+        return self._assign_all(step, variants, [(step.collection, Symbol(step.collection, writer=step.key))])
 
     def _with_undeclared(self, step: Step, data: Data) -> Data:
         """Let a handler or message supply what the output mappings read, and perhaps replace computed constants."""
-        read = {name for _target, value in step.outputs for name in variables_in(value)} & self._relevant
-        values: dict[str, Node] = {name: data.fresh(Symbol(name, writer=step.key)) for name in read}
+        read_names = {name for _target, value in step.outputs for name in variables_in(value)} & self._relevant
+        values: dict[str, Node] = {name: data.fresh(Symbol(name, writer=step.key)) for name in read_names}
         for name, value in data.variables if step.exports_results else ():
             is_answer = name in step.graph.answers and (value != NULL or name != "outcome")
             if isinstance(value, Literal) and _SAVED not in name and not is_answer:
@@ -126,6 +136,7 @@ class Effects:
         return data.updated(values)
 
     def _submitted(self, step: Step, data: Data) -> list[Data]:
+        """Set the variables of the step's form fields. A hidden field keeps its previous value."""
         hidden: list[Assignment] = []
         for field in step.fields_for(self._relevant):
             name = field.symbol.name
@@ -134,18 +145,18 @@ class Effects:
                 previous = f"{name} before {step.key}"
                 data = data.updated({previous: dict(data.variables).get(name, NULL)})
                 hidden.append((name, If(((Disjunction(field.hidden_if), Name(previous)),), Name(name))))
-            limits = (Comparison(sign, symbol, limit) for sign, limit in field.limits)
+            limits = (Comparison(operator, symbol, limit) for operator, limit in field.limits)
             blank = Comparison("=", symbol, NULL)
             data = data.updated({name: symbol}).constrained(*(Disjunction((limit, blank)) for limit in limits))
         return self._assign_all(step, [data], hidden)
 
-    def _assign_all(self, step: Step, found: list[Data], assignments: Sequence[Assignment]) -> list[Data]:
+    def _assign_all(self, step: Step, variants: list[Data], assignments: Sequence[Assignment]) -> list[Data]:
         for target, expression in assignments:
             if root_of(target) in self._relevant:
-                results = islice((result for data in found for result in _evaluated(data, expression)), MAX_BRANCHES)
-                found = [self._assign(step, data, (target, expression), value) for data, value in results]
-                self.truncated |= len(found) == MAX_BRANCHES
-        return found
+                results = islice((result for data in variants for result in _evaluated(data, expression)), MAX_BRANCHES)
+                variants = [self._assign(step, data, (target, expression), value) for data, value in results]
+                self.truncated |= len(variants) == MAX_BRANCHES
+        return variants
 
     def _assign(self, step: Step, data: Data, assignment: Assignment, value: Node) -> Data:
         target, expression = assignment
@@ -160,7 +171,11 @@ class Effects:
 
 
 def _unset(graph: Graph, name: str, declared: Node) -> Node:
-    """Return an outcome as null if its task can come before any gateway reads it. All else may be start data."""
+    """Return the value that a variable has before any step sets it.
+
+    An outcome has its declared value (usually null) if its task can come before any gateway reads it. For other
+    variables that value is only presumed, because the start data may set them.
+    """
     if not isinstance(declared, Literal):
         return Symbol(name, Origin.UNKNOWN)
     starts = (graph.steps[start] for start in entries_of(graph.process, graph.process.id))
@@ -186,12 +201,13 @@ def _evaluated(data: Data, expression: Node) -> Iterator[tuple[Data, Node]]:
         yield data, data.value(expression)
 
 
-def _with_member(whole: Node, members: Sequence[str], value: Node) -> Node:
+def _with_member(context: Node, members: Sequence[str], value: Node) -> Node:
+    """Return a context in which the nested member at the path `members` has the value."""
     if not members:
         return value
-    if not isinstance(whole, Context) and symbols_in(whole):
-        whole = Context(((REST, whole),))
-    entries = dict(whole.entries) if isinstance(whole, Context) else {}
+    if not isinstance(context, Context) and symbols_in(context):
+        context = Context(((REST, context),))
+    entries = dict(context.entries) if isinstance(context, Context) else {}
     inner = entries.get(members[0], UNKNOWN if REST in entries else NULL)
     return Context(tuple({**entries, members[0]: _with_member(inner, members[1:], value)}.items()))
 
@@ -211,10 +227,11 @@ def _saved(step: Step, data: Data) -> dict[str, Node]:
 
 
 def _closed(step: Step, data: Data, mapped: Collection[str]) -> Data:
+    """Drop the step's local variables and restore the outer ones, except for those that it exports."""
     call, exported = step.element.call, set(mapped)
     if call and call.propagate_all_child_variables and step.exports_results:
         exported |= dict(data.variables).keys() - {root_of(target) for target, _value in step.inputs}
     outer = {name: value for name, value in _saved(step, data).items() if name not in exported}
     prefix = f"{step.key}{_SAVED}"
-    kept = data.only(lambda name: not name.startswith(prefix) and (name in exported or not _is_local(step, name)))
-    return kept.updated(outer)
+    remaining = data.only(lambda name: not name.startswith(prefix) and (name in exported or not _is_local(step, name)))
+    return remaining.updated(outer)

@@ -24,56 +24,58 @@ class Field:
 def fields_of(form: Mapping[str, Any], writer: str, hidden_if: tuple[Node, ...] = ()) -> Iterator[Field]:
     """Yield the fields of a form or group that step `writer` submits."""
     components = form.get("components")
-    for part in components if isinstance(components, list) else ():
-        if not isinstance(part, Mapping) or _is_read_only(part):
+    for component in components if isinstance(components, list) else ():
+        if not isinstance(component, Mapping) or _is_read_only(component):
             continue
-        hide = _section(part, "conditional").get("hide")
-        own = [parsed(Expression(hide.removeprefix("="), is_feel=True))] if isinstance(hide, str) and hide else []
-        key = part.get("key") or part.get("path")
+        hide = _section(component, "conditional").get("hide")
+        hide_conditions = (
+            [parsed(Expression(hide.removeprefix("="), is_feel=True))] if isinstance(hide, str) and hide else []
+        )
+        key = component.get("key") or component.get("path")
         if not isinstance(key, str):
-            yield from fields_of(part, writer, (*hidden_if, *own))
+            yield from fields_of(component, writer, (*hidden_if, *hide_conditions))
         elif "." in key:
             yield Field(Symbol(key.partition(".")[0], writer=writer))
         else:
-            yield Field(_symbol(part, key, writer), (*hidden_if, *own), tuple(_limits(part)))
+            yield Field(_symbol(component, key, writer), (*hidden_if, *hide_conditions), tuple(_limits(component)))
 
 
-def _section(part: Mapping[str, Any], name: str) -> Mapping[str, Any]:
-    section = part.get(name)
+def _section(component: Mapping[str, Any], name: str) -> Mapping[str, Any]:
+    section = component.get(name)
     return section if isinstance(section, Mapping) else {}
 
 
-def _is_read_only(part: Mapping[str, Any]) -> bool:
-    return True in (part.get("disabled"), part.get("readonly"), _section(part, "saanphaen").get("shown"))
+def _is_read_only(component: Mapping[str, Any]) -> bool:
+    return True in (component.get("disabled"), component.get("readonly"), _section(component, "saanphaen").get("shown"))
 
 
-def _symbol(part: Mapping[str, Any], key: str, writer: str) -> Symbol:
-    kind, rules = part.get("type"), _section(part, "validate")
+def _symbol(component: Mapping[str, Any], key: str, writer: str) -> Symbol:
+    kind, rules = component.get("type"), _section(component, "validate")
     required = bool(rules.get("required"))
-    symbol = Symbol(key, writer=writer, label=str(part.get("label") or key), required=required)
+    symbol = Symbol(key, writer=writer, label=str(component.get("label") or key), required=required)
     if kind == "checkbox":
         return replace(symbol, origin=Origin.CHOICE, options=((True, ""),) if required else ((False, ""), (True, "")))
-    if kind in ("radio", "select") and (options := _options(part)):
-        is_outcome = (_section(part, "saanphaen").get("role") or key) == "outcome"
-        if not (required or is_outcome or "defaultValue" in part):
+    if kind in ("radio", "select") and (options := _options(component)):
+        is_outcome = (_section(component, "saanphaen").get("role") or key) == "outcome"
+        if not (required or is_outcome or "defaultValue" in component):
             options.append((None, ""))
         return replace(symbol, origin=Origin.CHOICE, options=tuple(options), is_outcome=is_outcome)
     is_free = kind in ("number", "textfield", "textarea") and "pattern" not in rules
     return replace(symbol, origin=Origin.TYPED) if is_free else symbol
 
 
-def _options(part: Mapping[str, Any]) -> list[tuple[Hashable, str]]:
-    values = part.get("values")
-    if not isinstance(values, list) or part.get("valuesKey") or part.get("valuesExpression"):
+def _options(component: Mapping[str, Any]) -> list[tuple[Hashable, str]]:
+    values = component.get("values")
+    if not isinstance(values, list) or component.get("valuesKey") or component.get("valuesExpression"):
         return []
-    if not all(isinstance(one, Mapping) and isinstance(one.get("value"), str | int) for one in values):
+    if not all(isinstance(option, Mapping) and isinstance(option.get("value"), str | int) for option in values):
         return []
-    return [(one["value"], str(one.get("label") or one["value"])) for one in values]
+    return [(option["value"], str(option.get("label") or option["value"])) for option in values]
 
 
-def _limits(part: Mapping[str, Any]) -> Iterator[tuple[str, Node]]:
-    for name, sign in (("min", ">="), ("max", "<=")) if part.get("type") == "number" else ():
-        limit = _section(part, "validate").get(name)
+def _limits(component: Mapping[str, Any]) -> Iterator[tuple[str, Node]]:
+    for name, operator in (("min", ">="), ("max", "<=")) if component.get("type") == "number" else ():
+        limit = _section(component, "validate").get(name)
         if limit is not None:
             is_number = type(limit) in (int, float) and Decimal(limit).is_finite()
-            yield sign, Literal(Decimal(str(limit))) if is_number else UNKNOWN
+            yield operator, Literal(Decimal(str(limit))) if is_number else UNKNOWN

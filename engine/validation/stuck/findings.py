@@ -41,16 +41,16 @@ def find_stuck(source: Source) -> tuple[Stuck, ...]:
         ends = Search(source).run()
     except RecursionError:  # Forms, expressions or calls are nested too deeply to prove anything.
         return ()
-    found: dict[Fault, Stuck] = {}
+    findings: dict[Fault, Stuck] = {}
     for move in sorted(ends, key=lambda move: (not move.state.data.certain, len(move.visits))):
         fault = move.end
-        if isinstance(fault, Fault) and fault not in found and (move.state.data.certain or _is_structural(fault)):
+        if isinstance(fault, Fault) and fault not in findings and (move.state.data.certain or _is_structural(fault)):
             step, process = fault.step, fault.step.graph.process
             problem = fault.rule.problem(element_id=step.id, file="", line=step.element.line, **_facts(fault))
             ahead = frozenset(after.id for after in step.ahead)
             visits = list(_leading_to(step, move.visits)) if _is_structural(fault) else move.visits
-            found[fault] = Stuck(process.name or process.id, with_path(problem, _path(visits)), ahead)
-    return tuple(found.values())
+            findings[fault] = Stuck(process.name or process.id, with_path(problem, _path(visits)), ahead)
+    return tuple(findings.values())
 
 
 def with_path(problem: Problem, path: Sequence[PathStep]) -> StuckProblem:

@@ -42,21 +42,22 @@ class Liveness:
         return (names | step.tested) & self.relevant
 
     def _propagate(self, steps: list[Step]) -> None:
-        earlier: defaultdict[Step, list[tuple[Step, frozenset[str]]]] = defaultdict(list)
+        """Propagate live variables backwards along the flows until nothing changes."""
+        predecessors: defaultdict[Step, list[tuple[Step, frozenset[str]]]] = defaultdict(list)
         for step in steps:
-            partly = {root_of(target) for target, _value in (*step.results, *step.outputs) if "." in target}
-            partly.update(field.symbol.name for field in step.fields if field.hidden_if)
-            partly.update(root_of(target) for target, _value in step.inputs)
-            for after in step.targets:
-                earlier[after].append((step, step.writes - partly))
+            partly_written = {root_of(target) for target, _value in (*step.results, *step.outputs) if "." in target}
+            partly_written.update(field.symbol.name for field in step.fields if field.hidden_if)
+            partly_written.update(root_of(target) for target, _value in step.inputs)
+            for successor in step.targets:
+                predecessors[successor].append((step, step.writes - partly_written))
             for other in (*step.boundaries, *_entries(step)):
-                earlier[other].append((step, frozenset()))
+                predecessors[other].append((step, frozenset()))
         waiting = list(steps)
         while waiting:
-            after = waiting.pop()
-            for step, overwritten in earlier[after]:
-                if more := self.before[after] - overwritten - self.before[step]:
-                    self.before[step] |= more
+            successor = waiting.pop()
+            for step, overwritten in predecessors[successor]:
+                if newly_live := self.before[successor] - overwritten - self.before[step]:
+                    self.before[step] |= newly_live
                     waiting.append(step)
 
 

@@ -44,18 +44,19 @@ class Scope:
     def starts(self, data: Data) -> Iterator[Move]:
         """Yield the first states of the scope, and the results of event sub-processes that can start at any time."""
         steps = self.graph.children(self.id)
-        alone = tuple(Token(step.id) for step in steps if begins_alone(step.element))
+        implicit_tokens = tuple(Token(step.id) for step in steps if begins_alone(step.element))
         starts = [step for step in steps if step.element.kind is ElementKind.START_EVENT or step.element.instantiate]
         if self.id != self.graph.process.id and len(self.graph.steps[self.id].triggers) > 1:
             # Only one start event fires, and the search does not track which.
-            yield from (Move(State((*alone, Token(one.id)), data.uncertain()), ()) for one in starts)
+            yield from (Move(State((*implicit_tokens, Token(start.id)), data.uncertain()), ()) for start in starts)
         elif self.id != self.graph.process.id or not starts:
-            yield Move(State((*alone, *(Token(start.id) for start in starts)), data), ())
+            yield Move(State((*implicit_tokens, *(Token(start.id) for start in starts)), data), ())
         else:
             # Several start messages can belong to one instance.
             shared = sum(any(event.message for event in start.catches) for start in starts) > 1
             yield from (
-                Move(State((*alone, Token(one.id)), data.uncertain() if shared else data), ()) for one in starts
+                Move(State((*implicit_tokens, Token(start.id)), data.uncertain() if shared else data), ())
+                for start in starts
             )
         for start in self.triggers:
             if _fires_freely(start, steps) or not start.element.interrupting:
@@ -161,14 +162,14 @@ class Scope:
             yield move._replace(state=State((), replace(data, answers=())))
 
     def _resume(self, step: Step, state: State, result: Move) -> Iterator[Move]:
-        """Continue after the inside of a sub-process or called process has ended."""
+        """Continue after the body of a sub-process or called process has ended."""
         state, end = state._replace(data=result.state.data), result.end
         for thrown in result.state.escalated:
             catcher = _catcher(step.boundaries, thrown) or _catcher(self.triggers, thrown)
             if catcher is None:
                 state = state._replace(escalated=(*state.escalated, thrown))
             elif catcher.element.interrupting:
-                return  # The inside never got this far.
+                return  # The escalation would have interrupted the body before this result.
             elif catcher in step.boundaries:
                 state = state._replace(tokens=(*state.tokens, Token(catcher.id)))
         if end is None:
@@ -184,8 +185,10 @@ class Scope:
     def _complete(self, step: Step, state: State) -> Iterator[Move]:
         results = self.effects.leave(step, state.data)
         if step.exit_test:
-            test, wanted = step.exit_test
-            results = [one.data for data in results for one in branches(data, [test]) if bool(one.holding) is wanted]
+            test, exit_result = step.exit_test
+            results = [
+                one.data for data in results for one in branches(data, [test]) if bool(one.holding) is exit_result
+            ]
         for data in results:
             yield from self._depart(step, state._replace(data=data))
 
@@ -232,9 +235,9 @@ def _catcher(events: Iterable[Step], thrown: Thrown) -> Step | None:
 
 def _fires_freely(event: Step, body: Sequence[Step]) -> bool:
     """Return whether an event can occur without a throw event in the body that it watches."""
-    if not body or any(one.kind not in THROWN for one in event.catches):
+    if not body or any(definition.kind not in THROWN for definition in event.catches):
         return True
     inside = [inner for step in body for inner in step.inside]
-    if any(_catcher([event], _thrown(one)) for step in inside for one in step.throws):
+    if any(_catcher([event], _thrown(definition)) for step in inside for definition in step.throws):
         return False
     return event.element.event_kind is EventKind.ERROR and any(step.element.work for step in inside)

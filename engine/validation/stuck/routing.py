@@ -49,6 +49,7 @@ def _along(step: Step, flows: Sequence[str], state: State, data: Data) -> Move:
 
 
 def _no_flow(step: Step, state: State, branch: Branch) -> Move:
+    """Return the faulty move of a token that has no flow to take. It is certain only if the case can occur."""
     data = branch.data
     solution = solve(related(data.constraints, branch.assumed).union(branch.assumed)) or Solution()
     example = dict(solution.example)
@@ -107,10 +108,10 @@ def is_dead(join: Step, tokens: Sequence[Token], triggers: Iterable[Step]) -> bo
     return not may_end or join.never_joins
 
 
-def without(tokens: Sequence[Token], taken: Iterable[Token]) -> tuple[Token, ...]:
-    """Remove one occurrence of each taken token."""
+def without(tokens: Sequence[Token], removed: Iterable[Token]) -> tuple[Token, ...]:
+    """Return the tokens without one occurrence of each removed token."""
     rest = list(tokens)
-    for token in taken:
+    for token in removed:
         rest.remove(token)
     return tuple(rest)
 

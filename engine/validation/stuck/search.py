@@ -55,8 +55,8 @@ class Search:
             limit = MAX_MOVES if scope is self._root else (self.moves + MAX_MOVES) // 2
             space = _StateSpace(scope, data)
             while self.moves < limit and (space.queue or space.postpone_loop()):
-                made = space.expand()
-                self.moves += made
+                cost = space.expand()
+                self.moves += cost
             self._unfinished |= bool(space.queue)
             self._known[scope, data] = [*space.ends.values(), *space.endless_loops()]
         return self._known[scope, data]
@@ -64,7 +64,9 @@ class Search:
 
 def _drawn_dead_joins(graph: Graph) -> Iterator[Move]:
     """Yield the shortest path to each join that never continues. This needs no states, so it has no limit."""
-    origins: dict[Step, Visit | None] = {graph.steps[one]: None for one in entries_of(graph.process, graph.process.id)}
+    origins: dict[Step, Visit | None] = {
+        graph.steps[entry_id]: None for entry_id in entries_of(graph.process, graph.process.id)
+    }
     queue = list(origins)
     for step in queue:
         origin = origins[step]
@@ -107,15 +109,17 @@ class _StateSpace:
         number = heapq.heappop(self.queue)[-1]
         reached = [self._add(number, move) for move in islice(self._scope.moves(self._states[number]), MAX_BRANCHES)]
         if 0 < len(reached) < MAX_BRANCHES and None not in reached:
-            self._following[number] = [one for one in reached if one is not None]
-        states = (self._states[number if one is None else one] for one in reached)
+            self._following[number] = [successor for successor in reached if successor is not None]
+        states = (self._states[number if successor is None else successor] for successor in reached)
         return sum(1 + len(state.tokens) // _TOKENS_PER_MOVE + len(state.data.constraints) // 2 for state in states)
 
     def postpone_loop(self) -> bool:
         """Let the other tokens move where one token's loop never ends. Return whether that gave a new state."""
         for number in reversed(range(len(self._states))):
             state = self._states[number]
-            tokens = [] if number in self._ending else [one for one in self._scope.movable(state) if not one.postponed]
+            tokens = (
+                [] if number in self._ending else [token for token in self._scope.movable(state) if not token.postponed]
+            )
             step = self._scope.graph.steps[tokens[0].at] if len(tokens) > 1 else None
             if step is None or not step.delay or self._postponed[step.id, state.data.certain] >= _MAX_POSTPONED:
                 continue
@@ -133,8 +137,12 @@ class _StateSpace:
         """Record a move. An end that a certain state reaches only on an uncertain path does not count for it."""
 
         def sources(number: int) -> list[int]:
-            alike = self._states[number].data.certain
-            return [one for one in set(self._earlier[number]) - self._ending if self._states[one].data.certain == alike]
+            is_certain = self._states[number].data.certain
+            return [
+                source
+                for source in set(self._earlier[number]) - self._ending
+                if self._states[source].data.certain == is_certain
+            ]
 
         if origin is not None:
             self._earlier[target].append(origin)
@@ -143,6 +151,7 @@ class _StateSpace:
                 self._ending.update(ending)
 
     def _add(self, origin: int | None, move: Move) -> int | None:
+        """Record the state that a move reaches and return its number, or None at an end or a search limit."""
         tokens, data, escalated = move.state
         data = Data(certain=data.certain) if isinstance(move.end, Fault) else trimmed(data, self._scope.live(tokens))
         state = State(tuple(sorted(tokens)), data, tuple(sorted(escalated)))
@@ -213,7 +222,11 @@ class _StateSpace:
         steps = [step for step in steps if step.is_in_loop]
         # A reminder loop that would have been terminated after a dead join is not the cause.
         reachable = {step.id for token in self._scope.movable(cycle[0]) for step in graph.steps[token.at].ahead}
-        dead = [one for one in cycle[0].tokens if one.at not in reachable and all(one in s.tokens for s in cycle)]
+        dead = [
+            token
+            for token in cycle[0].tokens
+            if token.at not in reachable and all(token in state.tokens for state in cycle)
+        ]
         if dead and steps:
             return dead_join(graph, dead)
         steps = steps or [graph.steps[token.at] for state in cycle for token in state.tokens]

@@ -30,14 +30,14 @@ _JOINS: Final = frozenset({ElementKind.PARALLEL_GATEWAY, ElementKind.INCLUSIVE_G
 
 @dataclass(frozen=True, slots=True)
 class Source:
-    """A process version with its forms, and the version that each call activity calls. Equal content is equal."""
+    """A process version with its forms and the versions that it calls. Sources are compared by content."""
 
     content_hash: str
     process: Process = field(compare=False)
     forms: Forms = field(compare=False)
     calls: tuple[tuple[str, Source], ...] = ()
     tables: tuple[tuple[str, Node], ...] = ()  #: The expressions of the decisions that it is known to use, by ID.
-    lost_flows: frozenset[str] = frozenset()  #: The elements that had the same and more flows in the previous version.
+    lost_flows: frozenset[str] = frozenset()  # The elements that only lost flows since the previous version.
 
 
 def root_of(target: str) -> str:
@@ -49,7 +49,7 @@ class Graph:
     """The steps of one process."""
 
     def __init__(self, source: Source, built: dict[Source, Graph]) -> None:
-        """Build the graph and those of the called processes, and add them to `built`."""
+        """Build the graphs of this process and of the processes that it calls, and add them to `built`."""
         self.process = source.process
         self.tables = dict(source.tables)
         self.lost_flows = source.lost_flows
@@ -106,7 +106,7 @@ class Step:
         self.is_unconditional = not self.flows or (len(element.outgoing) == 1 and self.conditions == [TRUE])
         self.inputs = list(self._inputs())
         self.results = list(self._results())
-        self.outputs = [(one.target, parsed(one.source)) for one in element.outputs]
+        self.outputs = [(mapping.target, parsed(mapping.source)) for mapping in element.outputs]
         self.exports_results = element.brings_all or not element.outputs
         self._flows_before: dict[tuple[Step, bool], set[str]] = {}
 
@@ -115,7 +115,7 @@ class Step:
         if element.multi_instance and (item := element.multi_instance.input_element):
             yield item, Symbol(item, writer=self.key)
         yield from ((name, parsed(value)) for name, value in element.data_objects.items())
-        yield from ((one.target, parsed(one.source)) for one in element.inputs)
+        yield from ((mapping.target, parsed(mapping.source)) for mapping in element.inputs)
 
     def _results(self) -> Iterator[Assignment]:
         script, decision = self.element.script, self.element.decision
@@ -138,8 +138,8 @@ class Step:
             return []
         keys = set(variables if self.exports_results else ())
         keys.update(*(variables_in(value) for target, value in self.outputs if root_of(target) in variables))
-        keys.update(*(variables_in(test) for one in self.fields for test in one.hidden_if))
-        return [one for one in self.fields if one.symbol.name in keys & variables]
+        keys.update(*(variables_in(test) for form_field in self.fields for test in form_field.hidden_if))
+        return [form_field for form_field in self.fields if form_field.symbol.name in keys & variables]
 
     def flows_before(self, join: Step, *, events: bool = True) -> set[str]:
         """Return the flows that a token here can reach without passing a join, with or without boundary events."""
@@ -182,8 +182,9 @@ class Step:
         for split in graph.children(scope):
             element = split.element
             chooses = element.kind in _EXCLUSIVE and element.event_gateway_type != "Parallel"
-            beside = [event for event in split.boundaries if not event.element.interrupting]
-            groups.append([] if chooses else split.targets * element.completion_quantity + beside * 2)
+            non_interrupting = [event for event in split.boundaries if not event.element.interrupting]
+            # A non-interrupting event counts twice, because it can fire more than once.
+            groups.append([] if chooses else split.targets * element.completion_quantity + non_interrupting * 2)
         return any(sum(self in step.ahead for step in group) > 1 for group in groups if len(group) > 1)
 
     @property
@@ -255,7 +256,7 @@ class Step:
             element.work
             or (element.call and not self.called)
             or (element.kind is ElementKind.USER_TASK and not self.has_form)
-            or any(one and one.result_as == "variables" for one in (element.script, element.decision))
+            or any(settings and settings.result_as == "variables" for settings in (element.script, element.decision))
             or any(event.kind in _SENT | THROWN for event in self.catches)
         )
 
@@ -277,7 +278,10 @@ class Step:
         """The variables that the step itself is known to set."""
         names = [target for target, _value in self.outputs]
         if self.exports_results:
-            names += [*(one.symbol.name for one in self.fields), *(target for target, _value in self.results)]
+            names += [
+                *(form_field.symbol.name for form_field in self.fields),
+                *(target for target, _value in self.results),
+            ]
         return frozenset(map(root_of, filter(None, [*names, self.collection])))
 
     @cached_property
@@ -290,12 +294,12 @@ class Step:
     @cached_property
     def answers(self) -> frozenset[str]:
         """The variables that the step sets from its form."""
-        return self._set_from({one.symbol.name for one in self.fields})
+        return self._set_from({form_field.symbol.name for form_field in self.fields})
 
     @cached_property
     def outcomes(self) -> frozenset[str]:
         """The variables that the step sets from the outcome of its form."""
-        return self._set_from({one.symbol.name for one in self.fields if one.symbol.is_outcome})
+        return self._set_from({form_field.symbol.name for form_field in self.fields if form_field.symbol.is_outcome})
 
     def _set_from(self, keys: set[str]) -> frozenset[str]:
         mapped = (root_of(target) for target, value in self.outputs if keys & variables_in(value))

@@ -49,7 +49,7 @@ class Origin(Enum):
 
 @dataclass(frozen=True, slots=True)
 class Symbol(Name):
-    """The value that step `writer` gave to a variable. `visit` tells the rounds of a loop apart."""
+    """The value that step `writer` gave to a variable. `visit` distinguishes the iterations of a loop."""
 
     origin: Origin = Origin.EXTERNAL
     writer: str = ""
@@ -136,7 +136,9 @@ def _substituted(node: Node, values: dict[Name, Node]) -> Node:
                 inner[Name(name)] = _substituted(value, inner)
             return tree.Context(tuple((name, inner[Name(name)]) for name, _value in entries))
         case tree.Call(Name(name) as function, arguments, names) if name in BUILTINS:
-            return _simplified(tree.Call(function, tuple(_substituted(one, values) for one in arguments), names))
+            return _simplified(
+                tree.Call(function, tuple(_substituted(argument, values) for argument in arguments), names)
+            )
         case tree.For() | tree.Quantified() | tree.FunctionOf() | tree.Filter():
             free = free_names(node)
             values = {name: value for name, value in values.items() if isinstance(name, Symbol) or name.name in free}
@@ -157,8 +159,8 @@ def _simplified(node: Node) -> Node:
             return members.get(name) or _simplified(tree.Path(members.get(REST, NULL), name))
         case tree.Call(Name("list contains"), (tree.ListOf(items), value), None) if items and symbols_in(value):
             return tree.Disjunction(tuple(tree.Comparison("=", value, item) for item in items))
-        case tree.Comparison("=" | "!=" as sign, tree.Context() | tree.ListOf(), Literal(None)):
-            return Literal(sign == "!=")
+        case tree.Comparison("=" | "!=" as operator, tree.Context() | tree.ListOf(), Literal(None)):
+            return Literal(operator == "!=")
         case tree.Conjunction(parts) | tree.Disjunction(parts):
             deciding = isinstance(node, tree.Disjunction)
             if any(isinstance(part, Literal) and part.value is deciding for part in parts):

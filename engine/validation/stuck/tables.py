@@ -22,7 +22,7 @@ def table_expressions(files: Mapping[str, bytes]) -> Iterator[tuple[str, Node]]:
             continue
         try:
             grids = DecisionGrids(content, name).grids()
-            yield from ((one.id, _expression(one)) for one in grids if one.rules and one.hit_policy in _SINGLE_HIT)
+            yield from ((grid.id, _expression(grid)) for grid in grids if grid.rules and grid.hit_policy in _SINGLE_HIT)
         except (DeploymentRejected, FeelError, ValueError):  # Validation reports these.
             continue
 
@@ -30,7 +30,7 @@ def table_expressions(files: Mapping[str, bytes]) -> Iterator[tuple[str, Node]]:
 def _expression(grid: Grid) -> Node:
     rows = tuple((Conjunction((TRUE, *_tests(grid, rule))), _result(grid, rule.outputs)) for rule in grid.rules)
     defaults = tuple(column.otherwise for column in grid.outputs)
-    # Nothing shows that an input without a matching row occurs.
+    # Without defaults the result is unknown, because nothing proves that an unmatched input occurs.
     return If(rows, _result(grid, defaults) if all(defaults) else UNKNOWN)
 
 
