@@ -119,7 +119,8 @@ class CatchingUp:
         file = self._diagram_of(draft.id, draft.process_id) if versions else None
         if file is None:
             return None
-        draft_files, newer_files = self._rows.files(draft.id), self._files_of(versions[0], file)
+        draft_files = self._rows.files(draft.id)
+        newer_files = self._files_of(versions[0], file)
         merged, own_first = (_together({}, draft_files, newer_files, own_wins=wins) for wins in (False, True))
         return Overtaken(versions[0], versions[0], (), merged.whole_files, merged.files, own_first.files)
 
@@ -156,7 +157,9 @@ def _together(before: Files, draft_files: Files, newer_files: Files, *, own_wins
     conflicting_parts: list[str] = []
     conflicting_files: list[str] = []
     for name in sorted({*draft_files, *newer_files}):
-        base_content, draft_content, newer_content = before.get(name), draft_files.get(name), newer_files.get(name)
+        base_content = before.get(name)
+        draft_content = draft_files.get(name)
+        newer_content = newer_files.get(name)
         content = newer_content if draft_content == base_content else draft_content
         if len({base_content, draft_content, newer_content}) == 3:  # noqa: PLR2004
             merged = None
@@ -168,7 +171,8 @@ def _together(before: Files, draft_files: Files, newer_files: Files, *, own_wins
                 form = merge_forms(base_content, draft_content, newer_content, own_wins=own_wins)
             if form is not None:
                 content, has_conflict = form
-                conflicting_files += [name] if has_conflict else []
+                if has_conflict:
+                    conflicting_files.append(name)
             elif merged is None:
                 conflicting_files.append(name)
                 content = draft_content if own_wins else newer_content
@@ -186,7 +190,8 @@ def _together(before: Files, draft_files: Files, newer_files: Files, *, own_wins
 
 def _forms_still_used(merged: Files, available: Files) -> dict[str, bytes]:
     """Return the forms that one side removed although a step of the merged diagram uses them."""
-    present, diagrams = form_ids(merged), [merged[name] for name in diagrams_of(merged)]
+    present = form_ids(merged)
+    diagrams = [merged[name] for name in diagrams_of(merged)]
     return {
         name: available[name]
         for form_id, name in form_ids(available).items()

@@ -95,9 +95,8 @@ class Proposals:
         """
 
         def execute() -> Draft:
-            justification = self._expect_proposable(
-                files, grounds
-            )  # before they are a draft: it refuses in its own words
+            # Validate first, because creating the draft would reject bad files with a different error.
+            justification = self._expect_proposable(files, grounds)
             draft = self._drafts.create(files)
             return self._hand_over(
                 draft.id,
@@ -110,7 +109,8 @@ class Proposals:
 
         hashes = {name: hashlib.sha256(content).hexdigest() for name, content in files.items()}
         arguments = {"files": hashes, "note": note, "effective_at": effective_at, "version_tag": version_tag}
-        arguments |= {"grounds": grounds} if grounds else {}
+        if grounds:
+            arguments["grounds"] = grounds
         return self._commands.once(Draft, "submit", arguments, execute, idempotency_key)
 
     def roll_back(self, definition_id: int, *, title: str, note: str, idempotency_key: str | None = None) -> Draft:
@@ -199,7 +199,8 @@ class Proposals:
         A former author can then approve the draft, and two people have still seen every change.
         """
         check(self._tx, "draft")
-        row, actor = self._rows.claim(draft_id, revision, DraftState.EDITING), self._tx.actor.id
+        row = self._rows.claim(draft_id, revision, DraftState.EDITING)
+        actor = self._tx.actor.id
         self._rows.change(row, changed_by=actor, changed_at=self._tx.now)
         self._rows.tell(draft_id, ADOPTED, row.revision + 1)
         self._rows.edited(draft_id, row.revision + 1, [actor])
@@ -324,11 +325,9 @@ class Proposals:
     def _expect_proposable(self, files: Mapping[str, bytes], grounds: str = "") -> str:
         """Validate the files, and return the justification if they need one, or else an empty string."""
         justification = grounds.strip()
-        return (
-            justification
-            if self._expect_passing(self._deployments.check_proposed(files), lambda _name: bool(justification))
-            else ""
-        )
+        problems = self._deployments.check_proposed(files)
+        justified_names = self._expect_passing(problems, lambda _name: bool(justification))
+        return justification if justified_names else ""
 
     def _expect_confirmed(self, draft_id: int, confirmed: Collection[str]) -> list[str]:
         """Validate a draft, and return the names of its justified problems, which must all be confirmed."""

@@ -75,9 +75,8 @@ class DraftRows:
     def change(self, row: Row[Any], **values: Any) -> None:
         """Update a locked draft and increment its revision. A new `changed_by` is recorded as an author."""
         if "changed_by" in values:
-            previous_editors = (
-                [row.changed_by] if row.changed_at > row.created_at else []
-            )  # of drafts that keep no lines yet
+            # Older drafts have no edit events, so their previous editor is recorded too.
+            previous_editors = [row.changed_by] if row.changed_at > row.created_at else []
             self.edited(row.id, row.revision + 1, [*previous_editors, values["changed_by"]])
         statement = update(DraftRow).where(_D.id == row.id).values(revision=row.revision + 1, **values)
         self._tx.connection.execute(statement)
@@ -104,7 +103,8 @@ class DraftRows:
 
     def tell(self, draft_id: int, kind: str, revision: int, note: str = "") -> None:
         """Add an entry to a draft's history and notify the host's listeners."""
-        tx, draft = self._tx, self.read(draft_id)
+        tx = self._tx
+        draft = self.read(draft_id)
         row: dict[str, Any] = {
             "draft_id": draft_id,
             "at": tx.now,

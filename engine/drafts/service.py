@@ -106,7 +106,8 @@ class Drafts:
 
     def problems(self, draft_id: int) -> list[Problem]:
         """Validate a draft with the rules used at approval, and return all errors and warnings."""
-        row, files = self._rows.read(draft_id), self.files(draft_id)
+        row = self._rows.read(draft_id)
+        files = self.files(draft_id)
         is_submitted = row.state not in {str(DraftState.EDITING), str(DraftState.DISCARDED)}
         goes_back = is_submitted and row.base_id is not None and files == self._deployments.files(row.base_id)
         return self._deployments.check_proposed(files, goes_back=goes_back)

@@ -73,7 +73,8 @@ class OptionalWork:
             limit: The page size.
             after: The last ID of the previous page.
         """
-        tx, version_conditions = self._tx, []
+        tx = self._tx
+        version_conditions = []
         for version in _IN_USE.rows(tx.connection, {}):
             process = tx.models.get(tx.connection, version["id"]).process
             kinds = {key: process.elements[key].kind for key in process.children if key in process.elements}
@@ -83,7 +84,9 @@ class OptionalWork:
                 version_conditions.append(and_(_I.definition_id == version["id"], _ACTIVE, entered.exists()))
         if not version_conditions:
             return []
-        statement = select(_I.id).where(or_(*version_conditions), *([] if after is None else [_I.id < after]))
+        statement = select(_I.id).where(or_(*version_conditions))
+        if after is not None:
+            statement = statement.where(_I.id < after)
         return [
             str(instance_id)
             for instance_id in tx.connection.scalars(statement.order_by(_I.id.desc()).limit(bounded(tx, limit)))
@@ -141,7 +144,8 @@ class OptionalWork:
     ) -> Instance:
         """Run a command in an ad-hoc sub-process, and record it as an audit entry of the given kind."""
         command, kind = command_and_kind
-        instance_id, ad_hoc = str(arguments["instance"]), str(arguments["ad_hoc"])
+        instance_id = str(arguments["instance"])
+        ad_hoc = str(arguments["ad_hoc"])
         instance_number = number(instance_id, InstanceNotFound)
         element_id = next((choice.element_id for choice in self.choices(instance_id) if choice.id == ad_hoc), ad_hoc)
         check_choice(self._tx, self._instances.get(instance_id), element_id)

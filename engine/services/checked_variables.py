@@ -37,7 +37,8 @@ def checked_variables(tx: Transaction, variables: Mapping[str, object] | None) -
     if not isinstance(unchecked, Mapping):
         raise InvalidVariables(f"Expected variables as a mapping of names, but got {type(unchecked).__name__}.")
     prepared = variables if isinstance(variables, PreparedVariables) else PreparedVariables(variables)
-    size, limit = prepared.size, tx.config.max_variables_bytes
+    size = prepared.size
+    limit = tx.config.max_variables_bytes
     if size > limit:
         raise LimitExceeded(f"Expected at most {limit} bytes of variables, but got {size}.", size=size)
     return dict(prepared)

@@ -48,7 +48,8 @@ class Decisions:
             NotFound: The decision is not deployed.
             InvalidVariables: An input has a type that the engine does not support.
         """
-        tx, inputs = self._tx, checked_variables(self._tx, variables)
+        tx = self._tx
+        inputs = checked_variables(self._tx, variables)
         column = _D.c.key if isinstance(decision, str) else _D.c.id
         row = tx.connection.execute(select(_D).where(column == decision).order_by(_D.c.version.desc()).limit(1)).first()
         if row is None:

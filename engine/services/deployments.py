@@ -146,7 +146,11 @@ class Deployments:
             },
         ).scalar_one()
         context = _Act(
-            deployment_id, {**files, **forms_inside(result.definitions)}, note, version_tag, author or tx.actor.id
+            deployment_id=deployment_id,
+            files={**files, **forms_inside(result.definitions)},
+            note=note,
+            version_tag=version_tag,
+            author=author or tx.actor.id,
         )
         process_versions = [
             self._define(context, definitions, process)

@@ -74,7 +74,8 @@ def move_due(tx: Transaction, moves: Sequence[DueMove], *, reason: str, order_re
         _CHANGE.put(tx.connection, parameters, otherwise=lambda key=row["id"]: ConcurrentUpdate(task_id=str(key)))  # type: ignore[misc]
         _move_timers(tx, move)
         details = {"task": str(row["id"]), "due_at": row["due_at"], "previous": move.row["due_at"], "reason": reason}
-        details |= {"order_ref": order_ref} if order_ref else {}
+        if order_ref:
+            details["order_ref"] = order_ref
         move.run.record("task_due_changed", row["element_id"], details, by=tx.actor)
         facts = {**run_facts(tx, move.run), **task_facts(row)}
         tx.emit(TaskDueChanged(**facts, previous_due_at=move.row["due_at"], reason=reason, order_ref=order_ref))

@@ -164,9 +164,8 @@ class Inbox:
         is_unfiltered = not (
             wanted.task_id or wanted.text.strip() or wanted.process_id or wanted.due_from or wanted.due_before
         )
-        build_query = (
-            self._list if is_unfiltered else self._question
-        )  # all that waits is counted through the subjects, up to the limit
+        # An unfiltered waiting list is always counted by subject, up to the limit.
+        build_query = self._list if is_unfiltered else self._question
         queries = {which: query for which in limits if (query := build_query(which, wanted)) is not None}
         totals = self._count((query, limits[which] + 1) for which, query in queries.items())
         return dict.fromkeys(limits, 0) | dict(zip(queries, totals, strict=True))
@@ -266,7 +265,8 @@ class Inbox:
         """Build the query for a list without its due date filter. The waiting list is scanned by subject."""
         names = [f"u:{criteria.person}", *(f"g:{group}" for group in sorted(criteria.groups))]
         values: dict[str, Any] = {"person": criteria.person, "holder": NOBODY}
-        walk, withheld = Walk.HELD, criteria.withheld
+        walk = Walk.HELD
+        withheld = criteria.withheld
         unclaimed = len(names) if which is TaskList.TO_DO else 0
         if which in {TaskList.MINE, TaskList.TO_DO}:
             names.append(ANYBODY)
@@ -283,9 +283,11 @@ class Inbox:
             if search is None:
                 return None
         values |= {f"name_{index}": name for index, name in enumerate(names)}
-        values |= dict(withheld.values) if withheld is not None else {}
-        values |= {"process": criteria.process_id}
-        values |= {"task": number(criteria.task_id, TaskNotFound)} if criteria.task_id is not None else {}
+        if withheld is not None:
+            values.update(withheld.values)
+        values["process"] = criteria.process_id
+        if criteria.task_id is not None:
+            values["task"] = number(criteria.task_id, TaskNotFound)
         shape = Shape(
             walk=walk,
             names=len(names),

@@ -142,7 +142,8 @@ def _check_form(element: Element, file: str, forms: frozenset[str]) -> Iterator[
     if settings.form_key:
         yield c.FORM_KEY.problem(element_id=element.id, file=file, line=element.line, form=settings.form_key)
     if settings.form_binding not in ("latest", "deployment"):
-        rule, value = MISPLACED_SETTING, f"bindingType {settings.form_binding}"
+        rule = MISPLACED_SETTING
+        value = f"bindingType {settings.form_binding}"
         yield rule.problem(element_id=element.id, file=file, line=element.line, name=value)
     form = (settings.form_id or "").strip()
     if form.startswith("="):

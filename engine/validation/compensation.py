@@ -59,7 +59,8 @@ def _check_compensate(element: Element, definition: EventDefinition, process: Pr
         if len(element.handlers) > 1:
             report(c.COMPENSATION_DOUBLED, element, host=element.attached_to, count=len(element.handlers))
         if handler is None:
-            (report if element.broken_association else report.warn)(c.COMPENSATION_HANDLER, element, what="nothing")
+            report_missing = report if element.broken_association else report.warn
+            report_missing(c.COMPENSATION_HANDLER, element, what="nothing")
         elif not handler.for_compensation or handler.scope != element.scope:
             report(c.COMPENSATION_HANDLER, element, what=handler.id)
     elif element.kind is ElementKind.START_EVENT:

@@ -15,11 +15,12 @@ from engine.validation.timers import check_same_day, check_timers
 from engine.validation.whitelist import Position, position_of
 
 _THROWING: Final = frozenset({Position.THROW, Position.END})
-_TOGETHER: Final = {
-    False: frozenset({EventKind.MESSAGE, EventKind.TIMER, EventKind.SIGNAL, EventKind.CONDITIONAL}),
-    True: frozenset({EventKind.MESSAGE, EventKind.SIGNAL, EventKind.ESCALATION, EventKind.ERROR, EventKind.TERMINATE})
-    | {EventKind.COMPENSATE, EventKind.CANCEL},
-}
+# The kinds of event definition that one event can have several of.
+_COMBINABLE_CATCHES: Final = frozenset({EventKind.MESSAGE, EventKind.TIMER, EventKind.SIGNAL, EventKind.CONDITIONAL})
+_COMBINABLE_THROWS: Final = frozenset(
+    {EventKind.MESSAGE, EventKind.SIGNAL, EventKind.ESCALATION, EventKind.ERROR, EventKind.TERMINATE}
+    | {EventKind.COMPENSATE, EventKind.CANCEL}
+)
 _CODED: Final = {EventKind.ERROR: "an error", EventKind.ESCALATION: "an escalation"}
 
 
@@ -89,7 +90,7 @@ def _check_conversations(process: Process, report: Report) -> None:
 
 def _check_several(element: Element, position: Position, report: Report) -> None:
     """Report event definitions that cannot be combined with others in one event."""
-    combinable = _TOGETHER[position in _THROWING]
+    combinable = _COMBINABLE_THROWS if position in _THROWING else _COMBINABLE_CATCHES
     if not (position in _THROWING or element.parallel_multiple):
         combinable |= frozenset(_CODED)
     for kind in dict.fromkeys(definition.kind for definition in element.events if definition.kind not in combinable):
@@ -108,21 +109,23 @@ def check_uncaught(process: Process, report: Report) -> None:
 
 
 def _is_caught(element: Element, code: str, process: Process) -> bool:
-    scope, inner = element.scope, element.id
+    scope = element.scope
+    inner = element.id
     while True:
-        siblings = [
-            child for child in process.children[scope] if child != inner
-        ]  # a handler does not catch its own errors
+        # An event sub-process does not catch its own errors.
+        siblings = [child for child in process.children[scope] if child != inner]
         parent = process.elements.get(scope)
         handlers = list(_starts_of_handlers(siblings, process))
-        handlers += [process.elements[boundary] for boundary in parent.boundary] if parent is not None else []
+        if parent is not None:
+            handlers += [process.elements[boundary] for boundary in parent.boundary]
         for definition in (definition for handler in handlers for definition in handler.events):
             catches = definition.code is None or definition.any_code or definition.code.text == code
             if definition.kind is EventKind.ERROR and catches:
                 return True
         if parent is None:
             return False
-        scope, inner = parent.scope, parent.id
+        scope = parent.scope
+        inner = parent.id
 
 
 def _check_definition(element: Element, definition: EventDefinition, position: Position, report: Report) -> None:

@@ -36,7 +36,8 @@ class Graph:
     """The nodes and sequence flows of a BPMN file."""
 
     def __init__(self, file: str, root: etree._Element) -> None:
-        self.file, self.root = file, root
+        self.file = file
+        self.root = root
         self.elements = {key: xml for xml in root.iter(f"{{{BPMN}}}*") if (key := xml.get("id"))}
         ends = {xml.get("id", ""): (xml.get("sourceRef", ""), xml.get("targetRef", "")) for xml in root.iter(_FLOW)}
         self.flows = {key: pair for key, pair in ends.items() if self.elements.keys() >= {key, *pair}}
@@ -74,7 +75,8 @@ class Graph:
 
 def deleted(old: Graph, new: Graph) -> Iterator[Gap]:
     """Yield one gap for each connected set of deleted nodes, and for each flow that was deleted and not replaced."""
-    old_pairs, new_pairs = set(old.flows.values()), set(new.flows.values())
+    old_pairs = set(old.flows.values())
+    new_pairs = set(new.flows.values())
     lost_flows = {
         key: pair for key, pair in old.flows.items() if pair not in new_pairs and old.scope(key) in new.elements
     }
@@ -112,12 +114,15 @@ def deleted(old: Graph, new: Graph) -> Iterator[Gap]:
 
 def guessed(graph: Graph, dead_ends: Collection[str], cut_off: Collection[str]) -> Iterator[Gap]:
     """Yield a flow into each part that is cut off, from the nearest dead end, or else from the nearest other node."""
-    tails, heads = set(dead_ends) & graph.elements.keys(), set(cut_off) & graph.elements.keys()
+    tails = set(dead_ends) & graph.elements.keys()
+    heads = set(cut_off) & graph.elements.keys()
     heads = {key for key in heads if graph.scope(key) in graph.elements and graph.scope(key) not in heads}
-    centres, reachable = _centres(graph), {key: graph.reached(key) for key in heads}
+    centres = _centres(graph)
+    reachable = {key: graph.reached(key) for key in heads}
     while heads:
         first = max(sorted(heads), key=lambda key: len(reachable[key]))
-        part, scope = reachable[first], graph.scope(first)
+        part = reachable[first]
+        scope = graph.scope(first)
         entries = [key for key in heads if reachable[key] == part]  # several, if the part begins with a loop
         outside = {key for pair in graph.flows.values() for key in pair} | tails
         outside = {key for key in outside if graph.scope(key) == scope and (key not in part or key in tails)}

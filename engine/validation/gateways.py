@@ -30,7 +30,8 @@ def check_gateways(process: Process, unread: Iterable[Unread], report: Report) -
 
 
 def _fits(direction: str, element: Element) -> bool:
-    merges, splits = len(element.incoming) > 1, len(element.outgoing) > 1
+    merges = len(element.incoming) > 1
+    splits = len(element.outgoing) > 1
     match direction:
         case "Converging":
             return merges and not splits

@@ -32,7 +32,8 @@ def check_links(process: Process, report: Report) -> None:
 
 def _report_alone(element: Element, report: Report) -> None:
     """Report a link event without a counterpart, using the name or references that it has."""
-    definition, name = link_of(element), link_name(element)
+    definition = link_of(element)
+    name = link_name(element)
     assert definition is not None
     references = ", ".join(filter(None, (definition.reference, *definition.sources)))
     if name and not references and element.kind is ElementKind.INTERMEDIATE_CATCH_EVENT:

@@ -52,7 +52,8 @@ def _check_starts(process: Process, scope: str, elements: Sequence[Element], rep
     implicit_starts = [element for element in elements if begins_alone(element)]
     if sub_process is not None and sub_process.triggered_by_event:
         if len(starts) != 1:
-            (report.warn if starts else report)(scopes.EVENT_SUB_PROCESS_START, sub_process, count=len(starts))
+            add_problem = report.warn if starts else report
+            add_problem(scopes.EVENT_SUB_PROCESS_START, sub_process, count=len(starts))
         plain_starts = []
     elif sub_process is not None and not elements:
         report(c.SUB_PROCESS_EMPTY, sub_process, scope=scope)
@@ -76,8 +77,9 @@ def _check_event_sub_process(element: Element, report: Report) -> None:
         "the compensation marker": element.for_compensation,
         "boundary events": element.boundary,
     }
-    for what in (what for what, has in forbidden_features.items() if has):
-        report(scopes.EVENT_SUB_PROCESS_PLAIN, element, what=what)
+    for feature, is_present in forbidden_features.items():
+        if is_present:
+            report(scopes.EVENT_SUB_PROCESS_PLAIN, element, what=feature)
 
 
 def _check_ad_hoc(sub_process: Element, elements: Sequence[Element], report: Report) -> None:
@@ -89,7 +91,10 @@ def _check_ad_hoc(sub_process: Element, elements: Sequence[Element], report: Rep
             report(c.AD_HOC_CONTENT, element, kind=element.kind)
     if not any(begins_alone(element) for element in elements):
         skips_steps = any(element.incoming for element in elements)
-        (report if skips_steps else report.warn)(c.AD_HOC_EMPTY, sub_process)
+        if skips_steps:
+            report(c.AD_HOC_EMPTY, sub_process)
+        else:
+            report.warn(c.AD_HOC_EMPTY, sub_process)
 
 
 def _check_ends(element: Element, report: Report) -> None:
@@ -137,7 +142,8 @@ def _check_decision(element: Element, process: Process, report: Report) -> None:
 
 
 def _check_flow(flow: SequenceFlow, process: Process, report: Report) -> None:
-    source, target = process.elements[flow.source], process.elements[flow.target]
+    source = process.elements[flow.source]
+    target = process.elements[flow.target]
     if source.scope != target.scope:
         report(c.FLOW_CROSSES, flow, source=source.scope, target=target.scope)
     if flow.condition is not None and source.kind in _ASKS_NOTHING:

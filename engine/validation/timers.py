@@ -99,7 +99,8 @@ def _is_interval(parts: Sequence[str]) -> bool:
 
 def _is_later(start: str, end: str) -> bool:
     """Return whether the start is at or after the end. Return False if only one of them has a time zone."""
-    first, last = read_moment(start), read_moment(end)
+    first = read_moment(start)
+    last = read_moment(end)
     return (first.tzinfo is None) == (last.tzinfo is None) and first >= last
 
 
@@ -142,7 +143,8 @@ def check_same_day(element: Element, process: Process, report: Report) -> None:
 
 def _is_same_day(timer: Expression, due: Expression) -> bool:
     """Return whether a timer names the due date's day without a time, or shares an expression that might."""
-    text, due_text = timer.text.strip(), due.text.strip()
+    text = timer.text.strip()
+    due_text = due.text.strip()
     if day := _DAY.fullmatch(text):
         return day[1] in due_text and (not due.is_feel or _DAY.fullmatch(due_text) is not None)
     if timer.is_feel and due.is_feel:

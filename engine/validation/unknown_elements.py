@@ -207,7 +207,8 @@ _ATTRIBUTE_RULES: Final[Mapping[str, Rule]] = {
 def verdict(unread: Unread) -> Rule | None:
     """Return the rule that an unread element or attribute breaks; None when it is known to be harmless."""
     tag = unread.attribute or unread.tag
-    tag_namespace, name = namespace(tag), local(tag)
+    tag_namespace = namespace(tag)
+    name = local(tag)
     if unread.attribute and not tag_namespace:
         return _attribute_verdict(unread, name)
     if tag_namespace.startswith(HARMLESS_NAMESPACES) or (tag_namespace, name) in _HARMLESS:

@@ -78,7 +78,13 @@ def _decision(name: str, decisions: Mapping[str, bytes], limits: Limits) -> Gate
     problems = tuple(problem for problem in parsed.problems if problem.file == name)
     this_file = {file: decision_file for file, decision_file in parsed.files.items() if file == name}
     unreadable = frozenset({name} if any(problem.rule in _NO_DMN for problem in problems) else ())
-    return GateResult((), problems, unreadable, unreadable, DecisionFiles(this_file, problems))
+    return GateResult(
+        definitions=(),
+        problems=problems,
+        unreadable=unreadable,
+        not_bpmn=unreadable,
+        decisions=DecisionFiles(this_file, problems),
+    )
 
 
 def _with_called(

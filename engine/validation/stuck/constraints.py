@@ -37,13 +37,16 @@ def related(constraints: Collection[Node], expressions: Iterable[Node]) -> froze
         return frozenset()
     symbols = {symbol for node in expressions for symbol in symbols_in(node)}
     connected = {constraint for constraint in constraints if reads_clock(constraint)}
-    while more := [
-        constraint
-        for constraint in constraints
-        if constraint not in connected and not symbols.isdisjoint(symbols_in(constraint))
-    ]:
-        connected.update(more)
-        symbols.update(symbol for constraint in more for symbol in symbols_in(constraint))
+    while True:
+        additions = [
+            constraint
+            for constraint in constraints
+            if constraint not in connected and not symbols.isdisjoint(symbols_in(constraint))
+        ]
+        if not additions:
+            break
+        connected.update(additions)
+        symbols.update(symbol for constraint in additions for symbol in symbols_in(constraint))
     return frozenset(connected)
 
 
@@ -89,7 +92,9 @@ def _solve(constraints: Sequence[Node]) -> Solution | None:
         any(test(Run(other, ANY_TIME, dt.UTC, None)) is True for other in expected_cases) for test in tests
     )
     example = tuple((nodes[name], value) for name, value in case.items())
-    return Solution(not invented and _are_independent(nodes.values()), case in expected_cases, example)
+    return Solution(
+        certain=not invented and _are_independent(nodes.values()), expected=case in expected_cases, example=example
+    )
 
 
 def _is_expected(term: Node, value: Value, constants: Sequence[Value], *, ordered: bool) -> bool:
@@ -113,5 +118,6 @@ def _are_independent(terms: Collection[Node]) -> bool:
 def _may_depend(term: Node, other: Node) -> bool:
     if is_variable(term) and is_variable(other):
         return term in parts_of(other)
-    symbols, other_symbols = set(symbols_in(term)), set(symbols_in(other))
+    symbols = set(symbols_in(term))
+    other_symbols = set(symbols_in(other))
     return symbols == other_symbols or bool(symbols & other_symbols)

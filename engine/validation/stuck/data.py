@@ -154,5 +154,7 @@ def _concluded(branch: Branch, *, first_only: bool) -> Branch:
         is_free = (
             first_only and not earlier and all(symbol.origin is not Origin.UNKNOWN for symbol in symbols_in(constraint))
         )
-        data = (data if is_free or (solution and solution.certain) else data.uncertain()).constrained(constraint)
+        if not (is_free or (solution and solution.certain)):
+            data = data.uncertain()
+        data = data.constrained(constraint)
     return replace(branch, data=data)

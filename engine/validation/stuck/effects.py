@@ -105,7 +105,8 @@ class Effects:
         if step.keeps_data:
             return [data]
         if step.called:
-            unset, current = self.initial(step.called), dict(data.variables)
+            unset = self.initial(step.called)
+            current = dict(data.variables)
             data = data.updated(
                 {
                     name: value
@@ -228,7 +229,8 @@ def _saved(step: Step, data: Data) -> dict[str, Node]:
 
 def _closed(step: Step, data: Data, mapped: Collection[str]) -> Data:
     """Drop the step's local variables and restore the outer ones, except for those that it exports."""
-    call, exported = step.element.call, set(mapped)
+    call = step.element.call
+    exported = set(mapped)
     if call and call.propagate_all_child_variables and step.exports_results:
         exported |= dict(data.variables).keys() - {root_of(target) for target, _value in step.inputs}
     outer = {name: value for name, value in _saved(step, data).items() if name not in exported}

@@ -50,7 +50,8 @@ def _is_read_only(component: Mapping[str, Any]) -> bool:
 
 
 def _symbol(component: Mapping[str, Any], key: str, writer: str) -> Symbol:
-    kind, rules = component.get("type"), _section(component, "validate")
+    kind = component.get("type")
+    rules = _section(component, "validate")
     required = bool(rules.get("required"))
     symbol = Symbol(key, writer=writer, label=str(component.get("label") or key), required=required)
     if kind == "checkbox":

@@ -45,7 +45,8 @@ def find_stuck(source: Source) -> tuple[Stuck, ...]:
     for move in sorted(ends, key=lambda move: (not move.state.data.certain, len(move.visits))):
         fault = move.end
         if isinstance(fault, Fault) and fault not in findings and (move.state.data.certain or _is_structural(fault)):
-            step, process = fault.step, fault.step.graph.process
+            step = fault.step
+            process = fault.step.graph.process
             problem = fault.rule.problem(element_id=step.id, file="", line=step.element.line, **_facts(fault))
             ahead = frozenset(after.id for after in step.ahead)
             visits = list(_leading_to(step, move.visits)) if _is_structural(fault) else move.visits
@@ -70,9 +71,11 @@ def _is_structural(fault: Fault) -> bool:
 
 def _leading_to(join: Step, visits: Sequence[Visit]) -> Iterator[Visit]:
     """Leave out the branches that cannot reach a top-level join, with the steps inside their sub-processes."""
-    graph, leads_there = visits[0].step.graph, True
+    graph = visits[0].step.graph
+    leads_there = True
     for visit in visits:
-        step, flows = visit.step, visit.flows
+        step = visit.step
+        flows = visit.flows
         if step.graph is join.graph is graph and step.element.scope == join.element.scope == graph.process.id:
             leads_there = join in step.ahead
             flows = tuple(flow for flow in flows if join in step.target(flow).ahead) or flows
@@ -85,7 +88,8 @@ def _path(visits: Sequence[Visit]) -> list[PathStep]:
     path: list[PathStep] = []
     latest: dict[str, int] = {}
     for visit in visits:
-        step, element = visit.step, visit.step.element
+        step = visit.step
+        element = visit.step.element
         if visit.flows or step.key not in latest:
             latest[step.key] = len(path)
         process_id = step.graph.process.id

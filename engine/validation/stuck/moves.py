@@ -66,7 +66,8 @@ class Scope:
 
     def moves(self, state: State) -> Iterator[Move]:
         """Yield the moves of the token that goes next."""
-        steps, movable = self.graph.steps, self.movable(state)
+        steps = self.graph.steps
+        movable = self.movable(state)
         joins = [steps[name] for name in dict.fromkeys(token.at for token in state.tokens if token.flow)]
         for join in () if movable and not steps[movable[0].at].delay else joins:
             if (rest := joined(join, state.tokens)) is not None:
@@ -163,7 +164,8 @@ class Scope:
 
     def _resume(self, step: Step, state: State, result: Move) -> Iterator[Move]:
         """Continue after the body of a sub-process or called process has ended."""
-        state, end = state._replace(data=result.state.data), result.end
+        state = state._replace(data=result.state.data)
+        end = result.end
         for thrown in result.state.escalated:
             catcher = _catcher(step.boundaries, thrown) or _catcher(self.triggers, thrown)
             if catcher is None:
@@ -187,7 +189,10 @@ class Scope:
         if step.exit_test:
             test, exit_result = step.exit_test
             results = [
-                one.data for data in results for one in branches(data, [test]) if bool(one.holding) is exit_result
+                branch.data
+                for data in results
+                for branch in branches(data, [test])
+                if bool(branch.holding) is exit_result
             ]
         for data in results:
             yield from self._depart(step, state._replace(data=data))

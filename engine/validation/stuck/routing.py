@@ -19,7 +19,8 @@ from engine.validation.stuck.symbols import UNKNOWN, Origin, Symbol
 
 def departures(step: Step, state: State) -> Iterator[Move]:
     """Yield the ways in which a token leaves a completed step. `state` has only the other tokens."""
-    element, data = step.element, state.data
+    element = step.element
+    data = state.data
     is_exact = element.kind is not ElementKind.COMPLEX_GATEWAY and element.start_quantity == 1
     if not is_exact or step.tests_volatile or UNKNOWN in step.conditions:
         data = Data(certain=False)
@@ -33,11 +34,10 @@ def departures(step: Step, state: State) -> Iterator[Move]:
         is_exclusive = element.kind is ElementKind.EXCLUSIVE_GATEWAY
         for branch in branches(data, step.conditions, first_only=is_exclusive, total=bool(default)):
             flows = [step.flows[position] for position in branch.holding] or default
-            yield (
-                _along(step, flows, state, branch.data)
-                if flows and not branch.failed
-                else _no_flow(step, state, branch)
-            )
+            if flows and not branch.failed:
+                yield _along(step, flows, state, branch.data)
+            else:
+                yield _no_flow(step, state, branch)
 
 
 def _along(step: Step, flows: Sequence[str], state: State, data: Data) -> Move:

@@ -209,7 +209,8 @@ class _StateSpace:
 
     def _may_escape(self, number: int) -> bool:
         """Return whether something that the search does not model could lead out of a state."""
-        scope, state = self._scope, self._states[number]
+        scope = self._scope
+        state = self._states[number]
         token, *others = scope.movable(state) or state.tokens
         step = scope.graph.steps[token.at]
         # Handlers and the clock can change data without the diagram saying so.

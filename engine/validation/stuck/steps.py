@@ -92,7 +92,9 @@ class Step:
     """One element of a process."""
 
     def __init__(self, graph: Graph, element: Element, forms: Forms, called: Graph | None) -> None:
-        self.graph, self.element, self.called = graph, element, called
+        self.graph = graph
+        self.element = element
+        self.called = called
         self.id = element.id
         self.key = f"{graph.process.id} {element.id}"
         form = forms.get((element.user_task.form_id or "").strip()) if element.user_task else None
@@ -118,7 +120,8 @@ class Step:
         yield from ((mapping.target, parsed(mapping.source)) for mapping in element.inputs)
 
     def _results(self) -> Iterator[Assignment]:
-        script, decision = self.element.script, self.element.decision
+        script = self.element.script
+        decision = self.element.decision
         if script and script.result_variable:
             yield script.result_variable, parsed(script.expression)
         names = [name for event in self.catches for name in (event.code_variable, event.message_variable)]
@@ -177,7 +180,8 @@ class Step:
     @cached_property
     def has_concurrent_inputs(self) -> bool:
         """Whether anything can send two tokens towards this step."""
-        graph, scope = self.graph, self.element.scope
+        graph = self.graph
+        scope = self.element.scope
         groups = [[graph.steps[name] for name in entries_of(graph.process, scope)]]
         for split in graph.children(scope):
             element = split.element
@@ -244,7 +248,7 @@ class Step:
         if self.element.kind in (ElementKind.START_EVENT, ElementKind.BOUNDARY_EVENT):
             return 0
         if self.element.kind is ElementKind.EVENT_BASED_GATEWAY:
-            return 1 + any(step.is_internal for step in self.targets)
+            return 2 if any(step.is_internal for step in self.targets) else 1
         waits = bool(self.catches or self.element.call) or self.element.kind is ElementKind.USER_TASK
         return max([waits + self.is_internal, *(step.delay for step in self.body)])
 
