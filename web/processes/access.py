@@ -1,4 +1,4 @@
-"""Who gets which answer at the addresses of this room: its lines of the access table."""
+"""The access table entries for the routes of process administration."""
 
 from __future__ import annotations
 
@@ -22,9 +22,7 @@ ROUTES: Final = under(
     "administration",
     Route("GET", "processes.index", _l("The deployed processes"), page_lines(OVERSEERS)),
     Route("GET", "processes.version", _l("A version of a process"), managed_lines(who=OVERSEERS)),
-    Route(
-        "GET", "processes.standing", _l("Current steps of a version's running cases"), managed_lines(who=OVERSEERS)
-    ),
+    Route("GET", "processes.standing", _l("Current steps of a version's running cases"), managed_lines(who=OVERSEERS)),
     Route("GET", "processes.plans_at_step", _l("The running cases at a step"), managed_lines(who=OVERSEERS)),
     Route("GET", "processes.history", _l("History and files"), managed_lines(who=OVERSEERS)),
     Route("GET", "processes.diagram", _l("The diagram of a version"), managed_lines(who=OVERSEERS)),
@@ -40,7 +38,9 @@ ROUTES: Final = under(
     Route("GET", "processes.draft", _l("A draft and its validation results"), managed_lines()),
     Route("GET", "processes.draft_files", _l("The files of a draft"), managed_lines()),
     Route(
-        "POST", "processes.change_draft_files", _l("Replace a file of a draft, or remove it"),
+        "POST",
+        "processes.change_draft_files",
+        _l("Replace a file of a draft, or remove it"),
         managed_lines(answer=Answer.CHECKED),
     ),
     Route("GET", "processes.held_back", _l("Running cases that could not be migrated to a draft"), managed_lines()),
@@ -58,9 +58,7 @@ ROUTES: Final = under(
     Route("POST", "processes.save_form", _l("Change the fields of a form"), managed_lines()),
     Route("POST", "processes.name_form", _l("Rename a form"), managed_lines()),
     Route("POST", "processes.preview_form", _l("Test a form"), managed_lines()),
-    Route(
-        "POST", "processes.remove_form", _l("Remove a form from a draft"), managed_lines(answer=Answer.CHECKED)
-    ),
+    Route("POST", "processes.remove_form", _l("Remove a form from a draft"), managed_lines(answer=Answer.CHECKED)),
     Route("GET", "processes.draft_decisions", _l("The decisions of a draft"), managed_lines()),
     Route("GET", "processes.draft_decision", _l("The table of a decision"), managed_lines()),
     Route("GET", "processes.decision_file", _l("A decision file of a draft"), managed_lines()),
@@ -68,7 +66,9 @@ ROUTES: Final = under(
     Route("POST", "processes.save_decision", _l("Change or try the table of a decision"), managed_lines()),
     Route("POST", "processes.import_decisions", _l("Import decisions into a draft"), managed_lines()),
     Route(
-        "POST", "processes.remove_decision", _l("Remove a decision from a draft"),
+        "POST",
+        "processes.remove_decision",
+        _l("Remove a decision from a draft"),
         managed_lines(answer=Answer.CHECKED),
     ),
     Route("GET", "processes.draft_archive", _l("All files of a draft"), managed_lines()),
@@ -94,7 +94,9 @@ ROUTES: Final = under(
     Route("POST", "processes.act_on_draft", _l("Approve, return, withdraw or set aside a draft"), managed_lines()),
     Route("GET", "processes.migration", _l("Migration options for running cases"), managed_lines()),
     Route(
-        "POST", "processes.migrate", _l("Migrate running cases to another version"),
+        "POST",
+        "processes.migrate",
+        _l("Migrate running cases to another version"),
         managed_lines(answer=Answer.CHECKED),
     ),
     Route("GET", "processes.moved", _l("Migration results"), managed_lines()),
@@ -112,19 +114,25 @@ ROUTES: Final = under(
     Route("GET", "processes.download_data", _l("Download the complete data"), managed_lines(who=OVERSEERS)),
     Route("POST", "processes.act_on_instance", _l("Pause, resume or end a case"), managed_lines()),
     Route(
-        "POST", "processes.choose", _l("Start optional work in any case (participants can do so in their own)"),
+        "POST",
+        "processes.choose",
+        _l("Start optional work in any case (participants can do so in their own)"),
         managed_lines(who=ADMINISTRATORS | CYCLE_DESK),
     ),
     Route("GET", "processes.repair", _l("Repair options for a case"), managed_lines()),
     Route(
-        "POST", "processes.carry_out_repair", _l("Preview or apply a repair"),
+        "POST",
+        "processes.carry_out_repair",
+        _l("Preview or apply a repair"),
         managed_lines(),
     ),
     Route("GET", "processes.repair_requests", _l("Repair requests"), page_lines(OVERSEERS)),
     Route(
-        "POST", "processes.save_repair_rule", _l("Configure two-person approval"),
+        "POST",
+        "processes.save_repair_rule",
+        _l("Configure two-person approval"),
         page_lines(ADMINISTRATORS),
     ),
     Route("GET", "processes.repair_request", _l("Repair request"), managed_lines(who=OVERSEERS)),
     Route("POST", "processes.answer_repair_request", _l("Approve, reject or withdraw a repair"), managed_lines()),
-)  # fmt: skip
+)

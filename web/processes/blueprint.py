@@ -1,4 +1,4 @@
-"""The room's blueprint, on which each of its modules registers its pages."""
+"""The blueprint on which the modules of this package register their pages."""
 
 from __future__ import annotations
 

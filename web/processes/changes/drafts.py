@@ -1,4 +1,4 @@
-"""What one change did to the files of a draft, in sentences: for whoever undoes it, or drew at the same time."""
+"""Describes one edit of a draft's files, for a user who undoes it or who was editing at the same time."""
 
 from __future__ import annotations
 
@@ -24,76 +24,80 @@ _WRITTEN: Final = frozenset({*_STEPS, "sequenceFlow", "lane", "participant", "te
 
 
 def changes_of(read: Reading, draft_id: int, before: Files, after: Files) -> list[Sentence]:
-    """Return what changes from some files of a draft to others; one that is missing on a side is not there."""
+    """Describe the changes between two states of a draft's files. A file on only one side was added or removed."""
     changed = [name for name in {**before, **after} if before.get(name) != after.get(name)]
     diagrams = [name for name in diagrams_in(changed) if name in before and name in after]
-    was, now = (
-        {one.process.id: one for one in read.drafts.bundles(draft_id, instead=files)} for files in (before, after)
+    old_bundles, new_bundles = (
+        {bundle.process.id: bundle for bundle in read.drafts.bundles(draft_id, instead=files)}
+        for files in (before, after)
     )
-    found = [
+    changes = [
         sentence
-        for key in (key for key in now if key in was)
-        if (facts := differences(was[key].process, now[key].process))
-        for sentence in sentences(facts, VersionWords(read, was[key]), VersionWords(read, now[key]))
+        for key in (key for key in new_bundles if key in old_bundles)
+        if (facts := differences(old_bundles[key].process, new_bundles[key].process))
+        for sentence in sentences(facts, VersionWords(read, old_bundles[key]), VersionWords(read, new_bundles[key]))
     ]
     for name in diagrams:
         with suppress(DeploymentRejected):
-            found += _drawn(touched_parts(before[name], after[name], name), found, {name: after[name]})
-    known = KnownValues([bundle.process for bundle in now.values()], after)
+            changes += _drawn(touched_parts(before[name], after[name], name), changes, {name: after[name]})
+    known_values = KnownValues([bundle.process for bundle in new_bundles.values()], after)
     for name in (name for name in changed if name not in diagrams):
-        told = within_file(
+        texts = within_file(
             name,
             _form_name(name, after if name in after else before),
             before.get(name),
             after.get(name),
-            lambda decision: {value.name: value for value in known.before_decision(decision)},
+            lambda decision: {value.name: value for value in known_values.before_decision(decision)},
         )
-        found += [Sentence(ChangeKind.CHANGED, "", text) for text in told]
-    return found
+        changes += [Sentence(ChangeKind.CHANGED, "", text) for text in texts]
+    return changes
 
 
 def in_short(changes: Sequence[Sentence]) -> str:
-    """Return changes in one line; of many the first, and how many more there are."""
-    told = [change.text for change in changes[:MOST_TOLD]]
+    """Summarise changes in one line. If there are many, list the first few and count the rest."""
+    texts = [change.text for change in changes[:MOST_TOLD]]
     if len(changes) > MOST_TOLD:
-        told.append(_("%(number)s more changes", number=len(changes) - MOST_TOLD))
-    return " · ".join(told) or str(_("Only the layout has changed, not the behaviour."))
+        texts.append(_("%(number)s more changes", number=len(changes) - MOST_TOLD))
+    return " · ".join(texts) or str(_("Only the layout has changed, not the behaviour."))
 
 
-def _drawn(touched: Sequence[Touch], told: Sequence[Sentence], files: Files) -> list[Sentence]:
-    """Return what the engine does not read: pools, lanes and notes; where there is nothing else, what was moved."""
-    names, said = names_in(files), {sentence.element_id for sentence in told}
-    rest = [one for one in touched if one.id not in said and one.kind in _WRITTEN]
-    found = list(_written(rest))
-    if told or found:
-        return found
+def _drawn(touched: Sequence[Touch], described: Sequence[Sentence], files: Files) -> list[Sentence]:
+    """Describe changes that the engine ignores, such as to pools, lanes and notes.
+
+    Steps that were only moved or otherwise touched are described only if there is no other change.
+    """
+    names, described_ids = names_in(files), {sentence.element_id for sentence in described}
+    remaining = [part for part in touched if part.id not in described_ids and part.kind in _WRITTEN]
+    changes = list(_written(remaining))
+    if described or changes:
+        return changes
     return [
         Sentence(
             ChangeKind.CHANGED,
-            one.id,
+            part.id,
             _("“%(name)s” was moved in the diagram", name=name)
-            if one.only_moved
+            if part.only_moved
             else _("“%(name)s” is changed", name=name),
         )
-        for one in rest
-        if one.kind in _STEPS and (name := names.get(one.id))
+        for part in remaining
+        if part.kind in _STEPS and (name := names.get(part.id))
     ]
 
 
 def _written(touched: Sequence[Touch]) -> Iterator[Sentence]:
-    for one in touched:
-        if one.before is not None and one.after is not None and one.before != one.after:
-            text = _("“%(before)s” is now called “%(after)s”", before=one.before, after=one.after)
-            yield Sentence(ChangeKind.CHANGED, one.id, text)
-        elif one.kind == "sequenceFlow":  # it goes with its step
+    for part in touched:
+        if part.before is not None and part.after is not None and part.before != part.after:
+            text = _("“%(before)s” is now called “%(after)s”", before=part.before, after=part.after)
+            yield Sentence(ChangeKind.CHANGED, part.id, text)
+        elif part.kind == "sequenceFlow":  # A flow is added or removed together with its step.
             continue
-        elif one.before is None and one.after:
-            yield Sentence(ChangeKind.ADDED, one.id, _("“%(name)s” was added", name=one.after))
-        elif one.after is None and one.before:
-            yield Sentence(ChangeKind.REMOVED, one.id, _("“%(step)s” is removed", step=one.before))
+        elif part.before is None and part.after:
+            yield Sentence(ChangeKind.ADDED, part.id, _("“%(name)s” was added", name=part.after))
+        elif part.after is None and part.before:
+            yield Sentence(ChangeKind.REMOVED, part.id, _("“%(step)s” is removed", step=part.before))
 
 
 def _form_name(file: str, files: Files) -> str:
-    """Return what people call the form in a file; empty where the file is none."""
+    """Return the display name of the form in a file, or an empty string if the file is not a form."""
     form = next((key for key, name in form_ids(files).items() if name == file), "")
     return form_title(form, used_at(files, "form").get(form, ()))

@@ -1,4 +1,4 @@
-"""What a form asks otherwise than before, in sentences: its fields are known by the names of their answers."""
+"""Describes the differences between two versions of a form. Fields are matched by their keys."""
 
 from __future__ import annotations
 
@@ -13,27 +13,27 @@ from workflows.core.numbers import without_exponent
 
 
 def form_sentences(name: str, before: bytes, after: bytes) -> list[str]:
-    """Return what changes in a form; where no field says it, that it words or checks its entries otherwise."""
+    """Describe the changes to a form's fields, or else say that its wording or validation has changed."""
     old, new = ({field.key: field for field in asked_in(content)} for content in (before, after))
-    more = ", ".join(field.label or key for key, field in new.items() if key not in old)
-    less = ", ".join(field.label or key for key, field in old.items() if key not in new)
-    found = []
-    if more and less:
-        found.append(
-            _("Form “%(name)s” asks for %(more)s, and no longer for %(less)s", name=name, more=more, less=less)
+    added = ", ".join(field.label or key for key, field in new.items() if key not in old)
+    removed = ", ".join(field.label or key for key, field in old.items() if key not in new)
+    messages = []
+    if added and removed:
+        messages.append(
+            _("Form “%(name)s” asks for %(more)s, and no longer for %(less)s", name=name, more=added, less=removed)
         )
-    elif more:
-        found.append(_("Form “%(name)s” also asks for %(fields)s", name=name, fields=more))
-    elif less:
-        found.append(_("Form “%(name)s” no longer asks for %(fields)s", name=name, fields=less))
+    elif added:
+        messages.append(_("Form “%(name)s” also asks for %(fields)s", name=name, fields=added))
+    elif removed:
+        messages.append(_("Form “%(name)s” no longer asks for %(fields)s", name=name, fields=removed))
     for key, field in new.items():
         if key in old:
             facts = {"name": name, "field": field.label or key}
-            found += [
-                _("Form “%(name)s”, “%(field)s”: %(what)s", what=what, **facts)
-                for what in _differences(old[key], field)
+            messages += [
+                _("Form “%(name)s”, “%(field)s”: %(what)s", what=difference, **facts)
+                for difference in _differences(old[key], field)
             ]
-    return found or [_("Form “%(name)s” has different wording or validation", name=name)]
+    return messages or [_("Form “%(name)s” has different wording or validation", name=name)]
 
 
 def _differences(old: Field, new: Field) -> Iterator[str]:
@@ -43,19 +43,19 @@ def _differences(old: Field, new: Field) -> Iterator[str]:
         yield _("is now required") if new.required else _("is now optional")
     if old.type != new.type or old.subtype != new.subtype:
         yield _("has a different field type")
-    options, offered = [option.label for option in old.options], [option.label for option in new.options]
-    if more := [label for label in offered if label not in options]:
-        yield _("has new options: %(options)s", options=", ".join(more))
-    if less := [label for label in options if label not in offered]:
-        yield _("no longer has the options %(options)s", options=", ".join(less))
-    for what, before, after in (
+    old_options, new_options = [option.label for option in old.options], [option.label for option in new.options]
+    if added := [label for label in new_options if label not in old_options]:
+        yield _("has new options: %(options)s", options=", ".join(added))
+    if removed := [label for label in old_options if label not in new_options]:
+        yield _("no longer has the options %(options)s", options=", ".join(removed))
+    for limit_name, before, after in (
         (_("the minimum"), old.minimum, new.minimum),
         (_("the maximum"), old.maximum, new.maximum),
         (_("the maximum length"), old.max_length, new.max_length),
     ):
         if before != after:
             limits = {"before": _limit(before), "after": _limit(after)}
-            yield _("%(what)s was %(before)s, is now %(after)s", what=what, **limits)
+            yield _("%(what)s was %(before)s, is now %(after)s", what=limit_name, **limits)
     yield from _behaviour(old, new)
     if [child.key for child in old.children] != [child.key for child in new.children]:
         yield _("its rows have different fields")

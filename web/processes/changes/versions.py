@@ -1,4 +1,4 @@
-"""What a version does otherwise than another, in sentences: its diagram, its forms, its decisions and texts."""
+"""Describes the differences between two process versions: their diagrams, forms, decisions and message texts."""
 
 from __future__ import annotations
 
@@ -17,60 +17,64 @@ from web.processes.text.versions import VersionWords
 
 
 def changes_between(read: Reading, before: Bundle, after: Bundle) -> list[Sentence]:
-    """Return what changes from one version to another, one sentence each."""
-    was, now = VersionWords(read, before), VersionWords(read, after)
-    found = sentences(differences(before.process, after.process), was, now)
-    return [*found, *_of_files(before, after, was, now)]
+    """Describe each change from one version to another in one sentence."""
+    old_version, new_version = VersionWords(read, before), VersionWords(read, after)
+    diagram_changes = sentences(differences(before.process, after.process), old_version, new_version)
+    return [*diagram_changes, *_of_files(before, after, old_version, new_version)]
 
 
 def marks_of(changes: Sequence[Sentence]) -> dict[str, list[str]]:
-    """Return the shapes that changed, by what became of them."""
-    found: dict[str, list[str]] = {}
+    """Return the IDs of the changed elements, grouped by the kind of change."""
+    ids_by_kind: dict[str, list[str]] = {}
     for change in changes:
         if change.element_id:
-            found.setdefault(str(change.kind), []).append(change.element_id)
-    return found
+            ids_by_kind.setdefault(str(change.kind), []).append(change.element_id)
+    return ids_by_kind
 
 
-def within_file(file: str, form: str, was: bytes | None, now: bytes | None, known: Callable[[str], Known]) -> list[str]:
-    """Return what changes in a file beside the diagrams, which is None where there is none.
+def within_file(
+    file: str, form: str, before: bytes | None, now: bytes | None, known: Callable[[str], Known]
+) -> list[str]:
+    """Describe the changes to a file that is not a diagram.
 
     Args:
-        file: Its name.
-        form: What people call the form in it; empty where it is none.
-        was: Before.
-        now: After.
-        known: Answers the values that a decision can look at.
+        file: The name of the file.
+        form: The display name of the form in the file, or an empty string if it is not a form.
+        before: The old content, or None if the file is new.
+        after: The new content, or None if the file was removed.
+        known: Returns the variables that are available to a decision, given its ID.
     """
-    text, _dot, language = file.removesuffix(".txt").partition(".")
-    if file.endswith(".txt") and language and text in MESSAGE_TEXTS:
-        about = f"{MESSAGE_TEXTS[text]} ({language})"
+    message_key, _dot, language = file.removesuffix(".txt").partition(".")
+    if file.endswith(".txt") and language and message_key in MESSAGE_TEXTS:
+        about = f"{MESSAGE_TEXTS[message_key]} ({language})"
         if now is None:
             return [_("Messages “%(about)s” use the shared template again", about=about)]
         return [_("Messages “%(about)s” were reworded", about=about)]
-    if file.lower().endswith(".dmn") and (told := table_sentences(file, was, now, known)):
-        return told
-    if was is None:
+    if file.lower().endswith(".dmn") and (table_changes := table_sentences(file, before, now, known)):
+        return table_changes
+    if before is None:
         return [_("Form “%(name)s” is new", name=form) if form else _("File “%(name)s” is new", name=file)]
     if now is None:
         return [_("Form “%(name)s” is removed", name=form) if form else _("File “%(name)s” is removed", name=file)]
-    return form_sentences(form, was, now) if form else [_("File “%(name)s” is changed", name=file)]
+    return form_sentences(form, before, now) if form else [_("File “%(name)s” is changed", name=file)]
 
 
 def _of_files(before: Bundle, after: Bundle, earlier: VersionWords, later: VersionWords) -> Iterator[Sentence]:
     old, new = _beside(before), _beside(after)
     for key in sorted(old.keys() | new.keys()):
-        was, now = old.get(key), new.get(key)
-        if was is not None and now is not None and was.sha256 == now.sha256:
+        old_file, new_file = old.get(key), new.get(key)
+        if old_file is not None and new_file is not None and old_file.sha256 == new_file.sha256:
             continue
-        form = (later if now else earlier).form(key) if _is_form(now or was) else ""
-        kind = ChangeKind.ADDED if was is None else ChangeKind.REMOVED if now is None else ChangeKind.CHANGED
-        told = within_file(key, form, was.content if was else None, now.content if now else None, later.looked_at)
-        yield from (Sentence(kind, "", text) for text in told)
+        form = (later if new_file else earlier).form(key) if _is_form(new_file or old_file) else ""
+        kind = ChangeKind.ADDED if old_file is None else ChangeKind.REMOVED if new_file is None else ChangeKind.CHANGED
+        texts = within_file(
+            key, form, old_file.content if old_file else None, new_file.content if new_file else None, later.looked_at
+        )
+        yield from (Sentence(kind, "", text) for text in texts)
 
 
 def _beside(bundle: Bundle) -> dict[str, BundleFile]:
-    """Return what stands beside the diagram, forms under the ids by which tasks know them."""
+    """Return a bundle's files except its diagram. Forms are keyed by form ID, and other files by name."""
     return {file.form_id or name: file for name, file in bundle.files.items() if file.kind != "diagram"}
 
 

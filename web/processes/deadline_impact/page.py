@@ -79,21 +79,21 @@ class Row:
 
 @dataclass(frozen=True, slots=True)
 class ComparisonView:
-    """The version in force beside the draft, with one kind of durations."""
+    """A comparison of the current version with the draft, based on one kind of step duration."""
 
     basis: Basis
     summary: Summary
-    rows: Sequence[Row]  # those that change, or else the end of the process
+    rows: Sequence[Row]  # The milestones that change, or else the end of the process.
     unchanged: Sequence[Row]
     axis: Axis
     path: CriticalPath
-    observed: int  # steps whose duration comes from history
+    observed: int  # The number of steps whose duration comes from past cases.
     steps: int
-    cases: int  # the fewest behind any observed duration
+    cases: int  # The smallest number of cases behind any observed duration.
 
     def highlight(self, process_id: str) -> dict[str, object]:
         """Return the critical path in one diagram, with the focus on its longest step."""
-        ids = [one for process, one in (*self.path.elements, *self.path.flows) if process == process_id]
+        ids = [element_id for process, element_id in (*self.path.elements, *self.path.flows) if process == process_id]
         steps = [step for step in self.path.steps if step.process_id == process_id]
         focus = max(steps, key=lambda step: step.days).element_id if steps else None
         return {"kind": "critical", "path": ids, "focus": focus}
@@ -109,7 +109,7 @@ class ProcessView:
     @property
     def level(self) -> Level:
         """The most serious result of its comparisons."""
-        return max(one.summary.level for one in self.comparisons)
+        return max(comparison.summary.level for comparison in self.comparisons)
 
 
 @dataclass(frozen=True, slots=True)
@@ -117,7 +117,7 @@ class ImpactView:
     """The verdict on a draft, and the processes whose dates it changes."""
 
     summary: Summary
-    basis: Basis = Basis.DUE  # of the summary
+    basis: Basis = Basis.DUE  # The kind of duration on which the summary is based.
     processes: Sequence[ProcessView] = ()
     undated: Sequence[str] = ()  # names of steps whose duration the draft leaves unknown
     cycle_name: str = ""
@@ -128,21 +128,21 @@ def impact_view(read: Reading, bundles: Sequence[Bundle], problems: Sequence[Pro
     impact = bundles_impact(read, bundles, sight())
     if impact.reason is not None:
         return ImpactView(not_calculable(impact.reason, impact.reason_element))
-    if any(isinstance(one, StuckProblem) and one.severity is Severity.ERROR for one in problems):
+    if any(isinstance(problem, StuckProblem) and problem.severity is Severity.ERROR for problem in problems):
         return ImpactView(Summary(Level.WARNING, _("The deadline impact is unknown, because a case can get stuck.")))
     processes = [
-        ProcessView(process, [_comparison(one, process.start) for one in process.comparisons])
+        ProcessView(process, [_comparison(comparison, process.start) for comparison in process.comparisons])
         for process in impact.processes
     ]
     if not processes:
         return ImpactView(Summary(Level.UNCHANGED, _("This draft changes no milestone date.")))
-    processes.sort(key=lambda one: one.level, reverse=True)
-    main = max((one for process in processes for one in process.comparisons), key=_importance)
+    processes.sort(key=lambda process: process.level, reverse=True)
+    main = max((comparison for process in processes for comparison in process.comparisons), key=_importance)
     undated = (step.name for process in impact.processes for step in _newly_undated(process.comparisons[0]))
     return ImpactView(
         summary=main.summary,
         basis=main.basis,
-        processes=[one for one in processes if one.level is not Level.UNCHANGED],
+        processes=[process for process in processes if process.level is not Level.UNCHANGED],
         undated=list(dict.fromkeys(undated)),
         cycle_name=impact.cycle_name,
     )
@@ -150,15 +150,15 @@ def impact_view(read: Reading, bundles: Sequence[Bundle], problems: Sequence[Pro
 
 def deadline_warning(read: Reading, draft_id: int, problems: Sequence[Problem]) -> str:
     """Return the editor's one-line verdict by due dates, if a draft without errors endangers a deadline."""
-    if any(one.severity is Severity.ERROR for one in problems):
+    if any(problem.severity is Severity.ERROR for problem in problems):
         return ""
-    summaries = (summarise(one.comparisons[0]) for one in draft_impact(read, draft_id).processes)
-    worst = max(summaries, key=lambda one: one.level, default=None)
+    summaries = (summarise(process.comparisons[0]) for process in draft_impact(read, draft_id).processes)
+    worst = max(summaries, key=lambda summary: summary.level, default=None)
     return f"{worst.text} {worst.advice}".strip() if worst and worst.level >= Level.WARNING else ""
 
 
 def diagram_urls(read: Reading, view: ImpactView, draft_id: int, bundles: Sequence[Bundle]) -> Mapping[str, str]:
-    """Return the diagram of each affected process. One that only calls the draft keeps its version in force."""
+    """Return the diagram URL of each affected process. A process outside the draft uses its current version."""
     files = {bundle.process.id: bundle.file for bundle in bundles}
     return {
         key: url_for("processes.draft_diagram", draft_id=draft_id, file=files[key])
@@ -177,14 +177,14 @@ def _importance(comparison: ComparisonView) -> tuple[bool, bool, Level]:
 def _comparison(comparison: Comparison, start: dt.date) -> ComparisonView:
     summary, before, after = summarise(comparison), comparison.before, comparison.after
     end = Row("end", _("End of the process"), None, Point(before.end) if before else None, Point(after.end))
-    rows = [_row(one) for one in comparison.milestones if has_changed(one)] or [end]
+    rows = [_row(change) for change in comparison.milestones if has_changed(change)] or [end]
     days = [start, *(row.deadline for row in rows if row.deadline)]
     days += [point.date for row in rows for point in (row.before, row.after) if point]
     return ComparisonView(
         basis=comparison.basis,
         summary=summary,
         rows=rows,
-        unchanged=[_row(one) for one in comparison.milestones if not has_changed(one)],
+        unchanged=[_row(change) for change in comparison.milestones if not has_changed(change)],
         axis=Axis(min(days), max(days)),
         path=(summary.milestone or after).path,
         observed=sum(step.source is Source.OBSERVED for step in after.steps),
@@ -195,14 +195,14 @@ def _comparison(comparison: Comparison, start: dt.date) -> ComparisonView:
 
 def _row(change: MilestoneChange) -> Row:
     old, new = (
-        Point(one.earliest, one.slack, one.missed, one.at_risk) if one else None
-        for one in (change.before, change.after)
+        Point(milestone.earliest, milestone.slack, milestone.missed, milestone.at_risk) if milestone else None
+        for milestone in (change.before, change.after)
     )
     return Row(change.code, change.name, change.deadline, old, new)
 
 
 def _newly_undated(comparison: Comparison) -> list[StepDates]:
     earlier = comparison.before.steps if comparison.before else ()
-    known = {(step.process_id, step.element_id) for step in earlier if step.source is Source.UNKNOWN}
+    already_undated = {(step.process_id, step.element_id) for step in earlier if step.source is Source.UNKNOWN}
     undated = (step for step in comparison.after.steps if step.source is Source.UNKNOWN)
-    return [step for step in undated if (step.process_id, step.element_id) not in known]
+    return [step for step in undated if (step.process_id, step.element_id) not in already_undated]

@@ -37,15 +37,15 @@ class Summary:
 
 def summarise(comparison: Comparison) -> Summary:
     """Return the most serious effect of a draft. A delay that the version in force already has raises no alarm."""
-    changed = [one for one in comparison.milestones if has_changed(one)]
-    if missed := _main(one for one in changed if one.verdict in {Verdict.NEWLY_MISSED, Verdict.LATER}):
+    changed = [change for change in comparison.milestones if has_changed(change)]
+    if missed := _main(change for change in changed if change.verdict in {Verdict.NEWLY_MISSED, Verdict.LATER}):
         return Summary(Level.MISSED, _missed(missed), missed.after, _days_that_fit(comparison))
-    if skipped := _main(one for one in changed if one.after is None):
+    if skipped := _main(change for change in changed if change.after is None):
         text = _("With this draft, plans no longer reach “%(name)s”.", name=translated(skipped.name))
         return Summary(Level.WARNING, text)
-    if late := _main(one for one in changed if one.verdict is Verdict.ALREADY_LATE):
+    if late := _main(change for change in changed if change.verdict is Verdict.ALREADY_LATE):
         return Summary(Level.WARNING, _missed(late), late.after)
-    if tight := _main(one for one in changed if _same_day_step(one)):
+    if tight := _main(change for change in changed if _same_day_step(change)):
         advice = _("“%(name)s” must be done on the day that it arrives.", name=translated(_same_day_step(tight)))
         return Summary(Level.WARNING, _met(tight), tight.after, advice)
     if met := _main(changed):
@@ -62,7 +62,7 @@ def has_changed(change: MilestoneChange) -> bool:
 
 
 def not_calculable(reason: Reason, element: str) -> Summary:
-    """Say why a draft has no schedule."""
+    """Return a summary that explains why a draft's schedule cannot be calculated."""
     causes = {
         Reason.NO_PROCESS: _("The deadline impact is unknown, because the draft has no readable diagram."),
         Reason.BROKEN_PATH: _("The deadline impact is unknown, because the path does not lead from start to end."),
@@ -74,8 +74,11 @@ def not_calculable(reason: Reason, element: str) -> Summary:
 
 
 def _main(changes: Iterable[MilestoneChange]) -> MilestoneChange | None:
-    """Prefer the submission, because a plan that misses it also misses the national review."""
-    return min(changes, key=lambda one: (one.code != SUBMISSION, one.deadline), default=None)
+    """Choose the milestone to report: the submission, or else the one with the earliest deadline.
+
+    The submission comes first because a plan that misses it also misses the national review.
+    """
+    return min(changes, key=lambda change: (change.code != SUBMISSION, change.deadline), default=None)
 
 
 def _same_day_step(change: MilestoneChange) -> str:
@@ -91,9 +94,9 @@ def _step_without_days(milestone: Milestone) -> str:
 
 
 def _days_that_fit(comparison: Comparison) -> str:
-    """Say how long a step may take, if it is the only new or longer step that causes the delay."""
+    """Return advice on how long a step may take, if it is the only new or longer step that causes the delay."""
     before = comparison.before
-    if before is None or any(one.missed for one in before.milestones):
+    if before is None or any(milestone.missed for milestone in before.milestones):
         return ""
     days = {(step.process_id, step.element_id): step.days for step in before.steps if step.source is Source.PERIOD}
     late = [step for step in comparison.after.steps if step.source is Source.PERIOD and (step.slack or 0) < 0]
@@ -102,8 +105,12 @@ def _days_that_fit(comparison: Comparison) -> str:
     if len(causes) != 1:
         return ""
     # A milestone's own task, such as the signature, keeps one day if it had any.
-    had_slack = (one.after for one in comparison.milestones if one.after and (one.before is None or one.before.slack))
-    slacks = [one.slack - 1 for one in had_slack if one.missed and _step_without_days(one)]
+    had_slack = (
+        change.after
+        for change in comparison.milestones
+        if change.after and (change.before is None or change.before.slack)
+    )
+    slacks = [milestone.slack - 1 for milestone in had_slack if milestone.missed and _step_without_days(milestone)]
     name, fitting = translated(causes[0].name), causes[0].days + min([causes[0].slack or 0, *slacks])
     if fitting <= 0:
         return str(_("The calendar leaves no time for “%(name)s” at this place.", name=name))

@@ -1,4 +1,4 @@
-"""Who may approve a proposal, for every page from which one is sent."""
+"""Determines who may approve a proposal, for the pages on which a draft is proposed."""
 
 from __future__ import annotations
 
@@ -17,43 +17,46 @@ from workflows.organization.safeguards.last_administrator import can_sign_in
 
 @dataclass(frozen=True, slots=True)
 class SecondPeople:
-    """The administrators who may approve and those who may not, by name."""
+    """The names of the administrators who may approve a draft, and of those who may not as its authors."""
 
     names: Sequence[str]
     authors: Sequence[str]
-    only_looked: bool = False  # the signed-in one is the last who may approve, unless they propose or edit it
-    unit: str = NATION  # in which administrators are appointed
+    only_looked: bool = False  # The current user is the last possible approver, unless they propose or edit it.
+    unit: str = NATION  # The unit in which administrators are appointed.
 
 
 @blueprint.app_template_global()
 def approves_alone() -> bool:
-    """Tell whether who changes a process approves it too, so that no page speaks of a second person."""
+    """Return whether a process's editor also approves it, in which case pages mention no second person."""
     return composition().settings.single_administrator
 
 
 def second_people(read: Reading, draft: Draft | None = None) -> SecondPeople | None:
-    """Return who may approve a draft, or what the signed-in person is about to propose; None where one does alone."""
+    """Return who may approve a draft, or a change that the current user is about to propose.
+
+    The result is None in an installation with a single administrator.
+    """
     if approves_alone():
         return None
     authors = set(read.drafts.authors(draft.id) if draft is not None else ())
     administrators = can_sign_in(read.session, approvers(read.session, read.now))
-    only_looked = bool(administrators & authors) and administrators - authors == {current_user.person_id}
-    if not only_looked and (draft is None or draft.state is DraftState.EDITING):
+    is_last_approver = bool(administrators & authors) and administrators - authors == {current_user.person_id}
+    if not is_last_approver and (draft is None or draft.state is DraftState.EDITING):
         authors.add(current_user.person_id)
     names = directory().names_of(read.session, administrators)
     others, own = (sorted(names[one] for one in some) for some in (administrators - authors, administrators & authors))
-    return SecondPeople(others, own, only_looked)
+    return SecondPeople(others, own, is_last_approver)
 
 
 def adopt(uow: UnitOfWork, draft_id: int, revision: int, *, has_read: bool) -> Draft:
-    """Let one of the authors answer for the whole draft, where otherwise nobody could approve it.
+    """Let one author take responsibility for the whole draft, if nobody could otherwise approve it.
 
     Raises:
-        DraftChanged: Somebody can approve it by now.
-        InvalidArgument: They do not say that they have read it.
+        DraftChanged: The draft now has a possible approver.
+        InvalidArgument: The author has not confirmed reading the changes.
     """
-    second = second_people(uow, uow.drafts.get(draft_id))
-    if second is None or second.names:
+    possible_approvers = second_people(uow, uow.drafts.get(draft_id))
+    if possible_approvers is None or possible_approvers.names:
         raise DraftChanged(revision=revision)
     if not has_read:
         raise InvalidArgument("Expected a confirmation that the changes were read, but there is none.", field="read")
@@ -61,7 +64,7 @@ def adopt(uow: UnitOfWork, draft_id: int, revision: int, *, has_read: bool) -> D
 
 
 def editors_before_last_approver(draft_id: int) -> list[str]:
-    """Return the other administrators by name, where all of them have edited a draft and the signed-in one has not."""
+    """Return the other administrators' names if all of them have edited a draft and the current user has not."""
     if composition().settings.single_administrator:
         return []
     with reading() as read:

@@ -1,4 +1,4 @@
-"""All files of a version or draft in one ZIP archive, to be taken along and brought in again."""
+"""Exports and imports the files of a version or draft as a ZIP archive."""
 
 from __future__ import annotations
 
@@ -11,9 +11,9 @@ from typing import Final
 
 SUFFIX: Final = ".zip"
 _BEGINNING: Final = (1980, 1, 1, 0, 0, 0)
-"""The date of each file: the same files make the same archive."""
+"""The timestamp of every entry, so that the same files always produce the same archive."""
 _BOUNDED: Final = frozenset({zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED})
-"""How files may be packed: `zipfile` unpacks all others whole, however little is asked for."""
+"""The accepted compression methods. With others, `zipfile` ignores the read limit when it decompresses."""
 
 
 class UnreadableArchive(Exception):
@@ -30,13 +30,13 @@ def packed(files: Mapping[str, bytes]) -> bytes:
 
 
 def unpacked(content: bytes, *, most: int, largest: int) -> list[tuple[str, bytes]]:
-    """Return the files of an archive by their names without folders, never more than `largest` bytes in all.
+    """Return the name, without folders, and the content of each file in an archive.
 
     Raises:
-        UnreadableArchive: It is none, or holds more than `most` files or `largest` bytes.
+        UnreadableArchive: The content is not a readable archive, or exceeds `max_files` or `max_bytes` in total.
     """
-    found: list[tuple[str, bytes]] = []
-    left = largest
+    files: list[tuple[str, bytes]] = []
+    remaining_bytes = largest
     try:
         with zipfile.ZipFile(io.BytesIO(content)) as archive:
             entries = [entry for entry in archive.infolist() if not entry.is_dir()]
@@ -46,11 +46,11 @@ def unpacked(content: bytes, *, most: int, largest: int) -> list[tuple[str, byte
                 if entry.compress_type not in _BOUNDED:
                     raise UnreadableArchive(f"Expected deflated files, but one is packed by {entry.compress_type}.")
                 with archive.open(entry) as file:
-                    data = file.read(left + 1)
-                left -= len(data)
-                if left < 0:
+                    data = file.read(remaining_bytes + 1)
+                remaining_bytes -= len(data)
+                if remaining_bytes < 0:
                     raise UnreadableArchive(f"Expected at most {largest} bytes, but there are more.")
-                found.append((PureWindowsPath(entry.filename).name, data))
+                files.append((PureWindowsPath(entry.filename).name, data))
     except (zipfile.BadZipFile, zlib.error, EOFError, RuntimeError, OSError, ValueError) as error:
         raise UnreadableArchive(f"Expected a ZIP archive, but {error}.") from error
-    return found
+    return files

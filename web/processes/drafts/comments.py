@@ -49,34 +49,36 @@ class Comments:
 
     @property
     def unanswered(self) -> int:
-        """How many wait for an answer."""
+        """The number of comments that have no answer yet."""
         return sum(row.answered_at is None for row in self.rows)
 
     @property
     def is_open(self) -> bool:
-        """Tell whether something can still be written."""
+        """Whether the draft still accepts comments and answers."""
         return self.draft.state in _OPEN
 
 
 def comments_of(read: Reading, draft_id: int) -> Comments:
     """Return the comments of a draft."""
     rows = sorted(_rows(read, draft_id), key=lambda row: row.answered_at is not None)
-    people = directory().names_of(read.session, {one for row in rows for one in (row.asked_by, row.answered_by) if one})
+    people = directory().names_of(
+        read.session, {person_id for row in rows for person_id in (row.asked_by, row.answered_by) if person_id}
+    )
     return Comments(read.drafts.get(draft_id), rows, steps_by_file(read.drafts.files(draft_id)), people)
 
 
 def require_answers(uow: UnitOfWork, draft_id: int) -> None:
-    """Refuse a draft with a comment that has no answer; asked once it is locked, so that none slips in.
+    """Reject a draft that has an unanswered comment. Lock the draft first, so that no comment is added meanwhile.
 
     Raises:
-        CommentsOpen: There is one.
+        CommentsOpen: A comment has no answer.
     """
     if any(row.answered_at is None for row in _rows(uow, draft_id)):
         raise CommentsOpen
 
 
 def copy_comments(uow: UnitOfWork, draft_id: int, copy_id: int) -> None:
-    """Give the copy of a draft its comments."""
+    """Copy a draft's comments to its copy."""
     names = [column.name for column in DraftComment.__table__.c if column.name not in ("id", "draft_id")]
     for row in _rows(uow, draft_id):
         uow.session.add(DraftComment(draft_id=copy_id, **{name: getattr(row, name) for name in names}))
@@ -103,14 +105,14 @@ def comment_on_draft(draft_id: int) -> Response | str | tuple[str, int]:
             _answer(uow, draft_id, request.form["comment"], text)
         else:
             _pin(uow, draft_id, step, text)
-        uow.session.flush()  # a new row waits for whoever is approving the draft
+        uow.session.flush()  # The insert waits for a concurrent approval, so the check below sees its result.
         if uow.drafts.get(draft_id).state not in _OPEN:
             raise _Refused(_("This draft has been decided and is closed to comments."))
 
     try:
         transact(write)
-    except _Refused as refused:
-        return _shown(draft_id, request.form, str(refused)), 422
+    except _Refused as error:
+        return _shown(draft_id, request.form, str(error)), 422
     if by_itself():
         return _shown(draft_id, {"step": step})
     flash(_("Saved."), "done")
@@ -123,7 +125,7 @@ def _pin(uow: UnitOfWork, draft_id: int, step: str, text: str) -> None:
     if step not in steps:
         raise _Refused(_("Choose the step that it is about."))
     if any((row.element_id, row.text, row.asked_by, row.answer) == (step, text, uow.actor.id, "") for row in rows):
-        return  # the same form came twice
+        return  # The same form was submitted twice.
     if len(rows) >= MOST_COMMENTS:
         raise _Refused(_("This draft has reached the limit of %(number)s comments.", number=MOST_COMMENTS))
     said = {"element_id": step, "step": steps[step][1], "text": text, "answer": ""}
@@ -133,12 +135,16 @@ def _pin(uow: UnitOfWork, draft_id: int, step: str, text: str) -> None:
     _tell(uow, comment, {uow.drafts.get(draft_id).created_by, *uow.drafts.authors(draft_id)}, "asked", text)
 
 
-def _answer(uow: UnitOfWork, draft_id: int, comment: str, text: str) -> None:
-    row = next((row for row in _rows(uow, draft_id) if str(row.id) == comment), None)
+def _answer(uow: UnitOfWork, draft_id: int, comment_id: str, text: str) -> None:
+    row = next((row for row in _rows(uow, draft_id) if str(row.id) == comment_id), None)
     if row is not None and (row.answer, row.answered_by) == (text, uow.actor.id):
         return
-    waiting = update(DraftComment).filter_by(id=row.id if row else 0, answered_at=None).returning(DraftComment.id)
-    if not row or not uow.session.scalar(waiting.values(answer=text, answered_by=uow.actor.id, answered_at=uow.now)):
+    update_unanswered = (
+        update(DraftComment).filter_by(id=row.id if row else 0, answered_at=None).returning(DraftComment.id)
+    )
+    if not row or not uow.session.scalar(
+        update_unanswered.values(answer=text, answered_by=uow.actor.id, answered_at=uow.now)
+    ):
         raise _Refused(
             _("Somebody has answered this comment in the meantime. Your words appear below as a new comment.")
         )
@@ -150,23 +156,28 @@ def _answer(uow: UnitOfWork, draft_id: int, comment: str, text: str) -> None:
 
 
 def _tell(uow: UnitOfWork, comment: DraftComment, people: set[str], what: str, text: str) -> None:
-    """Tell those of some people who can still open the draft, but not whoever has written."""
-    told = (people & approvers(uow.session, uow.now)) - {uow.actor.id}
+    """Notify the specified people if they can still open the draft. The actor is never notified."""
+    recipients = (people & approvers(uow.session, uow.now)) - {uow.actor.id}
     draft = uow.drafts.get(comment.draft_id)
     facts = {"draft": draft.id, "name": draft.title, "step": comment.step, "note": text, "result": what}
-    tell_of_proposal(uow.session, MessageKind.DRAFT_COMMENT, told, facts, about=_about(comment), what=what, now=uow.now)
+    tell_of_proposal(
+        uow.session, MessageKind.DRAFT_COMMENT, recipients, facts, about=_about(comment), what=what, now=uow.now
+    )
 
 
 def _about(comment: DraftComment) -> str:
     return f"comment:{comment.id}:"
 
 
-def _shown(draft_id: int, typed: Mapping[str, str], refused: str = "") -> str:
+def _shown(draft_id: int, form_values: Mapping[str, str], error_message: str = "") -> str:
     page = "processes/_comments.html" if by_itself() else "processes/comments.html"
     with reading() as read:
-        return render_template(page, comments=comments_of(read, draft_id), typed=typed, comment_refused=refused)
+        return render_template(
+            page, comments=comments_of(read, draft_id), typed=form_values, comment_refused=error_message
+        )
 
 
 def _rows(read: Reading, draft_id: int) -> Sequence[DraftComment]:
-    own = select(DraftComment).filter_by(draft_id=draft_id).order_by(DraftComment.id)
-    return read.session.scalars(own.limit(2 * MOST_COMMENTS)).all()  # several may have come at the very limit
+    query = select(DraftComment).filter_by(draft_id=draft_id).order_by(DraftComment.id)
+    # Concurrent comments can exceed the limit.
+    return read.session.scalars(query.limit(2 * MOST_COMMENTS)).all()

@@ -1,4 +1,4 @@
-"""What the pages about single files of a draft share: where somebody came from, and keeping."""
+"""Helpers for the pages that edit one file of a draft: tracking the originating step, and saving changes."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ class StepReassigned(Exception):
 
 
 def with_steps(files: Files, setting: str, value: str, change: Callable[[DiagramSteps, str], None]) -> dict[str, bytes]:
-    """Return the diagrams in which steps use a form or a decision, after a change of each of those steps."""
+    """Apply `change` to every step that uses a form or decision, and return the diagrams that changed."""
     changed: dict[str, bytes] = {}
     for name in diagrams_in(files):
         with suppress(DeploymentRejected):
@@ -57,15 +57,15 @@ def assigned_to(files: Files, came: Mapping[str, str], setting: str) -> str:
     return next((step.settings.get(setting, "") for step in steps if step.id == came["step"]), "")
 
 
-def _diagram_of(files: Files, came: Mapping[str, str]) -> str:
-    return came.get("file") or next(iter(diagrams_in(files)), "")
+def _diagram_of(files: Files, origin_params: Mapping[str, str]) -> str:
+    return origin_params.get("file") or next(iter(diagrams_in(files)), "")
 
 
 def given_to(files: Files, came: Mapping[str, str], setting: str, value: str) -> dict[str, bytes]:
-    """Return the diagram in which the step from which the user came has a new form or decision.
+    """Assign a form or decision to the step from which the user came, and return the changed diagram.
 
     Raises:
-        StepReassigned: The step has got another one since the submitted page was opened.
+        StepReassigned: Someone assigned a different form or decision after the page was opened.
     """
     assigned = assigned_to(files, came, setting)
     if assigned and request.form.get("assigned", assigned) != assigned:
@@ -88,20 +88,20 @@ def given_to(files: Files, came: Mapping[str, str], setting: str, value: str) ->
 
 
 def origin() -> dict[str, Any]:
-    """Return from which step of which diagram somebody came, as the addresses of these pages carry it on."""
+    """Return the URL parameters that identify the step, diagram and editor from which the user came."""
     return {name: value[:_LONGEST] for name in _ORIGIN if (value := request.values.get(name, ""))}
 
 
 def by_itself() -> bool:
-    """Tell whether a page keeps what is typed by itself, while somebody types or leaves."""
+    """Return whether the page's script sent this request, as it does to autosave while the user types or leaves."""
     return "HX-Request" in request.headers or "leaving" in request.args
 
 
-def beside(form: str, content: str = "", **told: object) -> Response:
-    """Answer what changes beside a form while somebody types, and tell its script which state is kept now."""
-    answer = make_response(content)
-    answer.headers["HX-Trigger"] = json.dumps({"draft-saved": {"form": form, "hidden": [], **told}})
-    return answer
+def beside(form: str, content: str = "", **event_details: object) -> Response:
+    """Return the HTML to update beside an autosaved form, with an event that reports the saved state."""
+    response = make_response(content)
+    response.headers["HX-Trigger"] = json.dumps({"draft-saved": {"form": form, "hidden": [], **event_details}})
+    return response
 
 
 def keep(
@@ -112,12 +112,12 @@ def keep(
     form: Form | None = None,
     revision: int | None = None,
 ) -> Draft:
-    """Change files of a draft as they are now, so that it can be undone; who drew meanwhile loses nothing by it.
+    """Apply an undoable change to a draft's current files, preserving concurrent edits.
 
     Args:
-        draft_id: Which.
-        change: Answers the files that change; it raises where they are not as somebody has seen them.
-        goes_on: It is undone together with the change before it.
+        draft_id: The ID of the draft.
+        change: Returns the changed files. It raises an error if the files are not as the user saw them.
+        goes_on: Whether this change is undone together with the previous one.
         form: An edit form, which is merged with the present files before `change` reads it.
         revision: The revision that the user saw, if any later change has to be seen first.
 
@@ -136,6 +136,6 @@ def keep(
         return uow.drafts.save(draft_id, changes, revision=expected, undoable=True, goes_on=goes_on)
 
     for _attempt in range(_ATTEMPTS - 1):
-        with suppress(DraftChanged):  # somebody was faster by an instant: their files are read again
+        with suppress(DraftChanged):  # Someone else saved at the same moment, so retry with their files.
             return transact(save)
     return transact(save)

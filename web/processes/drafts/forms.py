@@ -1,4 +1,4 @@
-"""The form with which a version is proposed: what changes, from which day on, and by which name it may be called."""
+"""The form for proposing a version, which asks for a description, an effective date and a version tag."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from workflows.core.calendar import BANGKOK
 
 
 class Said(TypedDict):
-    """What somebody says with a proposal, as the engine takes it."""
+    """The details of a proposal, as keyword arguments for the engine."""
 
     note: str
     effective_at: dt.datetime | None
@@ -34,7 +34,10 @@ class Said(TypedDict):
 def proposal_form(
     read: Reading, typed: Mapping[str, list[str]] | None = None, *, grounds: bool = False, draft: Draft | None = None
 ) -> BoundForm:
-    """Return the form as it was typed, or with the last proposal of `draft`; `grounds` asks for a change of law."""
+    """Return the submitted form, or a new one filled from the draft's last proposal.
+
+    With `grounds`, the form also asks for the legal change that allows the proposal.
+    """
     form = PageForm(_schema(select_locale(), grounds=grounds), evaluate=evaluate, today=bangkok_date(read.now))
     return form.open(_last_proposal(read, draft) if draft else {}) if typed is None else form.submit({}, typed)
 
@@ -52,7 +55,7 @@ def _last_proposal(read: Reading, draft: Draft) -> dict[str, object]:
 
 
 def said_in(form: BoundForm) -> Said:
-    """Return what a form without errors says."""
+    """Return the details from a valid proposal form."""
     return {
         "note": str(form.values["note"]),
         "effective_at": _beginning_of(form.values.get("effective")),
@@ -62,7 +65,7 @@ def said_in(form: BoundForm) -> Said:
 
 
 def _beginning_of(day: object) -> dt.datetime | None:
-    """Return the moment at which a day begins in Thailand, None where none was chosen."""
+    """Return the time at which a day begins in Thailand, or None if no day was chosen."""
     if not day:
         return None
     date = day if isinstance(day, dt.date) else dt.date.fromisoformat(str(day))
@@ -71,7 +74,7 @@ def _beginning_of(day: object) -> dt.datetime | None:
 
 @cache
 def _schema(_locale: str, *, grounds: bool) -> FormSchema:
-    law = {
+    grounds_field = {
         "type": "textarea",
         "key": "grounds",
         "label": _("Legal change that allows this"),
@@ -79,7 +82,7 @@ def _schema(_locale: str, *, grounds: bool) -> FormSchema:
         "validate": {"required": True, "maxLength": 1000},
     }
     components = [
-        *([law] if grounds else []),
+        *([grounds_field] if grounds else []),
         {
             "type": "textarea",
             "key": "note",

@@ -1,4 +1,4 @@
-"""What a draft touches: what new runs would do otherwise, and which runs under way stay on which version."""
+"""Describes a draft's impact: what changes for new instances, and which versions running instances stay on."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from web.processes.text.step_rows import StepLine, step_lines
 
 @dataclass(frozen=True, slots=True)
 class RunsOfVersion:
-    """A version with how many of its runs go on or will go on."""
+    """A process version and the number of its active or suspended instances."""
 
     definition: ProcessDefinition
     under_way: int
@@ -24,24 +24,24 @@ class RunsOfVersion:
 
 @dataclass(frozen=True, slots=True)
 class Touched:
-    """A process of a draft beside the version that new runs use now."""
+    """A process in a draft, compared with the version that new instances currently use."""
 
     name: str
-    file: str  # of the diagram in the draft
+    file: str  # The name of the diagram file in the draft.
     newest: ProcessDefinition | None
     changes: Sequence[Sentence]
-    staying: Sequence[RunsOfVersion]  # which stay on their version
-    calling: Sequence[RunsOfVersion]  # of other processes that call this one, from then on the new version
-    steps: Sequence[StepLine]  # of a new process, which is read whole
+    staying: Sequence[RunsOfVersion]  # Versions of this process whose running instances stay on them.
+    calling: Sequence[RunsOfVersion]  # Versions of other processes, which will call the new version.
+    steps: Sequence[StepLine]  # All steps, for a new process that has no version to compare with.
 
     @property
     def marks(self) -> dict[str, list[str]]:
-        """The shapes that changed, by what became of them."""
+        """The IDs of the changed elements, grouped by the kind of change."""
         return marks_of(self.changes)
 
 
 def touched_by(read: Reading, bundles: Sequence[Bundle]) -> list[Touched]:
-    """Return every process that a draft would put in force, with what that means for the runs there are."""
+    """Return every process that a draft would deploy, with the effect on running instances."""
     counts = under_way(read) if bundles else {}
     versions = [
         (RunsOfVersion(read.deployments.get(version), counts[version]), read.deployments.process(version))
@@ -51,7 +51,7 @@ def touched_by(read: Reading, bundles: Sequence[Bundle]) -> list[Touched]:
 
 
 def left_behind(read: Reading, versions: Sequence[ProcessDefinition]) -> list[RunsOfVersion]:
-    """Return the versions before these by which runs still go on, the newest first."""
+    """Return the versions older than these that still have running instances, newest first."""
     return [
         RunsOfVersion(earlier, count)
         for version in versions
@@ -61,11 +61,11 @@ def left_behind(read: Reading, versions: Sequence[ProcessDefinition]) -> list[Ru
 
 
 def under_way(read: Reading, process_id: str | None = None) -> Mapping[int, int]:
-    """Return how many runs go on, or will go on, by each version that has any."""
-    going = (InstanceState.ACTIVE, InstanceState.SUSPENDED)
+    """Count the active and suspended instances of each version that has any."""
+    running_states = (InstanceState.ACTIVE, InstanceState.SUSPENDED)
     counts = read.instances.count_by_version(process_id)
-    found = {version: sum(count.get(state, 0) for state in going) for version, count in counts.items()}
-    return {version: count for version, count in found.items() if count}
+    totals = {version: sum(count.get(state, 0) for state in running_states) for version, count in counts.items()}
+    return {version: count for version, count in totals.items() if count}
 
 
 def _touched(read: Reading, bundle: Bundle, versions: Sequence[tuple[RunsOfVersion, Process]]) -> Touched:
@@ -77,19 +77,21 @@ def _touched(read: Reading, bundle: Bundle, versions: Sequence[tuple[RunsOfVersi
         file=bundle.file,
         newest=newest,
         changes=changes_between(read, read.deployments.bundle(newest.id), bundle) if newest is not None else (),
-        staying=[runs for runs, process in versions if process.id == key],
-        calling=[runs for runs, process in versions if _calls(process, key)],
+        staying=[usage for usage, process in versions if process.id == key],
+        calling=[usage for usage, process in versions if _calls(process, key)],
         steps=_steps(read, bundle) if newest is None else (),
     )
 
 
 def _steps(read: Reading, bundle: Bundle) -> list[StepLine]:
     files = {name: file.content for name, file in bundle.files.items()}
-    steps = [one for one in DiagramSteps(files[bundle.file], bundle.file).steps() if one.id in bundle.process.elements]
+    steps = [
+        step for step in DiagramSteps(files[bundle.file], bundle.file).steps() if step.id in bundle.process.elements
+    ]
     return step_lines(steps, (), choices_of(read, files), KnownValues([bundle.process], files))
 
 
 def _calls(process: Process, key: str) -> bool:
-    """Tell whether a process calls whichever version of another is the newest."""
+    """Return whether a process calls the latest version of the process `key`."""
     calls = (element.call for element in process.elements.values() if process.id != key)
     return any(call is not None and call.binding == "latest" and call.process_id.text.strip() == key for call in calls)

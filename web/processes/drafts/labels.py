@@ -1,4 +1,4 @@
-"""Drafts in words: their states, what happened to one, and why it is not proposed or approved."""
+"""Labels for the states and events of drafts, and messages for failed proposals and approvals."""
 
 from __future__ import annotations
 
@@ -72,28 +72,28 @@ _WHEN_NEEDED: Final = _l("changes when “%(step)s” is needed")
 
 
 def law_words(finding: ToldProblem) -> str:
-    """Return what a draft does to a step that the law asks for, as a part of a sentence."""
-    words = _TO_THE_STEP.get(finding.facts.get("how", finding.rule), _WHEN_NEEDED)
-    return str(words) % {"step": translated(finding.facts["name"])}
+    """Return a phrase that describes what a draft does to a legally required step."""
+    phrase = _TO_THE_STEP.get(finding.facts.get("how", finding.rule), _WHEN_NEEDED)
+    return str(phrase) % {"step": translated(finding.facts["name"])}
 
 
-def refusal_words(refused: Exception) -> str:
+def refusal_words(error: Exception) -> str:
     """Return why a draft was not proposed, approved or returned."""
-    if isinstance(refused, DeploymentRejected):
-        if all(one.rule in NEED_GROUNDS for one in refused.problems if one.severity is Severity.ERROR):
+    if isinstance(error, DeploymentRejected):
+        if all(problem.rule in NEED_GROUNDS for problem in error.problems if problem.severity is Severity.ERROR):
             return str(_("Nothing is approved yet: confirm the legal change for each step that it concerns."))
         return str(_("Fix the validation errors listed below first."))
-    if isinstance(refused, CommentsOpen):
+    if isinstance(error, CommentsOpen):
         return str(_("A comment at a step has no answer yet. It is listed below: have it answered, then approve."))
-    if isinstance(refused, ScenariosChanged):
+    if isinstance(error, ScenariosChanged):
         return str(_("A scenario gives a different result: fix the draft, or accept what has changed."))
-    if isinstance(refused, NotAuthorized):
+    if isinstance(error, NotAuthorized):
         return str(_("Another administrator has to approve it: you cannot approve what you proposed or edited."))
-    return str(_MISSING[_lacking(refused)])
+    return str(_MISSING[_lacking(error)])
 
 
-def _lacking(refused: Exception) -> str:
-    if isinstance(refused, DraftOvertaken):
+def _lacking(error: Exception) -> str:
+    if isinstance(error, DraftOvertaken):
         return "merge"
-    field = refused.facts.get("field") if isinstance(refused, InvalidArgument) else None
+    field = error.facts.get("field") if isinstance(error, InvalidArgument) else None
     return str(field) if field in _MISSING else "note"

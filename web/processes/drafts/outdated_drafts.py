@@ -1,4 +1,7 @@
-"""A version has come into force since a draft was begun: the two are merged, or what is undone is confirmed by name."""
+"""Handles a draft whose process has had a new version deployed since the draft was started.
+
+The author either merges the two or confirms a list of the changes that the draft undoes.
+"""
 
 from __future__ import annotations
 
@@ -19,54 +22,59 @@ from workflows.simulation.test_runs.scenarios import take_over_scenarios
 
 @dataclass(frozen=True, slots=True)
 class Meanwhile:
-    """What the newer version has brought, and where the draft has changed the same."""
+    """The changes in a version that is newer than a draft's base, and their conflicts with the draft."""
 
     newer: ProcessDefinition
     brought: Sequence[Sentence]
-    same: Sequence[str]  # by name
-    undone_there: Sequence[Sentence]  # what happens to the newer version where the draft's changes are kept
+    same: Sequence[str]  # The names of the parts that both have changed.
+    undone_there: Sequence[Sentence]  # The effect on the newer version if the draft wins the conflicts.
 
 
 def meanwhile_of(read: Reading, draft_id: int) -> Meanwhile | None:
-    """Return in words what has overtaken a draft; None where nothing has."""
-    found = read.proposals.overtaken(draft_id)
-    if found is None:
+    """Describe the version that was deployed after a draft was started, or return None if there is none."""
+    overtaken = read.proposals.overtaken(draft_id)
+    if overtaken is None:
         return None
-    before = read.deployments.bundle(found.base.id)
-    if found.ancestor is not None:
-        bundles = read.drafts.bundles(draft_id, instead=found.ancestor)
-        before = next((one for one in bundles if one.process.id == found.base.key), before)
-    brought = changes_between(read, before, read.deployments.bundle(found.newer.id))
-    if not found.clashes:
-        return Meanwhile(found.newer, brought, (), ())
-    undone = changes_of(read, draft_id, found.merged, found.own_first)
-    return Meanwhile(found.newer, brought, _same(found), undone)
+    before = read.deployments.bundle(overtaken.base.id)
+    if overtaken.ancestor is not None:
+        bundles = read.drafts.bundles(draft_id, instead=overtaken.ancestor)
+        before = next((bundle for bundle in bundles if bundle.process.id == overtaken.base.key), before)
+    newer_changes = changes_between(read, before, read.deployments.bundle(overtaken.newer.id))
+    if not overtaken.clashes:
+        return Meanwhile(overtaken.newer, newer_changes, (), ())
+    undone = changes_of(read, draft_id, overtaken.merged, overtaken.own_first)
+    return Meanwhile(overtaken.newer, newer_changes, _same(overtaken), undone)
 
 
 def catch_up(uow: UnitOfWork, draft_id: int, revision: int, said: Mapping[str, str]) -> Draft:
-    """Bring a draft up to the version in force as its page was answered; the history names what that undoes.
+    """Update a draft to the current version as the user chose, and record any undone changes in its history.
 
     Raises:
-        InvalidArgument: Nothing is chosen where both changed the same, or undoing is not confirmed.
+        InvalidArgument: The user has not chosen how to resolve a conflict, or has not confirmed undoing changes.
     """
     keep, newer = said.get("keep", ""), said.get("newer", "")
-    found, note, newer_id = meanwhile_of(uow, draft_id), "", 0
-    if found is not None and newer == str(found.newer.id):
-        note, newer_id = _("version %(number)s", number=found.newer.version), found.newer.id
-        if keep == "whole" or (keep == "own" and found.same):
+    newer_version, note, newer_id = meanwhile_of(uow, draft_id), "", 0
+    if newer_version is not None and newer == str(newer_version.newer.id):
+        note, newer_id = _("version %(number)s", number=newer_version.newer.version), newer_version.newer.id
+        if keep == "whole" or (keep == "own" and newer_version.same):
             if not said.get("undo"):
                 raise InvalidArgument("Expected a confirmation of what is undone, but there is none.", field="keep")
-            lines = [one.text for one in (found.brought if keep == "whole" else found.undone_there)]
-            note = "\n".join([note, *(lines or found.same)])
+            lines = [
+                change.text for change in (newer_version.brought if keep == "whole" else newer_version.undone_there)
+            ]
+            note = "\n".join([note, *(lines or newer_version.same)])
     draft = uow.proposals.catch_up(draft_id, revision=revision, newer_id=newer_id, keep=keep, note=note)
     if keep != "whole":
         take_over_scenarios(uow, draft)
     return draft
 
 
-def _same(found: Overtaken) -> list[str]:
-    files = {**found.merged, **found.own_first}
-    names = names_in(found.merged) | names_in(found.own_first)
+def _same(overtaken: Overtaken) -> list[str]:
+    files = {**overtaken.merged, **overtaken.own_first}
+    names = names_in(overtaken.merged) | names_in(overtaken.own_first)
     forms = {file: form_title(key, used_at(files, "form").get(key, ())) for key, file in form_ids(files).items()}
-    same = [*(names[key] for key in found.parts if names.get(key)), *(forms.get(one, one) for one in found.whole_files)]
-    return list(dict.fromkeys(same)) or [_("the same part of the diagram")]
+    conflicts = [
+        *(names[key] for key in overtaken.parts if names.get(key)),
+        *(forms.get(file, file) for file in overtaken.whole_files),
+    ]
+    return list(dict.fromkeys(conflicts)) or [_("the same part of the diagram")]

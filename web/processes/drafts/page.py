@@ -1,4 +1,4 @@
-"""What the list of drafts and the page of one show."""
+"""Renders the list of drafts and the page of a single draft."""
 
 from __future__ import annotations
 
@@ -49,67 +49,70 @@ class DraftPage:
 
     draft: Draft
     base: ProcessDefinition | None
-    came_of_it: Sequence[ProcessDefinition]  # versions, once it is in force
-    left_behind: Sequence[RunsOfVersion]  # the versions before those, by which runs still go on
+    came_of_it: Sequence[ProcessDefinition]  # The versions that deploying the draft created.
+    left_behind: Sequence[RunsOfVersion]  # Older versions that still have running instances.
     names: dict[str, str]
     events: Sequence[DraftEvent]
     problems: Sequence[ToldProblem]
-    findings: Sequence[ToldProblem]  # the problems as listed: by cause for the author, all of them for the approver
+    # For display: grouped by cause for the author, and in full for the approver.
+    findings: Sequence[ToldProblem]
     may_approve: bool
-    approver: str  # the name of whoever looks at it
+    approver: str  # The name of the current user.
     second: SecondPeople | None
-    grounds: str  # the change of the law that its proposal names
+    grounds: str  # The legal change that the proposal cites.
     files: Sequence[str]
     form: BoundForm
-    touched: Sequence[Touched]  # its processes, as long as it is not in force
+    touched: Sequence[Touched]  # The draft's processes. Empty once the draft is deployed.
     decisions: Sequence[WrittenDecision]
     scenarios: Sequence[ScenarioLine]
-    goes_back_to: ProcessDefinition | None  # the earlier version that it puts in force again as it was
-    meanwhile: Meanwhile | None  # the version that has come since it was begun
-    is_update: bool  # an upgrade created it from a shipped process
+    goes_back_to: ProcessDefinition | None  # The earlier version that the draft restores unchanged.
+    meanwhile: Meanwhile | None  # The version deployed since the draft was started.
+    is_update: bool  # Whether an upgrade created the draft from a shipped process.
 
     @property
     def caught_up(self) -> list[DraftEvent]:
-        """Each time that it was brought up to a newer version."""
+        """The events in which the draft was updated to a newer version."""
         return [event for event in self.events if event.kind in {"merged", "undoes_newer"}]
 
     @property
     def is_for_all(self) -> bool:
-        """Tell whether it changes a process by which every unit makes its plan."""
-        keys = {self.draft.process_id, *(one.newest.key for one in self.touched if one.newest is not None)}
+        """Whether the draft changes a planning process that all units use."""
+        keys = {self.draft.process_id, *(process.newest.key for process in self.touched if process.newest is not None)}
         return not PLANNING.isdisjoint(keys) and not serves_one_province()
 
     @property
     def returned(self) -> DraftEvent | None:
         """The approver's return of the draft, until it is proposed again."""
-        last = next((one for one in reversed(self.events) if one.kind in ("proposed", "returned")), None)
+        last = next((event for event in reversed(self.events) if event.kind in ("proposed", "returned")), None)
         return last if last is not None and last.kind == "returned" else None
 
     @property
     def has_diagram(self) -> bool:
-        """Tell whether there is something to draw on: decisions may be proposed alone."""
+        """Whether the draft has a diagram. A draft may contain only decision tables."""
         return bool(diagrams_in(self.files))
 
     @property
     def refuses(self) -> bool:
-        """Tell whether the gate would refuse it as it is, whatever change of the law is named."""
+        """Whether validation would reject the draft even if it cited a legal change."""
         return any(problem.refuses and not problem.needs_grounds for problem in self.problems)
 
     @property
     def against_the_law(self) -> dict[str, ToldProblem]:
-        """The steps that the law asks for and it touches, by name, each with its finding."""
-        return {one.facts["name"]: one for one in self.problems if one.needs_grounds}
+        """The findings about legally required steps, by step name."""
+        return {problem.facts["name"]: problem for problem in self.problems if problem.needs_grounds}
 
 
 def list_page(refused: str = "") -> str:
-    """Return the list of drafts, with why no new one was begun."""
+    """Render the list of drafts. `refused` explains why a new draft could not be started."""
     after = int_cursor("after", strict=True)
-    laid_aside = request.args.get("all") == "1"
-    states = () if laid_aside else _WAITING
+    show_all = request.args.get("all") == "1"
+    states = () if show_all else _WAITING
     with reading() as read:
-        found = read.drafts.find(states=states, limit=DRAFTS_OF_PAGE + 1, after=after)
-        page, pagination = cursor_page("after", found, DRAFTS_OF_PAGE, lambda draft: draft.id)
-        names = directory().names_of(read.session, {who for one in page for who in (one.created_by, one.changed_by)})
+        drafts = read.drafts.find(states=states, limit=DRAFTS_OF_PAGE + 1, after=after)
+        page, pagination = cursor_page("after", drafts, DRAFTS_OF_PAGE, lambda draft: draft.id)
+        names = directory().names_of(
+            read.session, {person_id for draft in page for person_id in (draft.created_by, draft.changed_by)}
+        )
         page.sort(key=lambda draft: _ORDER.index(draft.state))
         return render_template(
             "processes/drafts.html",
@@ -119,47 +122,47 @@ def list_page(refused: str = "") -> str:
             names=names,
             states=STATES,
             pagination=pagination,
-            laid_aside=laid_aside,
+            laid_aside=show_all,
         )
 
 
 def draft_page(
     read: Reading, draft_id: int, *, refused: str = "", note: str = "", form: BoundForm | None = None
 ) -> str:
-    """Return the page of a draft, with what was refused and what was typed for it."""
-    found = read.drafts.get(draft_id)
+    """Render the page of a draft, with the error message and the user's input after a failed action."""
+    draft = read.drafts.get(draft_id)
     events = read.drafts.events(draft_id)
-    people = {found.created_by, found.changed_by, *(event.actor for event in events)}
+    people = {draft.created_by, draft.changed_by, *(event.actor for event in events)}
     files = read.drafts.files(draft_id)
     validated = read.drafts.problems(draft_id)
     problems = told_all(validated, files)
     names = directory().names_of(read.session, {*people, current_user.person_id})
     bundles = read.drafts.bundles(draft_id)
     processes = [bundle.process for bundle in bundles]
-    came_of_it = read.deployments.find(deployment_id=found.deployment_id) if found.deployment_id else ()
+    deployed_versions = read.deployments.find(deployment_id=draft.deployment_id) if draft.deployment_id else ()
     page = DraftPage(
-        draft=found,
-        base=read.deployments.get(found.base_id) if found.base_id else None,
-        came_of_it=came_of_it,
-        left_behind=left_behind(read, came_of_it),
+        draft=draft,
+        base=read.deployments.get(draft.base_id) if draft.base_id else None,
+        came_of_it=deployed_versions,
+        left_behind=left_behind(read, deployed_versions),
         names=names,
         events=events,
         problems=problems,
-        findings=grouped_findings(read, validated, files) if found.state is DraftState.EDITING else problems,
+        findings=grouped_findings(read, validated, files) if draft.state is DraftState.EDITING else problems,
         may_approve=may_approve(*read.drafts.authors(draft_id)),
         approver=names.get(current_user.person_id, ""),
-        second=second_people(read, found),
+        second=second_people(read, draft),
         grounds=read.proposals.grounds(draft_id),
         files=sorted(files),
-        form=form or proposal_form(read, grounds=any(problem.needs_grounds for problem in problems), draft=found),
-        touched=touched_by(read, bundles) if found.state is not DraftState.DEPLOYED else (),
+        form=form or proposal_form(read, grounds=any(problem.needs_grounds for problem in problems), draft=draft),
+        touched=touched_by(read, bundles) if draft.state is not DraftState.DEPLOYED else (),
         decisions=told_decisions(processes, files),
         scenarios=scenario_lines(read, draft_id),
         goes_back_to=read.proposals.goes_back_to(draft_id),
         meanwhile=meanwhile_of(read, draft_id),
         is_update=read.drafts.offered_release(draft_id) is not None,
     )
-    deadlines = impact_view(read, bundles, validated) if found.state in _WAITING else None
+    deadlines = impact_view(read, bundles, validated) if draft.state in _WAITING else None
     return render_template(
         "processes/draft.html",
         deadlines=deadlines,

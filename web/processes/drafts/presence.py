@@ -1,4 +1,4 @@
-"""Who else has a draft open now: each open page tells of itself, and what is not renewed is forgotten by itself."""
+"""Tracks who has a draft open. Each open page sends a heartbeat, and entries without one expire."""
 
 from __future__ import annotations
 
@@ -18,39 +18,39 @@ from web.processes.models import DraftPresence
 from workflows.organization.roles import ADMINISTRATOR
 
 STAYS: Final = dt.timedelta(seconds=60)
-"""How long somebody is there after their page has told so last; it does every 20 seconds."""
+"""How long a user counts as present after their last heartbeat. Pages send one every 20 seconds."""
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/present")
 @requires_role(ADMINISTRATOR)
 def present_at_draft(draft_id: int) -> str:
-    """Note that the draft is open on a page, and answer who else has it open."""
+    """Record that the user has a draft open, and show who else has it open."""
 
-    def note(uow: UnitOfWork) -> list[str]:
+    def record_presence(uow: UnitOfWork) -> list[str]:
         uow.drafts.get(draft_id)
         uow.session.execute(delete(DraftPresence).where(DraftPresence.seen_at < uow.now - STAYS))
-        own = {"draft_id": draft_id, "person_id": current_user.actor.id}
-        present = uow.session.scalars(select(DraftPresence).filter_by(**own)).first()
-        if present is None:
-            uow.session.add(DraftPresence(**own, seen_at=uow.now))
+        presence_key = {"draft_id": draft_id, "person_id": current_user.actor.id}
+        presence = uow.session.scalars(select(DraftPresence).filter_by(**presence_key)).first()
+        if presence is None:
+            uow.session.add(DraftPresence(**presence_key, seen_at=uow.now))
         else:
-            present.seen_at = uow.now
+            presence.seen_at = uow.now
         return editors_of(uow, [draft_id]).get(draft_id, [])
 
-    return render_template("processes/_present.html", names=transact(note), draft_id=draft_id)
+    return render_template("processes/_present.html", names=transact(record_presence), draft_id=draft_id)
 
 
 def editors_of(read: Reading, draft_ids: Collection[int]) -> dict[int, list[str]]:
-    """Return by draft the names of those who have it open, but for whoever asks."""
-    found = read.session.execute(
+    """Return the names of the other users who have each draft open."""
+    rows = read.session.execute(
         select(DraftPresence.draft_id, DraftPresence.person_id)
         .where(DraftPresence.draft_id.in_(draft_ids), DraftPresence.seen_at >= read.now - STAYS)
         .where(DraftPresence.person_id != current_user.actor.id)
         .order_by(DraftPresence.draft_id, DraftPresence.person_id)
         .distinct()  # somebody who has it open twice is one person
     ).all()
-    names = directory().names_of(read.session, {row.person_id for row in found})
+    names = directory().names_of(read.session, {row.person_id for row in rows})
     present: dict[int, list[str]] = {}
-    for row in found:
+    for row in rows:
         present.setdefault(row.draft_id, []).append(names.get(row.person_id, row.person_id))
     return present

@@ -1,4 +1,4 @@
-"""What the author and the approver should know about a draft's new steps: who bypasses them, and vacant roles."""
+"""Notes on a draft's new steps for its author and approver: paths that bypass them, and vacant roles."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def step_notes(read: Reading, bundles: Iterable[Bundle], *, only: str = "") -> l
         steps = (step for step in process.elements.values() if only in ("", step.id))
         roles.update(role for step in steps for role in roles_of(step) if is_added(role))
     vacant = ((role, vacancy_words(read, role)) for role in sorted(roles))
-    return notes + [Note(words, url_for("processes.role", role=role)) for role, words in vacant if words]
+    return notes + [Note(message, url_for("processes.role", role=role)) for role, message in vacant if message]
 
 
 def _sentences(bypass: Bypass, process: Process) -> Iterator[str]:
@@ -48,10 +48,14 @@ def _sentences(bypass: Bypass, process: Process) -> Iterator[str]:
     for source, target in bypass.branching:
         yield _(
             "A case that goes from “%(source)s” to “%(target)s” bypasses “%(step)s”.",
-            source=name(source), target=name(target), step=name(bypass.step.id),
-        )  # fmt: skip
+            source=name(source),
+            target=name(target),
+            step=name(bypass.step.id),
+        )
     for flow in bypass.repeating:
         yield _(
             "A case that comes back from “%(source)s” to “%(target)s” does not repeat “%(step)s”.",
-            source=name(flow.source), target=name(flow.target), step=name(bypass.step.id),
-        )  # fmt: skip
+            source=name(flow.source),
+            target=name(flow.target),
+            step=name(bypass.step.id),
+        )

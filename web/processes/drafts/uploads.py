@@ -1,4 +1,4 @@
-"""Reads the files of a new version as the browser sends them, and says at once what cannot be used."""
+"""Reads the uploaded files of a new version, and reports those that cannot be used."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ class Upload:
 
 
 def read_upload(sent: Iterable[FileStorage], *, seen: int, config: EngineConfig) -> Upload:
-    """Read what was sent, and what archives hold; what is too large is read as far as the gate needs to say so."""
+    """Read uploaded files and unpack archives. An oversized file is read only far enough to fail validation."""
     upload = Upload(seen=seen)
     for number, (name, content) in enumerate(_files(sent, upload, config.max_file_bytes)):
         if number >= MOST_FILES:
@@ -52,28 +52,28 @@ def read_upload(sent: Iterable[FileStorage], *, seen: int, config: EngineConfig)
 
 
 def drawn_in(files: Mapping[str, bytes]) -> dict[str, bytes]:
-    """Return the diagrams among some files as the editor opens them: drawn, and in UTF-8.
+    """Return the diagrams among the files, with a layout and in UTF-8, as the editor requires.
 
     Raises:
-        DeploymentRejected: One cannot be read.
+        DeploymentRejected: A diagram cannot be read.
     """
     return {name: in_utf_8(with_layout(files[name], name), name) for name in diagrams_in(files)}
 
 
-def _files(sent: Iterable[FileStorage], upload: Upload, largest: int) -> Iterator[tuple[str, bytes]]:
-    """Yield names and contents; an archive stands for what it holds."""
-    for storage in sent:
+def _files(uploaded_files: Iterable[FileStorage], upload: Upload, max_bytes: int) -> Iterator[tuple[str, bytes]]:
+    """Yield the name and content of each file, replacing an archive with the files in it."""
+    for storage in uploaded_files:
         # Some browsers send a path, of which only the last part is the file's name.
         name = PureWindowsPath(storage.filename or "").name
         if not name:
             continue
-        content = storage.stream.read(largest + 1)
+        content = storage.stream.read(max_bytes + 1)
         storage.close()
         if not name.lower().endswith(SUFFIX):
             yield name, content
             continue
         try:
-            yield from unpacked(content, most=MOST_FILES, largest=largest)
+            yield from unpacked(content, most=MOST_FILES, largest=max_bytes)
         except UnreadableArchive:
             upload.errors.append(_wrong(_("“%(name)s” cannot be opened as a ZIP archive, or is too large.", name=name)))
 

@@ -79,35 +79,37 @@ modeler:executionPlatformVersion="8.6.0">
 _NO_DIAGRAM: Final = _l("There is no diagram in this file that can be opened. Choose a .bpmn file.")
 
 
-LONGEST_TITLE = 200  # as the engine keeps it
+LONGEST_TITLE = 200  # The engine's limit.
 
 
 def own_title(read: Reading, version: ProcessDefinition) -> str:
     """Return a name for a draft of a version that none of the latest drafts of its process has."""
     taken = {draft.title for draft in read.drafts.find(process_id=version.key)}
-    said = {"name": (translated(version.name) or version.key)[:150], "number": version.version}
-    first = str(_("%(name)s (draft from version %(number)s)", **said))
-    further = (str(_("%(name)s (draft from version %(number)s, set %(nth)s)", nth=nth, **said)) for nth in count(2))
-    return next(title for title in further if title not in taken) if first in taken else first
+    placeholders = {"name": (translated(version.name) or version.key)[:150], "number": version.version}
+    plain_title = str(_("%(name)s (draft from version %(number)s)", **placeholders))
+    numbered_titles = (
+        str(_("%(name)s (draft from version %(number)s, set %(nth)s)", nth=nth, **placeholders)) for nth in count(2)
+    )
+    return next(title for title in numbered_titles if title not in taken) if plain_title in taken else plain_title
 
 
 def others_open(read: Reading, draft: Draft) -> list[str]:
-    """Say which other drafts of the same process are open, and who has begun them; the newest first."""
-    found = read.drafts.find(states=_OPEN, process_id=draft.process_id, limit=_MOST_TOLD, after=draft.id)
-    others = found if draft.process_id else []
-    names = directory().names_of(read.session, {one.created_by for one in others})
+    """Return a message about each other open draft of the same process and its author, newest first."""
+    open_drafts = read.drafts.find(states=_OPEN, process_id=draft.process_id, limit=_MOST_TOLD, after=draft.id)
+    others = open_drafts if draft.process_id else []
+    names = directory().names_of(read.session, {other.created_by for other in others})
     return [
         _(
             "%(name)s has a draft of this process open, too: “%(title)s”. Whichever comes later has to be merged.",
-            name=names.get(one.created_by, one.created_by),
-            title=one.title,
+            name=names.get(other.created_by, other.created_by),
+            title=other.title,
         )
-        for one in others
+        for other in others
     ]
 
 
 def new_diagram(name: str) -> dict[str, bytes]:
-    """Return the files of a new process with this name; its key says nothing and is not taken."""
+    """Return the files of a new process with this name and a random process ID."""
     key = f"process-{secrets.token_hex(4)}"
     return {f"{key}.bpmn": _DIAGRAM.format(key=key, name=escape(name)).encode()}
 
@@ -115,7 +117,7 @@ def new_diagram(name: str) -> dict[str, bytes]:
 @blueprint.get("/processes/drafts")
 @requires_role(ADMINISTRATOR)
 def drafts() -> str:
-    """List the drafts: those that wait for somebody first."""
+    """List the drafts, starting with those that await approval."""
     return list_page()
 
 
@@ -127,49 +129,49 @@ def begin_draft() -> Response | tuple[str, int]:
     base_id = request.form.get("definition", type=int)
     title = whole(request.form.get("title", "").strip(), LONGEST_TITLE)
 
-    sent = [file for file in request.files.getlist("files") if file.filename]
-    upload = read_upload(sent, seen=0, config=composition().engine.config)
-    if sent and upload.errors:
+    uploaded_files = [file for file in request.files.getlist("files") if file.filename]
+    upload = read_upload(uploaded_files, seen=0, config=composition().engine.config)
+    if uploaded_files and upload.errors:
         return list_page(upload.errors[0].message), 422
     try:
-        drawn = drawn_in(upload.files)
-    except DeploymentRejected as unreadable:
-        return list_page(told_all(unreadable.problems)[0].with_line), 422
+        diagrams = drawn_in(upload.files)
+    except DeploymentRejected as error:
+        return list_page(told_all(error.problems)[0].with_line), 422
 
-    if sent and not drawn:
+    if uploaded_files and not diagrams:
         return list_page(str(_NO_DIAGRAM)), 422
 
     def begin(uow: UnitOfWork) -> Draft:
-        if sent:
-            return uow.drafts.create({**upload.files, **drawn})
+        if uploaded_files:
+            return uow.drafts.create({**upload.files, **diagrams})
         if base_id is None:
             return uow.drafts.create(new_diagram(title or str(_("New process"))), title=title or str(_("New process")))
         definition = uow.deployments.get(base_id)
-        begun = uow.drafts.begin_from(base_id, title=title or own_title(uow, definition))
-        take_over_scenarios(uow, begun)
-        return begun
+        new_draft = uow.drafts.begin_from(base_id, title=title or own_title(uow, definition))
+        take_over_scenarios(uow, new_draft)
+        return new_draft
 
     try:
         draft = transact(begin)
     except (InvalidArgument, LimitExceeded):
         return list_page(str(_NO_DIAGRAM)), 422
     with reading() as read:
-        for words in others_open(read, draft):
-            flash(words, "due")
+        for message in others_open(read, draft):
+            flash(message, "due")
     return redirect(url_for("processes.edit_draft", draft_id=draft.id), code=303)
 
 
 @blueprint.get("/processes/drafts/<int:draft_id>")
 @requires_role(ADMINISTRATOR)
 def draft(draft_id: int) -> str:
-    """Show one draft: what the check says, what happened to it, and what may happen next."""
+    """Show a draft with its validation results, history and available actions."""
     with reading() as read:
         return draft_page(read, draft_id)
 
 
 @dataclass(frozen=True, slots=True)
 class Act:
-    """What somebody may do with a draft, and the words for having done it."""
+    """An action on a draft, and the message that confirms it."""
 
     do: Callable[[UnitOfWork, int, int, str], Draft]
     done: LazyString
@@ -177,33 +179,33 @@ class Act:
 
 ACTS: Final[dict[str, Act]] = {
     "withdraw": Act(
-        lambda uow, key, revision, note: uow.proposals.withdraw(key, revision=revision, note=note),
+        lambda uow, draft_id, revision, note: uow.proposals.withdraw(draft_id, revision=revision, note=note),
         _l("Withdrawn. It can be edited again."),
     ),
     "give_back": Act(
-        lambda uow, key, revision, note: uow.proposals.give_back(key, revision=revision, note=note),
+        lambda uow, draft_id, revision, note: uow.proposals.give_back(draft_id, revision=revision, note=note),
         _l("Returned to its author with your reason."),
     ),
     "approve": Act(
-        lambda uow, key, revision, note: approve_draft(
-            uow, key, revision=revision, note=note, confirmed=request.form.getlist("confirmed")
+        lambda uow, draft_id, revision, note: approve_draft(
+            uow, draft_id, revision=revision, note=note, confirmed=request.form.getlist("confirmed")
         ),
         APPROVED,
     ),
     "merge": Act(
-        lambda uow, key, revision, _note: catch_up(uow, key, revision, request.form),
+        lambda uow, draft_id, revision, _note: catch_up(uow, draft_id, revision, request.form),
         _l("The draft is now based on the version in force. Review the changes again."),
     ),
     "adopt": Act(
-        lambda uow, key, revision, _note: adopt(uow, key, revision, has_read=bool(request.form.get("read"))),
+        lambda uow, draft_id, revision, _note: adopt(uow, draft_id, revision, has_read=bool(request.form.get("read"))),
         _l("You are now responsible for the whole draft. Propose it, and another administrator can approve it."),
     ),
     "discard": Act(
-        lambda uow, key, revision, _note: uow.drafts.discard(key, revision=revision),
+        lambda uow, draft_id, revision, _note: uow.drafts.discard(draft_id, revision=revision),
         _l("Set aside. It stays in the list of all drafts and can be resumed."),
     ),
     "restore": Act(
-        lambda uow, key, revision, _note: uow.drafts.restore(key, revision=revision),
+        lambda uow, draft_id, revision, _note: uow.drafts.restore(draft_id, revision=revision),
         _l("Editing resumed."),
     ),
 }
@@ -212,11 +214,11 @@ ACTS: Final[dict[str, Act]] = {
 @blueprint.post(f"/processes/drafts/<int:draft_id>/<any({', '.join(ACTS)}):act>")
 @requires_role(ADMINISTRATOR)
 def act_on_draft(draft_id: int, act: str) -> Response | tuple[str, int]:
-    """Move a draft on, or say why it cannot be."""
+    """Perform an action on a draft, or show why it is not possible."""
     revision = request.form.get("revision", 0, type=int)
     note = request.form.get("note", "")
 
-    def do(uow: UnitOfWork) -> None:
+    def perform(uow: UnitOfWork) -> None:
         ACTS[act].do(uow, draft_id, revision, note)
         if act == "approve":
             require_answers(uow, draft_id)
@@ -224,7 +226,7 @@ def act_on_draft(draft_id: int, act: str) -> Response | tuple[str, int]:
     try:
         if act == "approve":
             require_scenarios(draft_id)
-        transact(do)
+        transact(perform)
     except (DraftChanged, DraftNotEditable):
         return _look_again(draft_id)
     except (
@@ -234,9 +236,9 @@ def act_on_draft(draft_id: int, act: str) -> Response | tuple[str, int]:
         DraftOvertaken,
         CommentsOpen,
         ScenariosChanged,
-    ) as refused:
+    ) as error:
         with reading() as read:
-            return draft_page(read, draft_id, refused=refusal_words(refused), note=note), 422
+            return draft_page(read, draft_id, refused=refusal_words(error), note=note), 422
     flash(str(ACTS[act].done), "done")
     return redirect(url_for("processes.draft", draft_id=draft_id), code=303)
 
@@ -244,22 +246,22 @@ def act_on_draft(draft_id: int, act: str) -> Response | tuple[str, int]:
 @blueprint.post("/processes/drafts/<int:draft_id>/propose")
 @requires_role(ADMINISTRATOR)
 def propose_draft(draft_id: int) -> Response | tuple[str, int]:
-    """Hand a draft to a second person."""
+    """Propose a draft for approval by a second person."""
     revision = request.form.get("revision", 0, type=int)
     with reading() as read:
-        grounds = any(problem.rule in NEED_GROUNDS for problem in read.drafts.problems(draft_id))
-        form = proposal_form(read, request.form.to_dict(flat=False), grounds=grounds)
+        needs_grounds = any(problem.rule in NEED_GROUNDS for problem in read.drafts.problems(draft_id))
+        form = proposal_form(read, request.form.to_dict(flat=False), grounds=needs_grounds)
         if form.errors:
             return draft_page(read, draft_id, form=form), 422
-    said = said_in(form)
+    details = said_in(form)
     try:
         require_scenarios(draft_id)
-        transact(lambda uow: uow.proposals.propose(draft_id, revision=revision, **said))
+        transact(lambda uow: uow.proposals.propose(draft_id, revision=revision, **details))
     except (DraftChanged, DraftNotEditable):
         return _look_again(draft_id)
-    except (InvalidArgument, DeploymentRejected, ScenariosChanged) as refused:
+    except (InvalidArgument, DeploymentRejected, ScenariosChanged) as error:
         with reading() as read:
-            return draft_page(read, draft_id, refused=refusal_words(refused), form=form), 422
+            return draft_page(read, draft_id, refused=refusal_words(error), form=form), 422
     flash(str(PROPOSED), "done")
     return redirect(url_for("processes.draft", draft_id=draft_id), code=303)
 

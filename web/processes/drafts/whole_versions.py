@@ -1,4 +1,4 @@
-"""Versions that are proposed whole, uploaded or put back: they wait for a second person, or hold at once."""
+"""Proposes uploaded or restored versions, which either await approval or take effect immediately."""
 
 from __future__ import annotations
 
@@ -32,13 +32,16 @@ _ANSWERS: Final[dict[DraftState, LazyString]] = {
 
 
 def hand_in(propose: Callable[[UnitOfWork], Draft]) -> Draft:
-    """Propose a version and play its scenarios; where there is one administrator it holds at once if all pass."""
+    """Propose a version and run its scenarios.
 
-    def act(uow: UnitOfWork) -> Draft:
+    With a single administrator, the version is approved immediately if all scenarios pass and it needs no review.
+    """
+
+    def create_proposal(uow: UnitOfWork) -> Draft:
         draft = propose(uow)
         return uow.drafts.get(draft.id) if uow.replayed else draft
 
-    draft = transact(act)
+    draft = transact(create_proposal)
     if draft.state is DraftState.PROPOSED:
         try:
             require_scenarios(draft.id)
@@ -56,7 +59,7 @@ def hand_in(propose: Callable[[UnitOfWork], Draft]) -> Draft:
 
 
 def _needs_review(draft: Draft) -> bool:
-    """Return whether even a single administrator must see its page: it cites a law change or misses a deadline."""
+    """Return whether even a sole administrator must review a draft: it cites a legal change or misses a deadline."""
     with reading() as read:
         if read.proposals.grounds(draft.id):
             return True
@@ -69,6 +72,7 @@ def _needs_review(draft: Draft) -> bool:
 def _approve_alone(draft: Draft) -> Draft:
     try:
         return transact(lambda uow: approve_draft(uow, draft.id, revision=draft.revision))
-    except (DraftChanged, DraftNotEditable, DraftOvertaken):  # the same form, or another version, was faster
+    # A duplicate request or another version came first.
+    except (DraftChanged, DraftNotEditable, DraftOvertaken):
         with reading() as read:
             return read.drafts.get(draft.id)

@@ -1,4 +1,7 @@
-"""What can be put into a process: pieces of BPMN, each with an end that stands for what follows it."""
+"""The building blocks that can be inserted into a process.
+
+Each is a BPMN fragment, in which an end event is a placeholder for the step that follows.
+"""
 
 from __future__ import annotations
 
@@ -23,21 +26,21 @@ _FILE: Final = (
 
 @dataclass(frozen=True, slots=True)
 class Piece:
-    """A piece with the words by which people choose it."""
+    """A BPMN fragment and its label in the editor."""
 
     label: LazyString
     content: bytes
-    forms: Mapping[str, bytes] = field(default_factory=dict)  # files that it brings along, by name
+    forms: Mapping[str, bytes] = field(default_factory=dict)  # The form files that the block needs, by name.
 
 
-def _step(label: LazyString, step: str, inside: str) -> Piece:
-    """Return a piece of one step that leads on."""
+def _step(label: LazyString, step: str, element_xml: str) -> Piece:
+    """Return a building block with one step and its outgoing flow."""
     onward = f'<bpmn:endEvent id="next" /><bpmn:sequenceFlow id="way" sourceRef="{step}" targetRef="next" />'
-    return Piece(label, _FILE.format(step, inside + onward).encode())
+    return Piece(label, _FILE.format(step, element_xml + onward).encode())
 
 
 def _ready(name: str, label: LazyString) -> Piece:
-    """Return a shipped piece, which runs as it is."""
+    """Return a shipped building block, which can run without further settings."""
     diagram, *forms = ready_piece(name).items()
     return Piece(label, diagram[1], dict(forms))
 
@@ -51,7 +54,7 @@ _SHIPPED: Final = {
     "publication": _l("Signing and publishing"),
 }
 READY: Final = {name: _ready(name, label) for name, label in _SHIPPED.items()}
-"""What can run at once, by the name under which forms send it."""
+"""The blocks that need no further settings, keyed by the value that forms submit."""
 STEPS: Final[dict[str, Piece]] = {
     "task": _step(
         _l("A task for a person"),
@@ -98,22 +101,22 @@ STEPS: Final[dict[str, Piece]] = {
     ),
     "end": Piece(_l("The end of a path"), _FILE.format("end", '<bpmn:endEvent id="end" />').encode()),
 }
-"""Single steps, of which something has still to be said."""
-PIECES: Final = STEPS | READY | {"decision": STEPS["decide"]}  # forms may send it by either name
+"""The single steps, which the user must configure after inserting them."""
+PIECES: Final = STEPS | READY | {"decision": STEPS["decide"]}  # Forms may submit either name for a decision.
 EVENTS: Final = {
     EventKind.TIMER: _l("After a number of days"),
     EventKind.MESSAGE: _l("When a message arrives"),
 }
-"""What can happen while a step is under way."""
+"""The labels of the boundary events that can be attached to a step."""
 
 
 @cache
 def drawn_pieces() -> dict[str, dict[str, object]]:
-    """Return the ready pieces as the editor of diagrams takes them: drawn, with their forms as text."""
+    """Return the ready-made blocks for the diagram editor, with a layout and with their forms as text."""
     return {
         name: {
-            "xml": with_layout(piece.content).decode(),
-            "forms": {form: content.decode() for form, content in piece.forms.items()},
+            "xml": with_layout(block.content).decode(),
+            "forms": {form: content.decode() for form, content in block.forms.items()},
         }
-        for name, piece in READY.items()
+        for name, block in READY.items()
     }

@@ -1,4 +1,7 @@
-"""Two typed into one step, field or table: what one did not touch is the other's; only the same input asks."""
+"""Merges two users' concurrent edits of a step, field or table.
+
+Inputs that the user did not change take the other user's values. Only a part that both changed is a conflict.
+"""
 
 from __future__ import annotations
 
@@ -11,32 +14,35 @@ from web.core.task_forms import BoundForm, DifferentLine, differing, told
 
 Inputs = Mapping[str, Sequence[str]]
 Part = Callable[[str], str]
-"""Answers with which inputs one is kept or given up as a whole, such as the rows of a list; empty for no input."""
+"""Maps an input's name to its part: a group of inputs that is merged as a whole, such as the rows of a list.
+
+The result is empty for an input that is not merged.
+"""
 BEGAN: Final = "began"
-"""The hidden input by which a page says what each part held: on the page, and in the draft where that differed."""
+"""The hidden input with a page's baseline: each part's hash on the page and, if different, in the draft."""
 _EMPTY: Final = ("", "")
 
 
 @dataclass(frozen=True, slots=True)
 class Together:
-    """What was typed, put together with what the draft says now."""
+    """The result of merging submitted inputs with the draft's current values."""
 
-    inputs: Inputs  # at clashes what was typed
-    clashes: frozenset[str]  # parts that both changed, each in their own way
-    taken: frozenset[str]  # parts that only the other one changed
+    inputs: Inputs  # Conflicting parts have the submitted values.
+    clashes: frozenset[str]  # The parts that both users changed, to different values.
+    taken: frozenset[str]  # The parts that only the other user changed.
     part: Part
     typed: Mapping[str, str]
     before: Mapping[str, tuple[str, str]]
 
     def kept(self, now: Inputs) -> str:
-        """Return what a page that stays open begins with after a save; it has not shown what was taken."""
-        stored = _marks(now, self.part) | {_short(one): self._was(one)[1] for one in self.taken}
+        """Return the new baseline for a page that stays open after a save, and so lacks the other user's changes."""
+        stored = _marks(now, self.part) | {_short(part_name): self._was(part_name)[1] for part_name in self.taken}
         return _written({key: (self.typed.get(key, ""), stored.get(key, "")) for key in {**self.typed, **stored}})
 
     def still_asking(self, now: Inputs) -> str:
-        """Return what a page begins with that shows all of it anew, with the clashes still to be decided."""
-        marks = {key: (mark, mark) for key, mark in _marks(now, self.part).items()}
-        return _written(marks | {_short(one): self._was(one) for one in self.clashes})
+        """Return the baseline for a page that is rendered again with its conflicts still unresolved."""
+        hashes = {key: (digest, digest) for key, digest in _marks(now, self.part).items()}
+        return _written(hashes | {_short(part_name): self._was(part_name) for part_name in self.clashes})
 
     def _was(self, part: str) -> tuple[str, str]:
         return self.before.get(_short(part), _EMPTY)
@@ -48,56 +54,58 @@ def field_of(name: str) -> str:
 
 
 def inputs_of(form: BoundForm) -> Inputs:
-    """Return what the inputs of a form show."""
+    """Return the values that a form's inputs display."""
     return form.controls[0].shown if form.controls else {}
 
 
 def began_with(shown: Inputs, part: Part = field_of) -> str:
-    """Return what a page sends along to say what its inputs showed."""
-    return _written({key: (mark, mark) for key, mark in _marks(shown, part).items()})
+    """Return the baseline that a page submits to record its inputs' initial values."""
+    return _written({key: (digest, digest) for key, digest in _marks(shown, part).items()})
 
 
-def put_together(began: str, typed: Inputs, now: Inputs, part: Part = field_of) -> Together:
-    """Return what was typed on a page that began so, with what the draft says now wherever nothing was typed."""
-    entries = (entry.split(".") for entry in began.split())
-    before = {said[0]: (said[1], said[-1]) for said in entries if len(said) > 1}
-    own, other = _marks(typed, part), _marks(now, part)
-    touched, changed, alike = set[str](), set[str](), set[str]()
-    for one in {part(name) for name in (*typed, *now)} - {""}:
-        key = _short(one)
-        mine, theirs, was = own.get(key, ""), other.get(key, ""), before.get(key, _EMPTY)
-        for found, is_so in ((touched, mine != was[0]), (changed, theirs != was[1]), (alike, mine == theirs)):
+def put_together(baseline: str, typed: Inputs, now: Inputs, part: Part = field_of) -> Together:
+    """Merge submitted inputs with the draft's current values, which replace every part that the user left alone."""
+    entries = (entry.split(".") for entry in baseline.split())
+    before = {fields[0]: (fields[1], fields[-1]) for fields in entries if len(fields) > 1}
+    submitted_hashes, current_hashes = _marks(typed, part), _marks(now, part)
+    touched, changed, identical = set[str](), set[str](), set[str]()
+    for part_name in {part(name) for name in (*typed, *now)} - {""}:
+        key = _short(part_name)
+        mine, theirs, was = submitted_hashes.get(key, ""), current_hashes.get(key, ""), before.get(key, _EMPTY)
+        for found, is_so in ((touched, mine != was[0]), (changed, theirs != was[1]), (identical, mine == theirs)):
             if is_so:
-                found.add(one)
+                found.add(part_name)
     inputs = {name: values for name, values in typed.items() if not part(name) or part(name) in touched}
     inputs |= {name: values for name, values in now.items() if part(name) not in touched}
-    clashes, taken = (touched & changed) - alike, changed - touched
-    return Together(inputs, frozenset(clashes), frozenset(taken), part, own, before)
+    clashes, taken = (touched & changed) - identical, changed - touched
+    return Together(inputs, frozenset(clashes), frozenset(taken), part, submitted_hashes, before)
 
 
-def both_values(mine: BoundForm, theirs: BoundForm, fields: frozenset[str]) -> list[DifferentLine]:
-    """Return what two states of a form say in some of its fields."""
+def both_values(submitted: BoundForm, stored: BoundForm, fields: frozenset[str]) -> list[DifferentLine]:
+    """Return the differing values of two states of a form, for the specified fields."""
 
-    def said(form: BoundForm) -> list[tuple[str, str]]:
-        wanted = (one for one in form.walk() if not one.field.scope and field_of(one.field.name) in fields)
-        return told(BoundForm(form.schema, tuple(one for one in wanted if not one.row)))
+    def labelled_values(form: BoundForm) -> list[tuple[str, str]]:
+        controls = (
+            control for control in form.walk() if not control.field.scope and field_of(control.field.name) in fields
+        )
+        return told(BoundForm(form.schema, tuple(control for control in controls if not control.row)))
 
-    return differing(said(mine), said(theirs))
+    return differing(labelled_values(submitted), labelled_values(stored))
 
 
 def _marks(inputs: Inputs, part: Part) -> dict[str, str]:
-    """Return a mark of what each part holds; an empty one has none. Browsers send line breaks in their own way."""
-    found: dict[str, list[tuple[str, list[str]]]] = {}
+    """Return a hash of each non-empty part. Line breaks are normalised, because browsers change them."""
+    inputs_by_part: dict[str, list[tuple[str, list[str]]]] = {}
     for name in sorted(inputs):
         texts = [text.replace("\r\n", "\n").strip() for text in inputs[name] if text.strip()]
         if texts and part(name):
-            found.setdefault(part(name), []).append((name, texts))
-    return {_short(one): _short(repr(held)) for one, held in found.items()}
+            inputs_by_part.setdefault(part(name), []).append((name, texts))
+    return {_short(part_name): _short(repr(part_inputs)) for part_name, part_inputs in inputs_by_part.items()}
 
 
 def _short(text: str) -> str:
     return hashlib.sha256(text.encode(errors="replace")).hexdigest()[:10]
 
 
-def _written(marks: Mapping[str, tuple[str, str]]) -> str:
-    return " ".join(".".join([key, *dict.fromkeys(both)]) for key, both in marks.items())
+def _written(hashes: Mapping[str, tuple[str, str]]) -> str:
+    return " ".join(".".join([key, *dict.fromkeys(hash_pair)]) for key, hash_pair in hashes.items())

@@ -1,4 +1,4 @@
-"""What was drawn, in sentences: by two people at the same step, side by side; and what somebody has just undone."""
+"""Describes diagram edits: two users' conflicting changes side by side, or a change that was just undone."""
 
 from __future__ import annotations
 
@@ -22,14 +22,14 @@ from workflows.organization.roles import ADMINISTRATOR
 
 @dataclass(frozen=True, slots=True)
 class Side:
-    """What one of the two changed since both had the same diagram."""
+    """One user's changes since both users had the same diagram."""
 
     changes: list[Sentence]
     xml: str
 
     @property
     def marks(self) -> dict[str, list[str]]:
-        """The shapes that changed, by what became of them."""
+        """The IDs of the changed elements, grouped by the kind of change."""
         return marks_of(self.changes)
 
 
@@ -37,32 +37,34 @@ class Side:
 @requires_role(ADMINISTRATOR)
 @takes_files
 def compare_meanwhile(draft_id: int) -> str:
-    """Show what was drawn here beside what somebody else has saved; nothing is written."""
+    """Show the user's diagram edits beside those that someone else has saved. Nothing is stored."""
     with reading() as read:
-        kept = read.drafts.files(draft_id)
-        file, began, drawn = _sent(kept)
-        theirs, own = (_side(read, draft_id, file, began, content) for content in (kept[file], drawn))
-        return render_template("processes/_meanwhile.html", theirs=theirs, own=own)
+        stored_files = read.drafts.files(draft_id)
+        file, original, edited = _sent(stored_files)
+        their_edits, own_edits = (
+            _side(read, draft_id, file, original, content) for content in (stored_files[file], edited)
+        )
+        return render_template("processes/_meanwhile.html", theirs=their_edits, own=own_edits)
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/told")
 @requires_role(ADMINISTRATOR)
 @takes_files
 def tell_drawn(draft_id: int) -> Response:
-    """Say in one line what a change of the diagram does, for whoever has undone it; nothing is written."""
+    """Summarise a diagram change in one line, for the user who has undone it. Nothing is stored."""
     with reading() as read:
-        file, began, drawn = _sent(read.drafts.files(draft_id))
-        return jsonify(told=in_short(_side(read, draft_id, file, began, drawn).changes))
+        file, original, edited = _sent(read.drafts.files(draft_id))
+        return jsonify(told=in_short(_side(read, draft_id, file, original, edited).changes))
 
 
-def _sent(kept: Iterable[str]) -> tuple[str, bytes, bytes]:
-    """Return which diagram an editor tells of, what it was, and what it is."""
+def _sent(stored_files: Iterable[str]) -> tuple[str, bytes, bytes]:
+    """Return the file name, the original content and the edited content of the diagram that the editor sent."""
     _revision, files = sent_files()
     before = request.files.get("before")
     if before is None:
         raise BadRequest
-    file, began = chosen_diagram(kept, request.form.get("file", "")), before.stream.read()
-    return file, began, files.get(file, began)
+    file, original = chosen_diagram(stored_files, request.form.get("file", "")), before.stream.read()
+    return file, original, files.get(file, original)
 
 
 def _side(read: Reading, draft_id: int, file: str, before: bytes, after: bytes) -> Side:

@@ -1,4 +1,4 @@
-"""The files of a draft: what no editor can mend is replaced by a mended file, or taken out."""
+"""The page for replacing or removing a draft's files, for problems that no editor can fix."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ blueprint.add_app_template_global(is_of_a_file)
 @blueprint.get("/processes/drafts/<int:draft_id>/files")
 @requires_role(ADMINISTRATOR)
 def draft_files(draft_id: int) -> str:
-    """List the files of a draft with what the check says."""
+    """List the files of a draft with their validation results."""
     return _page(draft_id)
 
 
@@ -33,7 +33,7 @@ def draft_files(draft_id: int) -> str:
 @requires_role(ADMINISTRATOR)
 @takes_files
 def change_draft_files(draft_id: int) -> Response | tuple[str, int]:
-    """Take one file out, or put files in: each in the place of the one with its name."""
+    """Remove one file, or upload files that replace those with the same names."""
     changes: Mapping[str, bytes | None] = {request.form.get("remove", ""): None}
     if "remove" not in request.form:
         upload = read_upload(request.files.getlist("files"), seen=0, config=composition().engine.config)
@@ -41,8 +41,8 @@ def change_draft_files(draft_id: int) -> Response | tuple[str, int]:
             return _page(draft_id, upload.errors[0].message), 422
         try:
             changes = {**upload.files, **drawn_in(upload.files)}
-        except DeploymentRejected as unreadable:
-            return _page(draft_id, told_all(unreadable.problems)[0].with_line), 422
+        except DeploymentRejected as error:
+            return _page(draft_id, told_all(error.problems)[0].with_line), 422
     revision = request.form.get("revision", 0, type=int)
     try:
         transact(lambda uow: uow.drafts.save(draft_id, changes, revision=revision, undoable=True))

@@ -1,4 +1,4 @@
-"""What each function of expressions does, in the language of the page: the help of the editor of expressions."""
+"""Translated descriptions of the FEEL functions, for the expression editor's help."""
 
 from __future__ import annotations
 
@@ -10,13 +10,13 @@ from engine import FEEL_FUNCTIONS
 
 
 class Parameter(TypedDict):
-    """What a function is given."""
+    """A parameter of a function."""
 
     name: str
 
 
 class ToldFunction(TypedDict):
-    """A function as the editor of expressions takes it."""
+    """A function's description in the format that the expression editor expects."""
 
     name: str
     type: str
@@ -25,10 +25,15 @@ class ToldFunction(TypedDict):
 
 
 def told_functions() -> list[ToldFunction]:
-    """Return all functions that the engine runs, and no other, each with what it does."""
-    words = {**_of_lists(), **_of_values(), **_of_numbers(), **_of_text(), **_of_time(), **_of_ranges()}
+    """Return a description of exactly the functions that the engine supports."""
+    descriptions = {**_of_lists(), **_of_values(), **_of_numbers(), **_of_text(), **_of_time(), **_of_ranges()}
     return [
-        {"name": name, "type": "function", "params": [{"name": given} for given in parameters], "info": words[name]}
+        {
+            "name": name,
+            "type": "function",
+            "params": [{"name": parameter} for parameter in parameters],
+            "info": descriptions[name],
+        }
         for name, parameters in FEEL_FUNCTIONS.items()
     ]
 

@@ -1,4 +1,4 @@
-"""What the button beside a finding does in the editor of diagrams: it opens the field, or mends what was found."""
+"""Defines the button beside each finding in the diagram editor, which opens a field or fixes the problem."""
 
 from __future__ import annotations
 
@@ -12,31 +12,34 @@ from web.processes.text.findings import ToldProblem
 
 
 class Act(StrEnum):
-    """The kinds of buttons; mending.js does each."""
+    """The kinds of quick-fix buttons. The editor's script implements each of them."""
 
-    FIELD = "field"  # opens the first of these fields that there is
-    MAPPING = "mapping"  # opens a field of the mapping, input or output, to this variable
-    CHANGE = "change"  # opens the menu of other kinds of shapes
-    REMOVE = "remove"  # takes the shape or line out
-    CONNECT = "connect"  # draws a line `to` or `from` a step that is chosen by its name
-    DRAW = "draw"  # draws what is named, and leaves no way open (redrawing.js)
-    CLEAN = "clean"  # takes out the part of a shape that has this name
-    MEND = "mend"  # does what is named
-    FILES = "files"  # leads to the files of the draft
-    LAW = "law"  # leads to the proposal, where a change of the law is named
-    NONE = "none"  # no button: there is nothing to mend by it
+    FIELD = "field"  # Opens the first of the listed fields that exists.
+    MAPPING = "mapping"  # Opens a field of the input or output mapping for a variable.
+    CHANGE = "change"  # Opens the menu for changing the shape's type.
+    REMOVE = "remove"  # Removes the shape or flow.
+    CONNECT = "connect"  # Draws a flow `to` or `from` a step that the user chooses by name.
+    DRAW = "draw"  # Applies the named drawing operation, leaving no path unconnected.
+    CLEAN = "clean"  # Removes the named setting from a shape.
+    MEND = "mend"  # Applies the named automatic fix.
+    FILES = "files"  # Links to the files of the draft.
+    LAW = "law"  # Links to the proposal form, where the user can cite a legal change.
+    NONE = "none"  # Shows no button, because no quick fix applies.
 
 
 @dataclass(frozen=True, slots=True)
 class Remedy:
-    """An act; `at` and `part` name facts of the finding: the element that it is done to, and what is cleaned."""
+    """A quick fix, consisting of the action `act` and its arguments `of`.
+
+    `at` and `part` are keys in the finding's facts. They supply the element to fix and the setting concerned.
+    """
 
     act: Act
     of: tuple[str, ...] = ()
     at: str = ""
     part: str = ""
-    then: tuple[str, ...] = ()  # the fields of which the first that there is opens afterwards
-    other: Remedy | None = None  # that is offered beside it
+    then: tuple[str, ...] = ()  # The first of these fields that exists is opened afterwards.
+    other: Remedy | None = None  # An alternative fix that is offered as well.
 
 
 def _field(*fields: str, at: str = "") -> Remedy:
@@ -75,22 +78,42 @@ def _mend(name: str, *, at: str = "") -> Remedy:
 
 
 REMEDIES: Final[Mapping[str, Remedy]] = {
-    # what a file holds
+    # File contents
     **dict.fromkeys(
         (
-            "file_too_large", "wrong_encoding", "doctype", "malformed_xml", "not_bpmn", "too_many_elements", "too_deep",
-            "too_many_attributes", "text_too_long", "no_process_file", "too_many_files", "no_process", "form_json",
-            "duplicate_form", "decision_twice", "form_shape", "form_field_type", "form_field_key", "form_field_twice",
-            "table_missing", "table_unknown_input", "table_output_missing", "table_fails", "table_input_misspelt",
+            "file_too_large",
+            "wrong_encoding",
+            "doctype",
+            "malformed_xml",
+            "not_bpmn",
+            "too_many_elements",
+            "too_deep",
+            "too_many_attributes",
+            "text_too_long",
+            "no_process_file",
+            "too_many_files",
+            "no_process",
+            "form_json",
+            "duplicate_form",
+            "decision_twice",
+            "form_shape",
+            "form_field_type",
+            "form_field_key",
+            "form_field_twice",
+            "table_missing",
+            "table_unknown_input",
+            "table_output_missing",
+            "table_fails",
+            "table_input_misspelt",
         ),
         _FILES,
     ),
     "too_many_problems": Remedy(Act.NONE),
     "too_many_warnings": Remedy(Act.NONE),
     "name_too_long": _field("name"),
-    "duplicate_id": _FILES,  # the editor reads only one of the two
+    "duplicate_id": _FILES,  # The editor reads only one of the two elements.
     "duplicate_process": _mend("id"),
-    "missing_id": _FILES,  # what has no id is not drawn
+    "missing_id": _FILES,  # The editor does not draw an element without an ID.
     "bad_attribute": Remedy(Act.CLEAN, part="attribute"),
     "dangling_reference": Remedy(Act.CLEAN, part="attribute"),
     "empty_reference": Remedy(Act.CLEAN, part="attribute"),
@@ -109,7 +132,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "assumed_executable": _mend("executable"),
     "not_executable": _mend("executable"),
     "pool_not_executed": _mend("executable"),
-    # what a shape is
+    # Element types
     "multiple_event": Remedy(Act.CLEAN, part="event"),
     "event_position": _draw("ordinary"),
     "sub_process_start": _draw("ordinary"),
@@ -125,7 +148,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "unknown_extension": _CLEAN,
     "misplaced_setting": _CLEAN,
     "embedded_form": _clean("userTaskForm"),
-    # what begins, and what follows
+    # Start events and control flow
     "no_start": _draw("start"),
     "no_end": _draw("ends"),
     "sub_process_empty": _draw("start"),
@@ -181,7 +204,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "compensation_of_undoing": _draw("less undoing"),
     "cancel_outside": _draw("ordinary"),
     "cancel_uncaught": _draw("cancelled"),
-    # what a step is told
+    # Step settings
     "message_missing": _MESSAGE,
     "message_name_missing": _field("message-name", "message"),
     "message_unsent": _MESSAGE,
@@ -189,7 +212,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "found_by_name": _KEY,
     "start_key_unused": _KEY,
     "start_name_not_literal": _draw("literal", "message-name", "signalName"),
-    "start_event_value": _FILES,  # found when a version is put in force, where no editor is open
+    "start_event_value": _FILES,  # This is found at deployment, when no editor is open.
     "starts_of_one_run": _draw("twin"),
     "duplicate_start": _draw("twin"),
     "duplicate_handler": _draw("twin"),
@@ -206,8 +229,14 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "timer_before_due": _TIME,
     **dict.fromkeys(
         (
-            "feel_syntax", "feel_function", "expression_expected", "expression_empty", "vendor_expression",
-            "expression_translated", "foreign_language", "mapping_target",
+            "feel_syntax",
+            "feel_function",
+            "expression_expected",
+            "expression_empty",
+            "vendor_expression",
+            "expression_translated",
+            "foreign_language",
+            "mapping_target",
         ),
         _BY_PLACE,
     ),
@@ -267,7 +296,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "action_repeated": _CHANGE,
     "process_closed": _REMOVE,
     "stuck_in_other_process": Remedy(Act.NONE),  # It is fixed in a draft of the other process.
-    "step_with_basis_gone": Remedy(Act.NONE),  # a remark for who approves
+    "step_with_basis_gone": Remedy(Act.NONE),  # This only informs the approver.
     "step_on_one_way": _OTHER_WAYS,
     "unit_fixed": _field("unit", "role"),
     "result_shared": _FORM,
@@ -283,7 +312,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "similar_job_type": _field("work-type"),
     "unknown_due_step": _field("due-step", "due-kind"),
     "buddhist_year": _field("timerEventDefinitionValue", "wait-kind", "due-expression", "due-kind"),
-}  # fmt: skip
+}
 """The remedy of every rule that a draft can break, by its code."""
 _PLACES: Final[Mapping[str, tuple[str, ...]]] = {
     "condition": ("condition",),
@@ -308,22 +337,22 @@ _PLACES: Final[Mapping[str, tuple[str, ...]]] = {
     "message name": ("message-name", "message"),
     "correlation key": ("message-key",),
 }
-"""The fields of expressions by the place that a finding names; mappings have lists of their own."""
+"""The editor fields for each expression location that a finding can name. Mappings are handled separately."""
 _SETTINGS: Final = {
     "The output element": "outputElement",
     "The output collection": "outputCollection",
 }
-"""What files call the settings that findings say in words."""
+"""Maps the descriptions of settings in findings to their XML attribute names."""
 _MAPPING: Final = re.compile(r"(input|output) mapping(?: to (.*))?", re.DOTALL)
 
 
 def is_of_a_file(rule: str) -> bool:
-    """Tell whether what a rule finds is mended by another file only."""
+    """Return whether a rule's finding can only be fixed by replacing a file."""
     return REMEDIES.get(rule) is _FILES
 
 
 def with_remedies(problems: Iterable[ToldProblem]) -> list[dict[str, object]]:
-    """Return findings as the editor takes them, each with what its button does."""
+    """Return findings in the editor's format, each with its quick-fix buttons."""
     return [
         {
             **asdict(problem),
@@ -336,27 +365,31 @@ def with_remedies(problems: Iterable[ToldProblem]) -> list[dict[str, object]]:
     ]
 
 
-def _button(problem: ToldProblem, found: Remedy) -> dict[str, object]:
-    act, of, facts = found.act, found.of, problem.facts
-    if found is _BY_PLACE:
+def _button(problem: ToldProblem, remedy: Remedy) -> dict[str, object]:
+    """Return a quick-fix button for the editor, with its arguments taken from the finding's facts."""
+    action, arguments, facts = remedy.act, remedy.of, problem.facts
+    if remedy is _BY_PLACE:
         place = facts.get("place", "")
-        of = _PLACES.get(place, ("name",))
+        arguments = _PLACES.get(place, ("name",))
         if mapping := _MAPPING.fullmatch(place):
             kind, target = mapping.groups()
-            act, of = Act.MAPPING, (kind, target, "source") if target else (kind, facts.get("text", ""), "target")
-    elif found is _BY_ROW:
-        of = (f"role-{facts.get('row')}", "role")
-    elif found is _OTHER_WAYS:
-        of = (*of, *facts["flows"].split(", "))
+            action, arguments = (
+                Act.MAPPING,
+                (kind, target, "source") if target else (kind, facts.get("text", ""), "target"),
+            )
+    elif remedy is _BY_ROW:
+        arguments = (f"role-{facts.get('row')}", "role")
+    elif remedy is _OTHER_WAYS:
+        arguments = (*arguments, *facts["flows"].split(", "))
     elif "join" in facts:
-        of = (*of, facts["join"])
-    elif found.part:
-        of = (_SETTINGS.get(said := facts.get(found.part, ""), said),)
-    elif found is _OWN_WAY and "condition" not in facts:
-        act, of = Act.NONE, ()
-    elif found is _OWN_WAY:
-        way = (*of, facts["stance"], facts["condition"], facts["name"])
-        act, of = (act, way) if facts["condition"] else (_FORM.act, _FORM.of)
+        arguments = (*arguments, facts["join"])
+    elif remedy.part:
+        arguments = (_SETTINGS.get(said := facts.get(remedy.part, ""), said),)
+    elif remedy is _OWN_WAY and "condition" not in facts:
+        action, arguments = Act.NONE, ()
+    elif remedy is _OWN_WAY:
+        flow_arguments = (*arguments, facts["stance"], facts["condition"], facts["name"])
+        action, arguments = (action, flow_arguments) if facts["condition"] else (_FORM.act, _FORM.of)
     if problem.file.endswith((".dmn", ".form")):
-        act = Act.FILES
-    return {"act": act, "of": of, "then": found.then, "at": facts.get(found.at) or problem.element_id}
+        action = Act.FILES
+    return {"act": action, "of": arguments, "then": remedy.then, "at": facts.get(remedy.at) or problem.element_id}

@@ -57,7 +57,7 @@ def step_dialog(draft_id: int) -> Response | tuple[Response, int]:
         targets = outline.return_targets(before=before)
     except (ChangeRefused, DeploymentRejected) as error:
         return _refused(error)
-    names = {key: translated(one.name) or _("an unnamed step") for key, one in outline.process.elements.items()}
+    names = {key: translated(element.name) or _("an unnamed step") for key, element in outline.process.elements.items()}
     levels = role_levels(outline)
     roles = [code for level in levels for code, role in present_names().roles.items() if role.level is level]
     html = render_template(
@@ -68,13 +68,13 @@ def step_dialog(draft_id: int) -> Response | tuple[Response, int]:
         roles={code: role_words(code) for code in roles if code not in WITHOUT_TASKS},
         shared=outline.process.id in BOTH_LEVELS,
         new_role=NEW_ROLE,
-        levels={level: words for level, words in LEVELS.items() if level in levels},
+        levels={level: label for level, label in LEVELS.items() if level in levels},
         dates=ACTION_CALENDAR
         if outline.process.id == ACTION_PLAN
         else CALENDAR
         if outline.process.id in PLANNING
         else (),
-        targets={one: _("A new correction step") if one == CORRECTION else names[one] for one in targets},
+        targets={target: _("A new correction step") if target == CORRECTION else names[target] for target in targets},
     )
     return jsonify(html=html)
 
@@ -84,16 +84,16 @@ def step_dialog(draft_id: int) -> Response | tuple[Response, int]:
 @takes_files
 def edit_step(draft_id: int) -> Response | tuple[Response, int]:
     """Insert or remove a step in the diagram that was sent. Only a new role is stored here."""
-    _revision, drawn = sent_files()
-    file = chosen_diagram(drawn, request.form.get("file", ""))
+    _revision, edited_files = sent_files()
+    file = chosen_diagram(edited_files, request.form.get("file", ""))
     try:
-        edit = transact(lambda uow: _edit(uow, draft_id, drawn, file))
+        edit = transact(lambda uow: _edit(uow, draft_id, edited_files, file))
     except (ChangeRefused, DeploymentRejected, DraftNotEditable, StepEditRefused, RoleInvalid, RoleNameTaken) as error:
         return _refused(error)
     files, forms = edit.files, edit.changes.keys() - {file}
     with reading() as read:
         notes = step_notes(read, read.drafts.bundles(draft_id, instead=files), only=edit.step) if edit.step else []
-        removed = [translated(one.name) or _("an unnamed step") for one in edit.removed]
+        removed = [translated(step.name) or _("an unnamed step") for step in edit.removed]
         return jsonify(
             xml=files[file].decode(),
             step=edit.step,
@@ -106,27 +106,33 @@ def edit_step(draft_id: int) -> Response | tuple[Response, int]:
         )
 
 
-def _edit(uow: UnitOfWork, draft_id: int, drawn: Mapping[str, bytes], file: str) -> Edit:
+def _edit(uow: UnitOfWork, draft_id: int, edited_files: Mapping[str, bytes], file: str) -> Edit:
     if uow.drafts.get(draft_id).state is not DraftState.EDITING:
         raise DraftNotEditable
-    sent, files = request.form, {**uow.drafts.files(draft_id), **drawn}
-    act, step, role = (sent.get(key, "") for key in ("act", "step", "role"))
-    if act == "remove":
+    form_data, files = request.form, {**uow.drafts.files(draft_id), **edited_files}
+    action, step, role = (form_data.get(key, "") for key in ("act", "step", "role"))
+    if action == "remove":
         return remove_step(files, file, step)
     if role == NEW_ROLE:
-        thai, english, level = (sent.get(key, "") for key in ("name_th", "name_en", "level"))
+        thai, english, level = (form_data.get(key, "") for key in ("name_th", "name_en", "level"))
         role = add_role(uow.session, thai, english, level=level, actor=uow.actor, now=uow.now)
         note_role_names(uow.session)
-    new = NewStep(sent.get("name", ""), role, _due(sent), sent.get("kind") == "approval", sent.get("return_to", ""))
-    before, after = (step if act == side else "" for side in ("before", "after"))
-    return insert_step(files, file, new, before=before, after=after, names=present_names())
+    new_step = NewStep(
+        form_data.get("name", ""),
+        role,
+        _due(form_data),
+        form_data.get("kind") == "approval",
+        form_data.get("return_to", ""),
+    )
+    before, after = (step if action == side else "" for side in ("before", "after"))
+    return insert_step(files, file, new_step, before=before, after=after, names=present_names())
 
 
-def _due(sent: Mapping[str, str]) -> str:
-    kind = sent.get("due_kind", "")
+def _due(form_data: Mapping[str, str]) -> str:
+    kind = form_data.get("due_kind", "")
     if not kind or kind.startswith(CYCLE):
         return kind
-    duration = read_duration(sent.get("due", ""))
+    duration = read_duration(form_data.get("due", ""))
     if duration is None:
         raise StepEditRefused(field="due")
     return f"{duration.kind or kind}:{duration.days}"

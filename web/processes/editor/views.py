@@ -67,7 +67,7 @@ from workflows.processes.step_edits import unused_forms
 from workflows.simulation.test_runs.scenarios import copy_scenarios
 
 _BESIDE: Final = ("form", "forms", "decision", "decisions")
-"""The pages about what steps use, to which the editor leads."""
+"""The form and decision pages to which the editor links."""
 
 
 class SameSteps(Exception):
@@ -81,41 +81,41 @@ class SameSteps(Exception):
 def save_merged(
     uow: UnitOfWork, draft_id: int, files: Mapping[str, bytes], *, file: str, before: bytes, winner: str
 ) -> Draft:
-    """Save a diagram together with what others made of the one on which it was drawn.
+    """Save a diagram, merged with the changes that others have saved since the user loaded it.
 
     Args:
-        uow: In which.
-        draft_id: Of which draft.
-        files: The diagram, and forms that came with it: those that the draft has by now stay as they are.
-        file: Which of them is the diagram.
-        before: On which it was drawn.
-        winner: `own` or `theirs`, whose change is kept where both changed the same; empty where nobody has said.
+        uow: The unit of work.
+        draft_id: The ID of the draft.
+        files: The diagram and any forms sent with it. Forms that the draft already has are not replaced.
+        file: The name of the diagram in `files`.
+        before: The diagram on which the user's edits are based.
+        winner: Whose change wins a conflict, `own` or `theirs`. Empty if the user has not chosen yet.
 
     Raises:
-        SameSteps: Both changed the same, and nobody has said whose change is kept.
-        DraftChanged: They cannot be put together, or a third one was faster.
+        SameSteps: Both users changed the same step, and no winner was chosen.
+        DraftChanged: The diagrams cannot be merged, or a third user saved first.
     """
-    draft, present = uow.drafts.get(draft_id), uow.drafts.files(draft_id)
-    if file not in files or file not in present:
+    draft, stored_files = uow.drafts.get(draft_id), uow.drafts.files(draft_id)
+    if file not in files or file not in stored_files:
         raise DraftChanged(revision=draft.revision)
     content = files[file]
-    if present[file] != before:
+    if stored_files[file] != before:
         try:
-            merged = merge_diagrams(before, content, present[file], own_wins=winner == "own", file=file)
-        except DeploymentRejected as unreadable:
-            raise DraftChanged(revision=draft.revision) from unreadable
+            merged = merge_diagrams(before, content, stored_files[file], own_wins=winner == "own", file=file)
+        except DeploymentRejected as error:
+            raise DraftChanged(revision=draft.revision) from error
         if merged.clashes and not winner:
-            names = names_in({file: content}) | names_in({file: present[file]}) | names_in({file: before})
+            names = names_in({file: content}) | names_in({file: stored_files[file]}) | names_in({file: before})
             raise SameSteps(list(dict.fromkeys(names[key] for key in merged.clashes if key in names)))
         content = merged.content
-    brought = {name: one for name, one in files.items() if name not in present}
-    return uow.drafts.save(draft_id, {**brought, file: content}, revision=draft.revision)
+    new_files = {name: file_content for name, file_content in files.items() if name not in stored_files}
+    return uow.drafts.save(draft_id, {**new_files, file: content}, revision=draft.revision)
 
 
 @blueprint.get("/processes/drafts/<int:draft_id>/edit")
 @requires_role(ADMINISTRATOR)
 def edit_draft(draft_id: int) -> str:
-    """Open a draft in the editor of diagrams."""
+    """Open a draft in the diagram editor."""
     with reading() as read:
         draft = read.drafts.get(draft_id)
         files = read.drafts.files(draft_id)
@@ -140,8 +140,8 @@ def edit_draft(draft_id: int) -> str:
             "known": known_in(read, draft_id).told(),
             "pieces": drawn_pieces(),
             "translations": diagram_translations(files[file]),
-            "step": request.args.get("step", ""),  # from whose form or table somebody comes back
-            "finding": request.args.get("finding", ""),  # which somebody wants to mend
+            "step": request.args.get("step", ""),  # The step from whose form or table the user returns.
+            "finding": request.args.get("finding", ""),  # The finding that the user wants to fix.
             "pages": {name: url_for(f"processes.draft_{name}", draft_id=draft_id) for name in _BESIDE},
             "problems": with_remedies(grouped_findings(read, problems, files)),
             "deadline": deadline_warning(read, draft_id, problems),
@@ -166,44 +166,50 @@ def edit_draft(draft_id: int) -> str:
 @requires_role(ADMINISTRATOR)
 @takes_files
 def save_draft(draft_id: int) -> tuple[Response, int]:
-    """Keep what was drawn, together with what others drew meanwhile; where that was the same step, ask first."""
+    """Save the diagram, merged with others' changes. If both changed the same step, ask the user first."""
     revision, files = sent_files()
-    file, sent = request.form.get("file", ""), request.files.get("before")
-    before = sent.stream.read() if sent is not None else None
+    file, base_upload = request.form.get("file", ""), request.files.get("before")
+    before = base_upload.stream.read() if base_upload is not None else None
 
     def save(uow: UnitOfWork) -> tuple[Draft, list[Problem], Mapping[str, bytes], ToldValues, Lanes]:
         if before is None or uow.drafts.get(draft_id).revision == revision:
             draft = uow.drafts.save(draft_id, files, revision=revision)
-        else:  # an answer counts for what was seen when it was asked for
-            seen = uow.drafts.get(draft_id).revision == request.form.get("seen", type=int)
-            winner = request.form.get("winner", "") if seen else ""
+        else:  # The user's choice of winner applies only to the revision that they saw.
+            has_seen_revision = uow.drafts.get(draft_id).revision == request.form.get("seen", type=int)
+            winner = request.form.get("winner", "") if has_seen_revision else ""
             draft = save_merged(uow, draft_id, files, file=file, before=before, winner=winner)
-        kept = uow.drafts.files(draft_id)
-        dropped = kept.keys() & request.form.get("drop", "").split("/")
-        if dropped and (unused := dropped & unused_forms(kept)):
+        saved_files = uow.drafts.files(draft_id)
+        dropped = saved_files.keys() & request.form.get("drop", "").split("/")
+        if dropped and (unused := dropped & unused_forms(saved_files)):
             draft = uow.drafts.save(draft_id, dict.fromkeys(unused), revision=draft.revision)
-            kept = uow.drafts.files(draft_id)
-        return draft, uow.drafts.problems(draft_id), kept, known_in(uow, draft_id).told(), _lanes(uow, draft_id, kept)
+            saved_files = uow.drafts.files(draft_id)
+        return (
+            draft,
+            uow.drafts.problems(draft_id),
+            saved_files,
+            known_in(uow, draft_id).told(),
+            _lanes(uow, draft_id, saved_files),
+        )
 
     try:
-        draft, problems, present, known, lanes = transact(save)
-    except (DraftChanged, DraftNotEditable, SameSteps) as refused:
+        draft, problems, current_files, known, lanes = transact(save)
+    except (DraftChanged, DraftNotEditable, SameSteps) as error:
         with reading() as read:
-            standing = _standing(read, read.drafts.get(draft_id))
-        if isinstance(refused, SameSteps):
-            steps = ", ".join(f"“{name}”" for name in refused.names) or _("the same part of the diagram")
-            standing["same"] = _("Both of you have changed %(steps)s. Everything else has been merged.", steps=steps)
-        return jsonify(standing), 409
+            conflict = _standing(read, read.drafts.get(draft_id))
+        if isinstance(error, SameSteps):
+            steps = ", ".join(f"“{name}”" for name in error.names) or _("the same part of the diagram")
+            conflict["same"] = _("Both of you have changed %(steps)s. Everything else has been merged.", steps=steps)
+        return jsonify(conflict), 409
     except (InvalidArgument, LimitExceeded):
         return jsonify(message=_("This cannot be saved: the file is too large or contains no diagram.")), 422
-    merged = present[file].decode() if file in files and present[file] != files[file] else None
+    merged = current_files[file].decode() if file in files and current_files[file] != files[file] else None
     with reading() as read:
-        told = with_remedies(grouped_findings(read, problems, present))
+        findings = with_remedies(grouped_findings(read, problems, current_files))
         deadline = deadline_warning(read, draft_id, problems)
         stages = _stage_buttons(read, draft_id, file)
     return jsonify(
         revision=draft.revision,
-        problems=told,
+        problems=findings,
         deadline=deadline,
         known=known,
         lanes=lanes,
@@ -216,19 +222,19 @@ def save_draft(draft_id: int) -> tuple[Response, int]:
 @requires_role(ADMINISTRATOR)
 @takes_files
 def copy_draft(draft_id: int) -> tuple[Response, int]:
-    """Keep what was drawn as a draft of its own, beside that of whoever was faster."""
+    """Save the user's diagram as a separate draft, after someone else has changed the original."""
     _revision, changed = sent_files()
 
     def copy(uow: UnitOfWork) -> Draft:
         draft = uow.drafts.get(draft_id)
         files = {**uow.drafts.files(draft_id), **changed}
         title = _("%(title)s (copy)", title=draft.title)[:200]
-        kept = uow.drafts.create(
+        new_draft = uow.drafts.create(
             files, title=title, base_id=draft.base_id, authors={*uow.drafts.authors(draft_id), uow.actor.id}
         )
-        copy_scenarios(uow.session, draft_id, kept.id)
-        copy_comments(uow, draft_id, kept.id)
-        return kept
+        copy_scenarios(uow.session, draft_id, new_draft.id)
+        copy_comments(uow, draft_id, new_draft.id)
+        return new_draft
 
     return jsonify(id=transact(copy).id), 200
 
@@ -236,34 +242,34 @@ def copy_draft(draft_id: int) -> tuple[Response, int]:
 @blueprint.get("/processes/drafts/<int:draft_id>/diagram.bpmn")
 @requires_role(ADMINISTRATOR)
 def draft_diagram(draft_id: int) -> Response:
-    """Answer the diagram of a draft to be looked at."""
+    """Return a draft's diagram for display."""
     with reading() as read:
         files = read.drafts.files(draft_id)
         name = chosen_diagram(files, request.args.get("file", ""))
-        drawn = files[name]
-        with suppress(DeploymentRejected):  # the check says so
-            drawn = in_utf_8(with_layout(drawn, name), name)
-        return answer_file(diagram_for_reader(drawn), name)
+        diagram = files[name]
+        with suppress(DeploymentRejected):  # Validation reports an unreadable diagram.
+            diagram = in_utf_8(with_layout(diagram, name), name)
+        return answer_file(diagram_for_reader(diagram), name)
 
 
 @blueprint.get("/processes/drafts/<int:draft_id>/draft.zip")
 @requires_role(ADMINISTRATOR)
 def draft_archive(draft_id: int) -> Response:
-    """Answer all files of a draft, which can be brought in again as a new version."""
+    """Download all files of a draft as an archive, which can be uploaded again as a new version."""
     with reading() as read:
         return answer_file(packed(read.drafts.files(draft_id)), f"draft-{draft_id}.zip")
 
 
-def chosen_diagram(files: Iterable[str], wanted: str = "") -> str:
-    """Return the diagram that a page asks for, else the first; 404 where there is none."""
+def chosen_diagram(files: Iterable[str], requested_name: str = "") -> str:
+    """Return the name of the requested diagram, by default the first. Respond with 404 if there is none."""
     diagrams = diagrams_in(files)
-    if not diagrams or (wanted and wanted not in diagrams):
+    if not diagrams or (requested_name and requested_name not in diagrams):
         abort(404)
-    return wanted or diagrams[0]
+    return requested_name or diagrams[0]
 
 
 def diagram_translations(diagram: bytes) -> dict[str, str]:
-    """Return the English for the texts of a diagram and of the pieces that can be added to it."""
+    """Return the English translations of the texts in a diagram and in the building blocks."""
     if language() == "th":
         return {}
     bundles = [{"diagram.bpmn": with_present_names(diagram, present_names())}, *map(ready_piece, READY)]
@@ -277,8 +283,10 @@ def _stage_buttons(read: Reading, draft_id: int, file: str) -> str:
 
 
 def _lanes(read: Reading, draft_id: int, files: Mapping[str, bytes]) -> Lanes:
-    shown = {name: with_present_names(files[name], present_names()) for name in diagrams_in(files)}
-    return lanes_of((bundle.process for bundle in read.drafts.bundles(draft_id, instead=shown)), lane_names(shown))
+    diagrams = {name: with_present_names(files[name], present_names()) for name in diagrams_in(files)}
+    return lanes_of(
+        (bundle.process for bundle in read.drafts.bundles(draft_id, instead=diagrams)), lane_names(diagrams)
+    )
 
 
 def _standing(read: Reading, draft: Draft) -> dict[str, object]:
@@ -294,7 +302,7 @@ def _standing(read: Reading, draft: Draft) -> dict[str, object]:
 
 
 def changed_by(read: Reading, draft: Draft) -> str:
-    """Return who has changed a draft last: a name, or that whoever asks did so themselves in another window."""
+    """Return the name of a draft's last editor, or a phrase saying that it was the user in another window."""
     if _is_own(draft):
         return str(_("You, in another window,"))
     return directory().names_of(read.session, {draft.changed_by}).get(draft.changed_by, draft.changed_by)
@@ -305,10 +313,10 @@ def _is_own(draft: Draft) -> bool:
 
 
 def sent_files() -> tuple[int, dict[str, bytes]]:
-    """Return what an editor sends: the revision on which it was drawn, and files by name.
+    """Return the base revision and the files by name that the editor submitted.
 
     Raises:
-        BadRequest: It is something else.
+        BadRequest: The revision or the files are missing, or a file name is invalid.
     """
     revision = request.form.get("revision", type=int)
     files = {file.filename or "": file.stream.read() for file in request.files.getlist("files")}

@@ -168,12 +168,12 @@ DOMAIN_RULES: Final = {
         ANSWER_MAY_BE_BLANK,
     )
 }
-"""Rule by code: for pages that say it in Thai."""
+"""The rules by code, for pages that show their messages in Thai."""
 NOT_APPROVED: Final = frozenset(
     rule.code
     for rule in (OUTCOME_WITHOUT_WAY, OUTCOME_NOT_RECORDABLE, ROLES_ALIKE, RESULT_GONE, ROLE_WITHOUT_AUTHORITY)
 )
-"""Warnings of what runs, but cannot do what it says: no proposal passes with them."""
+"""Warnings that block a proposal, because the diagram would run but not do what it appears to do."""
 
 _BUDDHIST = re.compile(r"(?<!\d)(2[4-6]\d\d)-\d\d-\d\d|\bdate\(\s*(2[4-6]\d\d)\s*,", re.ASCII)
 _GROUP = re.compile(r"\"([^\"@]*)@[^\"]*\"|'([^'@]*)@[^']*'")
@@ -188,10 +188,16 @@ def definition_rules(
     *, roles: Collection[str], handlers: Collection[str], contracts: Mapping[str, Contract] | None = None
 ) -> tuple[DefinitionRule, ...]:
     """Return the domain's rules over these roles, handler types and contracts of shipped processes."""
-    known = (KnownRoles(roles), KnownForms(), KnownHandlers(handlers), table_contracts, DeclaredSteps(contracts or {}))
+    reference_rules = (
+        KnownRoles(roles),
+        KnownForms(),
+        KnownHandlers(handlers),
+        table_contracts,
+        DeclaredSteps(contracts or {}),
+    )
     authority = (roles_that_are_there, decision_roles, fixed_units, outcomes_told_apart)
     rules: tuple[DefinitionRule, ...] = (
-        *known,
+        *reference_rules,
         *authority,
         results_kept_apart,
         compared_answers_are_given,
@@ -203,73 +209,77 @@ def definition_rules(
 
 
 class KnownRoles:
-    """A candidate group is `role@UNIT`; its role must be one of the table of roles."""
+    """Checks that the role in each candidate group, written `role@UNIT`, exists and can do tasks."""
 
     def __init__(self, roles: Collection[str]) -> None:
         self._roles = frozenset(roles)
 
     def __call__(self, definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:  # noqa: ARG002
-        """Return the unknown roles of a file."""
+        """Return the problems with the roles in a file."""
         problems: list[Problem] = []
         for element in _elements(definitions):
-            named = {role for text in _texts(element) for role in _roles_in(text)}
-            unknown = {role for role in named - self._roles if not is_added(role)}  # `added_roles` checks the rest
-            readers = sorted(named & WITHOUT_TASKS)
-            problems += [_problem(definitions, element, ROLE_WITHOUT_TASKS, role_name=role) for role in readers]
+            named_roles = {role for text in _texts(element) for role in _roles_in(text)}
+            unknown = {
+                role for role in named_roles - self._roles if not is_added(role)
+            }  # `added_roles` checks the rest
+            read_only_roles = sorted(named_roles & WITHOUT_TASKS)
+            problems += [_problem(definitions, element, ROLE_WITHOUT_TASKS, role_name=role) for role in read_only_roles]
             problems += [
                 self._unknown(definitions, element, role) for role in (*sorted(unknown), *_without_unit(element))
             ]
             settings = element.user_task
             if settings is not None and settings.assignee is None:
                 groups = settings.candidate_groups
-                nobody = [(NOBODY_MAY_TAKE_IT, {})] if groups is None else answer_findings(_feel(groups))
-                problems += [_problem(definitions, element, rule, **facts) for rule, facts in nobody]
+                assignment_findings = [(NOBODY_MAY_TAKE_IT, {})] if groups is None else answer_findings(_feel(groups))
+                problems += [_problem(definitions, element, rule, **facts) for rule, facts in assignment_findings]
         return problems
 
     def _unknown(self, definitions: Definitions, element: Element, role: str) -> Problem:
-        """Name all roles: their list is ours, and is not shortened as what a file says is."""
+        """Report an unknown role. The list of known roles is not truncated, unlike text that comes from the file."""
         known = ", ".join(sorted(self._roles))
         problem = _problem(definitions, element, UNKNOWN_ROLE, role=role, known=known)
         return replace(problem, remedy=UNKNOWN_ROLE.remedy.format(known=known), facts={**problem.facts, "known": known})
 
 
 def known_offices(session: Session, file: str, process: Process, _in_force: Process | None) -> Sequence[Problem]:
-    """A role at a unit that the diagram itself names is a position of the organisation (engine.ChangeRule)."""
-    named = [
+    """Report literal candidate groups that are not positions in the organisation (engine.ChangeRule)."""
+    literal_groups = [
         (element, group)
         for element in process.elements.values()
         for text in _texts(element)
         for group in _WHOLE_GROUP.findall(text)
         if find_role(split_group(group)[0]) is not None
     ]
-    there = existing(session, {group for _element, group in named}) if named else set()
+    existing_groups = existing(session, {group for _element, group in literal_groups}) if literal_groups else set()
     return [
         UNKNOWN_OFFICE.problem(element_id=element.id, file=file, line=element.line, role=role, unit=unit)
-        for element, group in named
-        if group not in there
+        for element, group in literal_groups
+        if group not in existing_groups
         for role, unit in [split_group(group)]
     ]
 
 
 def roles_that_are_there(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:  # noqa: ARG001
-    """A role at the unit of the run, or at the office of a matter, is one that units of this kind have."""
+    """Report roles that do not exist at the kind of unit that the instance, or the case's office, belongs to."""
     problems = []
     for process in definitions.processes:
         kinds = kinds_of(process)
         problems += [
             _problem(definitions, element, ROLE_NOT_THERE, role_name=role)
-            for element, role, value in roles_at_values(process)
-            if role_of(role).level is not kinds[value] and not _has_its_own(process, element, value)
+            for element, role, variable in roles_at_values(process)
+            if role_of(role).level is not kinds[variable] and not _has_its_own(process, element, variable)
         ]
     return problems
 
 
-def _has_its_own(process: Process, element: Element, value: str) -> bool:
-    """Tell whether a step, or a part of the process around it, gives a value another meaning than the run's."""
-    several = element.multi_instance
-    if any(one.target == value for one in element.inputs) or (several is not None and several.input_element == value):
+def _has_its_own(process: Process, element: Element, variable: str) -> bool:
+    """Return whether a step or an enclosing sub-process defines a local variable with this name."""
+    multi_instance = element.multi_instance
+    if any(mapping.target == variable for mapping in element.inputs) or (
+        multi_instance is not None and multi_instance.input_element == variable
+    ):
         return True
-    return element.scope in process.elements and _has_its_own(process, process.elements[element.scope], value)
+    return element.scope in process.elements and _has_its_own(process, process.elements[element.scope], variable)
 
 
 def outcomes_of(process: Process, resources: Mapping[str, bytes]) -> Outcomes:
@@ -279,7 +289,7 @@ def outcomes_of(process: Process, resources: Mapping[str, bytes]) -> Outcomes:
 
 
 def outcomes_told_apart(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:
-    """What somebody chooses to finish a task makes a difference to what follows."""
+    """Report task outcomes that cannot be recorded or that make no difference to the following steps."""
     problems = []
     for process in definitions.processes:
         outcomes = outcomes_of(process, resources)
@@ -292,7 +302,7 @@ def outcomes_told_apart(definitions: Definitions, resources: Mapping[str, bytes]
 
 
 def results_kept_apart(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:
-    """Steps that are open side by side give results of their own."""
+    """Report concurrent steps that overwrite each other's results."""
     answers = {name: set(answers_in(form)) for name, form in read_forms(resources).items()}
     return [
         _problem(definitions, step, RESULT_SHARED, other=other, value="`, `".join(names))
@@ -306,7 +316,7 @@ def results_kept_apart(definitions: Definitions, resources: Mapping[str, bytes])
 
 
 def compared_answers_are_given(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:
-    """An answer that a condition or a table compares cannot be left blank."""
+    """Report optional answers that a condition or a decision table compares."""
     forms = read_forms(resources)
     return [
         _problem(definitions, step, ANSWER_MAY_BE_BLANK, name=label, other=reader)
@@ -316,10 +326,10 @@ def compared_answers_are_given(definitions: Definitions, resources: Mapping[str,
 
 
 class KnownForms:
-    """A task has a form, and the form uses only the fields that pages can show; that it is there, the engine asks."""
+    """Checks that each task names a form with only supported fields. The engine checks that the form exists."""
 
     def __call__(self, definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:
-        """Return tasks without form, and fields that are not of the subset."""
+        """Report tasks without a form, and forms with invalid or unsupported fields."""
         problems: list[Problem] = []
         forms = read_forms(resources)
         used: dict[str, Element] = {}
@@ -328,7 +338,7 @@ class KnownForms:
                 continue
             form_id = element.user_task.form_id
             if form_id is None:
-                if element.user_task.form_key is None:  # else the engine refuses a form of another system
+                if element.user_task.form_key is None:  # The engine itself rejects another system's form key.
                     problems.append(_problem(definitions, element, TASK_WITHOUT_FORM))
             elif form_id in forms:
                 used.setdefault(form_id, element)
@@ -341,35 +351,40 @@ class KnownForms:
 
 
 def steps_of_nobody(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:  # noqa: ARG001
-    """A step says who or what does it; editors that only draw leave that open."""
+    """Report tasks without a type, which drawing-only editors produce and which nobody performs."""
     elements = _elements(definitions)
-    return [_problem(definitions, one, STEP_OF_NOBODY) for one in elements if one.kind is ElementKind.TASK]
+    return [_problem(definitions, element, STEP_OF_NOBODY) for element in elements if element.kind is ElementKind.TASK]
 
 
 def known_due_steps(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:  # noqa: ARG001
-    """A due date `cycle:<step>`, or days before or after it, names a step of the calendar."""
+    """Report due dates of the form `cycle:<step>`, with or without an offset, that name an unknown step."""
     problems = []
     for element in _elements(definitions):
         due = element.user_task.due_date if element.user_task is not None else None
         text = due.text.strip().strip('"') if due is not None else ""
-        named = read_cycle_date(text)
-        if named is not None and named.step not in CALENDAR_NAMES:
+        cycle_date = read_cycle_date(text)
+        if cycle_date is not None and cycle_date.step not in CALENDAR_NAMES:
             known = ", ".join(CALENDAR_NAMES)
             problems.append(_problem(definitions, element, UNKNOWN_DUE_STEP, step=text, known=known))
     return problems
 
 
 def common_era(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:  # noqa: ARG001
-    """A timer or due date says its year as the common era counts, by which the engine's calendar goes."""
+    """Report Buddhist Era years in timers and due dates, because the engine uses the Common Era."""
     problems = []
     for element in _elements(definitions):
         timers = [event.timer for event in element.events if event.timer is not None]
-        said = [text for timer in timers for text in (timer.value, timer.until)]
-        said.append(element.user_task.due_date if element.user_task is not None else None)
-        found = {int(first or second) for text in said if text for first, second in _BUDDHIST.findall(text.text)}
+        expressions = [expression for timer in timers for expression in (timer.value, timer.until)]
+        expressions.append(element.user_task.due_date if element.user_task is not None else None)
+        years = {
+            int(first or second)
+            for expression in expressions
+            if expression
+            for first, second in _BUDDHIST.findall(expression.text)
+        }
         problems += [
             _problem(definitions, element, BUDDHIST_YEAR, year=str(year), common=str(to_common_year(year)))
-            for year in sorted(found)
+            for year in sorted(years)
         ]
     return problems
 
@@ -380,6 +395,7 @@ def _elements(definitions: Definitions) -> Iterator[Element]:
 
 
 def _texts(element: Element) -> Iterator[str]:
+    """Yield the FEEL expressions of an element that can contain candidate groups."""
     settings = element.user_task
     if settings is not None and settings.candidate_groups is not None:
         groups = settings.candidate_groups
@@ -389,7 +405,7 @@ def _texts(element: Element) -> Iterator[str]:
 
 
 def _without_unit(element: Element) -> list[str]:
-    """Return the candidate groups that are written out and name no unit."""
+    """Return the literal candidate groups that name no unit."""
     groups = element.user_task.candidate_groups if element.user_task is not None else None
     if groups is None:
         return []
@@ -413,14 +429,14 @@ def _problem(definitions: Definitions, element: Element, rule: Rule, **facts: st
 
 
 def answer_findings(groups: str) -> Iterator[tuple[Rule, dict[str, str]]]:
-    """Yield what is wrong with the expression that says who does a task."""
+    """Yield the findings for a candidate group expression that selects a role by an answer."""
     for row, is_empty in enumerate(_ANSWER.findall(groups), 1):
         if is_empty:
             yield ANSWER_WITHOUT_ROLE, {"row": str(row)}
     if groups.rstrip().endswith(" else null"):
         yield OTHER_ANSWER_WITHOUT_ROLE, {}
-    chosen = {who.strip() for both in _CHOSEN.findall(groups) for who in both if who}
-    if len(chosen) == 1 and chosen != {"null"}:
+    branch_groups = {group.strip() for branches in _CHOSEN.findall(groups) for group in branches if group}
+    if len(branch_groups) == 1 and branch_groups != {"null"}:
         yield ROLES_ALIKE, {}
 
 
@@ -436,7 +452,7 @@ def fixed_units(definitions: Definitions, resources: Mapping[str, bytes]) -> Seq
 
 
 def decision_roles(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:  # noqa: ARG001
-    """Return a problem for each such role that the diagram spells out (engine.DefinitionRule)."""
+    """Report literal roles that lack the authority for their step's decision (engine.DefinitionRule)."""
     return [
         ROLE_WITHOUT_AUTHORITY.problem(element_id=step.id, file=definitions.file, line=step.line, role_name=role)
         for process in definitions.processes
@@ -446,10 +462,11 @@ def decision_roles(definitions: Definitions, resources: Mapping[str, bytes]) -> 
 
 
 def _unauthorised(process: Process) -> Iterator[tuple[Element, set[str]]]:
+    """Yield each step that decides or signs, together with the assigned roles that lack the authority."""
     bodies = deciding_bodies(process)
     for step in process.elements.values():
         if step.id in bodies and step.user_task is not None and step.user_task.candidate_groups is not None:
             yield step, set(_ROLE.findall(step.user_task.candidate_groups.text)).difference(bodies[step.id])
         elif step.call is not None and step.call.process_id.text == "consultation":
-            conveners = " ".join(one.source.text for one in step.inputs if one.target == "convener")
+            conveners = " ".join(mapping.source.text for mapping in step.inputs if mapping.target == "convener")
             yield step, set(_ROLE.findall(conveners)).difference(SIGNERS)

@@ -1,4 +1,4 @@
-"""Repairs of running cases that wait for a second person."""
+"""Repairs of running cases that need two-person approval."""
 
 from __future__ import annotations
 

@@ -10,15 +10,15 @@ from workflows.organization.approvals.models import Request
 
 
 class RepairRequest(Request):
-    """A repair that one administrator has asked for, and what another has answered; rows are never deleted."""
+    """A repair that one administrator has requested, and another's answer. Rows are never deleted."""
 
     __tablename__ = "repair_request"
     __table_args__ = (
-        Index("ix_repair_request_state", "state", "id"),  # what waits, newest first
-        Index("ix_repair_request_instance_id", "instance_id", "id"),  # with its run
+        Index("ix_repair_request_state", "state", "id"),  # Lists pending requests, newest first.
+        Index("ix_repair_request_instance_id", "instance_id", "id"),  # Lists an instance's requests.
     )
 
     instance_id: Mapped[Ref] = mapped_column(ForeignKey("bpm_process_instance.id"))
-    plan: Mapped[Txt]  # as RepairPlan.written says it
-    places: Mapped[Txt]  # JSON: where each token of the plan stood: the element, and items
+    plan: Mapped[Txt]  # Serialised by `RepairPlan.written`.
+    places: Mapped[Txt]  # JSON: the element and multi-instance items of each token in the plan.
     reason: Mapped[Txt]

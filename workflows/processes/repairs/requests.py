@@ -1,4 +1,4 @@
-"""Requests for repairs: a second person carries out what one has asked for, or says why not."""
+"""Repair requests, which a second administrator either carries out or rejects with a reason."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from workflows.processes.repairs.task_reassignment import offer_anew
 
 _R: Final = RepairRequest.__table__.c
 _SENT_AGAIN: Final = dt.timedelta(minutes=2)
-"""Within which a form comes a second time: by a double click, or because the line broke."""
+"""The period in which a repeated form counts as a duplicate, caused by a double click or a lost connection."""
 
 
 class _Repairs(Queue[RepairRequest]):
@@ -30,9 +30,9 @@ class _Repairs(Queue[RepairRequest]):
 
     @override
     def facts(self, uow: UnitOfWork, request: RepairRequest, /) -> Mapping[str, object]:
-        run = uow.instances.get(str(request.instance_id))
-        name, note = uow.deployments.get(run.definition_id).name, request.note or request.reason
-        return {"request": request.id, "name": name, "business_key": run.business_key, "note": note}
+        instance = uow.instances.get(str(request.instance_id))
+        name, note = uow.deployments.get(instance.definition_id).name, request.note or request.reason
+        return {"request": request.id, "name": name, "business_key": instance.business_key, "note": note}
 
 
 _QUEUE: Final = _Repairs()
@@ -40,13 +40,13 @@ _QUEUE: Final = _Repairs()
 
 @dataclass(frozen=True, slots=True)
 class RepairRequested:
-    """A repair that somebody has asked for."""
+    """A read-only view of a repair request."""
 
     id: int
     instance_id: str
     plan: RepairPlan
     places: Mapping[str, tuple[str, ...]]
-    """Where each token of the plan stood when it was asked for: the element, and the items on which it worked."""
+    """The position of each token in the plan at the time of the request: its element and multi-instance items."""
     reason: str
     state: RequestState
     asked_by: str
@@ -64,27 +64,32 @@ class RepairRequested:
 
     @property
     def was_alone(self) -> bool:
-        """Whether it is done, and no second person has had a part in it."""
+        """Whether the requester carried out the repair without a second person."""
         return self.state is RequestState.APPROVED and self.answered_by == self.asked_by
 
 
 def ask_for_repair(uow: UnitOfWork, plan: RepairPlan, *, reason: str) -> RepairRequested:
-    """Ask a second person for a repair, and tell all who may approve it; the same one is asked for once.
+    """Request a repair and notify everyone who may approve it. An identical pending request is reused.
 
-    Who is the only administrator, and has just carried this very one out, gets that: the same form came twice.
+    If a sole administrator has just carried out the same repair, the form was submitted twice, and that request is
+    returned.
 
     Raises:
-        InstanceNotFound: There is no such run.
-        NotAuthorized: The actor may not ask.
+        InstanceNotFound: The instance does not exist.
+        NotAuthorized: The actor may not request repairs.
     """
-    run = uow.repairs.expect_may("ask", plan.instance_id)
-    found = same_request(uow.session, plan, reason=reason, person=uow.actor.id, now=uow.now)
-    if found is not None:
-        return found
-    named = {token for step in plan.steps for token in step.tokens}
-    places = {one.id: (one.element_id, *one.items) for one in uow.instances.tokens(run.id) if one.id in named}
+    instance = uow.repairs.expect_may("ask", plan.instance_id)
+    duplicate = same_request(uow.session, plan, reason=reason, person=uow.actor.id, now=uow.now)
+    if duplicate is not None:
+        return duplicate
+    token_ids = {token for step in plan.steps for token in step.tokens}
+    places = {
+        token.id: (token.element_id, *token.items)
+        for token in uow.instances.tokens(instance.id)
+        if token.id in token_ids
+    }
     row = RepairRequest(
-        instance_id=int(run.id), plan=_written(plan), places=json.dumps(places, ensure_ascii=False), reason=reason
+        instance_id=int(instance.id), plan=_written(plan), places=json.dumps(places, ensure_ascii=False), reason=reason
     )
     return request_of(uow.session, _QUEUE.add(uow, row).id)
 
@@ -92,10 +97,10 @@ def ask_for_repair(uow: UnitOfWork, plan: RepairPlan, *, reason: str) -> RepairR
 def same_request(
     session: Session, plan: RepairPlan, *, reason: str, person: str, now: dt.datetime
 ) -> RepairRequested | None:
-    """Return this very repair if the person has asked for it and it waits, or has carried it out alone just now."""
-    waits = _R.state == str(RequestState.WAITING)
-    alone = (_R.state == str(RequestState.APPROVED)) & (_R.answered_by == person)
-    found = (
+    """Return the person's identical request if it is pending, or if they have just carried it out alone."""
+    is_pending = _R.state == str(RequestState.WAITING)
+    is_self_approved = (_R.state == str(RequestState.APPROVED)) & (_R.answered_by == person)
+    query = (
         select(_R.id)
         .where(
             _R.instance_id == int(plan.instance_id),
@@ -103,32 +108,32 @@ def same_request(
             _R.asked_by == person,
             _R.reason == reason,
         )
-        .where(waits | (alone & (_R.answered_at > now - _SENT_AGAIN)))
+        .where(is_pending | (is_self_approved & (_R.answered_at > now - _SENT_AGAIN)))
         .order_by(_R.id.desc())
     )
-    number = session.connection().execute(found).scalar()
-    return None if number is None else request_of(session, number)
+    request_id = session.connection().execute(query).scalar()
+    return None if request_id is None else request_of(session, request_id)
 
 
 def needs_second(session: Session, plan: RepairPlan) -> bool:
-    """Tell whether nobody carries a repair out alone, as the rule says."""
+    """Return whether the two-person rule applies to any step of a repair."""
     return not (ALWAYS | acts_for_two(session)).isdisjoint(step.act.asked_as for step in plan.steps)
 
 
 def approve_request(uow: UnitOfWork, request_id: int, *, revision: int | None) -> RepairVerdict:
-    """Carry out what somebody has asked for.
+    """Approve a request and carry out its repair.
 
     Args:
-        uow: In the name of who approves.
-        request_id: Which.
-        revision: Of the run, as the actor has seen it; None takes it as it is.
+        uow: The approver's unit of work.
+        request_id: The ID of the request.
+        revision: The instance's revision that the approver saw, or None to accept its current state.
 
     Raises:
-        RequestNotFound: There is none with this number.
-        RequestAnswered: Somebody was faster.
-        NotAuthorized: The actor has asked for it, or may not approve.
+        RequestNotFound: The request does not exist.
+        RequestAnswered: Someone has already answered the request.
+        NotAuthorized: The actor is the requester, or may not approve.
         RequesterNotAuthorized: The requester may no longer ask for it.
-        RepairRefused: Something is in the way, by now.
+        RepairRefused: The repair is no longer possible.
     """
     request = _QUEUE.answer(uow, request_id, RequestState.APPROVED)
     plan = replace(RepairPlan.read(request.plan), revision=revision)
@@ -144,22 +149,22 @@ def approve_request(uow: UnitOfWork, request_id: int, *, revision: int | None) -
 
 
 def close_request(uow: UnitOfWork, request_id: int, state: RequestState, *, note: str) -> RepairRequested:
-    """Refuse a request, take it back, or say that it fits no longer; it stays in the list with that.
+    """Mark a request as rejected, withdrawn or outdated. The request stays in the list.
 
     Raises:
-        RequestNotFound: There is none with this number.
-        RequestAnswered: Somebody was faster.
-        NotAuthorized: The actor may not answer, or would take back what another has asked for.
+        RequestNotFound: The request does not exist.
+        RequestAnswered: Someone has already answered the request.
+        NotAuthorized: The actor may not answer, or is withdrawing another person's request.
     """
     return request_of(uow.session, _QUEUE.close(uow, request_id, state, note).id)
 
 
 def as_it_stands(uow: UnitOfWork, request: RepairRequested) -> RepairRequested:
-    """Return a request as it is shown: one that nobody has answered is outdated once its step or its run is over."""
+    """Return a request for display. A pending request is outdated once its step or its instance has ended."""
     if not request.is_waiting:
         return request
-    goes_on = uow.instances.get(request.instance_id).state in (InstanceState.ACTIVE, InstanceState.SUSPENDED)
-    if goes_on and request.places.keys() <= {token.id for token in uow.instances.tokens(request.instance_id)}:
+    is_running = uow.instances.get(request.instance_id).state in (InstanceState.ACTIVE, InstanceState.SUSPENDED)
+    if is_running and request.places.keys() <= {token.id for token in uow.instances.tokens(request.instance_id)}:
         return request
     return replace(request, state=RequestState.OUTDATED)
 
@@ -168,7 +173,7 @@ def request_of(session: Session, request_id: int) -> RepairRequested:
     """Return a request.
 
     Raises:
-        RequestNotFound: There is none with this number.
+        RequestNotFound: The request does not exist.
     """
     row = session.connection().execute(select(RepairRequest.__table__).where(_R.id == request_id)).mappings().first()
     if row is None:
@@ -191,12 +196,12 @@ def requests(
 
 
 def _written(plan: RepairPlan) -> str:
-    """Return a plan as it is kept, of no moment: whoever approves looks at the run as it stands then."""
+    """Serialise a plan without its revision, because the approver checks the instance's state at approval time."""
     return replace(plan, revision=None).written()
 
 
 def _read(row: RowMapping) -> RepairRequested:
     values: dict[str, Any] = {**row, "instance_id": str(row["instance_id"]), "state": RequestState(row["state"])}
-    written = json.loads(row["places"])  # earlier ones have the element alone
-    places = {token: (place,) if isinstance(place, str) else tuple(place) for token, place in written.items()}
+    stored_places = json.loads(row["places"])  # Older rows store only the element.
+    places = {token: (place,) if isinstance(place, str) else tuple(place) for token, place in stored_places.items()}
     return RepairRequested(**{**values, "plan": RepairPlan.read(row["plan"]), "places": places})

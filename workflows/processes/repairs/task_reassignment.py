@@ -1,4 +1,4 @@
-"""A task that names nobody, because its run lacked a value, goes to its people as soon as a repair has given that."""
+"""Offers a task that has no candidates to the right positions once a repair supplies the missing variable."""
 
 from __future__ import annotations
 
@@ -17,22 +17,22 @@ _MOST_TASKS: Final = 500
 
 
 def _groups_by(step: Element, variables: Mapping[str, object], now: dt.datetime) -> list[str]:
-    """Return the positions that the formula of a step names with these values."""
+    """Return the positions that a step's candidate group expression yields for these variables."""
     try:
-        found = compile_expression(_formula(step)).evaluate(variables, now=now, zone=BANGKOK)
+        groups = compile_expression(_formula(step)).evaluate(variables, now=now, zone=BANGKOK)
     except FeelError:
         return []
-    named = found.split(",") if isinstance(found, str) else found if isinstance(found, list) else []
+    named = groups.split(",") if isinstance(groups, str) else groups if isinstance(groups, list) else []
     return [one.strip() for one in named if isinstance(one, str) and one.strip()]
 
 
 def lacking_for(step: Element, variables: Mapping[str, object]) -> list[str]:
-    """Return the values by which a step is given to somebody, and that are missing or empty among these."""
+    """Return the missing or empty variables that a step's candidate group expression reads."""
     return sorted(name for name in compile_expression(_formula(step)).names if variables.get(name) in (None, "", []))
 
 
 def offer_anew(uow: UnitOfWork, instance_id: str, *, reason: str) -> None:
-    """Offer the tasks of a run that name nobody to the positions that their steps name by now."""
+    """Re-evaluate the candidate groups of an instance's tasks that have no candidates, and offer them the tasks."""
     for task in uow.tasks.find(TaskFilter(instance_id=instance_id, without_candidates=True), limit=_MOST_TASKS):
         step = uow.deployments.process(task.definition_id).elements[task.element_id]
         if groups := _groups_by(step, uow.tasks.get(task.id).variables, uow.now):

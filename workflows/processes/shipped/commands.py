@@ -19,7 +19,7 @@ _TITLE: Final = "รุ่นใหม่ที่มากับระบบ: {
 
 @dataclass(frozen=True, slots=True)
 class Kept:
-    """The office's version stays in force. `draft` is None if the shipped release has nothing to add to it."""
+    """An office's version that an upgrade left in force. `draft` is None if the release adds nothing to it."""
 
     definition: ProcessDefinition
     draft: Draft | None = None
@@ -41,8 +41,12 @@ def upgrade_all(
 
 def customised_versions(uow: UnitOfWork) -> list[ProcessDefinition]:
     """Return the office's own versions of shipped processes that are in force."""
-    found = ((version_in_force(uow, key, updates_of(uow, key)), files) for key, files in _shipped())
-    return [one.definition for one, files in found if one and one.is_customised and one.files != files]
+    versions = ((version_in_force(uow, key, updates_of(uow, key)), files) for key, files in _shipped())
+    return [
+        version.definition
+        for version, files in versions
+        if version and version.is_customised and version.files != files
+    ]
 
 
 def deploy_if_missing(uow: UnitOfWork, process_id: str, files_of: Callable[[str], Files]) -> bool:
@@ -64,17 +68,17 @@ def upgrade(uow: UnitOfWork, process_id: str, release: Files) -> Deployment | Ke
         for definition in deployment.definitions:
             mark_shipped(uow, definition)
         return deployment
-    kept = current.definition
-    _discard_untouched(uow, [one for one in updates if one.release != release])
+    customised = current.definition
+    _discard_untouched(uow, [update for update in updates if update.release != release])
     if current.release == release:
-        return Kept(kept)
-    offered = next((one.draft for one in updates if one.release == release), None)
+        return Kept(customised)
+    offered = next((update.draft for update in updates if update.release == release), None)
     draft = offered or uow.proposals.offer_update(
-        kept.id, release, ancestor=current.release, title=_TITLE.format(name=kept.name or kept.key)
+        customised.id, release, ancestor=current.release, title=_TITLE.format(name=customised.name or customised.key)
     )
     unmerged = uow.proposals.overtaken(draft.id) if draft else None
     conflicts = (*unmerged.parts, *unmerged.whole_files) if unmerged else ()
-    return Kept(kept, draft, is_new_draft=draft is not offered, conflicts=conflicts)
+    return Kept(customised, draft, is_new_draft=draft is not offered, conflicts=conflicts)
 
 
 def _shipped() -> Iterator[tuple[str, Files]]:
@@ -83,7 +87,8 @@ def _shipped() -> Iterator[tuple[str, Files]]:
 
 
 def _discard_untouched(uow: UnitOfWork, outdated: Sequence[Update]) -> None:
-    for draft in (one.draft for one in outdated if one.draft.state is DraftState.EDITING):
+    """Discard the outdated update drafts that nobody has worked on."""
+    for draft in (update.draft for update in outdated if update.draft.state is DraftState.EDITING):
         actors = {event.actor for event in uow.drafts.events(draft.id)}
         if actors == {draft.created_by} and not uow.drafts.editors(draft.id):
             uow.drafts.discard(draft.id, revision=draft.revision)

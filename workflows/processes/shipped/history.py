@@ -48,12 +48,12 @@ def mark_shipped(uow: UnitOfWork, definition: ProcessDefinition) -> None:
 
 def updates_of(uow: UnitOfWork, process_id: str) -> list[Update]:
     """Return the drafts that offered shipped releases of a process, newest first."""
-    found: list[Update] = []
+    updates: list[Update] = []
     after = None
     while page := uow.drafts.find(process_id=process_id, after=after):
-        found += [Update(draft, files) for draft in page if (files := uow.drafts.offered_release(draft.id))]
+        updates += [Update(draft, files) for draft in page if (files := uow.drafts.offered_release(draft.id))]
         after = page[-1].id
-    return found
+    return updates
 
 
 def version_in_force(uow: UnitOfWork, process_id: str, updates: Sequence[Update]) -> Version | None:
@@ -88,35 +88,36 @@ def _definitions(uow: UnitOfWork, process_id: str) -> Iterator[ProcessDefinition
 
 def _approved_releases(definitions: Sequence[ProcessDefinition], updates: Sequence[Update]) -> dict[int, Files]:
     """Map versions to the release merged into them. An update that changed nothing counts for the version it kept."""
-    found = {}
+    releases = {}
     for update in reversed(updates):
         if (deployment := update.draft.deployment_id) is not None:
-            ids = [one.id for one in definitions if one.deployment_id <= deployment]
-            found[max(ids, default=0)] = update.release
-    return found
+            ids = [definition.id for definition in definitions if definition.deployment_id <= deployment]
+            releases[max(ids, default=0)] = update.release
+    return releases
 
 
 def _parent(uow: UnitOfWork, definition: ProcessDefinition, files: Files, earlier: Sequence[Version]) -> Version:
     """Return the version that another was made from: its draft's base, or else the most similar one."""
     newest_first = earlier[::-1]
-    if same := next((one for one in newest_first if one.files == files), None):
-        return same
+    if identical := next((version for version in newest_first if version.files == files), None):
+        return identical
     approval = uow.drafts.approvals([definition.deployment_id]).get(definition.deployment_id)
     if approval and not any(event.kind == "undoes_newer" for event in uow.drafts.events(approval.draft_id)):
         base_id = uow.drafts.get(approval.draft_id).base_id
-        if base := next((one for one in earlier if one.definition.id == base_id), None):
+        if base := next((version for version in earlier if version.definition.id == base_id), None):
             return base
     # Comparing is slow, so each release takes part only as shipped and in its latest customised version.
     candidates: dict[tuple[str, bool], Version] = {}
-    for one in newest_first:
-        candidates.setdefault((fingerprint(one.release), one.is_customised), one)
-    return min(candidates.values(), key=lambda one: _distance(one.files, files, f"{definition.key}.bpmn"))
+    for version in newest_first:
+        candidates.setdefault((fingerprint(version.release), version.is_customised), version)
+    return min(candidates.values(), key=lambda version: _distance(version.files, files, f"{definition.key}.bpmn"))
 
 
 def _distance(before: Files, after: Files, diagram: str) -> int:
+    """Count the diagram elements and other files that differ between two versions, ignoring layout."""
     from engine import touched_parts
 
-    elements = sum(not one.only_moved for one in touched_parts(before[diagram], after[diagram]))
+    elements = sum(not part.only_moved for part in touched_parts(before[diagram], after[diagram]))
     return elements + sum(before.get(name) != after.get(name) for name in {*before, *after} - {diagram})
 
 
@@ -126,5 +127,6 @@ def _mark(definition: ProcessDefinition) -> str:
 
 @cache
 def _unmarked_releases() -> frozenset[str]:
+    """Return the fingerprints of the shipped releases that were deployed without a `mark_shipped` record."""
     lines = Path(__file__).with_name("unmarked_releases.txt").read_text("utf-8").splitlines()
     return frozenset(line.split()[-1] for line in lines if not line.startswith("#"))

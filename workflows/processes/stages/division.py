@@ -96,7 +96,7 @@ def _starts(process: Process, order: Mapping[str, list[str]]) -> tuple[dict[str,
 
 
 def _only_leads_back(process: Process, step: Element, order: list[str]) -> bool:
-    """Tell whether a step is rework, which stays in the stage that asks for it."""
+    """Return whether a step is rework, which stays in the stage that asks for it."""
     targets = {process.flows[flow].target for flow in step.outgoing}
     return bool(targets) and targets.issubset(order[: order.index(step.id)])
 
@@ -124,5 +124,5 @@ def _assign(process: Process, order: Mapping[str, list[str]], starts: Mapping[st
 
 
 def _is_first_step(process: Process, before: list[str]) -> bool:
-    """Tell whether no task comes before a step in its sub-process, so that the sub-process joins the step's stage."""
+    """Return whether no task precedes a step in its sub-process, which then joins the step's stage."""
     return not any(process.elements[key].kind.lower().endswith("task") for key in before)

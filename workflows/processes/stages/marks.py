@@ -1,4 +1,4 @@
-"""Which elements of a diagram are marked as the beginning of a stage."""
+"""Finds the elements of a diagram that are marked as the beginning of a stage."""
 
 from __future__ import annotations
 
@@ -66,12 +66,12 @@ def marks_of(process: Process, order: Iterable[str]) -> tuple[dict[str, str], di
     the stage that asks for it. A calendar stage that covers the whole diagram does not divide it.
     """
     calendar = set(definitions.stages().values())
-    written = {key: process.elements[key].properties.get(_MARK, "").strip() for key in order}
-    divides = len(calendar.intersection(written.values())) > 1
+    marks = {key: process.elements[key].properties.get(_MARK, "").strip() for key in order}
+    divides = len(calendar.intersection(marks.values())) > 1
     shipped = _SHIPPED.get(process.id, {})
     codes: dict[str, str] = {}
     names: dict[str, str] = {}
-    for element_id, mark in written.items():
+    for element_id, mark in marks.items():
         if name := process.elements[element_id].properties.get(_OWN_NAME, "").strip():
             names[element_id] = name
         elif element_id in shipped:

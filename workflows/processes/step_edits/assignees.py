@@ -1,4 +1,4 @@
-"""Which roles can do a new step at a place in a process, and how the diagram names their position."""
+"""Determines which roles can do a new step at a place in a process, and builds their candidate groups."""
 
 from __future__ import annotations
 
@@ -18,13 +18,15 @@ def role_levels(outline: Outline) -> dict[UnitKind, str]:
     """Return the kinds of units whose roles can work here, each with a template of their candidate group."""
     process, levels = outline.process, dict[UnitKind, str]()
     kinds = kinds_of(process)
-    for one in (outline.step, *process.elements.values()):
-        groups = one.user_task.candidate_groups if one.user_task and one.scope == outline.step.scope else None
-        if groups is not None and one.multi_instance is None:
-            found = _POSITION.fullmatch(groups.text.strip() if groups.is_feel else f'"{groups.text}"')
-            if found and (role := find_role(found[1])):
-                levels.setdefault(role.level, found[2])
-    levels |= {kind: f'@" + {value}' for value, kind in kinds.items() if kind is not None}
+    for element in (outline.step, *process.elements.values()):
+        groups = (
+            element.user_task.candidate_groups if element.user_task and element.scope == outline.step.scope else None
+        )
+        if groups is not None and element.multi_instance is None:
+            match = _POSITION.fullmatch(groups.text.strip() if groups.is_feel else f'"{groups.text}"')
+            if match and (role := find_role(match[1])):
+                levels.setdefault(role.level, match[2])
+    levels |= {kind: f'@" + {variable}' for variable, kind in kinds.items() if kind is not None}
     if process.id not in {*PLANNING, *FEATURE_PROCESSES}:
         if kinds[UNIT] is None:
             for kind in (UnitKind.PROVINCE, UnitKind.CLUSTER, UnitKind.REGION):
@@ -41,7 +43,7 @@ def role_levels(outline: Outline) -> dict[UnitKind, str]:
 
 
 def same_assignee(outline: Outline) -> str:
-    """Return who does the selected step. The result is empty if that depends on the step's own loop."""
+    """Return the selected step's candidate group, or an empty string if it depends on the step's own loop."""
     step = outline.step
     groups = step.user_task.candidate_groups if step.user_task and step.multi_instance is None else None
     return "" if groups is None else f"={groups.text}" if groups.is_feel else groups.text
@@ -53,8 +55,8 @@ def assignee(outline: Outline, code: str) -> str:
     Raises:
         StepEditRefused: The role cannot work here.
     """
-    if not code and (same := same_assignee(outline)):
-        return same
+    if not code and (current_group := same_assignee(outline)):
+        return current_group
     role, levels = find_role(code), role_levels(outline)
     if role is None or code in WITHOUT_TASKS or role.level not in levels:
         raise StepEditRefused(f"Expected a role that can work in this process, but got {code!r}.", field="role")

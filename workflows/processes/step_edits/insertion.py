@@ -31,7 +31,7 @@ class NewStep:
     """The settings of a step to insert."""
 
     name: str
-    role: str = ""  # empty for whoever does the selected step
+    role: str = ""  # Empty to use the selected step's role.
     due: str = _DEFAULT_DUE  # `working-days:N`, `calendar-days:N`, `cycle:STEP`, or empty for none
     approval: bool = False
     return_to: str = ""  # the ID of a task, `CORRECTION`, or empty for the recommended task
@@ -58,13 +58,13 @@ def insert_step(
         raise StepEditRefused(f"Expected a name of 1 to {MAX_NAME} printable characters.", field="name")
     if new.due and not _DUE.fullmatch(new.due):
         raise StepEditRefused(f"Expected a due date such as {_DEFAULT_DUE}, but got {new.due!r}.", field="due")
-    who = assignee(outline, new.role)
-    if before and _is_found_by_step(outline, who):
+    candidate_group = assignee(outline, new.role)
+    if before and _is_found_by_step(outline, candidate_group):
         raise ChangeRefused(why="too_early")
     flows = [flow.id for flow in outline.flows(before=bool(before), approval=new.approval)]
     diagram, forms = DiagramSteps(files[file], file), dict[str, bytes]()
 
-    def add(places: Sequence[str], title: str, group: str, due: str, *, approval: bool) -> tuple[str, str]:
+    def add_task(places: Sequence[str], title: str, group: str, due: str, *, approval: bool) -> tuple[str, str]:
         key = _unused_key("approval" if approval else "step", {**files, **forms}, file, title)
         forms[f"{key}.form"] = templates.form(key, approval=approval)
         fragment, lane = templates.fragment(key, approval=approval), _lane(diagram, outline.step.id, group, names)
@@ -73,15 +73,21 @@ def insert_step(
         diagram.assign(task, "due", due and f'="{due}"')
         return task, key
 
-    task, result = add(flows or [after], name, who, new.due, approval=new.approval)
+    task, result = add_task(flows or [after], name, candidate_group, new.due, approval=new.approval)
     if new.approval:
         target = _return_target(outline, new.return_to, before=bool(before))
         gateway = _step(diagram, task).ways[0].target
-        back = diagram.connect(gateway, task if target == CORRECTION else target)
-        diagram.decide(back, f'={result}.outcome = "return"')
-        diagram.rename(back, templates.RETURN)
+        return_flow = diagram.connect(gateway, task if target == CORRECTION else target)
+        diagram.decide(return_flow, f'={result}.outcome = "return"')
+        diagram.rename(return_flow, templates.RETURN)
         if target == CORRECTION:
-            add([back], templates.CORRECT, same_assignee(outline) or who, _DEFAULT_DUE, approval=False)
+            add_task(
+                [return_flow],
+                templates.CORRECT,
+                same_assignee(outline) or candidate_group,
+                _DEFAULT_DUE,
+                approval=False,
+            )
     return Edit(files, {file: diagram.written(), **forms}, task)
 
 
@@ -95,28 +101,32 @@ def _is_found_by_step(outline: Outline, group: str) -> bool:
     return step.work is not None and not results.isdisjoint(names_read(group.removeprefix("=")))
 
 
-def _return_target(outline: Outline, wanted: str, *, before: bool) -> str:
+def _return_target(outline: Outline, requested_target: str, *, before: bool) -> str:
     targets = outline.return_targets(before=before)
-    if wanted and wanted not in targets:
-        raise StepEditRefused(f"Expected a return to one of {targets}, but got {wanted!r}.", field="return_to")
-    return wanted or targets[0]
+    if requested_target and requested_target not in targets:
+        raise StepEditRefused(
+            f"Expected a return to one of {targets}, but got {requested_target!r}.", field="return_to"
+        )
+    return requested_target or targets[0]
 
 
 def _lane(diagram: DiagramSteps, selected: str, group: str, names: RoleNames) -> str:
     """Return the name of the role's lane, which may be new. Lanes that are not named after roles are left alone."""
-    own, role = _step(diagram, selected).lane, role_at_level(group) or group.lstrip('="').partition("@")[0]
+    selected_lane, role = _step(diagram, selected).lane, role_at_level(group) or group.lstrip('="').partition("@")[0]
     lanes = {role_named(lane, names): lane for lane in diagram.inner_lanes()}
-    if not own or role not in names.roles or not any(lanes):
-        return own
-    used = (one.lane for one in diagram.steps() if one.lane and one.settings.get("role") == group)
-    return lanes.get(role) or next(used, names.roles[role].name_th)
+    if not selected_lane or role not in names.roles or not any(lanes):
+        return selected_lane
+    used_lanes = (step.lane for step in diagram.steps() if step.lane and step.settings.get("role") == group)
+    return lanes.get(role) or next(used_lanes, names.roles[role].name_th)
 
 
-def _step(diagram: DiagramSteps, step: str) -> Step:
-    return next(one for one in diagram.steps() if one.id == step)
+def _step(diagram: DiagramSteps, step_id: str) -> Step:
+    return next(step for step in diagram.steps() if step.id == step_id)
 
 
 def _unused_key(stem: str, files: Mapping[str, bytes], file: str, name: str) -> str:
-    """Return a name for a form and a variable. The hash keeps apart what two people insert at the same time."""
-    keys = (f"{stem}_{hashlib.sha256(files[file] + f'{name}{n}'.encode()).hexdigest()[:6]}" for n in count())
+    """Return an unused name for a form and a variable. The hash prevents clashes between concurrent insertions."""
+    keys = (
+        f"{stem}_{hashlib.sha256(files[file] + f'{name}{attempt}'.encode()).hexdigest()[:6]}" for attempt in count()
+    )
     return next(key for key in keys if not any(key.encode() in content for content in files.values()))

@@ -36,7 +36,7 @@ class Outline:
 
     def __init__(self, files: Mapping[str, bytes], file: str, step: str) -> None:
         processes = DiagramSteps(files[file], file).parsed().processes if file in files else ()
-        process = next((one for one in processes if step in one.elements), None)
+        process = next((candidate for candidate in processes if step in candidate.elements), None)
         if process is None:
             raise ChangeRefused(why="unknown")
         self.process, self.step = process, process.elements[step]
@@ -46,22 +46,24 @@ class Outline:
 
     def decision(self, task: Element) -> Decision | None:
         """Return the gateway that only this task leads to and that branches on its outcome."""
-        results, recorders, last = self._results[task.id], list[str](), task
-        while task.user_task is not None and len(last.outgoing) == 1:
-            last = self.process.elements[self.process.flows[last.outgoing[0]].target]
-            if len(last.incoming) != 1:
+        results, recorders, element = self._results[task.id], list[str](), task
+        while task.user_task is not None and len(element.outgoing) == 1:
+            element = self.process.elements[self.process.flows[element.outgoing[0]].target]
+            if len(element.incoming) != 1:
                 break
-            if last.kind is ElementKind.EXCLUSIVE_GATEWAY:
-                flows = [self.process.flows[flow] for flow in last.outgoing]
-                read = {name.partition(".")[0] for flow in flows for name in names_read(_condition(flow) or "true")}
-                if not read <= results or not any(_OUTCOME.search(_condition(flow)) for flow in flows):
+            if element.kind is ElementKind.EXCLUSIVE_GATEWAY:
+                flows = [self.process.flows[flow] for flow in element.outgoing]
+                condition_variables = {
+                    name.partition(".")[0] for flow in flows for name in names_read(_condition(flow) or "true")
+                }
+                if not condition_variables <= results or not any(_OUTCOME.search(_condition(flow)) for flow in flows):
                     break
-                onward = self._onward(task, last, flows)
-                return Decision(last, onward, [flow for flow in flows if flow is not onward], recorders)
-            if last.kind is not ElementKind.SERVICE_TASK:
+                onward = self._onward(task, element, flows)
+                return Decision(element, onward, [flow for flow in flows if flow is not onward], recorders)
+            if element.kind is not ElementKind.SERVICE_TASK:
                 break
-            if any(names_read(one.source.text) & results for one in last.inputs):
-                recorders.append(last.id)
+            if any(names_read(mapping.source.text) & results for mapping in element.inputs):
+                recorders.append(element.id)
         return None
 
     def flows(self, *, before: bool, approval: bool) -> list[SequenceFlow]:
@@ -80,41 +82,54 @@ class Outline:
     def return_targets(self, *, before: bool) -> list[str]:
         """Return the tasks to which a new approval can return the work, with the recommended one first.
 
-        One that repeats a decision or an automatic step is recommended only if the adjacent decision does the same.
+        A target that would repeat a decision or an automatic step is recommended only if the adjacent decision already
+        returns work there.
         """
         elements = self.process.elements
 
         def preceding(step: str) -> list[str]:
-            return list(filter(self._can_repeat, (self.process.flows[f].source for f in elements[step].incoming)))
+            return list(
+                filter(self._can_repeat, (self.process.flows[flow_id].source for flow_id in elements[step].incoming))
+            )
 
         flows = self.flows(before=before, approval=True)
         sources = list(filter(self._can_repeat, [flow.source for flow in flows] or [self.step.id]))
-        tasks = [one for one in walk_from(sources, preceding) if elements[one].user_task is not None]
-        tasks = [one for one in tasks if one not in {flow.target for flow in flows}]
-        earlier = [one for one in tasks if one in self._earlier]
-        previous = filter(None, (self.decision(elements[one]) for one in earlier))
-        adjacent = (one for one in previous if one.gateway.id in {*sources, *(flow.target for flow in flows)})
+        tasks = [step_id for step_id in walk_from(sources, preceding) if elements[step_id].user_task is not None]
+        tasks = [step_id for step_id in tasks if step_id not in {flow.target for flow in flows}]
+        earlier = [step_id for step_id in tasks if step_id in self._earlier]
+        previous = filter(None, (self.decision(elements[step_id]) for step_id in earlier))
+        adjacent = (
+            decision for decision in previous if decision.gateway.id in {*sources, *(flow.target for flow in flows)}
+        )
         decisions = filter(None, (self.decision(self.step), *adjacent))
-        usual = [flow.target for one in decisions for flow in one.others if '"return"' in _condition(flow)]
-        nearest = walk_from(sources, lambda one: preceding(one) if elements[one].kind.endswith("Gateway") else ())
-        direct = [one for one in nearest if one in earlier and not self.decision(elements[one])]
-        return list(dict.fromkeys((*(one for one in usual if one in tasks), *direct, CORRECTION, *earlier)))
+        existing_targets = [
+            flow.target for decision in decisions for flow in decision.others if '"return"' in _condition(flow)
+        ]
+        nearest = walk_from(
+            sources, lambda step_id: preceding(step_id) if elements[step_id].kind.endswith("Gateway") else ()
+        )
+        direct = [step_id for step_id in nearest if step_id in earlier and not self.decision(elements[step_id])]
+        return list(dict.fromkeys((*(one for one in existing_targets if one in tasks), *direct, CORRECTION, *earlier)))
 
     def _can_repeat(self, step: str) -> bool:
         """Return whether returned work can pass a step again without getting stuck, splitting or being sent twice."""
-        one = self.process.elements[step]
-        if one.kind in _JOINS | _EVENT_STEPS or any(event.kind != "timer" for event in one.events):
+        element = self.process.elements[step]
+        if element.kind in _JOINS | _EVENT_STEPS or any(event.kind != "timer" for event in element.events):
             return False
-        always = any(flow != one.default_flow and not _condition(self.process.flows[flow]) for flow in one.outgoing)
-        return one.kind is ElementKind.EXCLUSIVE_GATEWAY or not (always and len(one.outgoing) > 1)
+        has_unconditional_flow = any(
+            flow != element.default_flow and not _condition(self.process.flows[flow]) for flow in element.outgoing
+        )
+        return element.kind is ElementKind.EXCLUSIVE_GATEWAY or not (
+            has_unconditional_flow and len(element.outgoing) > 1
+        )
 
     def _incoming(self, *, approval: bool) -> list[SequenceFlow]:
         flows = [self.process.flows[flow] for flow in self.step.incoming]
         if not flows or (self.step.kind in _JOINS and len(flows) > 1):
             raise ChangeRefused(why="join" if flows else "start")
-        first = [flow for flow in flows if flow.source in self._earlier] or flows
-        again = repeating_flows(self._ways, self.step.id) if approval else []
-        return [*first, *(flow for flow in again if flow not in first)]
+        first_pass = [flow for flow in flows if flow.source in self._earlier] or flows
+        repeating = repeating_flows(self._ways, self.step.id) if approval else []
+        return [*first_pass, *(flow for flow in repeating if flow not in first_pass)]
 
     def _outgoing(self) -> list[SequenceFlow]:
         if self.step.kind is ElementKind.END_EVENT or len(self.step.outgoing) > 1:
@@ -130,7 +145,11 @@ class Outline:
         return [*flows, *(other for other in others if flows and other.target == flows[0].target)]
 
     def _onward(self, task: Element, gateway: Element, flows: Sequence[SequenceFlow]) -> SequenceFlow:
-        """Choose the flow of approved work: it does not have to come back, and it says so or is the default."""
+        """Choose the flow that approved work takes.
+
+        Prefer a flow that can reach an end without repeating the task, then one whose condition tests for approval,
+        then the default flow.
+        """
         ending = self._ways.leading_to(self._ways.ends(), self._ways.leaving(task.id))
         return max(
             flows,

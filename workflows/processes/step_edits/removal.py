@@ -12,7 +12,7 @@ from workflows.processes.step_edits.outline import Outline
 def remove_step(files: Mapping[str, bytes], file: str, step: str) -> Edit:
     """Remove a step from the diagram `file`, so that cases continue as if it had been approved.
 
-    An approval's gateway and return flows go with it. So do steps that no path reaches any more, and unused forms.
+    This also removes an approval's gateway and return flows, steps that become unreachable, and unused forms.
 
     Raises:
         ChangeRefused: The step does not exist, is the only start, or has several outgoing flows.
@@ -27,25 +27,27 @@ def remove_step(files: Mapping[str, bytes], file: str, step: str) -> Edit:
         for part in (decision.gateway.id, *decision.recorders):
             diagram.remove(part)
     diagram.remove(step)
-    starts = {one.id for one in original if not one.attached_to} - {way.target for one in original for way in one.ways}
+    starts = {element.id for element in original if not element.attached_to} - {
+        flow.target for element in original for flow in element.ways
+    }
     if step not in starts:
         remaining = diagram.steps()
-        lost = _reached(original, starts) - _reached(remaining, starts)
-        orphans = [one for one in remaining if one.id in lost]
-        for way in (way for one in orphans for way in one.ways):
-            diagram.disconnect(way.id)
-        for orphan in (one for one in orphans if not one.attached_to):
+        unreachable = _reached(original, starts) - _reached(remaining, starts)
+        orphans = [element for element in remaining if element.id in unreachable]
+        for orphan_flow in (orphan_flow for element in orphans for orphan_flow in element.ways):
+            diagram.disconnect(orphan_flow.id)
+        for orphan in (element for element in orphans if not element.attached_to):
             diagram.remove(orphan.id)
     diagram.close_gaps()
-    kept = {one.id for one in diagram.steps()}
+    remaining_ids = {element.id for element in diagram.steps()}
     changed = {file: diagram.written()}
     forms = unused_forms({**files, **changed}) - unused_forms(files)
-    removed = tuple(one for one in original if one.id not in kept)
+    removed = tuple(element for element in original if element.id not in remaining_ids)
     return Edit(files, {**changed, **dict.fromkeys(sorted(forms))}, removed=removed)
 
 
 def _reached(steps: Sequence[Step], starts: Collection[str]) -> set[str]:
-    following = {one.id: [way.target for way in one.ways] for one in steps}
-    for one in steps:
-        following.get(one.attached_to, []).append(one.id)
-    return set(walk_from(starts, lambda one: following.get(one, ())))
+    following = {step.id: [flow.target for flow in step.ways] for step in steps}
+    for step in steps:
+        following.get(step.attached_to, []).append(step.id)
+    return set(walk_from(starts, lambda step_id: following.get(step_id, ())))

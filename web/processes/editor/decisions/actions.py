@@ -1,4 +1,4 @@
-"""What can be done with a decision's table beside typing into it: rules and columns come, go and change places."""
+"""The actions of the decision table editor: adding, removing and moving rules and columns, and pasting cells."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ _TOO_LONG: Final = _l(
 
 @dataclass(frozen=True, slots=True)
 class Wish:
-    """What something is done with: a rule or a column, what was typed, and the values that are known."""
+    """The input of an action: the target rule or column, the submitted form, and the known variables."""
 
     target: str
     typed: Typed
@@ -36,19 +36,19 @@ class Wish:
 
 @dataclass(frozen=True, slots=True)
 class Act:
-    """A change of the table beside what is typed into it."""
+    """A structural change to a table, and the message that confirms it."""
 
     do: Callable[[Grid, Wish], Grid]
     done: LazyString | str = ""
 
 
 def _with_columns(grid: Grid, side: str, columns: Sequence[GridColumn]) -> Grid:
-    """Return a table with other columns on one side; their cells go with them."""
-    before = [column.id for column in getattr(grid, side)]
+    """Return a table with new input or output columns, with each rule's cells rearranged to match."""
+    old_ids = [column.id for column in getattr(grid, side)]
 
     def sorted_cells(cells: Sequence[str]) -> tuple[str, ...]:
-        present = dict(zip(before, cells, strict=False))
-        return tuple(present.get(column.id, "") for column in columns)
+        cells_by_column = dict(zip(old_ids, cells, strict=False))
+        return tuple(cells_by_column.get(column.id, "") for column in columns)
 
     if side == "inputs":
         rules = tuple(replace(rule, inputs=sorted_cells(rule.inputs)) for rule in grid.rules)
@@ -61,53 +61,55 @@ def _side_of(grid: Grid, target: str) -> str:
     return "outputs" if any(column.id == target for column in grid.outputs) else "inputs"
 
 
-def _shift(items: Iterable[Any], target: str, by: int) -> tuple[Any, ...]:
-    """Return columns or rules with one of them a place further on or back; the outermost stays."""
-    found = list(items)
-    here = next((place for place, one in enumerate(found) if one.id == target), -1)
-    if here >= 0 and 0 <= here + by < len(found):
-        found[here], found[here + by] = found[here + by], found[here]
-    return tuple(found)
+def _shift(entries: Iterable[Any], target: str, offset: int) -> tuple[Any, ...]:
+    """Return columns or rules with the target moved by one position, unless it is already at that end."""
+    reordered = list(entries)
+    position = next((index for index, entry in enumerate(reordered) if entry.id == target), -1)
+    if position >= 0 and 0 <= position + offset < len(reordered):
+        reordered[position], reordered[position + offset] = reordered[position + offset], reordered[position]
+    return tuple(reordered)
 
 
-def _shift_rule(by: int) -> Callable[[Grid, Wish], Grid]:
-    return lambda grid, wish: replace(grid, rules=_shift(grid.rules, wish.target, by))
+def _shift_rule(offset: int) -> Callable[[Grid, Wish], Grid]:
+    return lambda grid, params: replace(grid, rules=_shift(grid.rules, params.target, offset))
 
 
-def _shift_column(by: int) -> Callable[[Grid, Wish], Grid]:
-    def shift(grid: Grid, wish: Wish) -> Grid:
-        side = _side_of(grid, wish.target)
-        return _with_columns(grid, side, _shift(getattr(grid, side), wish.target, by))
+def _shift_column(offset: int) -> Callable[[Grid, Wish], Grid]:
+    def shift(grid: Grid, params: Wish) -> Grid:
+        side = _side_of(grid, params.target)
+        return _with_columns(grid, side, _shift(getattr(grid, side), params.target, offset))
 
     return shift
 
 
-def _new_input(grid: Grid, wish: Wish) -> Grid:
-    """Let the table look at one more of the values that are known by then."""
-    value = wish.known.get(wish.typed.get("new_inputs", ""))
-    return grid if value is None else _with_columns(grid, "inputs", [*grid.inputs, column_for(value)])
+def _new_input(grid: Grid, params: Wish) -> Grid:
+    """Add an input column for the selected known variable."""
+    variable = params.known.get(params.typed.get("new_inputs", ""))
+    return grid if variable is None else _with_columns(grid, "inputs", [*grid.inputs, column_for(variable)])
 
 
-def _new_output(grid: Grid, wish: Wish) -> Grid:
-    name, kind = whole(wish.typed.get("new_outputs", "").strip(), LONGEST), wish.typed.get("new_type", TEXT)
+def _new_output(grid: Grid, params: Wish) -> Grid:
+    name, kind = whole(params.typed.get("new_outputs", "").strip(), LONGEST), params.typed.get("new_type", TEXT)
     column = GridColumn(label=name, text=name, type=kind if kind in TYPES else TEXT)
     return _with_columns(grid, "outputs", [*grid.outputs, column]) if name else grid
 
 
-def _new_rule(grid: Grid, wish: Wish) -> Grid:
-    """Put an empty rule behind another one, else last."""
-    place = next((number for number, rule in enumerate(grid.rules, start=1) if rule.id == wish.target), len(grid.rules))
+def _new_rule(grid: Grid, params: Wish) -> Grid:
+    """Insert an empty rule after the target rule, or at the end."""
+    index = next(
+        (number for number, rule in enumerate(grid.rules, start=1) if rule.id == params.target), len(grid.rules)
+    )
     if len(grid.rules) >= MOST_RULES:
         return grid
     rule = GridRule(inputs=("",) * len(grid.inputs), outputs=("",) * len(grid.outputs))
-    return replace(grid, rules=(*grid.rules[:place], rule, *grid.rules[place:]))
+    return replace(grid, rules=(*grid.rules[:index], rule, *grid.rules[index:]))
 
 
-def _take(grid: Grid, wish: Wish) -> Grid:
-    """Take a rule or a column out; the last output stays, because a table without one says nothing."""
-    rules = tuple(rule for rule in grid.rules if rule.id != wish.target)
-    side = _side_of(grid, wish.target)
-    columns = [column for column in getattr(grid, side) if column.id != wish.target]
+def _take(grid: Grid, params: Wish) -> Grid:
+    """Remove a rule or a column. The last output column stays, because a table needs a result."""
+    rules = tuple(rule for rule in grid.rules if rule.id != params.target)
+    side = _side_of(grid, params.target)
+    columns = [column for column in getattr(grid, side) if column.id != params.target]
     return (
         replace(grid, rules=rules)
         if side == "outputs" and not columns
@@ -115,70 +117,72 @@ def _take(grid: Grid, wish: Wish) -> Grid:
     )
 
 
-def _paste(grid: Grid, wish: Wish) -> Grid:
-    """Fill cells from one on with rows of a spreadsheet, below the last rule with new ones."""
+def _paste(grid: Grid, params: Wish) -> Grid:
+    """Paste spreadsheet rows starting at the target cell, adding rules as needed."""
     columns = [*grid.inputs, *grid.outputs]
-    column_id = (*wish.target.split(":"), "", "")[2]
-    top = _first_row(grid, wish)
-    left = next((place for place, column in enumerate(columns) if column.id == column_id), 0)
-    for number, line in enumerate(_rows(grid, wish)[0]):
+    column_id = (*params.target.split(":"), "", "")[2]
+    top = _first_row(grid, params)
+    left = next((index for index, column in enumerate(columns) if column.id == column_id), 0)
+    for number, row in enumerate(_rows(grid, params)[0]):
         if top + number >= len(grid.rules):
-            grid = _new_rule(grid, replace(wish, target=""))
+            grid = _new_rule(grid, replace(params, target=""))
         rule = grid.rules[top + number]
         cells = [*rule.inputs, *rule.outputs, rule.remark]
-        for place, text in enumerate(line, start=left):
-            if place < len(columns):
-                column, is_test = columns[place], place < len(grid.inputs)
-                words = words_of(column, wish.known) if is_test else NO_WORDS
-                cells[place] = written_cell(
-                    text, column.type, is_test=is_test, words=words, unit=unit_of(column, wish.known)
+        for index, text in enumerate(row, start=left):
+            if index < len(columns):
+                column, is_test = columns[index], index < len(grid.inputs)
+                choice_labels = words_of(column, params.known) if is_test else NO_WORDS
+                cells[index] = written_cell(
+                    text, column.type, is_test=is_test, words=choice_labels, unit=unit_of(column, params.known)
                 )
-            elif place == len(columns):
-                cells[place] = text.strip()
+            elif index == len(columns):
+                cells[index] = text.strip()
         inputs, outputs = tuple(cells[: len(grid.inputs)]), tuple(cells[len(grid.inputs) : -1])
         changed = replace(rule, inputs=inputs, outputs=outputs, remark=cells[-1])
         grid = replace(grid, rules=(*grid.rules[: top + number], changed, *grid.rules[top + number + 1 :]))
     return grid
 
 
-def _first_row(grid: Grid, wish: Wish) -> int:
-    """Return the place of the rule from which on cells are filled; behind the last one where none is named."""
-    rule_id = (*wish.target.split(":"), "")[1]
-    return next((place for place, rule in enumerate(grid.rules) if rule.id == rule_id), len(grid.rules))
+def _first_row(grid: Grid, params: Wish) -> int:
+    """Return the index of the rule at which pasting starts. Without a target, it starts after the last rule."""
+    rule_id = (*params.target.split(":"), "")[1]
+    return next((index for index, rule in enumerate(grid.rules) if rule.id == rule_id), len(grid.rules))
 
 
-def left_out(grid: Grid, wish: Wish) -> str:
-    """Return in words why not all rows of a spreadsheet have room in a table; empty where they have."""
-    rows, why = _rows(grid, wish)
-    if why is None:
+def left_out(grid: Grid, params: Wish) -> str:
+    """Return a message explaining why some pasted rows do not fit, or an empty string if all do."""
+    rows, reason = _rows(grid, params)
+    if reason is None:
         return ""
-    taken = ngettext("%(num)d row was added", "%(num)d rows were added", len(rows)) if rows else _("Nothing was added")
-    return f"{taken} {why}"
+    summary = (
+        ngettext("%(num)d row was added", "%(num)d rows were added", len(rows)) if rows else _("Nothing was added")
+    )
+    return f"{summary} {reason}"
 
 
-def _rows(grid: Grid, wish: Wish) -> tuple[list[list[str]], LazyString | None]:
-    """Return the rows of what a spreadsheet puts on the clipboard, and why they end before it does.
+def _rows(grid: Grid, params: Wish) -> tuple[list[list[str]], LazyString | None]:
+    """Parse spreadsheet rows from the clipboard. Also return the reason if the rows had to be cut short.
 
-    Tabs stand between the cells, quotes around line breaks.
+    Cells are separated by tabs, and cells with line breaks are quoted.
     """
-    text, room = wish.typed.get("pasted", ""), MOST_RULES - _first_row(grid, wish)
+    text, max_rows = params.typed.get("pasted", ""), MOST_RULES - _first_row(grid, params)
     lines = io.StringIO(text.replace("\0", "").replace("\r\n", "\n").replace("\r", "\n"))
-    found: list[list[str]] = []
+    rows: list[list[str]] = []
     try:
         for row in filter(any, csv.reader(lines, delimiter="\t")):
-            if len(found) == room:
-                return found, _TOO_MANY
+            if len(rows) == max_rows:
+                return rows, _TOO_MANY
             if any(len(cell) > LONGEST for cell in row):
-                return found, _TOO_LONG
-            found.append(row)
-    except csv.Error:  # a cell beyond all bounds
-        return found, _TOO_LONG
-    return found, None
+                return rows, _TOO_LONG
+            rows.append(row)
+    except csv.Error:  # A cell exceeds the CSV reader's own size limit.
+        return rows, _TOO_LONG
+    return rows, None
 
 
 ACTS: Final[dict[str, Act]] = {
-    "": Act(lambda grid, _wish: grid, _l("Saved.")),
-    "try": Act(lambda grid, _wish: grid),
+    "": Act(lambda grid, _params: grid, _l("Saved.")),
+    "try": Act(lambda grid, _params: grid),
     "rule": Act(_new_rule),
     "up": Act(_shift_rule(-1)),
     "down": Act(_shift_rule(1)),

@@ -1,4 +1,4 @@
-"""A table that two people typed into: cell by cell, what one did not touch is the other's."""
+"""Merges two users' concurrent edits of a decision table, cell by cell."""
 
 from __future__ import annotations
 
@@ -21,61 +21,66 @@ _KINDS: Final = frozenset({"name", "policy", "cell", "otherwise", *_OF_COLUMNS})
 
 
 def inputs_in(grid: Grid, known: Known) -> Inputs:
-    """Return what the inputs of a table show before anything is typed."""
+    """Return the initial values of a table's HTML inputs."""
     return {name: [text] for name, _label, text in _shown(grid, known)}
 
 
 def began_of(grid: Grid, known: Known) -> str:
-    """Return what tells later which of them were touched."""
+    """Return the baseline that later shows which of a table's inputs the user changed."""
     return began_with(inputs_in(grid, known), _part)
 
 
 def with_others(typed: Typed, grid: Grid, known: Known) -> Together:
-    """Return what was typed with what others changed meanwhile; what was typed into a rule that is gone clashes."""
-    now = {name: texts for name, texts in inputs_in(grid, known).items() if name in typed}
-    found = put_together(typed[BEGAN], typed.to_dict(flat=False), now, _part)
-    lost = {name for name, texts in found.inputs.items() if _part(name) and name not in now and any(texts)}
-    return replace(found, clashes=found.clashes | lost)
+    """Merge the submitted inputs with others' changes. An edit to a rule that was removed is a conflict."""
+    current = {name: texts for name, texts in inputs_in(grid, known).items() if name in typed}
+    merged = put_together(typed[BEGAN], typed.to_dict(flat=False), current, _part)
+    orphaned = {name for name, texts in merged.inputs.items() if _part(name) and name not in current and any(texts)}
+    return replace(merged, clashes=merged.clashes | orphaned)
 
 
 def both_cells(typed: Typed, grid: Grid, known: Known, names: Collection[str]) -> list[DifferentLine]:
-    """Return what was typed into some inputs beside what the table says there."""
-    shown = {name: (label, text) for name, label, text in _shown(grid, known)}
-    lines = []
+    """Return the submitted and the stored value of each of the specified inputs."""
+    stored = {name: (label, text) for name, label, text in _shown(grid, known)}
+    differences = []
     for name in (name for name in typed if name in names):
-        label, theirs = shown.get(name, (str(_("In a rule or column that was removed")), ""))
-        words = HIT_POLICIES if name == "policy" else TYPES if name.startswith("type:") else {}
-        lines.append(DifferentLine(label, *(str(words.get(text, text)) for text in (typed[name], theirs))))
-    return lines
+        label, stored_text = stored.get(name, (str(_("In a rule or column that was removed")), ""))
+        value_labels = HIT_POLICIES if name == "policy" else TYPES if name.startswith("type:") else {}
+        differences.append(
+            DifferentLine(label, *(str(value_labels.get(text, text)) for text in (typed[name], stored_text)))
+        )
+    return differences
 
 
 def _part(name: str) -> str:
+    """Return the name of an input that is merged, or an empty string for any other input."""
     return name if name.partition(":")[0] in _KINDS else ""
 
 
 def _shown(grid: Grid, known: Known) -> Iterator[tuple[str, str, str]]:
-    """Yield each input with what people call it and what it shows."""
+    """Yield the name, label and displayed value of each HTML input of a table."""
     yield "name", _("Decision name"), grid.name
     yield "policy", _("When several rules match"), f"{grid.hit_policy} {grid.aggregation}".strip()
     for column in (*grid.inputs, *grid.outputs):
-        for what in _OF_COLUMNS:
-            yield f"{what}:{column.id}", heading_of(column), getattr(column, what)
+        for attribute in _OF_COLUMNS:
+            yield f"{attribute}:{column.id}", heading_of(column), getattr(column, attribute)
     for column in grid.outputs:
         yield (
             otherwise_name(column.id),
             _("When no rule matches"),
             shown_cell(column.otherwise, column.type, is_test=False),
         )
-    words = {column.id: words_of(column, known) for column in grid.inputs}
-    called = _("Rule %(number)s: %(column)s", number="%(number)s", column="%(column)s")
+    choice_labels = {column.id: words_of(column, known) for column in grid.inputs}
+    label_template = _("Rule %(number)s: %(column)s", number="%(number)s", column="%(column)s")
     for number, rule in enumerate(grid.rules, start=1):
         cells = [*zip(grid.inputs, rule.inputs, strict=False), *zip(grid.outputs, rule.outputs, strict=False)]
         for column, text in cells:
-            shown = shown_cell(text, column.type, is_test=column.id in words, words=words.get(column.id, NO_WORDS))
+            display_text = shown_cell(
+                text, column.type, is_test=column.id in choice_labels, words=choice_labels.get(column.id, NO_WORDS)
+            )
             yield (
                 cell_name(rule.id, column.id),
-                called % {"number": number, "column": heading_of(column)},
-                shown,
+                label_template % {"number": number, "column": heading_of(column)},
+                display_text,
             )
-        label = called % {"number": number, "column": _("Remark")}
+        label = label_template % {"number": number, "column": _("Remark")}
         yield cell_name(rule.id, "remark"), label, " ".join(rule.remark.split())

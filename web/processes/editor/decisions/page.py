@@ -1,4 +1,4 @@
-"""The page on which a decision is edited: its table in people's words, what the check says at each cell, and a try."""
+"""The decision table editor's page, with readable cells, validation results for each cell, and a trial run."""
 
 from __future__ import annotations
 
@@ -27,12 +27,12 @@ REMARK: Final = "remark"
 _MOST_OFFERED: Final = 100
 _NARROW: Final = 6
 _WIDE: Final = 18
-"""Characters of a cell."""
+"""The cell lengths, in characters, that separate narrow, normal and wide columns."""
 
 
 @dataclass(frozen=True, slots=True)
 class Cell:
-    """A cell as it stands in the grid; `theirs` is what somebody else has put there meanwhile."""
+    """A cell of the grid. `theirs` is the value that someone else has saved in the meantime."""
 
     name: str
     label: str
@@ -43,7 +43,7 @@ class Cell:
 
 @dataclass(frozen=True, slots=True)
 class Row:
-    """A rule as it stands in the grid."""
+    """A rule as a row of the grid."""
 
     id: str
     number: int
@@ -54,48 +54,48 @@ class Row:
 
 @dataclass(frozen=True, slots=True)
 class TablePage:
-    """A decision of a draft that is a table."""
+    """The data for the editor page of one decision table in a draft."""
 
     read: Reading
     draft: Draft
     file: str
     grid: Grid
-    steps: Sequence[str]  # that make it
-    others: Sequence[str]  # in the same file, which no grid shows
+    steps: Sequence[str]  # The steps that call the decision.
+    others: Sequence[str]  # Other decisions in the same file, which a grid cannot show.
     known: Known
     problems: Mapping[tuple[str, str], Sequence[ToldProblem]]  # by rule and column
-    typed: Typed | None = None  # what could not be kept
+    typed: Typed | None = None  # The submitted values that could not be saved.
     tried: Tried | None = None
     questions: Sequence[Question] = ()
-    clashes: frozenset[str] | None = None  # the inputs that somebody else changed, too, where that is known
+    clashes: frozenset[str] | None = None  # The inputs that someone else also changed, if known.
 
     @property
     def editable(self) -> bool:
-        """Tell whether the draft can be changed."""
+        """Whether the draft can be changed."""
         return self.draft.state is DraftState.EDITING
 
     @property
     def mark(self) -> str:
-        """What tells later whether the table is still as it is shown."""
+        """A hash for detecting later whether the displayed table has changed."""
         return mark_of(self.grid, self.known)
 
     @property
     def began(self) -> str:
-        """What tells later which inputs were touched."""
+        """The baseline for detecting later which inputs the user changed."""
         return began_of(self.grid, self.known)
 
     def said(self, name: str, shown: str) -> str:
-        """Return what an input holds: what could not be kept, else what the table says."""
+        """Return an input's value: the unsaved submission if there is one, or else the stored text."""
         return shown if self.typed is None else self.typed.get(name, shown).strip()
 
     @property
     def changed_by(self) -> str:
-        """Who has changed the draft last."""
+        """The name of the person who last changed the draft."""
         return changed_by(self.read, self.draft)
 
     @property
     def can_undo(self) -> bool:
-        """Tell whether the latest change of the draft can be undone."""
+        """Whether the latest change to the draft can be undone."""
         return self.editable and self.read.drafts.can_undo(self.draft.id)
 
     @property
@@ -120,14 +120,14 @@ class TablePage:
 
     @property
     def widths(self) -> list[str]:
-        """How wide each column is for what stands in it, that of the remarks last: `narrow`, `wide`, else as usual."""
+        """The width class of each column, with the remarks last: `narrow`, `wide` or empty for normal."""
         rows = [[len(cell.value) for cell in row.cells] for row in self.rows]
         longest = [max(lengths) for lengths in zip(*rows, strict=True)]
         return ["wide" if most > _WIDE else "narrow" if most <= _NARROW else "" for most in longest]
 
     @property
     def otherwise(self) -> list[Cell]:
-        """What comes of the table when no rule fits."""
+        """The cells for the table's default outputs, which apply when no rule matches."""
         return [
             self._shown(otherwise_name(column.id), column, column.otherwise, str(_("When no rule matches")), ())
             for column in self.grid.outputs
@@ -135,73 +135,75 @@ class TablePage:
 
     @property
     def offered(self) -> dict[str, list[str]]:
-        """What can be picked in the cells of a column, by its id: the choices of its value, else what stands there."""
-        found = {column.id: list(words_of(column, self.known).values()) for column in self.grid.inputs}
-        for place, column in enumerate(self.grid.outputs):
-            written = [shown_cell(rule.outputs[place], TEXT, is_test=False) for rule in self.grid.rules]
-            cells = allowed_texts(column) or written
-            found[column.id] = list(dict.fromkeys(filter(None, cells)))[:_MOST_OFFERED] if column.type == TEXT else []
-        truth = [str(_("yes")), str(_("no"))]
-        return found | {column.id: truth for column in self.columns if column.type == YES_NO}
+        """The suggestions for each column's cells, by column ID: its allowed values, or else the values in use."""
+        suggestions = {column.id: list(words_of(column, self.known).values()) for column in self.grid.inputs}
+        for index, column in enumerate(self.grid.outputs):
+            used_values = [shown_cell(rule.outputs[index], TEXT, is_test=False) for rule in self.grid.rules]
+            cells = allowed_texts(column) or used_values
+            suggestions[column.id] = (
+                list(dict.fromkeys(filter(None, cells)))[:_MOST_OFFERED] if column.type == TEXT else []
+            )
+        boolean_labels = [str(_("yes")), str(_("no"))]
+        return suggestions | {column.id: boolean_labels for column in self.columns if column.type == YES_NO}
 
     @property
     def legend(self) -> Legend:
-        """What the codes in the table mean."""
+        """The legend for the codes in the table."""
         return legend_of(self.grid)
 
     @property
     def all_problems(self) -> list[tuple[str, ToldProblem]]:
-        """Everything that the check says of the table, with the name of the cell where it stands, if at one."""
+        """All validation problems of the table, each with the name of its cell or an empty string."""
         return [
             (cell_name(rule, column) if rule and column else "", problem)
-            for (rule, column), found in self.problems.items()
-            for problem in found
+            for (rule, column), problems in self.problems.items()
+            for problem in problems
         ]
 
-    def shown(self, **more: object) -> str:
-        """Return the page."""
-        return render_template("processes/decision.html", page=self, types=TYPES, came=origin(), **more)
+    def shown(self, **context: object) -> str:
+        """Render the page."""
+        return render_template("processes/decision.html", page=self, types=TYPES, came=origin(), **context)
 
     def _cells(self, rule: GridRule, number: int) -> Iterator[Cell]:
         for side, columns in ((rule.inputs, self.grid.inputs), (rule.outputs, self.grid.outputs)):
-            for place, column in enumerate(columns):
+            for index, column in enumerate(columns):
                 label = _("Rule %(number)s: %(column)s", number=number, column=heading_of(column))
-                text, found = side[place] if place < len(side) else "", self.problems.get((rule.id, column.id), ())
-                yield self._shown(cell_name(rule.id, column.id), column, text, label, found)
+                text, problems = side[index] if index < len(side) else "", self.problems.get((rule.id, column.id), ())
+                yield self._shown(cell_name(rule.id, column.id), column, text, label, problems)
         label = _("Rule %(number)s: %(column)s", number=number, column=_("Remark"))
         yield self._cell(cell_name(rule.id, REMARK), label, " ".join(rule.remark.split()), ())
 
-    def _shown(self, name: str, column: GridColumn, text: str, label: str, found: Sequence[ToldProblem]) -> Cell:
+    def _shown(self, name: str, column: GridColumn, text: str, label: str, problems: Sequence[ToldProblem]) -> Cell:
         is_test = column in self.grid.inputs
-        words = words_of(column, self.known) if is_test else NO_WORDS
-        return self._cell(name, label, shown_cell(text, column.type, is_test=is_test, words=words), found)
+        choice_labels = words_of(column, self.known) if is_test else NO_WORDS
+        return self._cell(name, label, shown_cell(text, column.type, is_test=is_test, words=choice_labels), problems)
 
-    def _cell(self, name: str, label: str, shown: str, found: Sequence[ToldProblem]) -> Cell:
-        value = self.said(name, shown)
-        differs = value != shown and (self.clashes is None or name in self.clashes)
-        return Cell(name, label, value, shown if differs else None, found)
+    def _cell(self, name: str, label: str, stored_text: str, problems: Sequence[ToldProblem]) -> Cell:
+        value = self.said(name, stored_text)
+        differs = value != stored_text and (self.clashes is None or name in self.clashes)
+        return Cell(name, label, value, stored_text if differs else None, problems)
 
 
 def open_table_page(
     read: Reading, draft_id: int, decision: str, *, typed: Typed | None = None, tries: Typed | None = None
 ) -> TablePage:
-    """Read a decision of a draft; 404 where there is none that is a table.
+    """Load a decision table of a draft for its editor. Respond with 404 if there is no such table.
 
     Args:
-        read: Where.
-        draft_id: Of which draft.
-        decision: Its id, empty for the first.
-        typed: What was typed into the table and could not be kept.
-        tries: What was entered to try it.
+        read: The read-only unit of work.
+        draft_id: The ID of the draft.
+        decision: The ID of the decision, or an empty string for the first table.
+        typed: The submitted values that could not be saved.
+        tries: The values entered for a trial run.
     """
     draft, files = read.drafts.get(draft_id), read.drafts.files(draft_id)
     name, grids, grid = find_table(files, decision) or abort(404)
-    found: dict[tuple[str, str], list[ToldProblem]] = {}
+    problems_by_cell: dict[tuple[str, str], list[ToldProblem]] = {}
     for problem in told_all(problem for problem in read.deployments.check_proposed(files) if problem.file == name):
-        found.setdefault(grids.place_of(problem.element_id), []).append(problem)
+        problems_by_cell.setdefault(grids.place_of(problem.element_id), []).append(problem)
     known = {value.name: value for value in known_in(read, draft_id).before_decision(grid.id)}
     for remark in remarks_on(grid, known):
-        told = ToldProblem(
+        remark_problem = ToldProblem(
             "table_remark",
             refuses=False,
             file=name,
@@ -211,7 +213,7 @@ def open_table_page(
             message=remark.message,
             remedy=remark.remedy,
         )
-        found.setdefault((remark.rule, remark.column), []).append(told)
+        problems_by_cell.setdefault((remark.rule, remark.column), []).append(remark_problem)
     questions = questions_of(grid, known, tries)
     return TablePage(
         read=read,
@@ -221,7 +223,7 @@ def open_table_page(
         steps=used_at(files, "decision").get(grid.id, ()),
         others=grids.others(),
         known=known,
-        problems=found,
+        problems=problems_by_cell,
         typed=typed,
         tried=None if tries is None else try_table(read, draft_id, grid, questions, known),
         questions=questions,
@@ -229,7 +231,7 @@ def open_table_page(
 
 
 def find_table(files: Files, decision: str) -> tuple[str, DecisionGrids, Grid] | None:
-    """Return the file of a decision that is a table, without an id the first."""
+    """Return the file name, parsed file and grid of a decision table. An empty ID selects the first table."""
     for name in sorted(files):
         if name.lower().endswith(".dmn"):
             try:

@@ -1,4 +1,4 @@
-"""What the grid of a decision sends: the table as it was typed, in FEEL."""
+"""Converts the submitted form of the decision table editor to a table with FEEL cells."""
 
 from __future__ import annotations
 
@@ -27,13 +27,13 @@ TYPES: Final[dict[str, LazyString]] = {
 _TYPE_OF: Final = {"choice": TEXT, "text": TEXT, "yes-no": YES_NO, "number": NUMBER, "date": DATE}
 _COLLECT: Final = "COLLECT "
 LONGEST: Final = 2_000
-"""Characters of one cell."""
+"""The maximum number of characters in one cell."""
 
 
 def mark_of(grid: Grid, known: Known) -> str:
-    """Return by what a page tells later whether a table still says what it showed, the words of its values included."""
-    words = [sorted(words_of(column, known).items()) for column in grid.inputs]
-    return hashlib.sha256(repr((grid, words)).encode()).hexdigest()[:16]
+    """Return a hash of a table and its choice labels, with which a page detects later changes."""
+    choice_labels = [sorted(words_of(column, known).items()) for column in grid.inputs]
+    return hashlib.sha256(repr((grid, choice_labels)).encode()).hexdigest()[:16]
 
 
 def cell_name(rule: str, column: str) -> str:
@@ -42,17 +42,17 @@ def cell_name(rule: str, column: str) -> str:
 
 
 def otherwise_name(column: str) -> str:
-    """Return the name of the input for what comes of a table when no rule fits."""
+    """Return the name of the input for a column's default output, which applies when no rule matches."""
     return f"otherwise:{column}"
 
 
 def column_for(value: KnownValue) -> GridColumn:
-    """Return a new column that looks at a value."""
+    """Return a new input column that reads a variable."""
     return GridColumn(label=value.label, text=value.name, type=_TYPE_OF.get(value.kind, ""))
 
 
 def typed_grid(typed: Typed, grid: Grid, known: Known) -> Grid:
-    """Return a table with what was typed into it; what was not sent, or says the same, stays as it is written."""
+    """Apply the submitted values to a table. Cells that are absent or unchanged keep their exact FEEL text."""
     inputs = tuple(_column(typed, column) for column in grid.inputs)
     outputs = tuple(_output(typed, column) for column in grid.outputs)
     policy = typed.get("policy", "")
@@ -63,12 +63,12 @@ def typed_grid(typed: Typed, grid: Grid, known: Known) -> Grid:
         def entered(column: GridColumn) -> str | None:
             return typed.get(cell_name(rule.id, column.id))
 
-        asked = zip(_whole(rule.inputs, inputs), grid.inputs, inputs, strict=True)
-        given = zip(_whole(rule.outputs, outputs), grid.outputs, outputs, strict=True)
+        input_cells = zip(_whole(rule.inputs, inputs), grid.inputs, inputs, strict=True)
+        output_cells = zip(_whole(rule.outputs, outputs), grid.outputs, outputs, strict=True)
         return replace(
             rule,
-            inputs=tuple(_cell(entered(old), text, old, new, known) for text, old, new in asked),
-            outputs=tuple(_cell(entered(old), text, old, new, None) for text, old, new in given),
+            inputs=tuple(_cell(entered(old), text, old, new, known) for text, old, new in input_cells),
+            outputs=tuple(_cell(entered(old), text, old, new, None) for text, old, new in output_cells),
             remark=_said(typed, cell_name(rule.id, "remark"), rule.remark),
         )
 
@@ -85,8 +85,8 @@ def typed_grid(typed: Typed, grid: Grid, known: Known) -> Grid:
 
 def _column(typed: Typed, column: GridColumn) -> GridColumn:
     names = ("label", "text", "type", "values")
-    said = {name: _said(typed, f"{name}:{column.id}", getattr(column, name)) for name in names}
-    return replace(column, **said)
+    attributes = {name: _said(typed, f"{name}:{column.id}", getattr(column, name)) for name in names}
+    return replace(column, **attributes)
 
 
 def _output(typed: Typed, before: GridColumn) -> GridColumn:
@@ -97,24 +97,25 @@ def _output(typed: Typed, before: GridColumn) -> GridColumn:
 
 
 def _whole(cells: Sequence[str], columns: Sequence[GridColumn]) -> Sequence[str]:
-    """Return a cell for each column, also of a rule that has fewer or more."""
+    """Pad or truncate a rule's cells so that there is one for each column."""
     return [*cells, *[""] * len(columns)][: len(columns)]
 
 
-def _cell(entered: str | None, text: str, before: GridColumn, now: GridColumn, known: Known | None) -> str:
-    """Return a cell in FEEL; one that was not sent, or says the same in a column of the same kind, stays."""
+def _cell(entered: str | None, text: str, before: GridColumn, after: GridColumn, known: Known | None) -> str:
+    """Return a cell's FEEL text. It is preserved if the cell was not submitted, or it and its column are unchanged."""
     is_test = known is not None
-    old, new = ((column, words_of(column, known or {})) for column in (before, now))
+    old, new = ((column, words_of(column, known or {})) for column in (before, after))
     shown = shown_cell(text, old[0].type, is_test=is_test, words=old[1])
     if entered is None or (entered.strip() == shown and (old[0].type, old[1]) == (new[0].type, new[1])):
         return text
     return written_cell(
-        whole(entered, LONGEST), new[0].type, is_test=is_test, words=new[1], unit=unit_of(now, known or {})
+        whole(entered, LONGEST), new[0].type, is_test=is_test, words=new[1], unit=unit_of(after, known or {})
     )
 
 
-def _said(typed: Typed, name: str, present: str) -> str:
+def _said(typed: Typed, name: str, current: str) -> str:
+    """Return an input's submitted text, or the current text if the input is absent or unchanged."""
     entered = typed.get(name)
     return (
-        present if entered is None or entered.strip() == " ".join(present.split()) else whole(entered.strip(), LONGEST)
+        current if entered is None or entered.strip() == " ".join(current.split()) else whole(entered.strip(), LONGEST)
     )

@@ -1,4 +1,4 @@
-"""A try of a decision's table: what has to be known, and what comes of the values that somebody enters."""
+"""Runs a decision table with values that the user enters, and determines which values it needs."""
 
 from __future__ import annotations
 
@@ -33,16 +33,16 @@ FAILURES: Final[dict[str, LazyString]] = {
 
 @dataclass(frozen=True, slots=True)
 class Question:
-    """What has to be known to try a table."""
+    """A variable that the user enters for a trial run of a table."""
 
     name: str
-    column: GridColumn  # by whose type and choices it is answered
+    column: GridColumn  # Supplies the variable's type and choices.
     typed: str = ""
 
 
 @dataclass(frozen=True, slots=True)
 class Tried:
-    """What a try came to: the rules that fit by their ids, the result in words, and why there is none."""
+    """The result of a trial run: the IDs of the matching rules, the output as text, and any failure messages."""
 
     matched: frozenset[str]
     result: str
@@ -50,23 +50,26 @@ class Tried:
 
 
 def questions_of(grid: Grid, known: Known, typed: Typed | None) -> list[Question]:
-    """Return what has to be known to try a table: the names that its inputs ask for, with what was entered."""
-    found: dict[str, GridColumn] = {}
+    """Return the variables that a table's input columns read, with the values that the user entered."""
+    columns_by_variable: dict[str, GridColumn] = {}
     for column in grid.inputs:
         if _PATH.fullmatch(column.text):
-            found.setdefault(column.text, column)
+            columns_by_variable.setdefault(column.text, column)
             continue
         try:
             names = compile_expression(column.text).names
         except FeelError:
             continue
         for name in sorted(names):
-            found.setdefault(name, column_for(known.get(name) or KnownValue(name, name)))
-    return [Question(name, column, typed.get(f"try:{name}", "") if typed else "") for name, column in found.items()]
+            columns_by_variable.setdefault(name, column_for(known.get(name) or KnownValue(name, name)))
+    return [
+        Question(name, column, typed.get(f"try:{name}", "") if typed else "")
+        for name, column in columns_by_variable.items()
+    ]
 
 
 def try_table(read: Reading, draft_id: int, grid: Grid, questions: Sequence[Question], known: Known) -> Tried:
-    """Let a table of a draft decide with what was entered, as it would in a process."""
+    """Evaluate a draft's table with the entered values, as a process would."""
     values: dict[str, object] = {}
     for question in questions:
         column = question.column
@@ -79,12 +82,12 @@ def try_table(read: Reading, draft_id: int, grid: Grid, questions: Sequence[Ques
         )
         if value is None and column.type == YES_NO and grid.id in CONTRACTS:
             value = False  # the application never leaves these inputs empty
-        *around, name = question.name.split(".")
-        holder = values
-        for step in around:
-            inner = holder.setdefault(step, {})
-            holder = inner if isinstance(inner, dict) else {}
-        holder[name] = value
+        *parents, name = question.name.split(".")
+        container = values
+        for parent in parents:
+            inner = container.setdefault(parent, {})
+            container = inner if isinstance(inner, dict) else {}
+        container[name] = value
     try:
         outcome = read.drafts.decide(draft_id, grid.id, values)
     except ExpressionError:
@@ -92,9 +95,9 @@ def try_table(read: Reading, draft_id: int, grid: Grid, questions: Sequence[Ques
     if outcome is None:
         return Tried(frozenset(), "", [str(FAILURES["unreadable"])])
     rules = [rule.id for table in outcome.tables for rule in table.matched if rule.id]
-    present = [rule.id for rule in grid.rules]
+    rule_ids = [rule.id for rule in grid.rules]
     numbers = [rule.rule for table in outcome.tables if table.name == grid.name for rule in table.matched]
-    matched = frozenset(rules) | {present[number - 1] for number in numbers if number <= len(present)}
+    matched = frozenset(rules) | {rule_ids[number - 1] for number in numbers if number <= len(rule_ids)}
     codes = dict.fromkeys(failure.code for failure in outcome.failures)
     return Tried(
         matched, told_value(outcome.value), [str(FAILURES.get(code, FAILURES["table_input"])) for code in codes]
@@ -102,7 +105,7 @@ def try_table(read: Reading, draft_id: int, grid: Grid, questions: Sequence[Ques
 
 
 def told_value(value: object) -> str:
-    """Return a result in words."""
+    """Format a decision's result for display."""
     if value is None:
         return str(_("nothing"))
     if isinstance(value, bool):

@@ -1,4 +1,4 @@
-"""The pages on which the decisions of a draft are made, changed as a grid, tried, and taken from or to other tools."""
+"""The pages for creating, editing, trying, importing and exporting the decision tables of a draft."""
 
 from __future__ import annotations
 
@@ -58,12 +58,12 @@ from workflows.organization.roles import ADMINISTRATOR
 Answer = Response | str | tuple[str, int]
 SUFFIX: Final = ".dmn"
 _ANCHORS: Final = {"rule": "rules-end", "inputs": "columns", "outputs": "columns"}
-"""Where the page opens after what is added last."""
+"""The page anchor to open after each action that adds a rule or column."""
 
 
 @dataclass(frozen=True, slots=True)
 class DecisionFileLine:
-    """A file of decisions: the tables that the grid shows, what else is in it, and the steps that use any of it."""
+    """A decision file in the list: its tables, its other decisions, and the steps that use any of them."""
 
     name: str
     tables: Sequence[Grid]
@@ -75,7 +75,7 @@ class DecisionFileLine:
 @blueprint.get("/processes/drafts/<int:draft_id>/decisions")
 @requires_role(ADMINISTRATOR)
 def draft_decisions(draft_id: int) -> str:
-    """List the decisions of a draft, with the steps that make them."""
+    """List the decisions of a draft, with the steps that call them."""
     return _listed(draft_id)
 
 
@@ -92,98 +92,101 @@ def draft_decision(draft_id: int) -> Answer:
 @blueprint.post("/processes/drafts/<int:draft_id>/decision")
 @requires_role(ADMINISTRATOR)
 def save_decision(draft_id: int) -> Answer:
-    """Keep what was typed into a table, change its rules and columns, or try it."""
+    """Save a table's submitted values, and optionally change its rules and columns or try it."""
     typed = request.form
     key = typed.get("decision", "")
-    act, _colon, target = typed.get("act", "").partition(":")
-    act = act if act in ACTS and not by_itself() else ""  # htmx sends along which button was pressed last
-    seen = typed.get("over") or typed.get("draft_version", "")
+    action, _colon, target = typed.get("act", "").partition(":")
+    # On autosave, htmx also sends the last pressed button.
+    action = action if action in ACTS and not by_itself() else ""
+    seen_hash = typed.get("over") or typed.get("draft_version", "")
     with reading() as read:
         known = {value.name: value for value in known_in(read, draft_id).before_decision(key)}
 
-    missing = ""
-    together: Together | None = None
+    warning = ""
+    merged: Together | None = None
 
     def change(files: Files) -> Changes:
-        nonlocal missing, together
-        found = find_table(files, key)
-        if found is None:
+        nonlocal warning, merged
+        table = find_table(files, key)
+        if table is None:
             raise ChangedMeanwhile
-        name, grids, grid = found
-        together = with_others(typed, grid, known) if BEGAN in typed else None
-        now = typed_grid(_merged(typed, together), grid, known)
-        clashes = now != grid if together is None else bool(together.clashes)
-        if clashes and mark_of(grid, known) != (seen if together is None else typed.get("over")):
+        name, grids, grid = table
+        merged = with_others(typed, grid, known) if BEGAN in typed else None
+        edited = typed_grid(_merged(typed, merged), grid, known)
+        has_conflict = edited != grid if merged is None else bool(merged.clashes)
+        if has_conflict and mark_of(grid, known) != (seen_hash if merged is None else typed.get("over")):
             raise ChangedMeanwhile
-        wish = Wish(target, typed, known)
-        missing = left_out(now, wish) if act == "paste" else ""
-        now = ACTS[act].do(now, wish)
-        if now == grid:
+        params = Wish(target, typed, known)
+        warning = left_out(edited, params) if action == "paste" else ""
+        edited = ACTS[action].do(edited, params)
+        if edited == grid:
             return {}
-        grids.write(now)
+        grids.write(edited)
         return {name: grids.written()}
 
     try:
-        keep(draft_id, change, goes_on=not act and seen != typed.get("since", ""))
+        keep(draft_id, change, goes_on=not action and seen_hash != typed.get("since", ""))
     except (ChangedMeanwhile, DraftNotEditable):
-        return _not_kept(draft_id, key, together)
-    if by_itself() or act == "try":
+        return _not_kept(draft_id, key, merged)
+    if by_itself() or action == "try":
         with reading() as read:
-            page = open_table_page(read, draft_id, key, tries=typed if act == "try" else None)
-            return page.shown() if act == "try" else _kept(page, together)
-    if missing:
-        flash(missing, "due")
-    elif ACTS[act].done:
-        flash(str(ACTS[act].done), "done")
-    anchor = _ANCHORS.get(act, f"{act}-{target}" if target else None)
-    address = url_for("processes.draft_decision", draft_id=draft_id, decision=key, **origin(), _anchor=anchor)
-    return redirect(address, code=303)
+            page = open_table_page(read, draft_id, key, tries=typed if action == "try" else None)
+            return page.shown() if action == "try" else _kept(page, merged)
+    if warning:
+        flash(warning, "due")
+    elif ACTS[action].done:
+        flash(str(ACTS[action].done), "done")
+    anchor = _ANCHORS.get(action, f"{action}-{target}" if target else None)
+    url = url_for("processes.draft_decision", draft_id=draft_id, decision=key, **origin(), _anchor=anchor)
+    return redirect(url, code=303)
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/decisions")
 @requires_role(ADMINISTRATOR)
 def begin_decision(draft_id: int) -> Answer:
-    """Begin a decision, which the step from which somebody came then makes."""
-    came, key = origin(), ""
+    """Create a decision table, and assign it to the step from which the user came."""
+    origin_params, key = origin(), ""
     with reading() as read:
-        known = _known_at(read, draft_id, came)
+        known = _known_at(read, draft_id, origin_params)
         bound = _new_table(read, known).submit({}, request.form.to_dict(flat=False))
     if bound.errors:
         return _listed(draft_id, new=bound), 422
-    said = {name: str(value) for name, value in bound.values.items()}
-    asked = next(column_for(value) for value in known if value.name == said["asks"])
-    answer = GridColumn(label=said["answers"], text=said["answers"], type=TEXT)
+    answers = {name: str(value) for name, value in bound.values.items()}
+    input_column = next(column_for(value) for value in known if value.name == answers["asks"])
+    output_column = GridColumn(label=answers["answers"], text=answers["answers"], type=TEXT)
 
     def begin(files: Files) -> Changes:
         nonlocal key
-        taken = {PurePath(name).stem for name in files} | {one for name in files for one in _ids_in(files, name)}
-        key = made_name(said["name"], taken)
-        grids = DecisionGrids(new_decision(key, said["name"]))
+        taken = {PurePath(name).stem for name in files} | {
+            decision_id for name in files for decision_id in _ids_in(files, name)
+        }
+        key = made_name(answers["name"], taken)
+        grids = DecisionGrids(new_decision(key, answers["name"]))
         (empty,) = grids.grids()
         rule = GridRule(inputs=("",), outputs=("",))
-        grids.write(replace(empty, inputs=(asked,), outputs=(answer,), rules=(rule,)))
-        return {f"{key}{SUFFIX}": grids.written(), **given_to(files, came, "decision", key)}
+        grids.write(replace(empty, inputs=(input_column,), outputs=(output_column,), rules=(rule,)))
+        return {f"{key}{SUFFIX}": grids.written(), **given_to(files, origin_params, "decision", key)}
 
     try:
         keep(draft_id, begin)
     except StepReassigned as conflict:
         return _listed(draft_id, new=bound, refused=str(conflict)), 409
     flash(_("Table created. Now add its rules."), "done")
-    return redirect(url_for("processes.draft_decision", draft_id=draft_id, decision=key, **came), code=303)
+    return redirect(url_for("processes.draft_decision", draft_id=draft_id, decision=key, **origin_params), code=303)
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/decisions/import")
 @requires_role(ADMINISTRATOR)
 @takes_files
 def import_decisions(draft_id: int) -> Answer:
-    """Take decision files of other tools into a draft; one with the same name is replaced, which can be undone."""
+    """Import decision files into a draft. A file with the same name is replaced, which can be undone."""
     upload = read_upload(request.files.getlist("files"), seen=0, config=composition().engine.config)
     readable = read_decisions(upload.files, Limits()).files
-    wrong = [name for name in upload.files if not name.lower().endswith(SUFFIX) or name not in readable]
-    if upload.errors or wrong:
-        refused = upload.errors[0].message if upload.errors else ""
-        words = refused or _("Not a decision (DMN) file: %(names)s", names=", ".join(wrong))
-        return _listed(draft_id, refused=words), 422
+    invalid_names = [name for name in upload.files if not name.lower().endswith(SUFFIX) or name not in readable]
+    if upload.errors or invalid_names:
+        upload_error = upload.errors[0].message if upload.errors else ""
+        message = upload_error or _("Not a decision (DMN) file: %(names)s", names=", ".join(invalid_names))
+        return _listed(draft_id, refused=message), 422
     keep(draft_id, lambda _files: upload.files, revision=request.form.get("revision", type=int))
     flash(_("Imported. This can be undone."), "done")
     return _to_list(draft_id)
@@ -192,7 +195,7 @@ def import_decisions(draft_id: int) -> Answer:
 @blueprint.get("/processes/drafts/<int:draft_id>/decisions/file")
 @requires_role(ADMINISTRATOR)
 def decision_file(draft_id: int) -> Response:
-    """Answer a decision file of a draft, for other tools; without a name the first."""
+    """Download a decision file of a draft, by default the first."""
     with reading() as read:
         files = {name: data for name, data in read.drafts.files(draft_id).items() if name.lower().endswith(SUFFIX)}
         name = request.args.get("name", "") or next(iter(files), "")
@@ -202,7 +205,7 @@ def decision_file(draft_id: int) -> Response:
 @blueprint.post("/processes/drafts/<int:draft_id>/decisions/remove")
 @requires_role(ADMINISTRATOR)
 def remove_decision(draft_id: int) -> Answer:
-    """Take a decision file out of a draft, unless a step uses it."""
+    """Remove a decision file from a draft, unless a step uses it."""
     name = request.form.get("name", "")
     with reading() as read:
         files = read.drafts.files(draft_id)
@@ -210,8 +213,8 @@ def remove_decision(draft_id: int) -> Answer:
         return _listed(draft_id, refused=str(_("This file no longer exists. Nothing was changed."))), 422
     used = used_at(files, "decision")
     if steps := [step for key in _ids_in(files, name) for step in used.get(key, ())]:
-        words = _("It is still used at: %(steps)s. Choose another decision there first.", steps=", ".join(steps))
-        return _listed(draft_id, refused=words), 422
+        message = _("It is still used at: %(steps)s. Choose another decision there first.", steps=", ".join(steps))
+        return _listed(draft_id, refused=message), 422
     keep(draft_id, lambda _files: {name: None}, revision=request.form.get("revision", type=int))
     flash(_("Removed. This can be undone."), "done")
     return _to_list(draft_id)
@@ -237,27 +240,27 @@ def _listed(draft_id: int, *, new: BoundForm | None = None, refused: str = "") -
 def _line(files: Files, name: str, used: Mapping[str, Sequence[str]]) -> DecisionFileLine:
     steps = [step for key in _ids_in(files, name) for step in used.get(key, ())]
     try:
-        found = DecisionGrids(files[name], name)
+        grids = DecisionGrids(files[name], name)
     except DeploymentRejected:
         return DecisionFileLine(name, (), (), steps, is_readable=False)
-    return DecisionFileLine(name, found.grids(), found.others(), steps, is_readable=True)
+    return DecisionFileLine(name, grids.grids(), grids.others(), steps, is_readable=True)
 
 
 def _ids_in(files: Files, name: str) -> list[str]:
-    """Return the ids by which steps make the decisions of a file."""
+    """Return the IDs by which steps call the decisions in a file."""
     if not name.lower().endswith(SUFFIX):
         return []
-    read = read_decisions({name: files[name]}, Limits()).files.get(name)
-    return [] if read is None else [element.id for element in read.own()]
+    decision_file_model = read_decisions({name: files[name]}, Limits()).files.get(name)
+    return [] if decision_file_model is None else [element.id for element in decision_file_model.own()]
 
 
-def _known_at(read: Reading, draft_id: int, came: Mapping[str, str]) -> Sequence[KnownValue]:
-    """Return what a new table can look at: what is known at the step from which somebody came, else anywhere."""
-    return known_in(read, draft_id).at(came.get("step", ""))
+def _known_at(read: Reading, draft_id: int, origin_params: Mapping[str, str]) -> Sequence[KnownValue]:
+    """Return the variables available to a new table: those known at the originating step, or else at any step."""
+    return known_in(read, draft_id).at(origin_params.get("step", ""))
 
 
 def _new_table(read: Reading, known: Sequence[KnownValue]) -> TaskForm:
-    """Return the form with which a table is begun."""
+    """Return the form for creating a table."""
     values = choices([(value.name, value.label) for value in known])
     hint = _("You can add more later.")
     fields = (
@@ -268,44 +271,44 @@ def _new_table(read: Reading, known: Sequence[KnownValue]) -> TaskForm:
     return page_form(read, schema("decision", *fields))
 
 
-def _merged(typed: Typed, together: Together | None) -> Typed:
-    if together is None:
+def _merged(typed: Typed, merged: Together | None) -> Typed:
+    if merged is None:
         return typed
-    return MultiDict([(name, text) for name, texts in together.inputs.items() for text in texts])
+    return MultiDict([(name, text) for name, texts in merged.inputs.items() for text in texts])
 
 
-def _not_kept(draft_id: int, key: str, together: Together | None) -> Answer:
-    """Answer that somebody else was faster, with both values wherever both typed."""
+def _not_kept(draft_id: int, key: str, merged: Together | None) -> Answer:
+    """Report a concurrent edit, showing both values of each conflicting input."""
     with reading() as read:
         if find_table(read.drafts.files(draft_id), key) is None:
             return _gone(draft_id)
-        page = open_table_page(read, draft_id, key, typed=_merged(request.form, together))
-        facts: dict[str, object] = {"stale": True}
-        if together is not None and page.editable:
-            page = replace(page, clashes=together.clashes)
-            facts["lines"] = both_cells(request.form, page.grid, page.known, together.clashes)
-            facts["began"] = together.still_asking(inputs_in(page.grid, page.known))
-        return beside("grid-editor", _state(page, **facts)) if by_itself() else (page.shown(**facts), 409)
+        page = open_table_page(read, draft_id, key, typed=_merged(request.form, merged))
+        context: dict[str, object] = {"stale": True}
+        if merged is not None and page.editable:
+            page = replace(page, clashes=merged.clashes)
+            context["lines"] = both_cells(request.form, page.grid, page.known, merged.clashes)
+            context["began"] = merged.still_asking(inputs_in(page.grid, page.known))
+        return beside("grid-editor", _state(page, **context)) if by_itself() else (page.shown(**context), 409)
 
 
-def _kept(page: TablePage, together: Together | None) -> Response:
-    """Answer that all is kept, and what the table has from somebody else that the open page does not show."""
-    facts: dict[str, object] = {}
-    if together is not None:
-        facts["began"] = together.kept(inputs_in(page.grid, page.known))
-        facts["others"] = both_cells(request.form, page.grid, page.known, together.taken)
-    return beside("grid-editor", _state(page, **facts), version=page.mark)
+def _kept(page: TablePage, merged: Together | None) -> Response:
+    """Confirm an autosave, and list the other user's changes that the open page does not show yet."""
+    context: dict[str, object] = {}
+    if merged is not None:
+        context["began"] = merged.kept(inputs_in(page.grid, page.known))
+        context["others"] = both_cells(request.form, page.grid, page.known, merged.taken)
+    return beside("grid-editor", _state(page, **context), version=page.mark)
 
 
-def _state(page: TablePage, **facts: object) -> str:
-    return render_template("processes/_decision_state.html", page=page, came=origin(), **facts)
+def _state(page: TablePage, **context: object) -> str:
+    return render_template("processes/_decision_state.html", page=page, came=origin(), **context)
 
 
 def _gone(draft_id: int) -> Response:
-    words = _("This decision no longer exists. Nothing was changed.")
+    message = _("This decision no longer exists. Nothing was changed.")
     if by_itself():
-        return beside("grid-editor", words)
-    flash(words, "due")
+        return beside("grid-editor", message)
+    flash(message, "due")
     return _to_list(draft_id)
 
 

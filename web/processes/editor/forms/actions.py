@@ -1,4 +1,4 @@
-"""What the editor of a form sends, and what becomes of the form by it."""
+"""Reads a request from the form editor and applies its action to the form."""
 
 from __future__ import annotations
 
@@ -26,51 +26,53 @@ LONGEST_LABEL: Final = 300
 
 @dataclass(frozen=True, slots=True)
 class Sent:
-    """What the editor of a form sends: which field was open, as it was seen, and what is to be done beside keeping."""
+    """A request from the form editor: the open field, the state that the user saw, and an optional action."""
 
     form: str
     field: str
-    seen: str  # the mark of the open field
-    since: str  # the mark that it had when the page was opened
+    seen: str  # The hash of the open field as the user last saw it.
+    since: str  # The field's hash when the page was opened.
     act: str
     target: str
     added: Mapping[str, str]
-    taken: Collection[str] = ()  # names of answers that other forms ask for
+    taken: Collection[str] = ()  # The field keys that other forms use.
 
 
 @dataclass(frozen=True, slots=True)
 class Act:
-    """A change of the list of fields, and the words for having done it; it returns the field to open, if another."""
+    """A change to a form's list of fields, and its confirmation message. `do` returns the field to open next."""
 
     do: Callable[[FormDocument, Sent], str]
     done: LazyString | str = ""
 
 
-def _move(by: int) -> Callable[[FormDocument, Sent], str]:
+def _move(offset: int) -> Callable[[FormDocument, Sent], str]:
     def move(document: FormDocument, sent: Sent) -> str:
         part = document.part(sent.target)
         if part is not None:
-            document.move(part, by)
+            document.move(part, offset)
         return sent.field
 
     return move
 
 
-def _take(document: FormDocument, sent: Sent) -> str:
-    part = document.part(sent.target)
+def _take(document: FormDocument, submission: Sent) -> str:
+    part = document.part(submission.target)
     if part is not None:
         document.remove(part)
-    return sent.field if document.part(sent.field) else ""
+    return submission.field if document.part(submission.field) else ""
 
 
-def _add(document: FormDocument, sent: Sent) -> str:
-    kind = sent.added["kind"] if sent.added["kind"] in KINDS else "textfield"
-    return add_component(document, kind, whole(sent.added["label"], LONGEST_LABEL), sent.added["inside"], sent.taken)
+def _add(document: FormDocument, submission: Sent) -> str:
+    kind = submission.added["kind"] if submission.added["kind"] in KINDS else "textfield"
+    return add_component(
+        document, kind, whole(submission.added["label"], LONGEST_LABEL), submission.added["inside"], submission.taken
+    )
 
 
 ACTS: Final[dict[str, Act]] = {
-    "": Act(lambda _document, sent: sent.field, _l("Saved.")),
-    "open": Act(lambda _document, sent: sent.target),
+    "": Act(lambda _document, submission: submission.field, _l("Saved.")),
+    "open": Act(lambda _document, submission: submission.target),
     "up": Act(_move(-1)),
     "down": Act(_move(1)),
     "take": Act(_take, _l("Removed. This can be undone.")),
@@ -79,37 +81,38 @@ ACTS: Final[dict[str, Act]] = {
 
 
 def sent_now() -> Sent:
-    """Return what the request brings."""
+    """Read the form editor's submission from the current request."""
     form = request.form
-    act, _colon, target = form.get("act", "").partition(":")
+    action, _colon, target = form.get("act", "").partition(":")
     return Sent(
         form=form.get("form", ""),
         field=form.get("field", ""),
         seen=form.get("over") or form.get("draft_version", ""),
         since=form.get("since", ""),
-        act=act if act in ACTS and not by_itself() else "",  # htmx sends along which button was pressed last
+        # On autosave, htmx also sends the last pressed button.
+        act=action if action in ACTS and not by_itself() else "",
         target=target,
         added={name: form.get(f"new_{name}", "").strip() for name in ("kind", "label", "inside")},
     )
 
 
 def typed_before() -> list[DifferentLine]:
-    """Return what was typed about a field that is not there any more."""
+    """Return the values that the user submitted for a field that no longer exists."""
     typed = [text for name, texts in request.form.lists() if name.startswith("v:") for text in texts if text]
     return [DifferentLine(_("What you typed"), text, "") for text in typed]
 
 
 def changed(files: Files, sent: Sent, values: Settings | None) -> tuple[Changes, str]:
-    """Return the files that change, and the field to open next; `values` is what was typed about the open field.
+    """Return the changed files and the field to open next. `values` are the open field's submitted settings.
 
     Raises:
-        ChangedMeanwhile: Somebody else has changed that field, or taken it out.
+        ChangedMeanwhile: Someone else has changed or removed that field.
     """
     name = form_ids(files).get(sent.form)
     if name is None:
         raise ChangedMeanwhile
     document = FormDocument(files[name])
-    answers = {part.id: name_of(part.component) for part in document.parts()}
+    old_keys = {part.id: name_of(part.component) for part in document.parts()}
     if values is not None:
         part = document.part(sent.field)
         if part is None:
@@ -118,7 +121,7 @@ def changed(files: Files, sent: Sent, values: Settings | None) -> tuple[Changes,
         change_part(document, part, values)
         if before != sent.seen and mark_of(part.component) != before:
             raise ChangedMeanwhile
-    following = ACTS[sent.act].do(document, replace(sent, taken=_asked_elsewhere(files, name)))
+    next_field = ACTS[sent.act].do(document, replace(sent, taken=_asked_elsewhere(files, name)))
     changes = {name: document.written()} if document.changed else {}
     lists = lists_in(document)
     new = {
@@ -126,20 +129,20 @@ def changed(files: Files, sent: Sent, values: Settings | None) -> tuple[Changes,
         for part in document.parts()
         if part.inside not in lists
         and is_usable(answer := name_of(part.component))
-        and answer != (before := answers.get(part.id, ""))
+        and answer != (before := old_keys.get(part.id, ""))
     }
 
     def bring(steps: DiagramSteps, step: str) -> None:
         for answer, before in new.items():
             steps.bring(step, answer, before=before)
 
-    return changes | (with_steps(files, "form", sent.form, bring) if new else {}), following
+    return changes | (with_steps(files, "form", sent.form, bring) if new else {}), next_field
 
 
-def _asked_elsewhere(files: Files, own: str) -> set[str]:
-    """Return the names under which other forms keep answers: a new one must not take their place in a run."""
-    found: set[str] = set()
+def _asked_elsewhere(files: Files, edited_file: str) -> set[str]:
+    """Return the field keys of the other forms, whose variables a new field must not overwrite."""
+    keys: set[str] = set()
     for name in form_ids(files).values():
         with suppress(FormSchemaError):
-            found |= {name_of(part.component) for part in FormDocument(files[name]).parts() if name != own}
-    return found
+            keys |= {name_of(part.component) for part in FormDocument(files[name]).parts() if name != edited_file}
+    return keys

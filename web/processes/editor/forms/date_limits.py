@@ -1,4 +1,4 @@
-"""The earliest and the latest day of a date field, as rows of the form about it."""
+"""Edits the earliest and latest allowed dates of a date field, as rows in the field's settings form."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ Row = Mapping[str, Any]
 
 
 def limits_field(document: FormDocument, part: Part) -> dict[str, object]:
-    """Return the list in which limits are said."""
+    """Return the list field in which the user enters date limits."""
     sides = choices([(EARLIEST, _("not before")), (LATEST, _("not after"))])
     distance = {"min": -FURTHEST, "max": FURTHEST}
     rows = [
@@ -48,27 +48,27 @@ def limits_field(document: FormDocument, part: Part) -> dict[str, object]:
 def limit_rows(component: Component) -> list[dict[str, Any]]:
     """Return the limits of a field as rows."""
     return [
-        {"side": one.side, "day": one.day, "days": one.days or None, "ask": one.asks, "say": one.say or None}
-        for one in _limits_of(component)
+        {"side": limit.side, "day": limit.day, "days": limit.days or None, "ask": limit.asks, "say": limit.say or None}
+        for limit in _limits_of(component)
     ]
 
 
 def write_limits(component: Component, rows: Sequence[Row]) -> None:
-    """Write rows as the limits of a field, unless they say what it says."""
-    said = tuple(
+    """Store the submitted rows as a field's date limits, unless they are unchanged."""
+    limits = tuple(
         Limit(row["side"], row["day"], int(row.get("days") or 0), bool(row.get("ask")), row.get("say") or "")
         for side in (EARLIEST, LATEST)
         for row in rows
         if row.get("side") == side
     )
-    if said == _limits_of(component):
+    if limits == _limits_of(component):
         return
-    own = component.setdefault("saanphaen", {})
+    extension = component.setdefault("saanphaen", {})
     for side in (EARLIEST, LATEST):
-        own[side] = [_written(one) for one in said if one.side == side]
-        if not own[side]:
-            del own[side]
-    if not own:
+        extension[side] = [_written(limit) for limit in limits if limit.side == side]
+        if not extension[side]:
+            del extension[side]
+    if not extension:
         del component["saanphaen"]
 
 
@@ -77,17 +77,19 @@ def _limits_of(component: Component) -> tuple[Limit, ...]:
 
 
 def _written(limit: Limit) -> object:
-    more = {name: value for name, value in (("days", limit.days), ("ask", limit.asks), ("say", limit.say)) if value}
-    return {"day": limit.day, **more} if more else limit.day
+    options = {name: value for name, value in (("days", limit.days), ("ask", limit.asks), ("say", limit.say)) if value}
+    return {"day": limit.day, **options} if options else limit.day
 
 
 def _days(document: FormDocument, part: Part) -> dict[str, str]:
-    """Return the days that can be named; what the field names already stays among them."""
-    others = (one.component for one in document.parts() if one.id != part.id)
+    """Return the labels of the dates that a limit can refer to, including those that the field already uses."""
+    others = (other_part.component for other_part in document.parts() if other_part.id != part.id)
     fields = {
-        f"={spelled(name_of(one))}": f"“{label_of(one)}”"
-        for one in others
-        if one.get("type") == "datetime" and one.get("subtype") != "time"
+        f"={spelled(name_of(component))}": f"“{label_of(component)}”"
+        for component in others
+        if component.get("type") == "datetime" and component.get("subtype") != "time"
     }
     known = {TODAY: str(_("today"))} | fields | day_names()
-    return known | {one.day: one.day.removeprefix("=") for one in _limits_of(part.component) if one.day not in known}
+    return known | {
+        limit.day: limit.day.removeprefix("=") for limit in _limits_of(part.component) if limit.day not in known
+    }

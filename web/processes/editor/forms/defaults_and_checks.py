@@ -1,4 +1,4 @@
-"""What a field does for who fills it in: what stands there at first, what is pasted, and what is asked or refused."""
+"""Edits a field's input options: its default value, pasting, and the checks that warn about or reject an answer."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ Row = Mapping[str, Any]
 
 
 def care_fields(kind: str) -> list[Mapping[str, object]]:
-    """Return the group of fields about it; nothing where there is nothing to say."""
+    """Return the settings group for a field's input options, or an empty list if its kind has none."""
     if kind in {"", OUTCOME, *WITHOUT_ANSWER}:
         return []
     hint = _("A value from an earlier step, such as meeting.place. This lets a returned step keep its answers.")
@@ -52,14 +52,14 @@ def _checks_field() -> dict[str, object]:
 
 
 def check_rows(component: Component) -> list[dict[str, Any]]:
-    """Return the conditions of a field as rows."""
-    found = own_part(component).get(CHECKS)
-    rows = [row for row in found if isinstance(row, dict)] if isinstance(found, list) else []
+    """Return the checks of a field as rows."""
+    checks = own_part(component).get(CHECKS)
+    rows = [row for row in checks if isinstance(row, dict)] if isinstance(checks, list) else []
     return [{"when": row.get("when"), "say": row.get("say"), "refuse": row.get("refuse") is True} for row in rows]
 
 
 def add_unreadable(bound: BoundForm) -> None:
-    """Say which expressions cannot be read."""
+    """Add an error to the settings form for each invalid FEEL expression."""
     for key, text in _expressions(bound.values):
         try:
             compile_expression(text.removeprefix("="))
@@ -68,26 +68,26 @@ def add_unreadable(bound: BoundForm) -> None:
 
 
 def write_checks(component: Component, rows: Sequence[Row]) -> None:
-    """Write rows as the conditions of a field."""
-    said = [row for row in rows if row.get("when")]
-    if said == check_rows(component) or [*map(_written, said)] == own_part(component).get(CHECKS):
+    """Store the submitted rows as a field's checks, unless they are unchanged."""
+    checks = [row for row in rows if row.get("when")]
+    if checks == check_rows(component) or [*map(_written, checks)] == own_part(component).get(CHECKS):
         return
-    own = component.setdefault("saanphaen", {})
-    own[CHECKS] = [_written(row) for row in said]
-    if not said:
-        del own[CHECKS]
-    if not own:
+    extension = component.setdefault("saanphaen", {})
+    extension[CHECKS] = [_written(row) for row in checks]
+    if not checks:
+        del extension[CHECKS]
+    if not extension:
         del component["saanphaen"]
 
 
 def as_expression(text: object) -> object:
-    """Return what was typed as forms write an expression."""
+    """Prefix entered text with `=`, which marks an expression in a form."""
     return f"={text}" if isinstance(text, str) and text and not text.startswith("=") else text
 
 
 def _written(row: Row) -> dict[str, Any]:
-    written = {"when": as_expression(row["when"]), "say": row.get("say") or ""}
-    return {**written, "refuse": True} if row.get("refuse") else written
+    check = {"when": as_expression(row["when"]), "say": row.get("say") or ""}
+    return {**check, "refuse": True} if row.get("refuse") else check
 
 
 def _expressions(values: Mapping[str, object]) -> Iterator[tuple[str, str]]:

@@ -1,4 +1,4 @@
-"""A form while it is edited: its JSON, changed one thing at a time; what the editor does not know stays as it is."""
+"""Edits the JSON of a form in place, preserving everything that the editor does not know."""
 
 from __future__ import annotations
 
@@ -15,12 +15,12 @@ Component = dict[str, Any]
 GROUP: Final = "group"
 LIST: Final = "dynamiclist"
 _DEEPEST: Final = 20
-"""What is nested deeper no page can show, and the gate refuses it."""
+"""Pages cannot show components that are nested deeper, and validation rejects them."""
 
 
 @dataclass(frozen=True, slots=True)
 class Part:
-    """A component with its place; `inside` is the id of the group or list around it, empty at the top."""
+    """A component and its position. `inside` is the ID of the enclosing group or list, or empty at the top level."""
 
     id: str
     component: Component
@@ -31,13 +31,13 @@ class Part:
 
 
 class FormDocument:
-    """A form-js file whose components each have an id; `changed` tells whether it still says what it said."""
+    """An editable form-js file in which every component has an ID."""
 
     def __init__(self, content: bytes) -> None:
         """Read a file.
 
         Raises:
-            FormSchemaError: It is no form at all; one that pages cannot show can be edited all the same.
+            FormSchemaError: The file is not a form. A form that pages cannot show can still be edited.
         """
         try:
             root = json.loads(content)
@@ -51,15 +51,15 @@ class FormDocument:
 
     @property
     def changed(self) -> bool:
-        """Tell whether it says something else than when it was read."""
+        """Whether the form has changed since it was read."""
         return self.root != self._before
 
     def written(self) -> bytes:
-        """Return the file."""
+        """Serialise the form as JSON."""
         return f"{json.dumps(self.root, ensure_ascii=False, indent=2)}\n".encode()
 
     def parts(self) -> list[Part]:
-        """Return all components in their order, groups and lists before what they hold."""
+        """Return all components in order, with each group or list before its children."""
         return list(self._walk(self.root["components"], "", 0))
 
     def part(self, part_id: str) -> Part | None:
@@ -67,61 +67,61 @@ class FormDocument:
         return next((part for part in self.parts() if part.id == part_id), None)
 
     def holds(self, part: Part) -> set[str]:
-        """Return the ids of a component and of all that it holds."""
-        inner = part.component.get("components")
-        found = self._walk(inner, part.id, part.depth + 1) if isinstance(inner, list) else ()
-        return {part.id, *(one.id for one in found)}
+        """Return the IDs of a component and all its descendants."""
+        children = part.component.get("components")
+        descendants = self._walk(children, part.id, part.depth + 1) if isinstance(children, list) else ()
+        return {part.id, *(descendant.id for descendant in descendants)}
 
     def add(self, component: Component, inside: str = "") -> str:
-        """Put a new component last, at the top or into a group or list, and return its id."""
+        """Append a new component to the form, or to a group or list, and return its ID."""
         taken = {part.id for part in self.parts()}
-        made = {"id": _fresh(taken), **component}
-        for inner in made.get("components", ()):
-            inner["id"] = _fresh(taken | {made["id"]})
-        self._held_by(inside).append(made)
-        return str(made["id"])
+        new_component = {"id": _fresh(taken), **component}
+        for child in new_component.get("components", ()):
+            child["id"] = _fresh(taken | {new_component["id"]})
+        self._held_by(inside).append(new_component)
+        return str(new_component["id"])
 
     def move(self, part: Part, by: int) -> None:
-        """Let a component change places with the one before it (-1) or behind it (1); the outermost stays."""
-        around = self._held_by(part.inside)
-        places = [place for place, one in enumerate(around) if isinstance(one, dict)]
-        here = next(place for place in places if around[place] is part.component)
-        at = places.index(here) + by
-        if 0 <= at < len(places):
-            around[here], around[places[at]] = around[places[at]], around[here]
+        """Swap a component with the previous (-1) or next (1) one, if there is one."""
+        siblings = self._held_by(part.inside)
+        indexes = [index for index, sibling in enumerate(siblings) if isinstance(sibling, dict)]
+        current = next(index for index in indexes if siblings[index] is part.component)
+        target = indexes.index(current) + by
+        if 0 <= target < len(indexes):
+            siblings[current], siblings[indexes[target]] = siblings[indexes[target]], siblings[current]
 
     def put_into(self, part: Part, inside: str) -> None:
-        """Put a component last into another group or list, or at the top."""
+        """Move a component to the end of another group or list, or of the form."""
         self.remove(part)
         self._held_by(inside).append(part.component)
 
     def remove(self, part: Part) -> None:
-        """Take a component out, with all that it holds."""
-        around = self._held_by(part.inside)
-        around[:] = [one for one in around if one is not part.component]
+        """Remove a component and its descendants."""
+        siblings = self._held_by(part.inside)
+        siblings[:] = [sibling for sibling in siblings if sibling is not part.component]
 
     def _held_by(self, inside: str) -> list[Any]:
-        holder = self.part(inside) if inside else None
-        component = self.root if holder is None else holder.component
-        held: list[Any] = component.setdefault("components", [])
-        return held
+        parent = self.part(inside) if inside else None
+        component = self.root if parent is None else parent.component
+        children: list[Any] = component.setdefault("components", [])
+        return children
 
     def _walk(self, components: list[Any], inside: str, depth: int) -> Iterator[Part]:
-        known = [one for one in components if isinstance(one, dict)] if depth < _DEEPEST else []
-        for place, component in enumerate(known):
+        siblings = [entry for entry in components if isinstance(entry, dict)] if depth < _DEEPEST else []
+        for index, component in enumerate(siblings):
             part_id = str(component.get("id") or "")
-            yield Part(part_id, component, inside, depth, place == 0, place == len(known) - 1)
+            yield Part(part_id, component, inside, depth, index == 0, index == len(siblings) - 1)
             if isinstance(component.get("components"), list):
                 yield from self._walk(component["components"], part_id, depth + 1)
 
     def _name_parts(self) -> None:
-        """Give an id to every component that has none of its own."""
+        """Give an ID to every component that has no unique one."""
         taken: set[str] = set()
         unnamed = []
         for part in self._walk(self.root["components"], "", 0):
-            own = part.component.get("id")
-            if isinstance(own, str) and own and own not in taken:
-                taken.add(own)
+            component_id = part.component.get("id")
+            if isinstance(component_id, str) and component_id and component_id not in taken:
+                taken.add(component_id)
             else:
                 unnamed.append(part.component)
         for component in unnamed:
@@ -130,15 +130,15 @@ class FormDocument:
 
 
 def own_part(holder: Mapping[str, Any]) -> Mapping[str, Any]:
-    """Return what a form or component says to this product only; other tools leave it as it is."""
-    found = holder.get("saanphaen")
-    return found if isinstance(found, dict) else {}
+    """Return the `saanphaen` settings of a form or component, which other tools leave untouched."""
+    extension = holder.get("saanphaen")
+    return extension if isinstance(extension, dict) else {}
 
 
 def mark_of(component: Mapping[str, Any]) -> str:
-    """Return by what a page tells later whether a component is still as it was shown; what it holds does not count."""
-    own = {name: value for name, value in component.items() if name != "components"}
-    return hashlib.sha256(json.dumps(own, sort_keys=True).encode()).hexdigest()[:16]
+    """Return a hash of a component without its children, with which a page detects later changes."""
+    attributes = {name: value for name, value in component.items() if name != "components"}
+    return hashlib.sha256(json.dumps(attributes, sort_keys=True).encode()).hexdigest()[:16]
 
 
 def _fresh(taken: set[str]) -> str:

@@ -62,22 +62,22 @@ _PLACES: Final[Mapping[str, tuple[str, ...]]] = {
     "table": ("saanphaen", "table"),
     "said": ("saanphaen", "shown"),
 }
-"""Where the JSON of a field has what is asked under a name; the label, the name and the options are written apart."""
+"""The path of each setting in a field's JSON. The label, key and options are handled separately."""
 _OFFERED: Final[Mapping[str, tuple[str, ...]]] = {
     "text_kind": ("", "email", "phone"),
     "subtype": ("date", "time", "datetime"),
 }
 _ALIKE: Final = (("textfield", "textarea"), ("radio", "select", "checklist"))
-"""Kinds that can be made of one another."""
+"""Groups of field kinds that can be converted into one another."""
 
 
 def open_settings(read: Reading, document: FormDocument, part: Part) -> BoundForm:
-    """Return the form about a field with what the field says."""
+    """Return a field's settings form, filled with its current settings."""
     return page_form(read, schema("field", *_asked(document, part))).open(_known(document, part))
 
 
 def submit_settings(read: Reading, document: FormDocument, part: Part, typed: Mapping[str, Sequence[str]]) -> BoundForm:
-    """Return the form about a field with what was typed, and what is wrong with it."""
+    """Return a field's settings form with the submitted values and their errors."""
     unit, label = (next(iter(typed.get(f"v:{name}", ())), "").strip() for name in ("unit", "label"))
     typed = {**typed, **_without_unit(typed, unit or unit_in(label))}
     bound = page_form(read, schema("field", *_asked(document, part))).submit(_known(document, part), typed)
@@ -86,47 +86,47 @@ def submit_settings(read: Reading, document: FormDocument, part: Part, typed: Ma
         add_error(bound, "name", _("This name cannot be used in expressions. Use letters, digits and _."))
     elif name in names_beside(document, str(bound.values.get("inside") or ""), without=part.id):
         add_error(bound, "name", _("Another field has this name already."))
-    if "options" in bound.values and (wrong := options_problem(_rows(bound.values, "options"))):
-        add_error(bound, "options", wrong)
+    if "options" in bound.values and (options_error := options_problem(_rows(bound.values, "options"))):
+        add_error(bound, "options", options_error)
     add_unreadable(bound)
-    least, most = bound.values.get("least"), bound.values.get("most")
-    if isinstance(least, Decimal) and isinstance(most, Decimal) and least > most:
+    minimum, maximum = bound.values.get("least"), bound.values.get("most")
+    if isinstance(minimum, Decimal) and isinstance(maximum, Decimal) and minimum > maximum:
         add_error(bound, "most", _("This is less than the minimum."))
     return bound
 
 
 def _without_unit(typed: Mapping[str, Sequence[str]], unit: str) -> dict[str, list[str]]:
-    """Return those limits of a number that were typed with its own unit, without it."""
+    """Return the submitted minimum and maximum of a number field with the field's unit removed."""
     plain = {name: plain_figures(text, unit) for name in ("v:least", "v:most") for text in typed.get(name, ())[:1]}
     return {name: [text] for name, text in plain.items() if text.removeprefix("-").replace(".", "", 1).isdecimal()}
 
 
 def change_part(document: FormDocument, part: Part, values: Settings) -> None:
-    """Write into a field what is said otherwise than before; all else in it stays."""
-    component, known = part.component, _known(document, part)
-    new = {name: value for name, value in values.items() if not _same(known.get(name), value)}
+    """Write the changed settings into a field, and leave everything else in it untouched."""
+    component, current = part.component, _known(document, part)
+    changed = {name: value for name, value in values.items() if not _same(current.get(name), value)}
     label = str(values.get("label") or "")
-    if "subtype" in new:
+    if "subtype" in changed:
         component.pop(label_place(component), None)
-    if "source" in new:
-        new["source"] = as_expression(new["source"])
-    for name in new.keys() & _PLACES.keys():
-        _write(component, _PLACES[name], new[name])
+    if "source" in changed:
+        changed["source"] = as_expression(changed["source"])
+    for name in changed.keys() & _PLACES.keys():
+        _write(component, _PLACES[name], changed[name])
     if CHECKS in values:
         write_checks(component, _rows(values, CHECKS))
     if LIMITS in values:
         write_limits(component, _rows(values, LIMITS))
-    if "label" in new or "subtype" in new:
+    if "label" in changed or "subtype" in changed:
         _write(component, (label_place(component),), label)
     if "options" in values:
         write_options(component, _rows(values, "options"))
-    if "name" in new:
+    if "name" in changed:
         taken = names_beside(document, part.inside, without=part.id)
-        name = str(new["name"] or made_name(label, taken))
+        name = str(changed["name"] or made_name(label, taken))
         rename(document, name_of(component), name)
         component[name_place(component)] = name
-    if "inside" in new:
-        document.put_into(part, str(new["inside"] or ""))
+    if "inside" in changed:
+        document.put_into(part, str(changed["inside"] or ""))
 
 
 def _rows(values: Settings, name: str) -> Sequence[Mapping[str, Any]]:
@@ -135,50 +135,54 @@ def _rows(values: Settings, name: str) -> Sequence[Mapping[str, Any]]:
 
 
 def _known(document: FormDocument, part: Part) -> dict[str, Any]:
-    """Return what a field says now, with the options of the pickers."""
+    """Return a field's current settings, together with the options for the settings form's drop-down lists."""
     component = part.component
-    found = {name: _read(component, place) for name, place in _PLACES.items()}
-    for name, offered in _OFFERED.items():  # what else a form says there is not asked, and stays
-        found[name] = found[name] if found[name] in offered else offered[0]
-    return found | {
+    settings = {name: _read(component, path) for name, path in _PLACES.items()}
+    for name, offered in _OFFERED.items():  # An unsupported value is not offered, but stays in the JSON.
+        settings[name] = settings[name] if settings[name] in offered else offered[0]
+    return settings | {
         "type": kind_of(component),
         "label": label_of(component) if component.get("type") != "text" else "",
         "name": name_of(component),
-        "options": [*option_rows(component), {}],  # an empty one for the next, where no script can add it
+        "options": [*option_rows(component), {}],  # The empty row lets users add an option without JavaScript.
         CHECKS: [*check_rows(component), {}],
         LIMITS: [*limit_rows(component), {}],
         "inside": part.inside,
         "places": _places(document, part),
-        "conditions": conditions_for(document, part, str(found["shown"] or "")),
+        "conditions": conditions_for(document, part, str(settings["shown"] or "")),
     }
 
 
 def _asked(document: FormDocument, part: Part) -> list[Mapping[str, object]]:
-    """Return the fields that fit a kind."""
+    """Return the fields of the settings form for a component's kind."""
     component = part.component
     kind = kind_of(component)
     fields = [*_words(kind), *_own(kind, component)]
     if kind == "datetime" and component.get("subtype") != "time":
         fields += [_tick("day_off", _("Warn if it is a holiday")), limits_field(document, part)]
-    rest: list[Mapping[str, object]] = []
+    placement_fields: list[Mapping[str, object]] = []
     if kind not in WITHOUT_ANSWER:
         hint = _(
             "Conditions and later steps refer to the answer by this name. If empty, it is generated from the label."
         )
-        rest.append(text_field("name", _("Name of the answer"), hint=hint, longest=LONGEST_NAME, required=False))
+        placement_fields.append(
+            text_field("name", _("Name of the answer"), hint=hint, longest=LONGEST_NAME, required=False)
+        )
     if _places(document, part):
-        rest.append(choice_field("inside", _("Parent group"), required=False, valuesKey="places"))
+        placement_fields.append(choice_field("inside", _("Parent group"), required=False, valuesKey="places"))
     if conditions_for(document, part, str(_read(component, _PLACES["shown"]) or "")):
         hint = _("Leave empty to always show the field.")
-        rest.append(choice_field("shown", _("Show only when"), hint=hint, required=False, valuesKey="conditions"))
+        placement_fields.append(
+            choice_field("shown", _("Show only when"), hint=hint, required=False, valuesKey="conditions")
+        )
     fields += care_fields(kind)
-    if rest:
-        fields.append({"type": GROUP, "label": _("Name and place"), "components": rest})
+    if placement_fields:
+        fields.append({"type": GROUP, "label": _("Name and place"), "components": placement_fields})
     return fields
 
 
 def _words(kind: str) -> list[Mapping[str, object]]:
-    """Return the fields about what people read."""
+    """Return the settings fields for a component's label, help text or static text."""
     if kind == "text":
         hint = _("An empty line starts a new paragraph; lines that start with “- ” make a list.")
         return [{**text_field("text", _("Text"), hint=hint, longest=10_000), "type": "textarea"}]
@@ -189,12 +193,12 @@ def _words(kind: str) -> list[Mapping[str, object]]:
 def _own(kind: str, component: Component) -> list[Mapping[str, object]]:
     """Return the fields that only some kinds have."""
     fields: list[Mapping[str, object]] = []
-    if alike := next((kinds for kinds in _ALIKE if kind in kinds), None):
-        values = choices([(each, str(KINDS[each].label)) for each in alike])
+    if convertible := next((kinds for kinds in _ALIKE if kind in kinds), None):
+        values = choices([(other_kind, str(KINDS[other_kind].label)) for other_kind in convertible])
         fields.append(choice_field("type", _("Kind"), values=values))
     if kind not in {"", OUTCOME, *WITHOUT_ANSWER}:
-        words = {"checkbox": _("It must be ticked to continue"), LIST: _("At least one row is needed")}
-        fields.append(_tick("required", words.get(kind, _("Required field"))))
+        required_labels = {"checkbox": _("It must be ticked to continue"), LIST: _("At least one row is needed")}
+        fields.append(_tick("required", required_labels.get(kind, _("Required field"))))
     if (options := options_field(kind, component)) is not None:
         fields.append(options)
     if kind == "textfield":
@@ -228,46 +232,50 @@ def _number(key: str, label: str, *, digits: int | None = None, least: int | Non
 
 def _places(document: FormDocument, part: Part) -> list[Choice]:
     """Return the groups and lists into which a component can be put; lists hold plain fields only."""
-    plain = kind_of(part.component) not in {GROUP, LIST, OUTCOME}
-    own = document.holds(part)
-    holders = [one for one in document.parts() if one.id not in own and one.component.get("type") in {GROUP, LIST}]
+    is_plain_field = kind_of(part.component) not in {GROUP, LIST, OUTCOME}
+    subtree_ids = document.holds(part)
+    containers = [
+        other
+        for other in document.parts()
+        if other.id not in subtree_ids and other.component.get("type") in {GROUP, LIST}
+    ]
     return [
-        {"value": one.id, "label": label_of(one.component) or str(KINDS[kind_of(one.component)].label)}
-        for one in holders
-        if plain or one.component.get("type") == GROUP
+        {"value": other.id, "label": label_of(other.component) or str(KINDS[kind_of(other.component)].label)}
+        for other in containers
+        if is_plain_field or other.component.get("type") == GROUP
     ]
 
 
-def _read(component: Component, place: tuple[str, ...]) -> object:
-    found: object = component
-    for name in place:
-        found = found.get(name) if isinstance(found, dict) else None
-    return found
+def _read(component: Component, path: tuple[str, ...]) -> object:
+    node: object = component
+    for name in path:
+        node = node.get(name) if isinstance(node, dict) else None
+    return node
 
 
 def _write(component: Component, place: tuple[str, ...], value: object) -> None:
-    """Write a value; one that says nothing is taken out, with what held nothing else."""
-    *around, name = place
-    holder = component
-    for step in around:
-        if not isinstance(holder.get(step), dict):
-            holder[step] = {}
-        holder = holder[step]
+    """Write a value at a path. An empty value is removed instead, as is a parent object that becomes empty."""
+    *parents, name = place
+    node = component
+    for parent in parents:
+        if not isinstance(node.get(parent), dict):
+            node[parent] = {}
+        node = node[parent]
     if _is_nothing(value):
-        holder.pop(name, None)
+        node.pop(name, None)
     else:
-        holder[name] = value if not isinstance(value, Decimal) else int(value) if value % 1 == 0 else float(value)
-    for step in around:
-        if not component[step]:
-            del component[step]
+        node[name] = value if not isinstance(value, Decimal) else int(value) if value % 1 == 0 else float(value)
+    for parent in parents:
+        if not component[parent]:
+            del component[parent]
 
 
-def _same(before: object, now: object) -> bool:
-    if _is_nothing(before) or _is_nothing(now):
-        return _is_nothing(before) and _is_nothing(now)
-    if isinstance(now, Decimal):
-        return str(before).replace(".", "", 1).lstrip("-").isdecimal() and Decimal(str(before)) == now
-    return before == now
+def _same(stored: object, submitted: object) -> bool:
+    if _is_nothing(stored) or _is_nothing(submitted):
+        return _is_nothing(stored) and _is_nothing(submitted)
+    if isinstance(submitted, Decimal):
+        return str(stored).replace(".", "", 1).lstrip("-").isdecimal() and Decimal(str(stored)) == submitted
+    return stored == submitted
 
 
 def _is_nothing(value: object) -> bool:
@@ -275,32 +283,39 @@ def _is_nothing(value: object) -> bool:
 
 
 def conditions_for(document: FormDocument, part: Part, present: str) -> list[Choice]:
-    """Return the sentences for a component; what its form says beside them stays, as it is written."""
+    """Return the display conditions to offer for a component. Its present condition is always included as written."""
     choices: list[Choice] = []
-    others: dict[str, str] = {}
+    labels_by_expression: dict[str, str] = {}
     for other in _asked_beside(document, part):
-        for hide, words, is_offered in _sentences(other):
+        for hide, label, is_offered in _sentences(other):
             if is_offered:
-                choices.append({"value": hide, "label": words})
-            others[_plain(hide)] = words
+                choices.append({"value": hide, "label": label})
+            labels_by_expression[_plain(hide)] = label
     if present and all(choice["value"] != present for choice in choices):
-        words = others.get(_plain(present)) or _("hidden when %(expression)s", expression=present.removeprefix("="))
-        choices.append({"value": present, "label": words})
+        label = labels_by_expression.get(_plain(present)) or _(
+            "hidden when %(expression)s", expression=present.removeprefix("=")
+        )
+        choices.append({"value": present, "label": label})
     return choices
 
 
 def _asked_beside(document: FormDocument, part: Part) -> Iterator[Part]:
-    """Yield the components whose answers a condition can ask for: those of its own row, and all outside of lists."""
-    own = document.holds(part)
-    lists = {one.id for one in document.parts() if one.component.get("type") == LIST}
+    """Yield the components that a condition can refer to: those in the same list, and all outside lists."""
+    subtree_ids = document.holds(part)
+    lists = {candidate.id for candidate in document.parts() if candidate.component.get("type") == LIST}
     for other in document.parts():
-        in_sight = other.inside not in lists or other.inside == part.inside
-        if other.id not in own and in_sight and name_of(other.component) and other.component.get("type") != LIST:
+        is_in_scope = other.inside not in lists or other.inside == part.inside
+        if (
+            other.id not in subtree_ids
+            and is_in_scope
+            and name_of(other.component)
+            and other.component.get("type") != LIST
+        ):
             yield other
 
 
 def _sentences(part: Part) -> Iterator[tuple[str, str, bool]]:
-    """Yield expressions that hide, the words for when a field is in sight by them, and whether they are offered."""
+    """Yield each hide expression based on a field, a label saying when it shows, and whether it is offered."""
     component = part.component
     name, field = spelled(name_of(component)), label_of(component) or name_of(component)
     kind = kind_of(component)
@@ -310,13 +325,13 @@ def _sentences(part: Part) -> Iterator[tuple[str, str, bool]]:
         yield f"={name} = true", _("“%(field)s” is not ticked", field=field), True
     elif isinstance(values, list) and values and kind != GROUP:
         for option in map(read_option, values):
-            said = {"field": field, "option": option.label}
+            placeholders = {"field": field, "option": option.label}
             if kind == "checklist":
                 hide = f"=list contains({name}, {literal(option.value)}) != true"
-                yield hide, _("“%(option)s” is among “%(field)s”", **said), True
+                yield hide, _("“%(option)s” is among “%(field)s”", **placeholders), True
             else:
-                yield f"={name} != {literal(option.value)}", _("“%(field)s” is “%(option)s”", **said), True
-                yield f"={name} = {literal(option.value)}", _("“%(field)s” is not “%(option)s”", **said), False
+                yield f"={name} != {literal(option.value)}", _("“%(field)s” is “%(option)s”", **placeholders), True
+                yield f"={name} = {literal(option.value)}", _("“%(field)s” is not “%(option)s”", **placeholders), False
     else:
         yield f"={name} = null", _("“%(field)s” is filled in", field=field), True
 

@@ -1,4 +1,4 @@
-"""What can stand in a form, in words, and how each begins when it is added."""
+"""The kinds of form components, with their labels and the initial JSON of a new component."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ _CHOICES: Final = frozenset({"radio", "select"})
 
 @dataclass(frozen=True, slots=True)
 class Kind:
-    """A kind of component: what people call it, and its JSON at first, without label and name."""
+    """A kind of component: its name in the editor, and its initial JSON without a label or key."""
 
     label: LazyString
     made: Mapping[str, Any]
@@ -48,48 +48,50 @@ WITHOUT_ANSWER: Final = frozenset({"text", GROUP})
 
 
 def kind_of(component: Mapping[str, Any]) -> str:
-    """Return which of our kinds a component is; empty where it is none of them."""
-    kind, own = str(component.get("type")), own_part(component)
-    if own.get("reference"):
-        return str(own["reference"]) if own["reference"] in KINDS else ""
-    if own.get("role") == OUTCOME or (kind in _CHOICES and component.get("key") == OUTCOME and not own.get("role")):
+    """Return a component's key in `KINDS`, or an empty string if the editor does not know its kind."""
+    kind, extension = str(component.get("type")), own_part(component)
+    if extension.get("reference"):
+        return str(extension["reference"]) if extension["reference"] in KINDS else ""
+    if extension.get("role") == OUTCOME or (
+        kind in _CHOICES and component.get("key") == OUTCOME and not extension.get("role")
+    ):
         return OUTCOME
     kind = {"taglist": "checklist"}.get(kind, kind)
     return kind if kind in KINDS else ""
 
 
 def label_of(component: Mapping[str, Any]) -> str:
-    """Return what a component is called on the page; of a text its beginning."""
-    found = next((str(component[name]) for name in _LABELS if component.get(name)), "")
-    if not found and component.get("type") == "text":
-        found = " ".join(str(component.get("text") or "").split())[:_SHOWN]
-    return found
+    """Return a component's label. For static text, this is the beginning of the text."""
+    label = next((str(component[name]) for name in _LABELS if component.get(name)), "")
+    if not label and component.get("type") == "text":
+        label = " ".join(str(component.get("text") or "").split())[:_SHOWN]
+    return label
 
 
 def label_place(component: Mapping[str, Any]) -> str:
-    """Return by which name the JSON has the label: dates and times have names of their own."""
+    """Return the JSON property that holds a component's label. Date and time fields have their own."""
     if component.get("type") != "datetime":
         return "label"
     return "timeLabel" if component.get("subtype") == "time" else "dateLabel"
 
 
 def name_place(component: Mapping[str, Any]) -> str:
-    """Return by which name the JSON has the name of the answer."""
+    """Return the JSON property that holds the name of a component's answer."""
     return "path" if component.get("type") == LIST else "key"
 
 
 def name_of(component: Mapping[str, Any]) -> str:
-    """Return by which name the answer is kept; empty where there is none."""
+    """Return the name under which a component's answer is stored, or an empty string if it has no answer."""
     return "" if component.get("type") in WITHOUT_ANSWER else str(component.get(name_place(component)) or "")
 
 
 def lists_in(document: FormDocument) -> set[str]:
-    """Return the ids of the lists: what stands in one has names of its own."""
+    """Return the IDs of a form's repeating lists, each of which is a separate scope for field keys."""
     return {part.id for part in document.parts() if part.component.get("type") == LIST}
 
 
 def names_beside(document: FormDocument, inside: str, without: str = "") -> set[str]:
-    """Return the names that are taken where a component stands: in its list, else in the whole form."""
+    """Return the field keys in use in the list `inside`, or in the form outside lists if it is not a list."""
     lists = lists_in(document)
     scope = inside if inside in lists else ""
     return {
@@ -100,32 +102,32 @@ def names_beside(document: FormDocument, inside: str, without: str = "") -> set[
 
 
 def add_component(document: FormDocument, kind: str, label: str, inside: str, taken: Collection[str] = ()) -> str:
-    """Put a new component of a kind into a form, and return its id; a decision brings the field for its reason.
+    """Add a component to a form and return its ID. An outcome field also gets a field for the reason.
 
-    Without a label it is called what it is. Its answer gets a name that is not `taken` by other forms.
+    The label defaults to the name of the kind. The key avoids those that are `taken` by other forms.
     """
-    made: Component = copy.deepcopy(dict(KINDS[kind].made))
-    beside = names_beside(document, inside)
+    component: Component = copy.deepcopy(dict(KINDS[kind].made))
+    used_keys = names_beside(document, inside)
     label = label or (_("Outcome decided") if kind == OUTCOME else str(KINDS[kind].label))
     if kind == "text":
-        made["text"] = label
+        component["text"] = label
     else:
-        made[label_place(made)] = label
+        component[label_place(component)] = label
     if kind == LIST:
-        made["components"] = [{"type": "textfield", "key": "item", "label": _("Entry")}]
+        component["components"] = [{"type": "textfield", "key": "item", "label": _("Entry")}]
     if kind == OUTCOME:
-        made |= {"key": made_name(OUTCOME, beside), "values": _first_outcomes()}
-        made["saanphaen"]["reason"] = COMMENT
-        if COMMENT not in beside:
+        component |= {"key": made_name(OUTCOME, used_keys), "values": _first_outcomes()}
+        component["saanphaen"]["reason"] = COMMENT
+        if COMMENT not in used_keys:
             document.add({"type": "textarea", "key": COMMENT, "label": _("Reason or observation")}, inside)
     elif kind not in WITHOUT_ANSWER:
-        made[name_place(made)] = made_name(label, {*beside, *taken})
-    return document.add(made, inside)
+        component[name_place(component)] = made_name(label, {*used_keys, *taken})
+    return document.add(component, inside)
 
 
 def _first_outcomes() -> list[Component]:
-    back = {"value": "return", "label": str(OUTCOMES["return"]), "reasonRequired": True, "quiet": True}
-    return [{"value": "approve", "label": str(OUTCOMES["approve"])}, back]
+    return_option = {"value": "return", "label": str(OUTCOMES["return"]), "reasonRequired": True, "quiet": True}
+    return [{"value": "approve", "label": str(OUTCOMES["approve"])}, return_option]
 
 
 _LABELS: Final = ("label", "dateLabel", "timeLabel")

@@ -1,4 +1,4 @@
-"""What is said about a form as a whole: its name, the word of its button, and what is told before it is pressed."""
+"""Edits the properties of a whole form: its name, its submit button's label and the text above that button."""
 
 from __future__ import annotations
 
@@ -37,12 +37,12 @@ class FormName(Form):
             self.refuse_name()
 
     def refuse_name(self) -> None:
-        """Say that the name is taken."""
+        """Add the error that the name is already in use."""
         self.add_error("name", _("Another form has this name already."))
 
 
 class FormProperties(FormName, EditForm[FormDocument]):
-    """The name of a draft's form, and the words at its end."""
+    """The name of a draft's form, its submit button's label and the text above that button."""
 
     submit_label = Text(_l("Submit button label"), limit=60, required=False, name="submit")
     confirm = Text(_l("Text above the button"), limit=500, required=False)
@@ -56,8 +56,11 @@ class FormProperties(FormName, EditForm[FormDocument]):
 
     @override
     def values_of(self, document: FormDocument, /) -> Mapping[str, object]:
-        own = own_part(document.root)
-        return {"name": self.present_name, **{key: own.get(place) for key, place in _PLACES.items()}}
+        extension = own_part(document.root)
+        return {
+            "name": self.present_name,
+            **{key: extension.get(json_property) for key, json_property in _PLACES.items()},
+        }
 
     @override
     def lock(self, uow: UnitOfWork) -> FormDocument:
@@ -67,13 +70,13 @@ class FormProperties(FormName, EditForm[FormDocument]):
 
 
 def write_about(document: FormDocument, values: Mapping[str, object]) -> None:
-    """Write what was said about a form into it."""
-    own = dict(own_part(document.root))
-    for key, place in _PLACES.items():
+    """Write the submitted properties into a form."""
+    extension = dict(own_part(document.root))
+    for key, json_property in _PLACES.items():
         if values.get(key):
-            own[place] = str(values[key])
+            extension[json_property] = str(values[key])
         else:
-            own.pop(place, None)
-    if own or "saanphaen" in document.root:
-        document.root["saanphaen"] = own
+            extension.pop(json_property, None)
+    if extension or "saanphaen" in document.root:
+        document.root["saanphaen"] = extension
     document.root["id"] = str(values["name"])

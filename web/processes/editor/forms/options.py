@@ -1,4 +1,4 @@
-"""The options of a field, row by row: what people read, and the value that is kept."""
+"""Edits the options of a choice field as rows, each with a label and a stored value."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ _FROM_DATA: Final = ("valuesKey", "valuesExpression")
 
 
 def options_field(kind: str, component: Component) -> Mapping[str, object] | None:
-    """Return the list in which options are edited; None where there are none, or they come from the process."""
+    """Return the list field for editing options, or None if the field has none or gets them from process data."""
     if kind not in _WITH_OPTIONS or any(component.get(name) for name in _FROM_DATA):
         return None
     row = [text_field("label", _("Option label"), longest=300, required=False)]
@@ -52,7 +52,7 @@ def option_rows(component: Component) -> list[dict[str, Any]]:
 
 
 def options_problem(rows: Sequence[Row]) -> str:
-    """Return what is wrong with rows that were typed; empty where nothing is."""
+    """Return an error message for the submitted rows, or an empty string if they are valid."""
     codes = [row["code"] for row in rows if row.get("label") and row.get("code")]
     if not any(row.get("label") for row in rows):
         return str(_("Enter at least one option."))
@@ -60,48 +60,51 @@ def options_problem(rows: Sequence[Row]) -> str:
 
 
 def write_options(component: Component, rows: Sequence[Row]) -> None:
-    """Write rows as options; what an option says beside them stays with it, however it is called now."""
-    said, present = [row for row in rows if row.get("label")], option_rows(component)
-    if len(said) == len(present) and all(map(_agree, said, present)):
+    """Store the submitted rows as options. An option keeps its other properties even if it is renamed."""
+    labelled_rows, current_rows = [row for row in rows if row.get("label")], option_rows(component)
+    if len(labelled_rows) == len(current_rows) and all(map(_agree, labelled_rows, current_rows)):
         return
-    before = dict(zip((row["code"] for row in present), _values(component), strict=True))
-    by_label = {row["label"]: row["code"] for row in present}
-    made: list[Component] = []
+    old_options = dict(zip((row["code"] for row in current_rows), _values(component), strict=True))
+    codes_by_label = {row["label"]: row["code"] for row in current_rows}
+    options: list[Component] = []
     codes: list[str] = []
-    for row in said:
-        known = by_label.get(row["label"], "")
-        code = row.get("code") or known or _made_code(component, str(row["label"]), codes)
+    for row in labelled_rows:
+        existing_code = codes_by_label.get(row["label"], "")
+        code = row.get("code") or existing_code or _made_code(component, str(row["label"]), codes)
         codes.append(code)
-        made.append(_option(before.get(code, before.get(known)), code, row))
-    component["values"] = made
+        options.append(_option(old_options.get(code, old_options.get(existing_code)), code, row))
+    component["values"] = options
     if isinstance(component.get("saanphaen"), dict):
         component["saanphaen"].pop("reasonRequiredFor", None)  # each option says it now
 
 
-def _agree(row: Row, present: Row) -> bool:
-    """Tell whether a row says what an option says already; no value typed is the one there is."""
-    return all((value or "") == (present[name] or "") or (name == "code" and not value) for name, value in row.items())
+def _agree(row: Row, current: Row) -> bool:
+    """Return whether a submitted row matches the current option. An empty code means the existing code."""
+    return all((value or "") == (current[name] or "") or (name == "code" and not value) for name, value in row.items())
 
 
 def _option(before: object, code: str, row: Row) -> Component:
-    kept = dict(before) if isinstance(before, Mapping) else {"value": code if before is None else before}
-    option = {"label": row["label"]} | kept | {"label": row["label"]}
+    properties = dict(before) if isinstance(before, Mapping) else {"value": code if before is None else before}
+    # The first operand puts the label first in the JSON, and the last one overrides the old label.
+    option = {"label": row["label"]} | properties | {"label": row["label"]}
     if read_option(option).code != code:
         option["value"] = code
-    for name, value in (("explain", "explain"), ("reasonRequired", "reason"), ("quiet", "quiet")):
-        if row.get(value):
-            option[name] = row[value]
-        elif value in row:
+    for name, row_key in (("explain", "explain"), ("reasonRequired", "reason"), ("quiet", "quiet")):
+        if row.get(row_key):
+            option[name] = row[row_key]
+        elif row_key in row:
             option.pop(name, None)
     return option
 
 
-def _made_code(component: Component, words: str, taken: Sequence[str]) -> str:
-    """Return the value for words that are new: of a decision the usual one, else one made of them."""
-    usual = next((code for code, label in OUTCOMES.items() if str(label) == words and code not in taken), "")
-    return usual if usual and kind_of(component) == OUTCOME else made_name(words, taken)
+def _made_code(component: Component, option_label: str, taken: Sequence[str]) -> str:
+    """Return the stored value for a new option: a standard outcome's code, or else one derived from the label."""
+    standard_code = next(
+        (code for code, label in OUTCOMES.items() if str(label) == option_label and code not in taken), ""
+    )
+    return standard_code if standard_code and kind_of(component) == OUTCOME else made_name(option_label, taken)
 
 
 def _values(component: Component) -> list[Any]:
-    found = component.get("values")
-    return found if isinstance(found, list) else []
+    options = component.get("values")
+    return options if isinstance(options, list) else []

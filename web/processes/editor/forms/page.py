@@ -43,7 +43,7 @@ from web.processes.text.findings import ToldProblem, told_all
 from web.processes.text.forms import form_title
 
 _EXPRESSIONS: Final = re.compile(r""""=([^"]*)"|'=([^']*)'|>\s*=([^<]*)<|<(?:\w+:)?text>([^<]*)<""")
-"""Where BPMN and DMN have expressions: attributes and texts that begin with `=`, and the cells of tables."""
+"""Matches the expressions in BPMN and DMN: attributes and texts that begin with `=`, and table cells."""
 
 Typed = Mapping[str, Sequence[str]]
 _PLACEHOLDER: Final = re.compile(r"\{\{\s*([^\W\d]\w*)\s*\}\}")
@@ -68,25 +68,25 @@ class FormPage:
     draft: Draft
     name: str
     document: FormDocument
-    files: Files  # of the draft
+    files: Files  # All files of the draft.
     chosen: Part | None
-    steps: Sequence[str]  # that use it
+    steps: Sequence[str]  # The steps that use the form.
     lines: Sequence[FieldLine]
-    problems: Sequence[ToldProblem]  # that stand at no field
+    problems: Sequence[ToldProblem]  # The problems that concern no particular field.
 
     @property
     def editable(self) -> bool:
-        """Tell whether the draft can be changed."""
+        """Whether the draft can be changed."""
         return self.draft.state is DraftState.EDITING
 
     @property
     def title(self) -> str:
-        """What people call the form."""
+        """The display name of the form."""
         return form_title(self.name, self.steps)
 
     @property
     def mark(self) -> str:
-        """What tells later whether the open component is still as it is shown."""
+        """A hash for detecting later whether the open component has changed."""
         return mark_of(self.chosen.component) if self.chosen is not None else ""
 
     @property
@@ -96,84 +96,88 @@ class FormPage:
 
     @property
     def kinds(self) -> dict[str, str]:
-        """What can be added; a form has one decision at most."""
+        """The kinds of components that can be added. A form can have only one outcome field."""
         present = {kind_of(line.part.component) for line in self.lines}
         return {code: str(kind.label) for code, kind in KINDS.items() if code != OUTCOME or code not in present}
 
     @property
     def can_undo(self) -> bool:
-        """Tell whether the latest change of the draft can be undone."""
+        """Whether the latest change to the draft can be undone."""
         return self.editable and self.read.drafts.can_undo(self.draft.id)
 
     def submitted(self, typed: Typed) -> BoundForm | None:
-        """Return what was typed about the open component, and what is wrong with it."""
+        """Return the open component's settings form with the submitted values and their errors."""
         if self.chosen is None:
             return None
         bound = submit_settings(self.read, self.document, self.chosen, typed)
-        present, name = name_of(self.chosen.component), bound.values.get("name") or ""
-        if present and name not in ("", present) and is_asked_for(self.files, present):
-            words = _("Steps or tables refer to this answer as “%(name)s”, so the name is kept.", name=present)
-            add_error(bound, "name", words)
+        current_name, name = name_of(self.chosen.component), bound.values.get("name") or ""
+        if current_name and name not in ("", current_name) and is_asked_for(self.files, current_name):
+            message = _("Steps or tables refer to this answer as “%(name)s”, so the name is kept.", name=current_name)
+            add_error(bound, "name", message)
         return bound
 
     def still_asked_for(self, part_id: str) -> list[str]:
-        """Return the answers of a component, and of what it holds, for which diagrams or tables ask."""
+        """Return the keys of a component and its descendants that diagrams or decision tables refer to."""
         part = self.document.part(part_id)
-        held = set() if part is None else self.document.holds(part)
-        names = (name_of(one.component) for one in self.document.parts() if one.id in held)
+        subtree_ids = set() if part is None else self.document.holds(part)
+        names = (name_of(other.component) for other in self.document.parts() if other.id in subtree_ids)
         return [name for name in names if name and is_asked_for(self.files, name)]
 
     @property
     def inputs(self) -> Typed:
-        """What the inputs about the open component show before anything is typed."""
+        """The initial input values of the open component's settings form."""
         return {} if self.chosen is None else inputs_of(open_settings(self.read, self.document, self.chosen))
 
     @property
     def began(self) -> str:
-        """What tells later which of these inputs were touched."""
+        """The baseline for detecting later which of these inputs the user changed."""
         return began_with(self.inputs)
 
-    def together(self, began: str, typed: Typed) -> Together | None:
-        """Return what was typed about the open component, with what others have changed in it meanwhile."""
-        return put_together(began, typed, self.inputs) if self.chosen is not None and self.editable else None
+    def together(self, baseline: str, typed: Typed) -> Together | None:
+        """Merge the open component's submitted settings with the changes that others have made meanwhile."""
+        return put_together(baseline, typed, self.inputs) if self.chosen is not None and self.editable else None
 
     def difference(self, bound: BoundForm | None, only: frozenset[str] | None = None) -> list[DifferentLine]:
-        """Return in what the open component differs by now from what was typed about it, all of it where it is gone."""
+        """Compare the submitted settings with the stored ones. If the component was removed, all of them differ."""
         if bound is None:
             return []
         if only is not None and self.chosen is not None:
             return both_values(bound, open_settings(self.read, self.document, self.chosen), only)
-        theirs = [] if self.chosen is None else told(open_settings(self.read, self.document, self.chosen))
-        return differing(told(bound), theirs)
+        stored = [] if self.chosen is None else told(open_settings(self.read, self.document, self.chosen))
+        return differing(told(bound), stored)
 
     @property
     def changed_by(self) -> str:
-        """Who has changed the draft last."""
+        """The name of the person who last changed the draft."""
         return changed_by(self.read, self.draft)
 
     def preview(self, typed: Typed | None = None) -> BoundForm | None:
-        """Return the form as people get it, None where it cannot be shown."""
+        """Return the form as users will see it, or None if it cannot be shown."""
         content = self.document.written()
         try:
             schema = set_apart(translated_form(parse_form(content)))
         except FormSchemaError:
             return None
         form = TaskForm(schema, evaluate=evaluate, today=bangkok_date(self.read.now), references=_example)
-        asked = {name_of(line.part.component) for line in self.lines}
-        data = {name: f"‹{name}›" for name in _PLACEHOLDER.findall(content.decode()) if name not in asked}
+        field_keys = {name_of(line.part.component) for line in self.lines}
+        data = {name: f"‹{name}›" for name in _PLACEHOLDER.findall(content.decode()) if name not in field_keys}
         return form.open(data, None if typed is None else form.keep_declared(typed))
 
-    def shown(self, *, settings: BoundForm | None = None, about: FormProperties | None = None, **more: object) -> str:
-        """Return the page; `settings` or `about` is what was typed, `more` why it was not kept."""
+    def shown(
+        self, *, settings: BoundForm | None = None, about: FormProperties | None = None, **context: object
+    ) -> str:
+        """Render the page. After a failed save, `settings` or `about` has the input and `context` the reason."""
         if settings is None and self.chosen is not None:
             settings = open_settings(self.read, self.document, self.chosen)
         if about is None and self.chosen is None:
             about = FormProperties(self.draft.id, self.name, self.document)
-        return render_template("processes/form.html", page=self, settings=settings, about=about, came=origin(), **more)
+        return render_template(
+            "processes/form.html", page=self, settings=settings, about=about, came=origin(), **context
+        )
 
 
 def open_form_page(read: Reading, draft_id: int, form: str, field: str = "") -> FormPage:
-    """Read a form of a draft, without a name the first; 404 where there is none."""
+    """Load a form of a draft, by default the first. Respond with 404 if there is no such form."""
     draft, files = read.drafts.get(draft_id), read.drafts.files(draft_id)
     names = form_ids(files)
     name = form or next(iter(sorted(names)), "")
@@ -182,13 +186,13 @@ def open_form_page(read: Reading, draft_id: int, form: str, field: str = "") -> 
     except (KeyError, FormSchemaError):
         abort(404)
     parts = document.parts()
-    known = {name_of(part.component) for part in parts}
-    found: dict[str, list[Problem]] = {}
+    field_keys = {name_of(part.component) for part in parts}
+    problems_by_key: dict[str, list[Problem]] = {}
     for problem in read.deployments.check(files):
         if problem.facts.get("form") == name or problem.file == names[name]:
             key = str(problem.facts.get("key") or "")
-            found.setdefault(key if key in known else "", []).append(problem)
-    rest = told_all(found.pop("", ()))
+            problems_by_key.setdefault(key if key in field_keys else "", []).append(problem)
+    form_problems = told_all(problems_by_key.pop("", ()))
     return FormPage(
         read=read,
         draft=draft,
@@ -197,16 +201,22 @@ def open_form_page(read: Reading, draft_id: int, form: str, field: str = "") -> 
         files=files,
         chosen=document.part(field) if field else None,
         steps=used_at(files, "form").get(name, ()),
-        lines=[_line(part, found) for part in parts],
-        problems=rest,
+        lines=[_line(part, problems_by_key) for part in parts],
+        problems=form_problems,
     )
 
 
-def _line(part: Part, found: Mapping[str, Sequence[Problem]]) -> FieldLine:
+def _line(part: Part, problems_by_key: Mapping[str, Sequence[Problem]]) -> FieldLine:
     component = part.component
     kind, name = kind_of(component), name_of(component)
-    words = str(KINDS[kind].label) if kind else _("kept as it is: %(kind)s", kind=component.get("type"))
-    return FieldLine(part, label_of(component) or words, words, name, told_all(found.get(name, ()) if name else ()))
+    kind_label = str(KINDS[kind].label) if kind else _("kept as it is: %(kind)s", kind=component.get("type"))
+    return FieldLine(
+        part,
+        label_of(component) or kind_label,
+        kind_label,
+        name,
+        told_all(problems_by_key.get(name, ()) if name else ()),
+    )
 
 
 def _example(_kind: str) -> Sequence[Option]:
@@ -215,20 +225,20 @@ def _example(_kind: str) -> Sequence[Option]:
 
 def forms_of(files: Files) -> dict[str, FormDocument | None]:
     """Return the forms of a draft by name; None for one that cannot be read at all."""
-    found: dict[str, FormDocument | None] = {}
+    forms: dict[str, FormDocument | None] = {}
     for name, file in sorted(form_ids(files).items()):
         try:
-            found[name] = FormDocument(files[file])
+            forms[name] = FormDocument(files[file])
         except FormSchemaError:
-            found[name] = None
-    return found
+            forms[name] = None
+    return forms
 
 
 def is_asked_for(files: Files, name: str) -> bool:
-    """Tell whether a diagram or table of a draft asks for an answer by its name; a step that lists it does not ask."""
+    """Return whether a diagram or table refers to an answer. An output that only passes it on does not count."""
     answer = spelled(name)
-    listed = re.compile(rf'<[^<>]*output\s+source="={re.escape(answer)}"\s+target="{re.escape(answer)}"[^<>]*>')
-    return any(asks(expression, name) for text in _texts(files) for expression in _in(listed.sub("", text)))
+    pass_through = re.compile(rf'<[^<>]*output\s+source="={re.escape(answer)}"\s+target="{re.escape(answer)}"[^<>]*>')
+    return any(asks(expression, name) for text in _texts(files) for expression in _in(pass_through.sub("", text)))
 
 
 def _texts(files: Files) -> Iterator[str]:
@@ -236,4 +246,4 @@ def _texts(files: Files) -> Iterator[str]:
 
 
 def _in(text: str) -> Iterator[str]:
-    return (html.unescape("".join(part or "" for part in found)) for found in _EXPRESSIONS.findall(text))
+    return (html.unescape("".join(part or "" for part in groups)) for groups in _EXPRESSIONS.findall(text))

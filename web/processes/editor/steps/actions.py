@@ -1,4 +1,4 @@
-"""The changes that the list editor makes to a diagram, and keeping one of them."""
+"""Defines the changes that the list editor can make to a diagram, and saves them."""
 
 from __future__ import annotations
 
@@ -51,63 +51,63 @@ REFUSALS: Final[dict[str, LazyString]] = {
 
 @dataclass(frozen=True, slots=True)
 class Act:
-    """A change from the list, and the words for having done it; it returns the step to look at next, if any."""
+    """A change to a diagram, and its confirmation message. `do` returns the step to open next, if any."""
 
     do: Callable[[DiagramSteps, Sent], str] | None  # None removes the step, which also changes other files
     done: LazyString
-    onward: str = "processes.draft_step"  # the page of that step that comes next
+    onward: str = "processes.draft_step"  # The endpoint of the page on which to open that step.
 
 
-def _add(steps: DiagramSteps, sent: Sent) -> str:
-    piece = PIECES.get(sent.get("piece", ""))
-    if piece is None:
+def _add(steps: DiagramSteps, form_data: Sent) -> str:
+    block = PIECES.get(form_data.get("piece", ""))
+    if block is None:
         raise ChangeRefused(why="unknown")
-    place, name = sent.get("place", ""), whole(sent.get("name", "").strip(), LONGEST_NAME)
+    place, name = form_data.get("place", ""), whole(form_data.get("name", "").strip(), LONGEST_NAME)
     if place.startswith(BEFORE):
-        return steps.insert_before(piece.content, place.removeprefix(BEFORE), name=name)
-    return steps.insert(piece.content, place, name=name)
+        return steps.insert_before(block.content, place.removeprefix(BEFORE), name=name)
+    return steps.insert(block.content, place, name=name)
 
 
-def _move(steps: DiagramSteps, sent: Sent) -> str:
-    steps.move(sent.get("step", ""), sent.get("place", ""))
+def _move(steps: DiagramSteps, form_data: Sent) -> str:
+    steps.move(form_data.get("step", ""), form_data.get("place", ""))
     return ""
 
 
-def _connect(steps: DiagramSteps, sent: Sent) -> str:
-    steps.connect(sent.get("step", ""), sent.get("target", ""))
-    return sent.get("step", "")
+def _connect(steps: DiagramSteps, form_data: Sent) -> str:
+    steps.connect(form_data.get("step", ""), form_data.get("target", ""))
+    return form_data.get("step", "")
 
 
-def _redirect(steps: DiagramSteps, sent: Sent) -> str:
-    steps.redirect(sent.get("ways", "").split(", "), sent.get("target", ""))
-    return sent.get("step", "")
+def _redirect(steps: DiagramSteps, form_data: Sent) -> str:
+    steps.redirect(form_data.get("ways", "").split(", "), form_data.get("target", ""))
+    return form_data.get("step", "")
 
 
-def _part(steps: DiagramSteps, sent: Sent) -> str:
-    steps.disconnect(sent.get("way", ""))
-    return sent.get("step", "")
+def _part(steps: DiagramSteps, form_data: Sent) -> str:
+    steps.disconnect(form_data.get("way", ""))
+    return form_data.get("step", "")
 
 
-def _attach(steps: DiagramSteps, sent: Sent) -> str:
-    """Let something happen while a step is under way: its time is over, or a message comes."""
-    event = next((event for event in EVENTS if event == sent.get("event")), None)
+def _attach(steps: DiagramSteps, form_data: Sent) -> str:
+    """Attach a timer or message boundary event to a step."""
+    event = next((event for event in EVENTS if event == form_data.get("event")), None)
     if event is None:
         raise ChangeRefused(why="unknown")
-    interrupts, target = sent.get("then") == "stops", sent.get("target", "")
-    return steps.attach(sent.get("step", ""), event, interrupts=interrupts, target=target)
+    interrupts, target = form_data.get("then") == "stops", form_data.get("target", "")
+    return steps.attach(form_data.get("step", ""), event, interrupts=interrupts, target=target)
 
 
-def _arrange(steps: DiagramSteps, _sent: Sent) -> str:
+def _arrange(steps: DiagramSteps, _form_data: Sent) -> str:
     steps.lay_out()
     return ""
 
 
-def _lane(steps: DiagramSteps, sent: Sent) -> str:
-    steps.put_into_lanes({sent.get("step", ""): whole(clean_text(sent.get("lane", "")), LONGEST_NAME)})
+def _lane(steps: DiagramSteps, form_data: Sent) -> str:
+    steps.put_into_lanes({form_data.get("step", ""): whole(clean_text(form_data.get("lane", "")), LONGEST_NAME)})
     return ""
 
 
-def _lanes(steps: DiagramSteps, _sent: Sent) -> str:
+def _lanes(steps: DiagramSteps, _form_data: Sent) -> str:
     lanes = lanes_by_role(steps.steps(), steps.inner_lanes())
     if not lanes:
         raise ChangeRefused(why="roles")
@@ -130,41 +130,44 @@ ACTS: Final[dict[str, Act]] = {
 
 
 def keep_change(draft_id: int, sent: Sent, act: Act, *, form: BoundForm | None = None) -> Response | tuple[str, int]:
-    """Do a change if its step is as the page showed it; else say why not, with all that was typed still there."""
+    """Apply an action if its step is unchanged since the page was shown.
+
+    If the action fails, show the page again with the reason and the user's input.
+    """
     revision, file = sent.get("revision", ""), sent.get("file", "")
 
     def change(uow: UnitOfWork) -> str:
         draft, files = uow.drafts.get(draft_id), uow.drafts.files(draft_id)
         name = chosen_diagram(files, file)
         steps = DiagramSteps(files[name], name)
-        if str(draft.revision) != revision and sent.get("seen") not in {seal_of(one) for one in steps.steps()}:
+        if str(draft.revision) != revision and sent.get("seen") not in {seal_of(step) for step in steps.steps()}:
             raise DraftChanged(revision=draft.revision)
         if act.do is None:
             changes = remove_step(files, name, sent.get("step", "")).changes
             uow.drafts.save(draft_id, changes, revision=draft.revision, undoable=True)
             return ""
-        following = act.do(steps, sent)
+        next_step = act.do(steps, sent)
         forms = PIECES[sent["piece"]].forms if act is ACTS["add"] else {}
-        brought = {form: content for form, content in forms.items() if form not in files}
-        uow.drafts.save(draft_id, {name: steps.written(), **brought}, revision=draft.revision, undoable=True)
-        return following
+        new_forms = {form: content for form, content in forms.items() if form not in files}
+        uow.drafts.save(draft_id, {name: steps.written(), **new_forms}, revision=draft.revision, undoable=True)
+        return next_step
 
     try:
-        following = transact(change)
+        next_step = transact(change)
     except (DraftChanged, DraftNotEditable):
-        refused, status = "", 409
+        error_message, status = "", 409
     except ChangeRefused as error:
-        refused, status = str(REFUSALS[str(error.facts["why"])]), 422
+        error_message, status = str(REFUSALS[str(error.facts["why"])]), 422
     except (DeploymentRejected, LimitExceeded):
-        refused, status = str(_("This cannot be saved: the file is too large or contains no diagram.")), 422
+        error_message, status = str(_("This cannot be saved: the file is too large or contains no diagram.")), 422
     else:
         flash(str(act.done), "done")
-        if following:
-            asked = sent.get("condition") if act.onward == "processes.draft_condition" else None
-            address = url_for(act.onward, draft_id=draft_id, file=file, step=following, condition=asked)
-            return redirect(address, code=303)
+        if next_step:
+            condition = sent.get("condition") if act.onward == "processes.draft_condition" else None
+            url = url_for(act.onward, draft_id=draft_id, file=file, step=next_step, condition=condition)
+            return redirect(url, code=303)
         anchor = f"step-{sent['step']}" if sent.get("step") else None
         return redirect(url_for("processes.draft_steps", draft_id=draft_id, file=file, _anchor=anchor), code=303)
     with reading() as read:
         page = open_page(read, draft_id, file)
-        return page.again(sent, refused=refused or page.faster(), form=form), status
+        return page.again(sent, refused=error_message or page.faster(), form=form), status

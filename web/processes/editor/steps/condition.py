@@ -1,4 +1,4 @@
-"""The page of a condition in the list editor: when a way is taken, or what a step waits for."""
+"""The list editor's page for a condition, which says when a flow is taken or what a step waits for."""
 
 from __future__ import annotations
 
@@ -20,43 +20,47 @@ from workflows.organization.roles import ADMINISTRATOR
 @blueprint.get("/processes/drafts/<int:draft_id>/condition")
 @requires_role(ADMINISTRATOR)
 def draft_condition(draft_id: int) -> Response | str:
-    """Show when a way is taken, or what a step waits for; a condition that is not there any more leads to its step."""
-    place = request.args.get("condition", "")
+    """Show the form for a condition. If the condition no longer exists, redirect to its step."""
+    condition_id = request.args.get("condition", "")
     with reading() as read:
         page = open_page(read, draft_id, request.args.get("file", ""))
-        line = page.line(request.args.get("step", ""))
-        form = page.condition(line, place)
-        return page.asked(line, place, form.open()) if form is not None else _to_step(draft_id, page.file, line.step.id)
+        row = page.line(request.args.get("step", ""))
+        form = page.condition(row, condition_id)
+        return (
+            page.asked(row, condition_id, form.open())
+            if form is not None
+            else _to_step(draft_id, page.file, row.step.id)
+        )
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/condition")
 @requires_role(ADMINISTRATOR)
 def save_condition(draft_id: int) -> Response | tuple[str, int]:
-    """Keep a condition; where a value was added to it, the page comes again to say what that is compared with."""
-    sent = request.form.to_dict()
-    place = sent.get("condition", "")
+    """Save a condition. If the user added a variable, reopen the page to ask for its comparison."""
+    form_data = request.form.to_dict()
+    condition_id = form_data.get("condition", "")
     with reading() as read:
-        page = open_page(read, draft_id, sent.get("file", ""))
-        line = page.line(sent.get("step", ""))
-        form = page.condition(line, place)
+        page = open_page(read, draft_id, form_data.get("file", ""))
+        row = page.line(form_data.get("step", ""))
+        form = page.condition(row, condition_id)
         if form is None:
             flash(str(REFUSALS["unknown"]), "late")
-            return _to_step(draft_id, page.file, line.step.id)
+            return _to_step(draft_id, page.file, row.step.id)
         bound = form.submit(request.form.to_dict(flat=False))
         if bound.errors:
-            return page.asked(line, place, bound), 422
+            return page.asked(row, condition_id, bound), 422
         text, otherwise = form.condition_in(bound.values)
 
     def change(steps: DiagramSteps, _sent: Sent) -> str:
-        if place in line.step.asks:
-            steps.assign(line.step.id, place, text)
+        if condition_id in row.step.asks:
+            steps.assign(row.step.id, condition_id, text)
         else:
-            steps.rename(place, str(bound.values.get("name") or ""))
-            steps.decide(place, text, otherwise=otherwise)
-        return line.step.id
+            steps.rename(condition_id, str(bound.values.get("name") or ""))
+            steps.decide(condition_id, text, otherwise=otherwise)
+        return row.step.id
 
     onward = "processes.draft_condition" if bound.values.get("more") else "processes.draft_step"
-    return keep_change(draft_id, {**sent, "written": text}, Act(change, _l("Saved."), onward), form=bound)
+    return keep_change(draft_id, {**form_data, "written": text}, Act(change, _l("Saved."), onward), form=bound)
 
 
 def _to_step(draft_id: int, file: str, step: str) -> Response:

@@ -20,21 +20,21 @@ _BEFORE: Final = "before"
 
 
 def due_known(text: str) -> dict[str, object]:
-    """Return the values of the fields for a due date as a diagram has it."""
+    """Convert a diagram's due date to the values of the form fields."""
     due = read_due(text)
-    part = {CYCLE: "due_step", OTHER: "due_text"}.get(due.kind, "due_days")
-    known: dict[str, object] = {"due_kind": due.kind, "due_whose": due.whose, part: due.value}
+    field_key = {CYCLE: "due_step", OTHER: "due_text"}.get(due.kind, "due_days")
+    values: dict[str, object] = {"due_kind": due.kind, "due_whose": due.whose, field_key: due.value}
     if due.distance:
         unit, _colon, days = due.distance.partition(":")
-        known |= {
+        values |= {
             "due_days": days.removeprefix("-"),
             "due_side": f"{_BEFORE if days.startswith('-') else 'after'}:{unit}",
         }
-    return known
+    return values
 
 
 def due_part(values: Mapping[str, object]) -> str:
-    """Return the field that must be filled with the kind of due date that was chosen; empty where none must."""
+    """Return the field that the chosen kind of due date requires, or an empty string if it needs none."""
     kind = str(values.get("due_kind") or "")
     if kind == CYCLE and values.get("due_step") is not None and values.get("due_side"):
         return "due_days"
@@ -42,27 +42,29 @@ def due_part(values: Mapping[str, object]) -> str:
 
 
 def due_typed(typed: Mapping[str, Sequence[str]]) -> tuple[Mapping[str, Sequence[str]], str]:
-    """Return what was typed without a unit that says what was chosen, and what is wrong where it says another."""
+    """Remove a typed unit from the number of days. Also return an error message if it is not the chosen unit."""
     kind, side, days = (next(iter(typed.get(f"v:due_{name}", ())), "") for name in ("kind", "side", "days"))
-    counted = side.partition(":")[2] if kind == CYCLE else kind
-    if counted not in _UNITS:
+    day_kind = side.partition(":")[2] if kind == CYCLE else kind
+    if day_kind not in _UNITS:
         return typed, ""
-    unit = _UNITS[counted]
-    if other := other_unit(days, unit):
+    unit = _UNITS[day_kind]
+    if typed_unit := other_unit(days, unit):
         chosen = _("working days") if unit == WORKING_DAYS else _("calendar days")
-        said = _("You chose to count %(unit)s, but wrote %(other)s. Change one of the two.", unit=chosen, other=other)
-        return typed, said
+        message = _(
+            "You chose to count %(unit)s, but wrote %(other)s. Change one of the two.", unit=chosen, other=typed_unit
+        )
+        return typed, message
     number = plain_figures(days, unit)
     return {**typed, "v:due_days": [number]} if number.removeprefix("-").isdecimal() else typed, ""
 
 
 def due_from(values: Mapping[str, object]) -> str:
-    """Return the due date that a filled form says, as diagrams have it."""
+    """Convert the submitted field values to a due date in the diagram's syntax."""
     kind = str(values.get("due_kind") or "")
     days, side = str(values.get("due_days") or "0"), str(values.get("due_side") or "")
     if kind == CYCLE:
-        way, _colon, unit = side.partition(":")
-        distance = f"{unit}:{'-' if way == _BEFORE else ''}{days}" if side else ""
+        direction, _colon, unit = side.partition(":")
+        distance = f"{unit}:{'-' if direction == _BEFORE else ''}{days}" if side else ""
         return write_due(Due(kind, str(values.get("due_step") or ""), distance=distance))
     if kind == OTHER:
         return write_due(Due(kind, str(values.get("due_text") or "")))
@@ -70,7 +72,7 @@ def due_from(values: Mapping[str, object]) -> str:
 
 
 def with_due(known: dict[str, object], choices: Choices) -> Mapping[str, object]:
-    """Return the fields as a group, and put the options of their pickers beside what is `known`."""
+    """Return the due date fields as a group, and add the options of their drop-down lists to `known`."""
     areas = [choice for kind in _CALENDARS for choice in choices[f"unit-{kind}"]]
     known["due_step_choices"] = with_present(choices["steps"], str(known.get("due_step") or ""))
     known["due_whose_choices"] = with_present(areas, str(known.get("due_whose") or ""))
@@ -126,12 +128,12 @@ def with_due(known: dict[str, object], choices: Choices) -> Mapping[str, object]
 
 
 def only_if(condition: str) -> Mapping[str, str]:
-    """Return what shows a field only while a condition holds."""
+    """Return the `conditional` setting that shows a field only while a condition is true."""
     return {"hide": f"=not({condition})"}
 
 
 def days_field(key: str, label: str, *, required: bool = False) -> Mapping[str, object]:
-    """Return a whole number of days."""
+    """Return a field for a whole number of days."""
     validate = {"required": required, "min": 0, "max": MOST_DAYS}
     return {
         "type": "number",
@@ -144,11 +146,11 @@ def days_field(key: str, label: str, *, required: bool = False) -> Mapping[str, 
 
 
 def with_present(choices: Sequence[Choice], present: str) -> list[Choice]:
-    """Return the options of a picker; what a diagram says beside them stays, as it is written."""
+    """Return the options of a drop-down list, adding the diagram's present value if it is not among them."""
     if not present or any(choice["value"] == present for choice in choices):
         return list(choices)
     return [*choices, {"value": present, "label": present}]
 
 
-def _options(words: Mapping[str, str]) -> list[Choice]:
-    return [{"value": value, "label": label} for value, label in words.items()]
+def _options(labels: Mapping[str, str]) -> list[Choice]:
+    return [{"value": value, "label": label} for value, label in labels.items()]

@@ -64,16 +64,16 @@ _NEEDED: Final = frozenset({"role", *_LISTS, "result", "message", "key", "due_da
 _AREAS: Final = (UnitKind.REGION, UnitKind.CLUSTER, UnitKind.PROVINCE)
 _AT_OFFICES: Final = [code for code, role in ROLES.items() if role.level in IN_PROVINCES]
 AT_DUE: Final = "due"
-"""What a timer at the edge of a task says where it stands for the task's due date."""
+"""The setting of a boundary timer that fires at its task's due date."""
 NO_LAW: Final = ":none"
 OTHER_LAW: Final = ":other"
-"""What the choice of a legal basis says beside those that there are."""
+"""The two extra options in the choice of a legal basis: none, or one that the user enters."""
 LONGEST_NAME: Final = 255
 LONGEST_TEXT: Final = 5000
 
 
 def open_form(read: Reading, step: Step, choices: Choices, results: Sequence[KnownValue]) -> BoundForm:
-    """Return the form with what the diagram says."""
+    """Return a step's form, filled with its settings from the diagram."""
     known, fields = _asked(step, choices, results)
     return _with_needed(page_form(read, schema("step", *fields)).open(known))
 
@@ -81,7 +81,7 @@ def open_form(read: Reading, step: Step, choices: Choices, results: Sequence[Kno
 def submit_form(
     read: Reading, step: Step, choices: Choices, results: Sequence[KnownValue], typed: Mapping[str, Sequence[str]]
 ) -> BoundForm:
-    """Return the form with what was typed, and what is wrong with it."""
+    """Return a step's form with the submitted values and their errors."""
     known, fields = _asked(step, choices, results)
     typed, wrong_unit = due_typed(typed)
     bound = _with_needed(page_form(read, schema("step", *fields)).submit(known, typed))
@@ -93,7 +93,7 @@ def submit_form(
     elif (
         needed
         and bound.values.get(needed) is None
-        and not any(one.error for one in bound.walk() if one.field.key == needed)
+        and not any(control.error for control in bound.walk() if control.field.key == needed)
     ):
         add_error(bound, needed, _("This is needed for the kind of due date that you chose."))
     role, unit = str(bound.values.get("role") or ""), str(bound.values.get("unit") or "")
@@ -118,35 +118,35 @@ def settings_from(
     step: Step, values: Mapping[str, object], results: Sequence[KnownValue], *, shared: bool
 ) -> dict[str, str]:
     """Return the settings that a filled form gives a step. `shared` is for a process of provinces and clusters."""
-    found = {name: str(values.get(name) or "") for name in _PICKED.get(step.kind, ())}
+    settings = {name: str(values.get(name) or "") for name in _PICKED.get(step.kind, ())}
     if step.kind is ElementKind.BUSINESS_RULE_TASK:
-        found["result"] = str(values.get("result") or "")
+        settings["result"] = str(values.get("result") or "")
     if step.kind is ElementKind.USER_TASK:
-        role, unit = found["role"], str(values.get("unit") or "")
+        role, unit = settings["role"], str(values.get("unit") or "")
         if level_of(role):
-            found["role"] = write_who(role, str(values.get("office") or "") or usual_unit(role) or unit)
-        present = step.settings.get("role", "")
+            settings["role"] = write_who(role, str(values.get("office") or "") or usual_unit(role) or unit)
+        current_role = step.settings.get("role", "")
         if shared:
-            is_unchanged = read_who(present) is not None and read_who(present) == read_who(found["role"])
-            found["role"] = present if is_unchanged else for_both_levels(found["role"])
-        found["role"] = by_result_from(values, present, results) or found["role"]
-        found["due"] = due_from(values)
-        found["ladder"] = str(values.get("ladder") or "")
+            is_unchanged = read_who(current_role) is not None and read_who(current_role) == read_who(settings["role"])
+            settings["role"] = current_role if is_unchanged else for_both_levels(settings["role"])
+        settings["role"] = by_result_from(values, current_role, results) or settings["role"]
+        settings["due"] = due_from(values)
+        settings["ladder"] = str(values.get("ladder") or "")
     if step.event is EventKind.MESSAGE:
-        found |= {name: str(values.get(name) or "") for name in ("message", "key")}
+        settings |= {name: str(values.get(name) or "") for name in ("message", "key")}
     if values.get("time") is not None:
-        found["time"] = write_wait(int(str(values["time"])), whole=values.get("whole") is True)
+        settings["time"] = write_wait(int(str(values["time"])), whole=values.get("whole") is True)
     if step.event is EventKind.TIMER and step.attached_to:
-        found["at"] = AT_DUE if values.get("at_due") is True else ""
+        settings["at"] = AT_DUE if values.get("at_due") is True else ""
     if step.kind in TAKES_TIME:
-        found["documentation"] = str(values.get("documentation") or "")
+        settings["documentation"] = str(values.get("documentation") or "")
         law = str(values.get("law") or NO_LAW)
-        found["law"] = {NO_LAW: "", OTHER_LAW: str(values.get("other_law") or "")}.get(law, law)
-    return found
+        settings["law"] = {NO_LAW: "", OTHER_LAW: str(values.get("other_law") or "")}.get(law, law)
+    return settings
 
 
 def _with_needed(form: BoundForm) -> BoundForm:
-    """Do not call optional what the check asks for, although a step can be saved without it."""
+    """Mark the fields that validation requires, so they are not labelled optional. A step saves without them."""
     for control in form.walk():
         control.needed = control.field.key in _NEEDED
     return form
@@ -155,7 +155,7 @@ def _with_needed(form: BoundForm) -> BoundForm:
 def _asked(
     step: Step, choices: Choices, results: Sequence[KnownValue]
 ) -> tuple[dict[str, object], list[Mapping[str, object]]]:
-    """Return what is known of a step, with the options of its pickers, and the fields."""
+    """Return the initial values of a step's form, including its drop-down options, and the form's fields."""
     known: dict[str, object] = {"name": step.name, **step.settings}
     fields: list[Mapping[str, object]] = [
         text_field("name", _("Name"), longest=LONGEST_NAME, required=False),
@@ -167,8 +167,11 @@ def _asked(
         "process": _("Process to call"),
         "decision": _("Decision to evaluate"),
     }
-    if step.kind is ElementKind.USER_TASK and (who := _known_who(step)):
-        known |= {"role": who[0], "office" if who[0] in _AT_OFFICES else "unit": "" if who[1] == OFFICE else who[1]}
+    if step.kind is ElementKind.USER_TASK and (assignment := _known_who(step)):
+        known |= {
+            "role": assignment[0],
+            "office" if assignment[0] in _AT_OFFICES else "unit": "" if assignment[1] == OFFICE else assignment[1],
+        }
     for name in _PICKED.get(step.kind, ()):
         if name != "role":
             fields.append(_picker(name, labels[name], choices[_LISTS[name]], known))
@@ -190,13 +193,13 @@ def _asked(
     if step.event is EventKind.TIMER:
         fields += _wait_fields(step, known)
     if step.kind in TAKES_TIME:
-        words = text_field("documentation", _("Description and purpose"), longest=LONGEST_TEXT, required=False)
-        fields += [{**words, "type": "textarea"}, *_law_fields(choices, known)]
+        documentation = text_field("documentation", _("Description and purpose"), longest=LONGEST_TEXT, required=False)
+        fields += [{**documentation, "type": "textarea"}, *_law_fields(choices, known)]
     return known, fields
 
 
 def _unit_fields(choices: Choices, known: dict[str, object]) -> list[Mapping[str, object]]:
-    """Return of which unit a role is: a choice among the areas, or for a role within provinces a search."""
+    """Return the fields for a role's unit: a list of areas, and an office search for roles within a province."""
     areas = [choice for kind in _AREAS for choice in choices[f"unit-{kind}"]]
     unit = _picker(
         "unit", _("In which unit"), areas, known, hint=_("Leave it empty for the unit whose plan or case it is.")
@@ -213,30 +216,30 @@ def _unit_fields(choices: Choices, known: dict[str, object]) -> list[Mapping[str
 
 
 def _law_fields(choices: Choices, known: dict[str, object]) -> list[Mapping[str, object]]:
-    """Return the choice of a legal basis, where each is read in full, and the text for another one."""
+    """Return radio buttons that show each legal basis in full, and a text field for a different one."""
     present = str(known.get("law") or "")
     laws = with_present(choices["laws"], present)
-    ends: list[Choice] = [
+    extra_options: list[Choice] = [
         {"value": NO_LAW, "label": _("Not given")},
         {"value": OTHER_LAW, "label": _("Other (enter your own)")},
     ]
-    known |= {"law": present or NO_LAW, "law_choices": [ends[0], *laws, ends[1]]}
+    known |= {"law": present or NO_LAW, "law_choices": [extra_options[0], *laws, extra_options[1]]}
     picked = choice_field("law", _("Legal basis"), required=False, valuesKey="law_choices")
     other = text_field("other_law", _("Another legal basis"), longest=1000)
-    shown = only_if(f'law = "{OTHER_LAW}"')
-    return [{**picked, "type": "radio"}, {**other, "type": "textarea", "conditional": shown}]
+    conditional = only_if(f'law = "{OTHER_LAW}"')
+    return [{**picked, "type": "radio"}, {**other, "type": "textarea", "conditional": conditional}]
 
 
 def _wait_fields(step: Step, known: dict[str, object]) -> list[Mapping[str, object]]:
-    """Return how long a timer waits; nothing where it says something that only an expression can."""
+    """Return the fields for a timer's duration, or none if only an expression can represent it."""
     wait = read_wait(step.settings.get("time", "P0D"))
     if wait is None:
         return []
     known |= {"time": wait[0], "whole": wait[1]}
-    whole = _("A statutory period: where its last day is a holiday, it ends on the next working day")
+    statutory_label = _("A statutory period: where its last day is a holiday, it ends on the next working day")
     fields = [
         days_field("time", _("Days to wait"), required=True),
-        {"type": "checkbox", "key": "whole", "label": whole},
+        {"type": "checkbox", "key": "whole", "label": statutory_label},
     ]
     if step.attached_to:
         known["at_due"] = step.settings.get("at") == AT_DUE
@@ -246,65 +249,81 @@ def _wait_fields(step: Step, known: dict[str, object]) -> list[Mapping[str, obje
 
 
 def _known_who(step: Step) -> tuple[str, str] | None:
-    """Return role and unit of a step, None where its diagram says something that cannot be chosen."""
-    who = read_who(step.settings.get("role", ""))
-    return who if who is not None and level_of(who[0]) else None
+    """Return a step's role and unit, or None if its assignment cannot be chosen from the lists."""
+    assignment = read_who(step.settings.get("role", ""))
+    return assignment if assignment is not None and level_of(assignment[0]) else None
 
 
 def _picker(
     name: str, label: str, choices: Sequence[Choice], known: dict[str, object], *, hint: str = ""
 ) -> Mapping[str, object]:
-    """Return a choice of one; what a diagram says beside the options stays, as it is written."""
+    """Return a drop-down field, and add its options to `known`. They always include the diagram's present value."""
     known[f"{name}_choices"] = with_present(choices, str(known.get(name) or ""))
     return choice_field(name, label, hint=hint, required=False, valuesKey=f"{name}_choices")
 
 
 def result_choices(results: Sequence[KnownValue]) -> list[Choice]:
-    """Return the results as they stand among the roles."""
-    return [{"value": RESULT + one.name, "label": _("From a result: %(value)s", value=one.label)} for one in results]
+    """Return the options for assigning a step by a result, which are listed together with the roles."""
+    return [
+        {"value": RESULT + variable.name, "label": _("From a result: %(value)s", value=variable.label)}
+        for variable in results
+    ]
 
 
 def result_fields(
     present: str, results: Sequence[KnownValue], roles: Sequence[Choice], known: dict[str, object]
 ) -> list[Mapping[str, object]]:
-    """Return for each result a role by answer, there while that result is chosen; `known` gets what they say."""
+    """Return a role field for each answer of each result, and add the fields' values to `known`.
+
+    A result's fields are shown only while that result is selected.
+    """
     fields: list[Mapping[str, object]] = []
-    for number, value in enumerate(results):
-        chosen, shown = _chosen(value, present), only_if(f'role = "{RESULT}{value.name}"')
-        if (read := read_by_result(present)) is not None and read.value == value.name:
-            known["role"] = RESULT + value.name
-        asked = {
-            str(place): (_("If it is “%(answer)s”", answer=words), chosen.cases.get(answer, chosen.otherwise))
-            for place, (answer, words) in enumerate(answers_of(value).items())
+    for number, variable in enumerate(results):
+        assignment, conditional = _chosen(variable, present), only_if(f'role = "{RESULT}{variable.name}"')
+        if (parsed := read_by_result(present)) is not None and parsed.value == variable.name:
+            known["role"] = RESULT + variable.name
+        answer_rows = {
+            str(index): (
+                _("If it is “%(answer)s”", answer=answer_label),
+                assignment.cases.get(answer, assignment.otherwise),
+            )
+            for index, (answer, answer_label) in enumerate(answers_of(variable).items())
         }
-        for key, (label, who) in {**asked, _ELSE: (_("For any other answer, or none"), chosen.otherwise)}.items():
-            known[f"by_{number}_{key}"] = _role(who) or None
-            fields.append({**choice_field(f"by_{number}_{key}", label, values=list(roles)), "conditional": shown})
+        for key, (label, group) in {
+            **answer_rows,
+            _ELSE: (_("For any other answer, or none"), assignment.otherwise),
+        }.items():
+            known[f"by_{number}_{key}"] = _role(group) or None
+            fields.append({**choice_field(f"by_{number}_{key}", label, values=list(roles)), "conditional": conditional})
     return fields
 
 
 def by_result_from(values: Mapping[str, object], present: str, results: Sequence[KnownValue]) -> str:
-    """Return who does a step as a filled form says it; empty where no result is chosen there."""
-    number = next((place for place, one in enumerate(results) if RESULT + one.name == values.get("role")), None)
+    """Return the expression that assigns a step by the selected result, or "" if no result is selected."""
+    number = next(
+        (index for index, candidate in enumerate(results) if RESULT + candidate.name == values.get("role")), None
+    )
     if number is None:
         return ""
-    value, before = results[number], _chosen(results[number], present)
+    variable, previous = results[number], _chosen(results[number], present)
 
-    def who(key: object, was: str) -> str:
+    def group_for(key: object, was: str) -> str:
         role = str(values.get(f"by_{number}_{key}") or "")
         stays = role == _role(was) and (read_who(was) or ("", ""))[1]  # a unit that was named
         return was if stays else who_of(role)
 
     cases = {
-        answer: who(place, before.cases.get(answer, before.otherwise)) for place, answer in enumerate(answers_of(value))
+        answer: group_for(index, previous.cases.get(answer, previous.otherwise))
+        for index, answer in enumerate(answers_of(variable))
     }
-    return write_by_result(ByResult(value.name, cases, who(_ELSE, before.otherwise)))
+    return write_by_result(ByResult(variable.name, cases, group_for(_ELSE, previous.otherwise)))
 
 
-def _chosen(value: KnownValue, present: str) -> ByResult:
-    read = read_by_result(present)
-    return read if read is not None and read.value == value.name else proposed(value, present)
+def _chosen(variable: KnownValue, present: str) -> ByResult:
+    """Return the step's present assignment if it depends on this result, or else a suggested one."""
+    parsed = read_by_result(present)
+    return parsed if parsed is not None and parsed.value == variable.name else proposed(variable, present)
 
 
-def _role(who: str) -> str:
-    return (read_who(who) or ("", ""))[0]
+def _role(group: str) -> str:
+    return (read_who(group) or ("", ""))[0]

@@ -49,43 +49,43 @@ class StepsPage:
     file: str
     diagrams: Sequence[str]
     lines: Sequence[StepLine]
-    problems: Sequence[ToldProblem]  # that stand at no step
+    problems: Sequence[ToldProblem]  # The problems that concern no particular step.
     choices: Choices
     known: KnownValues
     readable: bool
-    lanes: Sequence[str]  # by name
+    lanes: Sequence[str]  # The names of the lanes.
 
     @property
     def editable(self) -> bool:
-        """Tell whether the draft can be changed."""
+        """Whether the draft can be changed."""
         return self.draft.state is DraftState.EDITING
 
     @property
     def is_for_all(self) -> bool:
-        """Tell whether it changes a process by which every unit makes its plan."""
+        """Whether the draft changes a planning process that all units use."""
         return self.draft.process_id in PLANNING and not serves_one_province()
 
     @property
     def is_shared(self) -> bool:
-        """Tell whether provinces and clusters share the process."""
+        """Whether provinces and clusters share the process."""
         return self.draft.process_id in BOTH_LEVELS
 
     def fixed(self) -> dict[str, list[FixedNote]]:
-        """Return what is fixed about the steps, and why, by step."""
+        """Return, for each step, notes on which of its settings cannot be changed and why."""
         processes = (bundle.process for bundle in self.read.drafts.bundles(self.draft.id))
         process = next((process for process in processes if process.id == self.draft.process_id), None)
         return fixed_notes(self.read, process) if process else {}
 
     def line(self, step: str) -> StepLine:
-        """Return a step, without an id the first; 404 where there is none."""
+        """Return the row of a step, or the first row for an empty ID. Respond with 404 if there is none."""
         return next((line for line in self.lines if step in ("", line.step.id)), None) or abort(404)
 
     def seal(self, step: str) -> str:
-        """Return by what a form says how it has shown a step."""
+        """Return the hash with which a form records the state of the step that it displayed."""
         return seal_of(self.line(step).step)
 
     def faster(self) -> str:
-        """Say who has changed the draft meanwhile, and what that means for what was sent."""
+        """Return the message for a submission that failed because someone changed the draft first."""
         if not self.editable:
             return str(_("This draft is not being edited any more. Nothing was changed."))
         text = _(
@@ -96,7 +96,7 @@ class StepsPage:
         return str(text)
 
     def clashed(self) -> str:
-        """Say who has changed the same fields meanwhile, and what saving again does."""
+        """Return the message for a submission that conflicts with someone's change to the same fields."""
         text = _(
             "%(name)s changed the same field, %(at)s. Nothing is saved yet. Both values are shown below. Enter the "
             "one to keep and save again.",
@@ -106,19 +106,19 @@ class StepsPage:
         return str(text)
 
     def results(self, line: StepLine) -> list[KnownValue]:
-        """Return the results of earlier steps by which it can be said who does a step."""
+        """Return the results of earlier steps that can determine who does a step."""
         return results_in(self.known.before(line.step.id))
 
     def opened(self, line: StepLine) -> BoundForm:
-        """Return the form of a step with what the draft says."""
+        """Return a step's form, filled with its settings from the draft."""
         return open_form(self.read, line.step, self.choices, self.results(line))
 
     def submitted(self, line: StepLine, typed: Mapping[str, Sequence[str]]) -> BoundForm:
-        """Return the form of a step with what was typed."""
+        """Return a step's form with the submitted values."""
         return submit_form(self.read, line.step, self.choices, self.results(line), typed)
 
     def listed(self, refused: str = "") -> str:
-        """Return the list."""
+        """Render the list of steps."""
         can_undo = self.editable and self.read.drafts.can_undo(self.draft.id)
         strays = lanes_of(bundle.process for bundle in self.read.drafts.bundles(self.draft.id))["strays"]
         return render_template(
@@ -134,7 +134,7 @@ class StepsPage:
         sent: Mapping[str, str] | None = None,
         lines: Sequence[DifferentLine] = (),
     ) -> str:
-        """Return the page of a step; `sent` is what was typed into one of its forms, `lines` what two changed."""
+        """Render a step's page. `sent` is a submitted form's data, and `lines` lists the conflicting values."""
         opened = self.opened(line)
         return render_template(
             "processes/step.html",
@@ -150,40 +150,44 @@ class StepsPage:
             kinds={_("Single steps"): STEPS, _("Ready-made blocks"): READY},
             beside=[*places_after(line), *places_before(line, self.lines)],
             places=places_for(line, self.lines),
-            targets=[one for one in self.lines if one.step.scope == line.step.scope and one is not line],
+            targets=[other for other in self.lines if other.step.scope == line.step.scope and other is not line],
             chooses=line.step.kind in CHOOSING,
-            waiting={name: words for name, words in WAITING.items() if name in line.step.asks},
+            waiting={name: label for name, label in WAITING.items() if name in line.step.asks},
             takes_time=line.step.kind in TAKES_TIME,
             meanwhile=EVENTS,
-            events=[one for one in self.lines if one.step.attached_to == line.step.id],
+            events=[other for other in self.lines if other.step.attached_to == line.step.id],
         )
 
     def condition(self, line: StepLine, place: str) -> ConditionForm | None:
-        """Return the form of the condition of a way on, or of one that a step has itself; None where there is none."""
-        way = next((one.way for one in line.ways if one.way.id == place and line.step.kind in CHOOSING), None)
-        if way is None and place not in line.step.asks:
+        """Return the form for the condition of an outgoing flow or of the step itself, or None if there is none."""
+        flow = next(
+            (flow_row.way for flow_row in line.ways if flow_row.way.id == place and line.step.kind in CHOOSING), None
+        )
+        if flow is None and place not in line.step.asks:
             return None
-        text = way.condition if way is not None else line.step.settings.get(place, "")
-        return ConditionForm(self.read, text, self.known.at(line.step.id), way, [one.step for one in self.lines])
+        text = flow.condition if flow is not None else line.step.settings.get(place, "")
+        return ConditionForm(
+            self.read, text, self.known.at(line.step.id), flow, [step_row.step for step_row in self.lines]
+        )
 
     def asked(
         self, line: StepLine, place: str, form: BoundForm, *, refused: str = "", lines: Sequence[DifferentLine] = ()
     ) -> str:
-        """Return the page of one condition."""
-        way = next((one for one in line.ways if one.way.id == place), None)
+        """Render the page of one condition."""
+        flow_row = next((candidate for candidate in line.ways if candidate.way.id == place), None)
         return render_template(
             "processes/condition.html",
             page=self,
             line=line,
             place=place,
-            title=_("The path to %(step)s", step=way.target) if way is not None else _(WAITING[place]),
+            title=_("The path to %(step)s", step=flow_row.target) if flow_row is not None else _(WAITING[place]),
             form=form,
             refused=refused,
             lines=lines,
         )
 
     def again(self, sent: Mapping[str, str], *, refused: str, form: BoundForm | None) -> str:
-        """Return the page from which something came that could not be done, with all that was typed."""
+        """Render the page from which a failed action was submitted, with the user's input."""
         line = next((line for line in self.lines if line.step.id == sent.get("step")), None)
         if line is None:
             return self.listed(refused)
@@ -192,24 +196,24 @@ class StepsPage:
         return self.shown(line, form=form, refused=refused, sent=sent)
 
     def _conditions(self, line: StepLine, sent: Mapping[str, str]) -> list[DifferentLine]:
-        """Return in what a condition that was sent differs from the one that the draft has now."""
+        """Return the differences between a submitted condition and the one now in the draft."""
         place, known = sent["condition"], self.known.at(line.step.id)
-        way = next((one.way for one in line.ways if one.way.id == place), None)
-        texts = (sent.get("written", ""), way.condition if way is not None else line.step.settings.get(place, ""))
-        mine, theirs = (condition_words(text, known) if text else "" for text in texts)
-        found = [DifferentLine(_("the condition"), mine, theirs)]
-        if way is not None:
-            found.append(DifferentLine(_("Name"), sent.get("v:name", ""), way.name))
-        return [one for one in found if one.mine != one.theirs]
+        flow = next((flow_row.way for flow_row in line.ways if flow_row.way.id == place), None)
+        texts = (sent.get("written", ""), flow.condition if flow is not None else line.step.settings.get(place, ""))
+        submitted, stored = (condition_words(text, known) if text else "" for text in texts)
+        differences = [DifferentLine(_("the condition"), submitted, stored)]
+        if flow is not None:
+            differences.append(DifferentLine(_("Name"), sent.get("v:name", ""), flow.name))
+        return [difference for difference in differences if difference.mine != difference.theirs]
 
 
 def seal_of(step: Step) -> str:
-    """Return what stays the same as long as nobody changes a step or the ways on from it."""
+    """Return a hash that changes whenever a step or its outgoing flows change."""
     return hashlib.sha256(repr(step).encode()).hexdigest()
 
 
 def open_page(read: Reading, draft_id: int, file: str, *, checked: bool = True) -> StepsPage:
-    """Read a diagram of a draft; one that cannot be read has no steps, and the check, where it is wanted, says why."""
+    """Load a draft's diagram. An unreadable one has no steps, and with `checked` the problems explain why."""
     draft, files = read.drafts.get(draft_id), read.drafts.files(draft_id)
     name = chosen_diagram(files, file)
     try:
@@ -221,6 +225,8 @@ def open_page(read: Reading, draft_id: int, file: str, *, checked: bool = True) 
     problems = grouped_findings(read, read.deployments.check_proposed(files), files) if checked else []
     known = known_in(read, draft_id)
     lines = step_lines(steps, [problem for problem in problems if problem.file == name], choices, known)
-    told = {id(problem) for line in lines for problem in line.problems}
-    rest = [problem for problem in problems if id(problem) not in told]
-    return StepsPage(read, draft, name, diagrams_in(files), lines, rest, choices, known, readable=readable, lanes=lanes)
+    step_problem_ids = {id(problem) for line in lines for problem in line.problems}
+    other_problems = [problem for problem in problems if id(problem) not in step_problem_ids]
+    return StepsPage(
+        read, draft, name, diagrams_in(files), lines, other_problems, choices, known, readable=readable, lanes=lanes
+    )

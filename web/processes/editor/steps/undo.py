@@ -1,4 +1,4 @@
-"""Undoing the latest change of a draft, from whichever of its pages."""
+"""Undoes the latest change to a draft, from any of the draft's pages."""
 
 from __future__ import annotations
 
@@ -42,11 +42,11 @@ def undo_step(draft_id: int) -> Response:
         flash(_("Undone: %(what)s", what=transact(undo)), "done")
     except StateConflict:
         flash(_("This can no longer be undone because the draft has changed since."), "due")
-    where, key = request.form.get("place", ""), request.form.get("key", "")
-    if key and where == "decisions":  # which leads to all of them where it is gone
+    source_page, key = request.form.get("place", ""), request.form.get("key", "")
+    if key and source_page == "decisions":  # That page redirects to the list if the decision no longer exists.
         return redirect(url_for("processes.draft_decision", draft_id=draft_id, decision=key, **origin()), code=303)
     with reading() as read:
-        if where == "forms" and key in form_ids(read.drafts.files(draft_id)):
+        if source_page == "forms" and key in form_ids(read.drafts.files(draft_id)):
             return redirect(url_for("processes.draft_form", draft_id=draft_id, form=key, **origin()), code=303)
-    place = _UNDONE_AT.get(where, "processes.draft_steps")
-    return redirect(url_for(place, draft_id=draft_id, file=request.form.get("file")), code=303)
+    endpoint = _UNDONE_AT.get(source_page, "processes.draft_steps")
+    return redirect(url_for(endpoint, draft_id=draft_id, file=request.form.get("file")), code=303)

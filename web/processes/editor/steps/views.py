@@ -1,4 +1,4 @@
-"""The list editor: the steps of a draft as pages and forms, for whoever cannot draw, or would rather not."""
+"""The list editor, which shows a draft's steps as pages and forms for users who cannot or prefer not to draw."""
 
 from __future__ import annotations
 
@@ -40,38 +40,38 @@ def draft_step(draft_id: int) -> str:
 @blueprint.post("/processes/drafts/<int:draft_id>/step")
 @requires_role(ADMINISTRATOR)
 def save_step(draft_id: int) -> Response | tuple[str, int]:
-    """Keep what a step is called, who does it, with which form and until when.
+    """Save a step's name, assignment, form and due date.
 
-    While somebody fills it in, it is only told which fields are needed now.
+    A background request made while the user types saves nothing, and only reports which fields are hidden.
     """
-    sent = request.form.to_dict()
+    form_data = request.form.to_dict()
     with reading() as read:
-        page = open_page(read, draft_id, sent.get("file", ""), checked=not by_itself())
-        line = page.line(sent.get("step", ""))
+        page = open_page(read, draft_id, form_data.get("file", ""), checked=not by_itself())
+        row = page.line(form_data.get("step", ""))
         typed: Inputs = request.form.to_dict(flat=False)
         if by_itself():
-            return beside("step-form", hidden=page.submitted(line, typed).hidden_boxes)
-        clashes, done = frozenset[str](), _l("Saved.")
-        present = page.opened(line)
-        if BEGAN in sent and page.editable:
-            together = put_together(sent[BEGAN], typed, inputs_of(present))
-            typed, clashes = together.inputs, together.clashes
-            sent |= {"seen": page.seal(line.step.id), BEGAN: began_with(inputs_of(present))}
-            done = _l("Saved and merged with other people's changes") if together.taken else done
-        bound = page.submitted(line, typed)
+            return beside("step-form", hidden=page.submitted(row, typed).hidden_boxes)
+        clashes, message = frozenset[str](), _l("Saved.")
+        stored_form = page.opened(row)
+        if BEGAN in form_data and page.editable:
+            merged = put_together(form_data[BEGAN], typed, inputs_of(stored_form))
+            typed, clashes = merged.inputs, merged.clashes
+            form_data |= {"seen": page.seal(row.step.id), BEGAN: began_with(inputs_of(stored_form))}
+            message = _l("Saved and merged with other people's changes") if merged.taken else message
+        bound = page.submitted(row, typed)
         if clashes:
-            lines = both_values(bound, present, clashes)
-            return page.shown(line, form=bound, refused=page.clashed(), lines=lines), 409
+            differences = both_values(bound, stored_form, clashes)
+            return page.shown(row, form=bound, refused=page.clashed(), lines=differences), 409
         if bound.errors:
-            return page.shown(line, form=bound), 422
+            return page.shown(row, form=bound), 422
 
     def change(steps: DiagramSteps, _sent: Sent) -> str:
-        steps.rename(line.step.id, str(bound.values.get("name") or ""))
-        for name, value in settings_from(line.step, bound.values, page.results(line), shared=page.is_shared).items():
-            steps.assign(line.step.id, name, value)
+        steps.rename(row.step.id, str(bound.values.get("name") or ""))
+        for name, value in settings_from(row.step, bound.values, page.results(row), shared=page.is_shared).items():
+            steps.assign(row.step.id, name, value)
         return ""
 
-    return keep_change(draft_id, sent, Act(change, done), form=bound)
+    return keep_change(draft_id, form_data, Act(change, message), form=bound)
 
 
 @blueprint.post(f"/processes/drafts/<int:draft_id>/steps/<any({', '.join(ACTS)}):act>")
