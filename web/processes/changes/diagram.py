@@ -79,7 +79,8 @@ def _mapping(change: Change, before: VersionWords, after: VersionWords) -> str:
     match = _MAPPING.fullmatch(change.fact)
     if match is None:
         return ""
-    step, name = change.element_id, match["name"]
+    step = change.element_id
+    name = match["name"]
     label = after.answers(step).get(name) or before.answers(step).get(name) or name
     facts = {"step": after.name(step), "what": label}
     if change.before is None or change.after is None:
@@ -122,10 +123,18 @@ def _told(change: Change, before: VersionWords, after: VersionWords) -> str:
     version = before if change.kind is ChangeKind.REMOVED else after
     element_id = change.source or change.element_id
     step = version.name(element_id)
-    terms = [_term(text or "") for text in (change.before, change.after)]
-    if terms[0] and terms[1] and terms[0][1:] == terms[1][1:] and terms[0][0] != terms[1][0]:
-        less = terms[1][0] < terms[0][0]
-        return str(_TERMS[less]) % {"step": step, "before": terms[0][0], "after": value_words(change.after or "")}
+    old_duration = _term(change.before or "")
+    new_duration = _term(change.after or "")
+    if old_duration and new_duration:
+        old_length, *old_unit = old_duration
+        new_length, *new_unit = new_duration
+        if old_unit == new_unit and old_length != new_length:
+            is_shorter = new_length < old_length
+            return str(_TERMS[is_shorter]) % {
+                "step": step,
+                "before": old_length,
+                "after": value_words(change.after or ""),
+            }
     facts = {"step": step, "to": version.name(change.target)}
     if change.fact:
         facts |= {

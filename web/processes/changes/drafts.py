@@ -31,12 +31,10 @@ def changes_of(read: Reading, draft_id: int, before: Files, after: Files) -> lis
         {bundle.process.id: bundle for bundle in read.drafts.bundles(draft_id, instead=files)}
         for files in (before, after)
     )
-    changes = [
-        sentence
-        for key in (key for key in new_bundles if key in old_bundles)
-        if (facts := differences(old_bundles[key].process, new_bundles[key].process))
-        for sentence in sentences(facts, VersionWords(read, old_bundles[key]), VersionWords(read, new_bundles[key]))
-    ]
+    changes: list[Sentence] = []
+    for key, new_bundle in new_bundles.items():
+        if key in old_bundles and (process_changes := differences(old_bundles[key].process, new_bundle.process)):
+            changes += sentences(process_changes, VersionWords(read, old_bundles[key]), VersionWords(read, new_bundle))
     for name in diagrams:
         with suppress(DeploymentRejected):
             changes += _drawn(touched_parts(before[name], after[name], name), changes, {name: after[name]})
@@ -66,22 +64,20 @@ def _drawn(touched: Sequence[Touch], described: Sequence[Sentence], files: Files
 
     Steps that were only moved or otherwise touched are described only if there is no other change.
     """
-    names, described_ids = names_in(files), {sentence.element_id for sentence in described}
+    names = names_in(files)
+    described_ids = {sentence.element_id for sentence in described}
     remaining = [part for part in touched if part.id not in described_ids and part.kind in _WRITTEN]
     changes = list(_written(remaining))
     if described or changes:
         return changes
-    return [
-        Sentence(
-            ChangeKind.CHANGED,
-            part.id,
-            _("“%(name)s” was moved in the diagram", name=name)
-            if part.only_moved
-            else _("“%(name)s” is changed", name=name),
-        )
-        for part in remaining
-        if part.kind in _STEPS and (name := names.get(part.id))
-    ]
+    for part in remaining:
+        if part.kind in _STEPS and (name := names.get(part.id)):
+            if part.only_moved:
+                text = _("“%(name)s” was moved in the diagram", name=name)
+            else:
+                text = _("“%(name)s” is changed", name=name)
+            changes.append(Sentence(ChangeKind.CHANGED, part.id, text))
+    return changes
 
 
 def _written(touched: Sequence[Touch]) -> Iterator[Sentence]:

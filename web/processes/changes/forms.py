@@ -43,7 +43,8 @@ def _differences(old: Field, new: Field) -> Iterator[str]:
         yield _("is now required") if new.required else _("is now optional")
     if old.type != new.type or old.subtype != new.subtype:
         yield _("has a different field type")
-    old_options, new_options = [option.label for option in old.options], [option.label for option in new.options]
+    old_options = [option.label for option in old.options]
+    new_options = [option.label for option in new.options]
     if added := [label for label in new_options if label not in old_options]:
         yield _("has new options: %(options)s", options=", ".join(added))
     if removed := [label for label in old_options if label not in new_options]:

@@ -76,5 +76,6 @@ def _rule_differences(old: Grid, new: Grid, known: Known) -> Iterator[str]:
 
 def _told(grid: Grid, rule: GridRule, known: Known) -> str:
     """Return a rule's conditions and results as readable text."""
-    conditions, results = told_cells(grid.inputs, rule.inputs, known), told_cells(grid.outputs, rule.outputs)
+    conditions = told_cells(grid.inputs, rule.inputs, known)
+    results = told_cells(grid.outputs, rule.outputs)
     return f"{' · '.join(conditions)} → {' · '.join(results)}"

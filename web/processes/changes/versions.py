@@ -18,7 +18,8 @@ from web.processes.text.versions import VersionWords
 
 def changes_between(read: Reading, before: Bundle, after: Bundle) -> list[Sentence]:
     """Describe each change from one version to another in one sentence."""
-    old_version, new_version = VersionWords(read, before), VersionWords(read, after)
+    old_version = VersionWords(read, before)
+    new_version = VersionWords(read, after)
     diagram_changes = sentences(differences(before.process, after.process), old_version, new_version)
     return [*diagram_changes, *_of_files(before, after, old_version, new_version)]
 
@@ -60,13 +61,21 @@ def within_file(
 
 
 def _of_files(before: Bundle, after: Bundle, earlier: VersionWords, later: VersionWords) -> Iterator[Sentence]:
-    old, new = _beside(before), _beside(after)
+    old = _beside(before)
+    new = _beside(after)
     for key in sorted(old.keys() | new.keys()):
-        old_file, new_file = old.get(key), new.get(key)
+        old_file = old.get(key)
+        new_file = new.get(key)
         if old_file is not None and new_file is not None and old_file.sha256 == new_file.sha256:
             continue
-        form = (later if new_file else earlier).form(key) if _is_form(new_file or old_file) else ""
-        kind = ChangeKind.ADDED if old_file is None else ChangeKind.REMOVED if new_file is None else ChangeKind.CHANGED
+        version = later if new_file else earlier
+        form = version.form(key) if _is_form(new_file or old_file) else ""
+        if old_file is None:
+            kind = ChangeKind.ADDED
+        elif new_file is None:
+            kind = ChangeKind.REMOVED
+        else:
+            kind = ChangeKind.CHANGED
         texts = within_file(
             key, form, old_file.content if old_file else None, new_file.content if new_file else None, later.looked_at
         )

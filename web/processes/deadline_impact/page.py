@@ -160,12 +160,14 @@ def deadline_warning(read: Reading, draft_id: int, problems: Sequence[Problem]) 
 def diagram_urls(read: Reading, view: ImpactView, draft_id: int, bundles: Sequence[Bundle]) -> Mapping[str, str]:
     """Return the diagram URL of each affected process. A process outside the draft uses its current version."""
     files = {bundle.process.id: bundle.file for bundle in bundles}
-    return {
-        key: url_for("processes.draft_diagram", draft_id=draft_id, file=files[key])
-        if key in files
-        else url_for("processes.diagram", definition_id=read.deployments.latest(key).id)
-        for key in (one.impact.process_id for one in view.processes)
-    }
+    urls: dict[str, str] = {}
+    for process in view.processes:
+        process_id = process.impact.process_id
+        if process_id in files:
+            urls[process_id] = url_for("processes.draft_diagram", draft_id=draft_id, file=files[process_id])
+        else:
+            urls[process_id] = url_for("processes.diagram", definition_id=read.deployments.latest(process_id).id)
+    return urls
 
 
 def _importance(comparison: ComparisonView) -> tuple[bool, bool, Level]:
@@ -175,7 +177,9 @@ def _importance(comparison: ComparisonView) -> tuple[bool, bool, Level]:
 
 
 def _comparison(comparison: Comparison, start: dt.date) -> ComparisonView:
-    summary, before, after = summarise(comparison), comparison.before, comparison.after
+    summary = summarise(comparison)
+    before = comparison.before
+    after = comparison.after
     end = Row("end", _("End of the process"), None, Point(before.end) if before else None, Point(after.end))
     rows = [_row(change) for change in comparison.milestones if has_changed(change)] or [end]
     days = [start, *(row.deadline for row in rows if row.deadline)]

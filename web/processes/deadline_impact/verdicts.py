@@ -55,7 +55,8 @@ def summarise(comparison: Comparison) -> Summary:
 
 def has_changed(change: MilestoneChange) -> bool:
     """Return whether the draft changes a milestone's date, slack or risk."""
-    before, after = change.before, change.after
+    before = change.before
+    after = change.after
     if before is None or after is None:
         return True
     return (before.date, before.slack, before.at_risk) != (after.date, after.slack, after.at_risk)
@@ -111,7 +112,8 @@ def _days_that_fit(comparison: Comparison) -> str:
         if change.after and (change.before is None or change.before.slack)
     )
     slacks = [milestone.slack - 1 for milestone in had_slack if milestone.missed and _step_without_days(milestone)]
-    name, fitting = translated(causes[0].name), causes[0].days + min([causes[0].slack or 0, *slacks])
+    name = translated(causes[0].name)
+    fitting = causes[0].days + min([causes[0].slack or 0, *slacks])
     if fitting <= 0:
         return str(_("The calendar leaves no time for “%(name)s” at this place.", name=name))
     text: str = ngettext(
@@ -162,7 +164,8 @@ def _met(change: MilestoneChange) -> str:
 
 
 def _duration(comparison: Comparison) -> Summary:
-    before, after = comparison.before, comparison.after
+    before = comparison.before
+    after = comparison.after
     if before is None:
         text = ngettext("The process takes %(num)d working day.", "The process takes %(num)d working days.", after.days)
         return Summary(Level.CHANGED, text)

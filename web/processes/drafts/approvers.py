@@ -44,8 +44,9 @@ def second_people(read: Reading, draft: Draft | None = None) -> SecondPeople | N
     if not is_last_approver and (draft is None or draft.state is DraftState.EDITING):
         authors.add(current_user.person_id)
     names = directory().names_of(read.session, administrators)
-    others, own = (sorted(names[one] for one in some) for some in (administrators - authors, administrators & authors))
-    return SecondPeople(others, own, is_last_approver)
+    approver_names = sorted(names[person_id] for person_id in administrators - authors)
+    author_names = sorted(names[person_id] for person_id in administrators & authors)
+    return SecondPeople(approver_names, author_names, is_last_approver)
 
 
 def adopt(uow: UnitOfWork, draft_id: int, revision: int, *, has_read: bool) -> Draft:

@@ -95,7 +95,8 @@ def draft_comments(draft_id: int) -> str:
 @requires_role(ADMINISTRATOR)
 def comment_on_draft(draft_id: int) -> Response | str | tuple[str, int]:
     """Pin a comment to a step, or answer one."""
-    text, step = clean_text(request.form.get("text", "")), request.form.get("step", "")
+    text = clean_text(request.form.get("text", ""))
+    step = request.form.get("step", "")
 
     def write(uow: UnitOfWork) -> None:
         uow.drafts.get(draft_id)
@@ -121,15 +122,23 @@ def comment_on_draft(draft_id: int) -> Response | str | tuple[str, int]:
 
 def _pin(uow: UnitOfWork, draft_id: int, step: str, text: str) -> None:
     with force_locale("th"):  # the step's name is stored
-        rows, steps = _rows(uow, draft_id), steps_by_file(uow.drafts.files(draft_id))
+        rows = _rows(uow, draft_id)
+        steps = steps_by_file(uow.drafts.files(draft_id))
     if step not in steps:
         raise _Refused(_("Choose the step that it is about."))
     if any((row.element_id, row.text, row.asked_by, row.answer) == (step, text, uow.actor.id, "") for row in rows):
         return  # The same form was submitted twice.
     if len(rows) >= MOST_COMMENTS:
         raise _Refused(_("This draft has reached the limit of %(number)s comments.", number=MOST_COMMENTS))
-    said = {"element_id": step, "step": steps[step][1], "text": text, "answer": ""}
-    comment = DraftComment(draft_id=draft_id, **said, asked_by=uow.actor.id, asked_at=uow.now)
+    comment = DraftComment(
+        draft_id=draft_id,
+        element_id=step,
+        step=steps[step][1],
+        text=text,
+        answer="",
+        asked_by=uow.actor.id,
+        asked_at=uow.now,
+    )
     uow.session.add(comment)
     uow.session.flush()
     _tell(uow, comment, {uow.drafts.get(draft_id).created_by, *uow.drafts.authors(draft_id)}, "asked", text)

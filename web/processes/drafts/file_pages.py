@@ -126,7 +126,8 @@ def keep(
     """
 
     def save(uow: UnitOfWork) -> Draft:
-        draft, files = uow.drafts.get(draft_id), uow.drafts.files(draft_id)
+        draft = uow.drafts.get(draft_id)
+        files = uow.drafts.files(draft_id)
         if form is not None:
             form.prepare(uow)
         changes = change(files)

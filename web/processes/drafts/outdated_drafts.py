@@ -52,10 +52,14 @@ def catch_up(uow: UnitOfWork, draft_id: int, revision: int, said: Mapping[str, s
     Raises:
         InvalidArgument: The user has not chosen how to resolve a conflict, or has not confirmed undoing changes.
     """
-    keep, newer = said.get("keep", ""), said.get("newer", "")
-    newer_version, note, newer_id = meanwhile_of(uow, draft_id), "", 0
+    keep = said.get("keep", "")
+    newer = said.get("newer", "")
+    newer_version = meanwhile_of(uow, draft_id)
+    note = ""
+    newer_id = 0
     if newer_version is not None and newer == str(newer_version.newer.id):
-        note, newer_id = _("version %(number)s", number=newer_version.newer.version), newer_version.newer.id
+        note = _("version %(number)s", number=newer_version.newer.version)
+        newer_id = newer_version.newer.id
         if keep == "whole" or (keep == "own" and newer_version.same):
             if not said.get("undo"):
                 raise InvalidArgument("Expected a confirmation of what is undone, but there is none.", field="keep")

@@ -27,7 +27,8 @@ class Note:
 
 def step_notes(read: Reading, bundles: Iterable[Bundle], *, only: str = "") -> list[Note]:
     """Return the notes on all new steps, or on the step `only`."""
-    notes, roles = list[Note](), set[str]()
+    notes = list[Note]()
+    roles = set[str]()
     for process in (bundle.process for bundle in bundles):
         deployed = read.deployments.find(process_id=process.id, limit=1)
         for bypass in bypasses(process, read.deployments.process(deployed[0].id) if deployed else None):

@@ -67,18 +67,34 @@ def put_together(baseline: str, typed: Inputs, now: Inputs, part: Part = field_o
     """Merge submitted inputs with the draft's current values, which replace every part that the user left alone."""
     entries = (entry.split(".") for entry in baseline.split())
     before = {fields[0]: (fields[1], fields[-1]) for fields in entries if len(fields) > 1}
-    submitted_hashes, current_hashes = _marks(typed, part), _marks(now, part)
-    touched, changed, identical = set[str](), set[str](), set[str]()
+    submitted_hashes = _marks(typed, part)
+    current_hashes = _marks(now, part)
+    touched = set[str]()
+    changed = set[str]()
+    identical = set[str]()
     for part_name in {part(name) for name in (*typed, *now)} - {""}:
         key = _short(part_name)
-        mine, theirs, was = submitted_hashes.get(key, ""), current_hashes.get(key, ""), before.get(key, _EMPTY)
-        for found, is_so in ((touched, mine != was[0]), (changed, theirs != was[1]), (identical, mine == theirs)):
-            if is_so:
-                found.add(part_name)
+        submitted_hash = submitted_hashes.get(key, "")
+        current_hash = current_hashes.get(key, "")
+        page_baseline, draft_baseline = before.get(key, _EMPTY)
+        if submitted_hash != page_baseline:
+            touched.add(part_name)
+        if current_hash != draft_baseline:
+            changed.add(part_name)
+        if submitted_hash == current_hash:
+            identical.add(part_name)
     inputs = {name: values for name, values in typed.items() if not part(name) or part(name) in touched}
     inputs |= {name: values for name, values in now.items() if part(name) not in touched}
-    clashes, taken = (touched & changed) - identical, changed - touched
-    return Together(inputs, frozenset(clashes), frozenset(taken), part, submitted_hashes, before)
+    clashes = (touched & changed) - identical
+    taken = changed - touched
+    return Together(
+        inputs=inputs,
+        clashes=frozenset(clashes),
+        taken=frozenset(taken),
+        part=part,
+        typed=submitted_hashes,
+        before=before,
+    )
 
 
 def both_values(submitted: BoundForm, stored: BoundForm, fields: frozenset[str]) -> list[DifferentLine]:

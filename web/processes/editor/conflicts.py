@@ -63,7 +63,8 @@ def _sent(stored_files: Iterable[str]) -> tuple[str, bytes, bytes]:
     before = request.files.get("before")
     if before is None:
         raise BadRequest
-    file, original = chosen_diagram(stored_files, request.form.get("file", "")), before.stream.read()
+    file = chosen_diagram(stored_files, request.form.get("file", ""))
+    original = before.stream.read()
     return file, original, files.get(file, original)
 
 

@@ -57,7 +57,8 @@ def change_draft_files(draft_id: int) -> Response | tuple[str, int]:
 
 def _page(draft_id: int, refused: str = "") -> str:
     with reading() as read:
-        draft, files = read.drafts.get(draft_id), read.drafts.files(draft_id)
+        draft = read.drafts.get(draft_id)
+        files = read.drafts.files(draft_id)
         problems = grouped_findings(read, read.drafts.problems(draft_id), files)
         return render_template(
             "processes/draft_files.html", draft=draft, files=files, problems=problems, refused=refused

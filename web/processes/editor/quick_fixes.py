@@ -353,30 +353,32 @@ def is_of_a_file(rule: str) -> bool:
 
 def with_remedies(problems: Iterable[ToldProblem]) -> list[dict[str, object]]:
     """Return findings in the editor's format, each with its quick-fix buttons."""
-    return [
-        {
-            **asdict(problem),
-            "mark": problem.mark,
-            "button": _button(problem, found),
-            "other": found.other and _button(problem, found.other),
-        }
-        for problem in problems
-        for found in [REMEDIES.get(problem.rule, _FILES)]
-    ]
+    findings: list[dict[str, object]] = []
+    for problem in problems:
+        remedy = REMEDIES.get(problem.rule, _FILES)
+        findings.append(
+            {
+                **asdict(problem),
+                "mark": problem.mark,
+                "button": _button(problem, remedy),
+                "other": _button(problem, remedy.other) if remedy.other else None,
+            }
+        )
+    return findings
 
 
 def _button(problem: ToldProblem, remedy: Remedy) -> dict[str, object]:
     """Return a quick-fix button for the editor, with its arguments taken from the finding's facts."""
-    action, arguments, facts = remedy.act, remedy.of, problem.facts
+    action = remedy.act
+    arguments = remedy.of
+    facts = problem.facts
     if remedy is _BY_PLACE:
         place = facts.get("place", "")
         arguments = _PLACES.get(place, ("name",))
         if mapping := _MAPPING.fullmatch(place):
             kind, target = mapping.groups()
-            action, arguments = (
-                Act.MAPPING,
-                (kind, target, "source") if target else (kind, facts.get("text", ""), "target"),
-            )
+            action = Act.MAPPING
+            arguments = (kind, target, "source") if target else (kind, facts.get("text", ""), "target")
     elif remedy is _BY_ROW:
         arguments = (f"role-{facts.get('row')}", "role")
     elif remedy is _OTHER_WAYS:
@@ -384,12 +386,15 @@ def _button(problem: ToldProblem, remedy: Remedy) -> dict[str, object]:
     elif "join" in facts:
         arguments = (*arguments, facts["join"])
     elif remedy.part:
-        arguments = (_SETTINGS.get(said := facts.get(remedy.part, ""), said),)
+        setting = facts.get(remedy.part, "")
+        arguments = (_SETTINGS.get(setting, setting),)
     elif remedy is _OWN_WAY and "condition" not in facts:
-        action, arguments = Act.NONE, ()
+        action = Act.NONE
+        arguments = ()
     elif remedy is _OWN_WAY:
         flow_arguments = (*arguments, facts["stance"], facts["condition"], facts["name"])
-        action, arguments = (action, flow_arguments) if facts["condition"] else (_FORM.act, _FORM.of)
+        action = action if facts["condition"] else _FORM.act
+        arguments = flow_arguments if facts["condition"] else _FORM.of
     if problem.file.endswith((".dmn", ".form")):
         action = Act.FILES
     return {"act": action, "of": arguments, "then": remedy.then, "at": facts.get(remedy.at) or problem.element_id}

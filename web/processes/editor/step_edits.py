@@ -27,7 +27,7 @@ from workflows.organization.assignees import ACTION_PLAN, BOTH_LEVELS, PLANNING
 from workflows.organization.positions.role_names import RoleNameTaken
 from workflows.organization.roles import ADMINISTRATOR, WITHOUT_TASKS
 from workflows.organization.staffing.added_roles import RoleInvalid, add_role
-from workflows.processes.calendar_steps import ACTION_CALENDAR, CALENDAR
+from workflows.processes.calendar_steps import ACTION_CALENDAR, CALENDAR, CalendarStep
 from workflows.processes.step_edits import (
     CORRECTION,
     MAX_DAYS,
@@ -69,11 +69,7 @@ def step_dialog(draft_id: int) -> Response | tuple[Response, int]:
         shared=outline.process.id in BOTH_LEVELS,
         new_role=NEW_ROLE,
         levels={level: label for level, label in LEVELS.items() if level in levels},
-        dates=ACTION_CALENDAR
-        if outline.process.id == ACTION_PLAN
-        else CALENDAR
-        if outline.process.id in PLANNING
-        else (),
+        dates=_calendar_of(outline.process.id),
         targets={target: _("A new correction step") if target == CORRECTION else names[target] for target in targets},
     )
     return jsonify(html=html)
@@ -90,7 +86,8 @@ def edit_step(draft_id: int) -> Response | tuple[Response, int]:
         edit = transact(lambda uow: _edit(uow, draft_id, edited_files, file))
     except (ChangeRefused, DeploymentRejected, DraftNotEditable, StepEditRefused, RoleInvalid, RoleNameTaken) as error:
         return _refused(error)
-    files, forms = edit.files, edit.changes.keys() - {file}
+    files = edit.files
+    forms = edit.changes.keys() - {file}
     with reading() as read:
         notes = step_notes(read, read.drafts.bundles(draft_id, instead=files), only=edit.step) if edit.step else []
         removed = [translated(step.name) or _("an unnamed step") for step in edit.removed]
@@ -106,10 +103,18 @@ def edit_step(draft_id: int) -> Response | tuple[Response, int]:
         )
 
 
+def _calendar_of(process_id: str) -> tuple[CalendarStep, ...]:
+    """Return the calendar steps that a due date in this process can refer to."""
+    if process_id == ACTION_PLAN:
+        return ACTION_CALENDAR
+    return CALENDAR if process_id in PLANNING else ()
+
+
 def _edit(uow: UnitOfWork, draft_id: int, edited_files: Mapping[str, bytes], file: str) -> Edit:
     if uow.drafts.get(draft_id).state is not DraftState.EDITING:
         raise DraftNotEditable
-    form_data, files = request.form, {**uow.drafts.files(draft_id), **edited_files}
+    form_data = request.form
+    files = {**uow.drafts.files(draft_id), **edited_files}
     action, step, role = (form_data.get(key, "") for key in ("act", "step", "role"))
     if action == "remove":
         return remove_step(files, file, step)
@@ -118,13 +123,14 @@ def _edit(uow: UnitOfWork, draft_id: int, edited_files: Mapping[str, bytes], fil
         role = add_role(uow.session, thai, english, level=level, actor=uow.actor, now=uow.now)
         note_role_names(uow.session)
     new_step = NewStep(
-        form_data.get("name", ""),
-        role,
-        _due(form_data),
-        form_data.get("kind") == "approval",
-        form_data.get("return_to", ""),
+        name=form_data.get("name", ""),
+        role=role,
+        due=_due(form_data),
+        approval=form_data.get("kind") == "approval",
+        return_to=form_data.get("return_to", ""),
     )
-    before, after = (step if action == side else "" for side in ("before", "after"))
+    before = step if action == "before" else ""
+    after = step if action == "after" else ""
     return insert_step(files, file, new_step, before=before, after=after, names=present_names())
 
 

@@ -95,7 +95,8 @@ def save_merged(
         SameSteps: Both users changed the same step, and no winner was chosen.
         DraftChanged: The diagrams cannot be merged, or a third user saved first.
     """
-    draft, stored_files = uow.drafts.get(draft_id), uow.drafts.files(draft_id)
+    draft = uow.drafts.get(draft_id)
+    stored_files = uow.drafts.files(draft_id)
     if file not in files or file not in stored_files:
         raise DraftChanged(revision=draft.revision)
     content = files[file]
@@ -168,7 +169,8 @@ def edit_draft(draft_id: int) -> str:
 def save_draft(draft_id: int) -> tuple[Response, int]:
     """Save the diagram, merged with others' changes. If both changed the same step, ask the user first."""
     revision, files = sent_files()
-    file, base_upload = request.form.get("file", ""), request.files.get("before")
+    file = request.form.get("file", "")
+    base_upload = request.files.get("before")
     before = base_upload.stream.read() if base_upload is not None else None
 
     def save(uow: UnitOfWork) -> tuple[Draft, list[Problem], Mapping[str, bytes], ToldValues, Lanes]:
@@ -290,12 +292,14 @@ def _lanes(read: Reading, draft_id: int, files: Mapping[str, bytes]) -> Lanes:
 
 
 def _standing(read: Reading, draft: Draft) -> dict[str, object]:
+    if _is_own(draft):
+        title = _("You have changed this draft in another window")
+    else:
+        title = _("Somebody else has changed this draft")
     return {
         "revision": draft.revision,
         "state": str(draft.state),
-        "title": _("You have changed this draft in another window")
-        if _is_own(draft)
-        else _("Somebody else has changed this draft"),
+        "title": title,
         "by": changed_by(read, draft),
         "at": date_time(draft.changed_at),
     }

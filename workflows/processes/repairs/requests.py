@@ -26,12 +26,14 @@ _SENT_AGAIN: Final = dt.timedelta(minutes=2)
 
 
 class _Repairs(Queue[RepairRequest]):
-    table, prefix = RepairRequest, "repair"
+    table = RepairRequest
+    prefix = "repair"
 
     @override
     def facts(self, uow: UnitOfWork, request: RepairRequest, /) -> Mapping[str, object]:
         instance = uow.instances.get(str(request.instance_id))
-        name, note = uow.deployments.get(instance.definition_id).name, request.note or request.reason
+        name = uow.deployments.get(instance.definition_id).name
+        note = request.note or request.reason
         return {"request": request.id, "name": name, "business_key": instance.business_key, "note": note}
 
 

@@ -22,8 +22,10 @@ def _groups_by(step: Element, variables: Mapping[str, object], now: dt.datetime)
         groups = compile_expression(_formula(step)).evaluate(variables, now=now, zone=BANGKOK)
     except FeelError:
         return []
-    named = groups.split(",") if isinstance(groups, str) else groups if isinstance(groups, list) else []
-    return [one.strip() for one in named if isinstance(one, str) and one.strip()]
+    names = groups.split(",") if isinstance(groups, str) else groups
+    if not isinstance(names, list):
+        return []
+    return [name.strip() for name in names if isinstance(name, str) and name.strip()]
 
 
 def lacking_for(step: Element, variables: Mapping[str, object]) -> list[str]:

@@ -16,7 +16,8 @@ _POSITION: Final = re.compile(r'"(\w+)(@[\w-]+"|@"\s*\+\s*[\w.]+)')
 
 def role_levels(outline: Outline) -> dict[UnitKind, str]:
     """Return the kinds of units whose roles can work here, each with a template of their candidate group."""
-    process, levels = outline.process, dict[UnitKind, str]()
+    process = outline.process
+    levels = dict[UnitKind, str]()
     kinds = kinds_of(process)
     for element in (outline.step, *process.elements.values()):
         groups = (
@@ -46,7 +47,9 @@ def same_assignee(outline: Outline) -> str:
     """Return the selected step's candidate group, or an empty string if it depends on the step's own loop."""
     step = outline.step
     groups = step.user_task.candidate_groups if step.user_task and step.multi_instance is None else None
-    return "" if groups is None else f"={groups.text}" if groups.is_feel else groups.text
+    if groups is None:
+        return ""
+    return f"={groups.text}" if groups.is_feel else groups.text
 
 
 def assignee(outline: Outline, code: str) -> str:
@@ -57,7 +60,8 @@ def assignee(outline: Outline, code: str) -> str:
     """
     if not code and (current_group := same_assignee(outline)):
         return current_group
-    role, levels = find_role(code), role_levels(outline)
+    role = find_role(code)
+    levels = role_levels(outline)
     if role is None or code in WITHOUT_TASKS or role.level not in levels:
         raise StepEditRefused(f"Expected a role that can work in this process, but got {code!r}.", field="role")
     return levels[role.level].format(role=code, level=role.level)

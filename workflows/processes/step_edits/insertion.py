@@ -62,15 +62,17 @@ def insert_step(
     if before and _is_found_by_step(outline, candidate_group):
         raise ChangeRefused(why="too_early")
     flows = [flow.id for flow in outline.flows(before=bool(before), approval=new.approval)]
-    diagram, forms = DiagramSteps(files[file], file), dict[str, bytes]()
+    diagram = DiagramSteps(files[file], file)
+    forms = dict[str, bytes]()
 
     def add_task(places: Sequence[str], title: str, group: str, due: str, *, approval: bool) -> tuple[str, str]:
         key = _unused_key("approval" if approval else "step", {**files, **forms}, file, title)
         forms[f"{key}.form"] = templates.form(key, approval=approval)
-        fragment, lane = templates.fragment(key, approval=approval), _lane(diagram, outline.step.id, group, names)
+        fragment = templates.fragment(key, approval=approval)
+        lane = _lane(diagram, outline.step.id, group, names)
         task = diagram.insert(fragment, places[0], name=title, lane=lane, joining=places[1:])
         diagram.assign(task, "role", group)
-        diagram.assign(task, "due", due and f'="{due}"')
+        diagram.assign(task, "due", f'="{due}"' if due else "")
         return task, key
 
     task, result = add_task(flows or [after], name, candidate_group, new.due, approval=new.approval)
@@ -112,7 +114,8 @@ def _return_target(outline: Outline, requested_target: str, *, before: bool) -> 
 
 def _lane(diagram: DiagramSteps, selected: str, group: str, names: RoleNames) -> str:
     """Return the name of the role's lane, which may be new. Lanes that are not named after roles are left alone."""
-    selected_lane, role = _step(diagram, selected).lane, role_at_level(group) or group.lstrip('="').partition("@")[0]
+    selected_lane = _step(diagram, selected).lane
+    role = role_at_level(group) or group.lstrip('="').partition("@")[0]
     lanes = {role_named(lane, names): lane for lane in diagram.inner_lanes()}
     if not selected_lane or role not in names.roles or not any(lanes):
         return selected_lane

@@ -39,14 +39,17 @@ class Outline:
         process = next((candidate for candidate in processes if step in candidate.elements), None)
         if process is None:
             raise ChangeRefused(why="unknown")
-        self.process, self.step = process, process.elements[step]
+        self.process = process
+        self.step = process.elements[step]
         self._results = Given(process, files).outwards
         self._ways = Ways(process)
         self._earlier = self._ways.reached(self._ways.leaving(step))
 
     def decision(self, task: Element) -> Decision | None:
         """Return the gateway that only this task leads to and that branches on its outcome."""
-        results, recorders, element = self._results[task.id], list[str](), task
+        results = self._results[task.id]
+        recorders = list[str]()
+        element = task
         while task.user_task is not None and len(element.outgoing) == 1:
             element = self.process.elements[self.process.flows[element.outgoing[0]].target]
             if len(element.incoming) != 1:
@@ -109,7 +112,8 @@ class Outline:
             sources, lambda step_id: preceding(step_id) if elements[step_id].kind.endswith("Gateway") else ()
         )
         direct = [step_id for step_id in nearest if step_id in earlier and not self.decision(elements[step_id])]
-        return list(dict.fromkeys((*(one for one in existing_targets if one in tasks), *direct, CORRECTION, *earlier)))
+        recommended = [step_id for step_id in existing_targets if step_id in tasks]
+        return list(dict.fromkeys((*recommended, *direct, CORRECTION, *earlier)))
 
     def _can_repeat(self, step: str) -> bool:
         """Return whether returned work can pass a step again without getting stuck, splitting or being sent twice."""

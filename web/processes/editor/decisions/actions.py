@@ -89,7 +89,8 @@ def _new_input(grid: Grid, params: Wish) -> Grid:
 
 
 def _new_output(grid: Grid, params: Wish) -> Grid:
-    name, kind = whole(params.typed.get("new_outputs", "").strip(), LONGEST), params.typed.get("new_type", TEXT)
+    name = whole(params.typed.get("new_outputs", "").strip(), LONGEST)
+    kind = params.typed.get("new_type", TEXT)
     column = GridColumn(label=name, text=name, type=kind if kind in TYPES else TEXT)
     return _with_columns(grid, "outputs", [*grid.outputs, column]) if name else grid
 
@@ -110,11 +111,9 @@ def _take(grid: Grid, params: Wish) -> Grid:
     rules = tuple(rule for rule in grid.rules if rule.id != params.target)
     side = _side_of(grid, params.target)
     columns = [column for column in getattr(grid, side) if column.id != params.target]
-    return (
-        replace(grid, rules=rules)
-        if side == "outputs" and not columns
-        else _with_columns(replace(grid, rules=rules), side, columns)
-    )
+    if side == "outputs" and not columns:
+        return replace(grid, rules=rules)
+    return _with_columns(replace(grid, rules=rules), side, columns)
 
 
 def _paste(grid: Grid, params: Wish) -> Grid:
@@ -130,14 +129,16 @@ def _paste(grid: Grid, params: Wish) -> Grid:
         cells = [*rule.inputs, *rule.outputs, rule.remark]
         for index, text in enumerate(row, start=left):
             if index < len(columns):
-                column, is_test = columns[index], index < len(grid.inputs)
+                column = columns[index]
+                is_test = index < len(grid.inputs)
                 choice_labels = words_of(column, params.known) if is_test else NO_WORDS
                 cells[index] = written_cell(
                     text, column.type, is_test=is_test, words=choice_labels, unit=unit_of(column, params.known)
                 )
             elif index == len(columns):
                 cells[index] = text.strip()
-        inputs, outputs = tuple(cells[: len(grid.inputs)]), tuple(cells[len(grid.inputs) : -1])
+        inputs = tuple(cells[: len(grid.inputs)])
+        outputs = tuple(cells[len(grid.inputs) : -1])
         changed = replace(rule, inputs=inputs, outputs=outputs, remark=cells[-1])
         grid = replace(grid, rules=(*grid.rules[: top + number], changed, *grid.rules[top + number + 1 :]))
     return grid
@@ -165,7 +166,8 @@ def _rows(grid: Grid, params: Wish) -> tuple[list[list[str]], LazyString | None]
 
     Cells are separated by tabs, and cells with line breaks are quoted.
     """
-    text, max_rows = params.typed.get("pasted", ""), MOST_RULES - _first_row(grid, params)
+    text = params.typed.get("pasted", "")
+    max_rows = MOST_RULES - _first_row(grid, params)
     lines = io.StringIO(text.replace("\0", "").replace("\r\n", "\n").replace("\r", "\n"))
     rows: list[list[str]] = []
     try:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
 from typing import Final
 
@@ -44,7 +44,11 @@ def both_cells(typed: Typed, grid: Grid, known: Known, names: Collection[str]) -
     differences = []
     for name in (name for name in typed if name in names):
         label, stored_text = stored.get(name, (str(_("In a rule or column that was removed")), ""))
-        value_labels = HIT_POLICIES if name == "policy" else TYPES if name.startswith("type:") else {}
+        value_labels: Mapping[str, object] = {}
+        if name == "policy":
+            value_labels = HIT_POLICIES
+        elif name.startswith("type:"):
+            value_labels = TYPES
         differences.append(
             DifferentLine(label, *(str(value_labels.get(text, text)) for text in (typed[name], stored_text)))
         )

@@ -109,11 +109,11 @@ class TablePage:
         matched = self.tried.matched if self.tried is not None else frozenset()
         return [
             Row(
-                rule.id,
-                number,
-                list(self._cells(rule, number)),
-                self.problems.get((rule.id, ""), ()),
-                rule.id in matched,
+                id=rule.id,
+                number=number,
+                cells=list(self._cells(rule, number)),
+                problems=self.problems.get((rule.id, ""), ()),
+                is_matched=rule.id in matched,
             )
             for number, rule in enumerate(self.grid.rules, start=1)
         ]
@@ -123,7 +123,15 @@ class TablePage:
         """The width class of each column, with the remarks last: `narrow`, `wide` or empty for normal."""
         rows = [[len(cell.value) for cell in row.cells] for row in self.rows]
         longest = [max(lengths) for lengths in zip(*rows, strict=True)]
-        return ["wide" if most > _WIDE else "narrow" if most <= _NARROW else "" for most in longest]
+        widths: list[str] = []
+        for length in longest:
+            if length > _WIDE:
+                widths.append("wide")
+            elif length <= _NARROW:
+                widths.append("narrow")
+            else:
+                widths.append("")
+        return widths
 
     @property
     def otherwise(self) -> list[Cell]:
@@ -168,7 +176,8 @@ class TablePage:
         for side, columns in ((rule.inputs, self.grid.inputs), (rule.outputs, self.grid.outputs)):
             for index, column in enumerate(columns):
                 label = _("Rule %(number)s: %(column)s", number=number, column=heading_of(column))
-                text, problems = side[index] if index < len(side) else "", self.problems.get((rule.id, column.id), ())
+                text = side[index] if index < len(side) else ""
+                problems = self.problems.get((rule.id, column.id), ())
                 yield self._shown(cell_name(rule.id, column.id), column, text, label, problems)
         label = _("Rule %(number)s: %(column)s", number=number, column=_("Remark"))
         yield self._cell(cell_name(rule.id, REMARK), label, " ".join(rule.remark.split()), ())
@@ -196,7 +205,8 @@ def open_table_page(
         typed: The submitted values that could not be saved.
         tries: The values entered for a trial run.
     """
-    draft, files = read.drafts.get(draft_id), read.drafts.files(draft_id)
+    draft = read.drafts.get(draft_id)
+    files = read.drafts.files(draft_id)
     name, grids, grid = find_table(files, decision) or abort(404)
     problems_by_cell: dict[tuple[str, str], list[ToldProblem]] = {}
     for problem in told_all(problem for problem in read.deployments.check_proposed(files) if problem.file == name):

@@ -104,18 +104,19 @@ def _whole(cells: Sequence[str], columns: Sequence[GridColumn]) -> Sequence[str]
 def _cell(entered: str | None, text: str, before: GridColumn, after: GridColumn, known: Known | None) -> str:
     """Return a cell's FEEL text. It is preserved if the cell was not submitted, or it and its column are unchanged."""
     is_test = known is not None
-    old, new = ((column, words_of(column, known or {})) for column in (before, after))
-    shown = shown_cell(text, old[0].type, is_test=is_test, words=old[1])
-    if entered is None or (entered.strip() == shown and (old[0].type, old[1]) == (new[0].type, new[1])):
+    old_labels = words_of(before, known or {})
+    new_labels = words_of(after, known or {})
+    display_text = shown_cell(text, before.type, is_test=is_test, words=old_labels)
+    if entered is None or (entered.strip() == display_text and (before.type, old_labels) == (after.type, new_labels)):
         return text
     return written_cell(
-        whole(entered, LONGEST), new[0].type, is_test=is_test, words=new[1], unit=unit_of(after, known or {})
+        whole(entered, LONGEST), after.type, is_test=is_test, words=new_labels, unit=unit_of(after, known or {})
     )
 
 
 def _said(typed: Typed, name: str, current: str) -> str:
     """Return an input's submitted text, or the current text if the input is absent or unchanged."""
     entered = typed.get(name)
-    return (
-        current if entered is None or entered.strip() == " ".join(current.split()) else whole(entered.strip(), LONGEST)
-    )
+    if entered is None or entered.strip() == " ".join(current.split()):
+        return current
+    return whole(entered.strip(), LONGEST)

@@ -145,7 +145,8 @@ def save_decision(draft_id: int) -> Answer:
 @requires_role(ADMINISTRATOR)
 def begin_decision(draft_id: int) -> Answer:
     """Create a decision table, and assign it to the step from which the user came."""
-    origin_params, key = origin(), ""
+    origin_params = origin()
+    key = ""
     with reading() as read:
         known = _known_at(read, draft_id, origin_params)
         bound = _new_table(read, known).submit({}, request.form.to_dict(flat=False))
@@ -222,7 +223,8 @@ def remove_decision(draft_id: int) -> Answer:
 
 def _listed(draft_id: int, *, new: BoundForm | None = None, refused: str = "") -> str:
     with reading() as read:
-        draft, files = read.drafts.get(draft_id), read.drafts.files(draft_id)
+        draft = read.drafts.get(draft_id)
+        files = read.drafts.files(draft_id)
         used = used_at(files, "decision")
         return render_template(
             "processes/decisions.html",

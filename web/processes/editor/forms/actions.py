@@ -117,26 +117,27 @@ def changed(files: Files, sent: Sent, values: Settings | None) -> tuple[Changes,
         part = document.part(sent.field)
         if part is None:
             raise ChangedMeanwhile
-        before = mark_of(part.component)
+        stored_hash = mark_of(part.component)
         change_part(document, part, values)
-        if before != sent.seen and mark_of(part.component) != before:
+        if stored_hash != sent.seen and mark_of(part.component) != stored_hash:
             raise ChangedMeanwhile
     next_field = ACTS[sent.act].do(document, replace(sent, taken=_asked_elsewhere(files, name)))
     changes = {name: document.written()} if document.changed else {}
     lists = lists_in(document)
-    new = {
-        spelled(answer): spelled(before) if before else ""
-        for part in document.parts()
-        if part.inside not in lists
-        and is_usable(answer := name_of(part.component))
-        and answer != (before := old_keys.get(part.id, ""))
-    }
+    # Maps each new or renamed key to its previous name, so that the steps using this form can pass it on.
+    changed_keys: dict[str, str] = {}
+    for field_part in document.parts():
+        key = name_of(field_part.component)
+        old_key = old_keys.get(field_part.id, "")
+        if field_part.inside not in lists and is_usable(key) and key != old_key:
+            changed_keys[spelled(key)] = spelled(old_key) if old_key else ""
 
-    def bring(steps: DiagramSteps, step: str) -> None:
-        for answer, before in new.items():
-            steps.bring(step, answer, before=before)
+    def update_outputs(steps: DiagramSteps, step: str) -> None:
+        for new_name, old_name in changed_keys.items():
+            steps.bring(step, new_name, before=old_name)
 
-    return changes | (with_steps(files, "form", sent.form, bring) if new else {}), next_field
+    diagrams = with_steps(files, "form", sent.form, update_outputs) if changed_keys else {}
+    return changes | diagrams, next_field
 
 
 def _asked_elsewhere(files: Files, edited_file: str) -> set[str]:

@@ -91,7 +91,8 @@ def _written(row: Row) -> dict[str, Any]:
 
 
 def _expressions(values: Mapping[str, object]) -> Iterator[tuple[str, str]]:
-    source, rows = values.get("source"), values.get(CHECKS)
+    source = values.get("source")
+    rows = values.get(CHECKS)
     if isinstance(source, str) and source:
         yield "source", source
     for row in rows if isinstance(rows, list) else ():

@@ -110,7 +110,14 @@ class FormDocument:
         siblings = [entry for entry in components if isinstance(entry, dict)] if depth < _DEEPEST else []
         for index, component in enumerate(siblings):
             part_id = str(component.get("id") or "")
-            yield Part(part_id, component, inside, depth, index == 0, index == len(siblings) - 1)
+            yield Part(
+                id=part_id,
+                component=component,
+                inside=inside,
+                depth=depth,
+                is_first=index == 0,
+                is_last=index == len(siblings) - 1,
+            )
             if isinstance(component.get("components"), list):
                 yield from self._walk(component["components"], part_id, depth + 1)
 

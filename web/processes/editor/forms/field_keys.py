@@ -32,7 +32,8 @@ def made_name(label: str, taken: Collection[str]) -> str:
         stem = cut.rpartition("_")[0] or cut[:_LONGEST_MADE]
     if not is_usable(stem):
         stem = f"_{stem}" if stem and is_usable(f"_{stem}") else "answer"
-    number, key = 1, stem
+    number = 1
+    key = stem
     while key in taken:
         number += 1
         key = f"{stem}_{number}"

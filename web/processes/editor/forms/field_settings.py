@@ -89,7 +89,8 @@ def submit_settings(read: Reading, document: FormDocument, part: Part, typed: Ma
     if "options" in bound.values and (options_error := options_problem(_rows(bound.values, "options"))):
         add_error(bound, "options", options_error)
     add_unreadable(bound)
-    minimum, maximum = bound.values.get("least"), bound.values.get("most")
+    minimum = bound.values.get("least")
+    maximum = bound.values.get("most")
     if isinstance(minimum, Decimal) and isinstance(maximum, Decimal) and minimum > maximum:
         add_error(bound, "most", _("This is less than the minimum."))
     return bound
@@ -103,7 +104,8 @@ def _without_unit(typed: Mapping[str, Sequence[str]], unit: str) -> dict[str, li
 
 def change_part(document: FormDocument, part: Part, values: Settings) -> None:
     """Write the changed settings into a field, and leave everything else in it untouched."""
-    component, current = part.component, _known(document, part)
+    component = part.component
+    current = _known(document, part)
     changed = {name: value for name, value in values.items() if not _same(current.get(name), value)}
     label = str(values.get("label") or "")
     if "subtype" in changed:
@@ -263,8 +265,10 @@ def _write(component: Component, place: tuple[str, ...], value: object) -> None:
         node = node[parent]
     if _is_nothing(value):
         node.pop(name, None)
+    elif isinstance(value, Decimal):
+        node[name] = int(value) if value % 1 == 0 else float(value)
     else:
-        node[name] = value if not isinstance(value, Decimal) else int(value) if value % 1 == 0 else float(value)
+        node[name] = value
     for parent in parents:
         if not component[parent]:
             del component[parent]
@@ -317,7 +321,8 @@ def _asked_beside(document: FormDocument, part: Part) -> Iterator[Part]:
 def _sentences(part: Part) -> Iterator[tuple[str, str, bool]]:
     """Yield each hide expression based on a field, a label saying when it shows, and whether it is offered."""
     component = part.component
-    name, field = spelled(name_of(component)), label_of(component) or name_of(component)
+    name = spelled(name_of(component))
+    field = label_of(component) or name_of(component)
     kind = kind_of(component)
     values = component.get("values")
     if kind == "checkbox":

@@ -49,7 +49,8 @@ WITHOUT_ANSWER: Final = frozenset({"text", GROUP})
 
 def kind_of(component: Mapping[str, Any]) -> str:
     """Return a component's key in `KINDS`, or an empty string if the editor does not know its kind."""
-    kind, extension = str(component.get("type")), own_part(component)
+    kind = str(component.get("type"))
+    extension = own_part(component)
     if extension.get("reference"):
         return str(extension["reference"]) if extension["reference"] in KINDS else ""
     if extension.get("role") == OUTCOME or (

@@ -61,7 +61,8 @@ def options_problem(rows: Sequence[Row]) -> str:
 
 def write_options(component: Component, rows: Sequence[Row]) -> None:
     """Store the submitted rows as options. An option keeps its other properties even if it is renamed."""
-    labelled_rows, current_rows = [row for row in rows if row.get("label")], option_rows(component)
+    labelled_rows = [row for row in rows if row.get("label")]
+    current_rows = option_rows(component)
     if len(labelled_rows) == len(current_rows) and all(map(_agree, labelled_rows, current_rows)):
         return
     old_options = dict(zip((row["code"] for row in current_rows), _values(component), strict=True))

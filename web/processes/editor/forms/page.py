@@ -110,7 +110,8 @@ class FormPage:
         if self.chosen is None:
             return None
         bound = submit_settings(self.read, self.document, self.chosen, typed)
-        current_name, name = name_of(self.chosen.component), bound.values.get("name") or ""
+        current_name = name_of(self.chosen.component)
+        name = bound.values.get("name") or ""
         if current_name and name not in ("", current_name) and is_asked_for(self.files, current_name):
             message = _("Steps or tables refer to this answer as “%(name)s”, so the name is kept.", name=current_name)
             add_error(bound, "name", message)
@@ -178,7 +179,8 @@ class FormPage:
 
 def open_form_page(read: Reading, draft_id: int, form: str, field: str = "") -> FormPage:
     """Load a form of a draft, by default the first. Respond with 404 if there is no such form."""
-    draft, files = read.drafts.get(draft_id), read.drafts.files(draft_id)
+    draft = read.drafts.get(draft_id)
+    files = read.drafts.files(draft_id)
     names = form_ids(files)
     name = form or next(iter(sorted(names)), "")
     try:
@@ -208,7 +210,8 @@ def open_form_page(read: Reading, draft_id: int, form: str, field: str = "") -> 
 
 def _line(part: Part, problems_by_key: Mapping[str, Sequence[Problem]]) -> FieldLine:
     component = part.component
-    kind, name = kind_of(component), name_of(component)
+    kind = kind_of(component)
+    name = name_of(component)
     kind_label = str(KINDS[kind].label) if kind else _("kept as it is: %(kind)s", kind=component.get("type"))
     return FieldLine(
         part,

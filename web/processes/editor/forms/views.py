@@ -84,7 +84,8 @@ def save_form(draft_id: int) -> Answer:
             return _faster(page, page.difference(bound, merged.clashes), bound)
         if bound is not None and bound.errors:
             return _beside(page, wrong=bound.errors) if by_itself() else (page.shown(settings=bound), 422)
-    next_field, seen_hash = "", submission.seen if merged is None else page.mark
+    next_field = ""
+    seen_hash = submission.seen if merged is None else page.mark
     changed_by_others = frozenset[str]() if merged is None else merged.taken
 
     def change(files: Files) -> Changes:
@@ -125,7 +126,8 @@ def begin_form(draft_id: int) -> Answer:
         form.taken = form_ids(read.drafts.files(draft_id))
     if not form.validate():
         return _listed(draft_id, new=form), 422
-    name, origin_params = form.name, origin()
+    name = form.name
+    origin_params = origin()
 
     def begin(files: Files) -> Changes:
         if name in form_ids(files):
@@ -198,8 +200,10 @@ def _free_file(taken: Collection[str], form: str) -> str:
 
 def _listed(draft_id: int, *, new: FormName | None = None, refused: str = "") -> str:
     with reading() as read:
-        draft, files = read.drafts.get(draft_id), read.drafts.files(draft_id)
-        used, forms = used_at(files, "form"), forms_of(files)
+        draft = read.drafts.get(draft_id)
+        files = read.drafts.files(draft_id)
+        used = used_at(files, "form")
+        forms = forms_of(files)
         return render_template(
             "processes/forms.html",
             draft=draft,

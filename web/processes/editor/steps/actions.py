@@ -62,7 +62,8 @@ def _add(steps: DiagramSteps, form_data: Sent) -> str:
     block = PIECES.get(form_data.get("piece", ""))
     if block is None:
         raise ChangeRefused(why="unknown")
-    place, name = form_data.get("place", ""), whole(form_data.get("name", "").strip(), LONGEST_NAME)
+    place = form_data.get("place", "")
+    name = whole(form_data.get("name", "").strip(), LONGEST_NAME)
     if place.startswith(BEFORE):
         return steps.insert_before(block.content, place.removeprefix(BEFORE), name=name)
     return steps.insert(block.content, place, name=name)
@@ -93,7 +94,8 @@ def _attach(steps: DiagramSteps, form_data: Sent) -> str:
     event = next((event for event in EVENTS if event == form_data.get("event")), None)
     if event is None:
         raise ChangeRefused(why="unknown")
-    interrupts, target = form_data.get("then") == "stops", form_data.get("target", "")
+    interrupts = form_data.get("then") == "stops"
+    target = form_data.get("target", "")
     return steps.attach(form_data.get("step", ""), event, interrupts=interrupts, target=target)
 
 
@@ -134,10 +136,12 @@ def keep_change(draft_id: int, sent: Sent, act: Act, *, form: BoundForm | None =
 
     If the action fails, show the page again with the reason and the user's input.
     """
-    revision, file = sent.get("revision", ""), sent.get("file", "")
+    revision = sent.get("revision", "")
+    file = sent.get("file", "")
 
     def change(uow: UnitOfWork) -> str:
-        draft, files = uow.drafts.get(draft_id), uow.drafts.files(draft_id)
+        draft = uow.drafts.get(draft_id)
+        files = uow.drafts.files(draft_id)
         name = chosen_diagram(files, file)
         steps = DiagramSteps(files[name], name)
         if str(draft.revision) != revision and sent.get("seen") not in {seal_of(step) for step in steps.steps()}:
@@ -155,11 +159,14 @@ def keep_change(draft_id: int, sent: Sent, act: Act, *, form: BoundForm | None =
     try:
         next_step = transact(change)
     except (DraftChanged, DraftNotEditable):
-        error_message, status = "", 409
+        error_message = ""
+        status = 409
     except ChangeRefused as error:
-        error_message, status = str(REFUSALS[str(error.facts["why"])]), 422
+        error_message = str(REFUSALS[str(error.facts["why"])])
+        status = 422
     except (DeploymentRejected, LimitExceeded):
-        error_message, status = str(_("This cannot be saved: the file is too large or contains no diagram.")), 422
+        error_message = str(_("This cannot be saved: the file is too large or contains no diagram."))
+        status = 422
     else:
         flash(str(act.done), "done")
         if next_step:

@@ -55,13 +55,16 @@ def due_typed(typed: Mapping[str, Sequence[str]]) -> tuple[Mapping[str, Sequence
         )
         return typed, message
     number = plain_figures(days, unit)
-    return {**typed, "v:due_days": [number]} if number.removeprefix("-").isdecimal() else typed, ""
+    if number.removeprefix("-").isdecimal():
+        return {**typed, "v:due_days": [number]}, ""
+    return typed, ""
 
 
 def due_from(values: Mapping[str, object]) -> str:
     """Convert the submitted field values to a due date in the diagram's syntax."""
     kind = str(values.get("due_kind") or "")
-    days, side = str(values.get("due_days") or "0"), str(values.get("due_side") or "")
+    days = str(values.get("due_days") or "0")
+    side = str(values.get("due_side") or "")
     if kind == CYCLE:
         direction, _colon, unit = side.partition(":")
         distance = f"{unit}:{'-' if direction == _BEFORE else ''}{days}" if side else ""
@@ -88,7 +91,8 @@ def with_due(known: dict[str, object], choices: Choices) -> Mapping[str, object]
         "before:calendar-days": _("calendar days before it"),
         "after:calendar-days": _("calendar days after it"),
     }
-    of_cycle, by_side = f'due_kind = "{CYCLE}"', 'due_side != null and due_side != ""'
+    of_cycle = f'due_kind = "{CYCLE}"'
+    by_side = 'due_side != null and due_side != ""'
     by_days = 'due_kind in ("working-days", "calendar-days")'
     fields = [
         choice_field("due_kind", _("Due"), required=False, values=_options(kinds)),

@@ -96,7 +96,8 @@ def submit_form(
         and not any(control.error for control in bound.walk() if control.field.key == needed)
     ):
         add_error(bound, needed, _("This is needed for the kind of due date that you chose."))
-    role, unit = str(bound.values.get("role") or ""), str(bound.values.get("unit") or "")
+    role = str(bound.values.get("role") or "")
+    unit = str(bound.values.get("unit") or "")
     units = choices.get(f"unit-{level_of(role)}", ())
     usual = usual_unit(role) if level_of(role) else ""
     office = str(bound.values.get("office") or "")
@@ -122,7 +123,8 @@ def settings_from(
     if step.kind is ElementKind.BUSINESS_RULE_TASK:
         settings["result"] = str(values.get("result") or "")
     if step.kind is ElementKind.USER_TASK:
-        role, unit = settings["role"], str(values.get("unit") or "")
+        role = settings["role"]
+        unit = str(values.get("unit") or "")
         if level_of(role):
             settings["role"] = write_who(role, str(values.get("office") or "") or usual_unit(role) or unit)
         current_role = step.settings.get("role", "")
@@ -168,10 +170,9 @@ def _asked(
         "decision": _("Decision to evaluate"),
     }
     if step.kind is ElementKind.USER_TASK and (assignment := _known_who(step)):
-        known |= {
-            "role": assignment[0],
-            "office" if assignment[0] in _AT_OFFICES else "unit": "" if assignment[1] == OFFICE else assignment[1],
-        }
+        role, unit = assignment
+        unit_key = "office" if role in _AT_OFFICES else "unit"
+        known |= {"role": role, unit_key: "" if unit == OFFICE else unit}
     for name in _PICKED.get(step.kind, ()):
         if name != "role":
             fields.append(_picker(name, labels[name], choices[_LISTS[name]], known))
@@ -279,7 +280,8 @@ def result_fields(
     """
     fields: list[Mapping[str, object]] = []
     for number, variable in enumerate(results):
-        assignment, conditional = _chosen(variable, present), only_if(f'role = "{RESULT}{variable.name}"')
+        assignment = _chosen(variable, present)
+        conditional = only_if(f'role = "{RESULT}{variable.name}"')
         if (parsed := read_by_result(present)) is not None and parsed.value == variable.name:
             known["role"] = RESULT + variable.name
         answer_rows = {
@@ -305,12 +307,14 @@ def by_result_from(values: Mapping[str, object], present: str, results: Sequence
     )
     if number is None:
         return ""
-    variable, previous = results[number], _chosen(results[number], present)
+    variable = results[number]
+    previous = _chosen(results[number], present)
 
     def group_for(key: object, was: str) -> str:
         role = str(values.get(f"by_{number}_{key}") or "")
-        stays = role == _role(was) and (read_who(was) or ("", ""))[1]  # a unit that was named
-        return was if stays else who_of(role)
+        previous_role, previous_unit = read_who(was) or ("", "")
+        # An explicitly named unit is preserved as long as the role is unchanged.
+        return was if role == previous_role and previous_unit else who_of(role)
 
     cases = {
         answer: group_for(index, previous.cases.get(answer, previous.otherwise))

@@ -197,7 +197,8 @@ class StepsPage:
 
     def _conditions(self, line: StepLine, sent: Mapping[str, str]) -> list[DifferentLine]:
         """Return the differences between a submitted condition and the one now in the draft."""
-        place, known = sent["condition"], self.known.at(line.step.id)
+        place = sent["condition"]
+        known = self.known.at(line.step.id)
         flow = next((flow_row.way for flow_row in line.ways if flow_row.way.id == place), None)
         texts = (sent.get("written", ""), flow.condition if flow is not None else line.step.settings.get(place, ""))
         submitted, stored = (condition_words(text, known) if text else "" for text in texts)
@@ -214,13 +215,18 @@ def seal_of(step: Step) -> str:
 
 def open_page(read: Reading, draft_id: int, file: str, *, checked: bool = True) -> StepsPage:
     """Load a draft's diagram. An unreadable one has no steps, and with `checked` the problems explain why."""
-    draft, files = read.drafts.get(draft_id), read.drafts.files(draft_id)
+    draft = read.drafts.get(draft_id)
+    files = read.drafts.files(draft_id)
     name = chosen_diagram(files, file)
     try:
         diagram = DiagramSteps(files[name], name)
-        steps, lanes, readable = diagram.steps(), diagram.inner_lanes(), True
+        steps = diagram.steps()
+        lanes = diagram.inner_lanes()
+        readable = True
     except DeploymentRejected:
-        steps, lanes, readable = (), [], False
+        steps = ()
+        lanes = []
+        readable = False
     choices = choices_of(read, files, draft.process_id)
     problems = grouped_findings(read, read.deployments.check_proposed(files), files) if checked else []
     known = known_in(read, draft_id)
@@ -228,5 +234,14 @@ def open_page(read: Reading, draft_id: int, file: str, *, checked: bool = True) 
     step_problem_ids = {id(problem) for line in lines for problem in line.problems}
     other_problems = [problem for problem in problems if id(problem) not in step_problem_ids]
     return StepsPage(
-        read, draft, name, diagrams_in(files), lines, other_problems, choices, known, readable=readable, lanes=lanes
+        read=read,
+        draft=draft,
+        file=name,
+        diagrams=diagrams_in(files),
+        lines=lines,
+        problems=other_problems,
+        choices=choices,
+        known=known,
+        readable=readable,
+        lanes=lanes,
     )

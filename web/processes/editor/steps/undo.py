@@ -42,7 +42,8 @@ def undo_step(draft_id: int) -> Response:
         flash(_("Undone: %(what)s", what=transact(undo)), "done")
     except StateConflict:
         flash(_("This can no longer be undone because the draft has changed since."), "due")
-    source_page, key = request.form.get("place", ""), request.form.get("key", "")
+    source_page = request.form.get("place", "")
+    key = request.form.get("key", "")
     if key and source_page == "decisions":  # That page redirects to the list if the decision no longer exists.
         return redirect(url_for("processes.draft_decision", draft_id=draft_id, decision=key, **origin()), code=303)
     with reading() as read:

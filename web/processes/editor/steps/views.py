@@ -51,11 +51,13 @@ def save_step(draft_id: int) -> Response | tuple[str, int]:
         typed: Inputs = request.form.to_dict(flat=False)
         if by_itself():
             return beside("step-form", hidden=page.submitted(row, typed).hidden_boxes)
-        clashes, message = frozenset[str](), _l("Saved.")
+        clashes = frozenset[str]()
+        message = _l("Saved.")
         stored_form = page.opened(row)
         if BEGAN in form_data and page.editable:
             merged = put_together(form_data[BEGAN], typed, inputs_of(stored_form))
-            typed, clashes = merged.inputs, merged.clashes
+            typed = merged.inputs
+            clashes = merged.clashes
             form_data |= {"seen": page.seal(row.step.id), BEGAN: began_with(inputs_of(stored_form))}
             message = _l("Saved and merged with other people's changes") if merged.taken else message
         bound = page.submitted(row, typed)
