@@ -1,4 +1,4 @@
-"""Encryption of what must be read again but never stand in the database as it is: secrets of accounts and addresses."""
+"""Encrypts secrets that the application must read again but must not store as plain text."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ class SealBroken(Exception):
 
 
 class Sealer:
-    """Seals text with AES-256-GCM under a key derived from an installation's secret."""
+    """Encrypts text with AES-256-GCM under a key derived from an installation's secret."""
 
     def __init__(self, secret: str) -> None:
         from cryptography.hazmat.primitives.ciphers.aead import AESGCM
@@ -29,15 +29,15 @@ class Sealer:
         self._cipher = AESGCM(derived.derive(secret.encode()))
 
     def seal(self, text: str, *, purpose: str) -> str:
-        """Return text that only `unseal` with the same purpose makes readable."""
+        """Encrypt a text. Only `unseal` with the same purpose can decrypt it."""
         nonce = secrets.token_bytes(_NONCE)
         return base64.urlsafe_b64encode(nonce + self._cipher.encrypt(nonce, text.encode(), purpose.encode())).decode()
 
     def unseal(self, sealed: str, *, purpose: str) -> str:
-        """Return sealed text.
+        """Decrypt a text that `seal` encrypted.
 
         Raises:
-            SealBroken: It was altered, sealed for another purpose, or under another key.
+            SealBroken: The text was altered, or was encrypted for another purpose or with another key.
         """
         from cryptography.exceptions import InvalidTag
 
@@ -49,10 +49,10 @@ class Sealer:
 
 
 def present_sealer() -> Sealer:
-    """Return the sealer of this installation: under its own key, else under the one that signs the cookies."""
+    """Return the cipher of the current application."""
     return sealer_of(composition().settings)
 
 
 def sealer_of(settings: Settings) -> Sealer:
-    """Return the sealer of an installation with these settings."""
+    """Return a cipher that uses the factor key, or the secret key if no factor key is set."""
     return Sealer(settings.factor_key or settings.secret_key)

@@ -19,7 +19,7 @@ from workflows.core.ordering import Ordered, in_order
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class WebArea:
-    """What one area contributes. A declaration imports only from its own area and from lower ones.
+    """The contributions of one area. A declaration imports only from its own area and from lower ones.
 
     Importing a declaration loads all pages of its area. Commands and the worker must start without the pages, so they
     have their own lists in `web.cli` and `web.cli.worker`.

@@ -1,4 +1,4 @@
-"""Why somebody has the work of a position that is not theirs: by which order or absence, and until when."""
+"""Describes the acting orders and absences under which a person does the work of another position."""
 
 from __future__ import annotations
 
@@ -23,90 +23,92 @@ from workflows.plans.queries.substitute_steps import away_during
 
 
 def order_in_words(order: ActingOrder | Holder) -> str:
-    """Return how and by which order somebody acts; of number and date what was given."""
+    """Describe an acting order by its kind, and by its number and date if they were entered."""
     kind, dated = signing_kind(order.kind or "", order.position), long_date(order.dated) if order.dated else ""
     return order_words(kind, order.number, dated, language=language())
 
 
 def order_with_authors(session: Session, order: ActingOrder) -> str:
-    """Return an order in words, with who has entered and who has approved it."""
-    words = order_in_words(order)
+    """Describe an acting order, including who entered it and who approved it."""
+    description = order_in_words(order)
     ((author, approver),) = authors_of(session, [order])
     names, at = NamesThen(called(session, [author, approver])), order.recorded_at
     issuer = names.at(author, at)
     if order.recorded_by == SYSTEM.id or not issuer:
-        return words
-    words = f"{words} {_('entered by %(who)s', who=issuer)}"
-    return words if approver in {"", author} else f"{words} {_('Approved by')}: {names.shown(approver, at)}"
+        return description
+    description = f"{description} {_('entered by %(who)s', who=issuer)}"
+    return description if approver in {"", author} else f"{description} {_('Approved by')}: {names.shown(approver, at)}"
 
 
-def acting_words(read: Reading, task: Task, able: Sequence[Holder]) -> str:
-    """Return by which order, or for whom and why, the person who has a task acts; empty where it is their position.
+def acting_words(read: Reading, task: Task, eligible_holders: Sequence[Holder]) -> str:
+    """Describe the order or absence under which a task's assignee acts. It is empty for their own position.
 
-    `able` are those who may act in one of its positions.
+    `eligible_holders` are the people who may act in one of the task's candidate positions.
     """
-    mine = [one for one in able if one.person == task.assignee]
-    if not mine or mine[0].kind is None or mine[0].order is None:  # own positions come first
+    assignee_holders = [holder for holder in eligible_holders if holder.person == task.assignee]
+    if (
+        not assignee_holders or assignee_holders[0].kind is None or assignee_holders[0].order is None
+    ):  # own positions come first
         return ""
-    order = read.session.get_one(ActingOrder, mine[0].order)
-    time = period(order.valid_from, order.valid_to)
+    order = read.session.get_one(ActingOrder, assignee_holders[0].order)
+    validity = period(order.valid_from, order.valid_to)
     absence = read.session.get(Absence, order.absence_id) if order.absence_id is not None else None
     if absence is None:
-        return f"{order_in_words(order)} · {time}"
-    away = names_of(read.session, [absence.person_id]).get(absence.person_id, "–")
-    how = acting_title(signing_kind(order.kind, order.position), away, language=language())
-    return f"{how} ({absence.reason}) · {time}"
+        return f"{order_in_words(order)} · {validity}"
+    absent_name = names_of(read.session, [absence.person_id]).get(absence.person_id, "–")
+    title = acting_title(signing_kind(order.kind, order.position), absent_name, language=language())
+    return f"{title} ({absence.reason}) · {validity}"
 
 
 def substitutions(read: Reading, task_ids: Collection[str]) -> dict[str, str]:
-    """Return, of those tasks that were done by the substitute of a colleague in the same position, who was away."""
+    """Return a note by task ID for tasks that were done for an absent colleague in the same position."""
     away = away_during(read.session, task_ids) if task_ids else {}
     names = names_of(read.session, set[str]().union(*away.values())) if away else {}
     return {
-        task: _("substituting for %(who)s, who was away", who=", ".join(names[one] for one in people))
+        task: _("substituting for %(who)s, who was away", who=", ".join(names[person_id] for person_id in people))
         for task, people in away.items()
     }
 
 
 def uncovered_words(substitute: str, start: dt.datetime) -> str:
-    """Return to somebody who will be away from when on nobody stands in, and what to do."""
-    words = _(
+    """Warn a person that part of their absence has no substitute, and explain what to do."""
+    message = _(
         "Nobody covers your work from %(date)s, because the term of %(who)s ends before you return. Enter an absence "
         "with another substitute for those days.",
         date=long_date(start),
         who=substitute,
     )
-    return str(words)
+    return str(message)
 
 
 def gap_words(absent: str, substitute: str, start: dt.datetime) -> str:
-    """Return the same to the office of somebody who will be away."""
-    words = _(
+    """Warn an office that part of a colleague's absence has no substitute, and explain what to do."""
+    message = _(
         "Nobody covers the work of %(away)s from %(date)s, because the term of %(who)s ends earlier. Ask for another "
         "substitute, or ask an administrator for an acting order.",
         away=absent,
         date=long_date(start),
         who=substitute,
     )
-    return str(words)
+    return str(message)
 
 
 def unsignable_words(task: str, position: str) -> str:
-    """Return that nobody at work may sign a task, and what mends it."""
-    words = _(
+    """Explain that nobody at work may sign a task, and how to fix that."""
+    message = _(
         "“%(task)s” is waiting for %(position)s, and nobody at work may sign it: they are away, or have written the "
         "plan.",
         task=task,
         position=position,
     )
-    return f"{words} {next_rank_words()}"
+    return f"{message} {next_rank_words()}"
 
 
 def next_rank_words() -> str:
-    """Return how somebody else comes to sign for a holder who is away."""
-    words = _(
+    """Explain how another person can be named to sign for an absent holder."""
+    message = _(
         "The absent person can choose “Name somebody else” under “Out of office”, or an administrator can replace the"
         " substitute's order on the position page. If everyone of one rank has worked on the plan, the next rank can "
         "be chosen."
     )
-    return str(words)
+    return str(message)

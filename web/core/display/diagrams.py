@@ -1,4 +1,4 @@
-"""A diagram for people: its steps in words and reading order, and where a run stands on it."""
+"""Lists the steps of a diagram in reading order, and finds an instance's position in the diagram."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ WAITS = ("intermediateCatchEvent", "eventBasedGateway")
 
 @dataclass(frozen=True, slots=True)
 class Step:
-    """One step of a process, in words."""
+    """The displayed details of one process step."""
 
     element_id: str
     name: str
@@ -34,50 +34,57 @@ class Step:
 
 @dataclass(frozen=True, slots=True)
 class Standing:
-    """Where a run stands: the marks of its tokens, the elements with one, and those that it has passed."""
+    """An instance's token `marks`, the elements that have tokens (`here`) and those it has passed (`done`)."""
 
     marks: list[dict[str, object]]
     here: frozenset[str]
     done: list[str]
-    skipped: Mapping[str, str]  # of these, what nobody has done, and who went past it by a repair
+    skipped: Mapping[str, str]  # the elements that a repair skipped, each with a text that names who did so
 
 
 def standing_of(read: Reading, instance_id: str, *, late: Collection[str] = (), first: str | None = None) -> Standing:
-    """Return where a run stands; `late` elements are marked so, also where a stuck run has no token any more.
+    """Return an instance's position. `late` elements are marked even if an incident has removed their token.
 
-    The diagram opens at the first mark: at `first`, else where somebody has work, not at what only listens.
+    The viewer opens at the first mark. That is `first` if given, and otherwise a user task rather than an element that
+    only waits for an event.
     """
     tokens = read.instances.tokens(instance_id)
     counts: dict[str, int] = {}
     for token in sorted(tokens, key=lambda token: (token.element_id != first, token.kind != "user_task")):
         counts[token.element_id] = counts.get(token.element_id, 0) + (not token.whole)
     counts = {element: count or 1 for element, count in counts.items()}  # the whole alone is there until all are done
-    here = frozenset(counts)
-    counts |= dict.fromkeys(sorted(set(late) - here), 1)
+    active_elements = frozenset(counts)
+    counts |= dict.fromkeys(sorted(set(late) - active_elements), 1)
     marks: list[dict[str, object]] = [
         {"element": element, "count": count, "late": element in late} for element, count in counts.items()
     ]
-    return Standing(marks, here, sorted(read.history.entered(instance_id) - here), _skipped(read, instance_id))
+    return Standing(
+        marks, active_elements, sorted(read.history.entered(instance_id) - active_elements), _skipped(read, instance_id)
+    )
 
 
 def _skipped(read: Reading, instance_id: str) -> dict[str, str]:
-    """Return the steps that a repair has gone past, and that nobody has finished since."""
+    """Return the steps that a repair skipped and that nobody has completed since."""
     skipped: dict[str, HistoryEntry] = {}
-    for line in reversed(read.history.latest(instance_id, kinds=("instance_repaired",))):
-        steps: Any = line.details.get("steps", ())
+    for entry in reversed(read.history.latest(instance_id, kinds=("instance_repaired",))):
+        steps: Any = entry.details.get("steps", ())
         passed = (step for step in steps if step["act"] in {RepairAct.SKIP, RepairAct.LEAVE_OUT})
-        skipped |= {element: line for step in passed for element in step.get("at", ())}
+        skipped |= {element: entry for step in passed for element in step.get("at", ())}
     finished = read.history.latest(instance_id, kinds=("task_completed",)) if skipped else []
-    since = {line.element_id for line in finished if line.seq > skipped.get(line.element_id or "", line).seq}
-    return {element: skipped_in_repair(read, line) for element, line in skipped.items() if element not in since}
+    completed_since = {
+        entry.element_id for entry in finished if entry.seq > skipped.get(entry.element_id or "", entry).seq
+    }
+    return {
+        element: skipped_in_repair(read, entry) for element, entry in skipped.items() if element not in completed_since
+    }
 
 
 @lru_cache(maxsize=64)
 def steps_of(xml: bytes, process_id: str) -> tuple[Step, ...]:
-    """Return the steps of a process stage by stage; the bytes are immutable, so the answer is kept."""
+    """Return the steps of a process, ordered by stage. The result is cached, as the XML is immutable."""
     parser = etree.XMLParser(resolve_entities=False, no_network=True, load_dtd=False, huge_tree=False)
     root = etree.fromstring(xml, parser)
-    process = next((found for found in root.iter(f"{BPMN}process") if found.get("id") == process_id), None)
+    process = next((candidate for candidate in root.iter(f"{BPMN}process") if candidate.get("id") == process_id), None)
     if process is None:
         return ()
     lanes = {
@@ -86,8 +93,8 @@ def steps_of(xml: bytes, process_id: str) -> tuple[Step, ...]:
         for reference in lane.iter(f"{BPMN}flowNodeRef")
     }
     places = {key: place for place, key in enumerate(_reading_order(xml, process_id))}
-    found = [_step(element, lanes) for element in _elements(process)]
-    return tuple(sorted(found, key=lambda step: places.get(step.element_id, len(places))))
+    steps = [_step(element, lanes) for element in _elements(process)]
+    return tuple(sorted(steps, key=lambda step: places.get(step.element_id, len(places))))
 
 
 def step_of(xml: bytes, process_id: str, element_id: str) -> Step | None:

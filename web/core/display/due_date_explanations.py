@@ -1,4 +1,4 @@
-"""Why something is due that day, for every page that shows a due date: the sum line by line, and what has moved it."""
+"""Explains on pages how a due date was calculated and which changes have moved it."""
 
 from __future__ import annotations
 
@@ -18,52 +18,58 @@ MOVES = frozenset({"moved", "extended", "paused", "resumed"})
 
 
 def find_sum(read: Reading, task_id: str) -> ClockView | None:
-    """Return the clock of a task, None where it has no due date."""
+    """Return the deadline of a task, or None if it has no due date."""
     return find_clock(read.session, task_id) if task_id.isascii() and task_id.isdecimal() else None
 
 
-def render_sum(read: Reading, clock: ClockView | None) -> str:
-    """Return the part of a page that tells how a due date came about, or that there is none; alone it is a page."""
+def render_sum(read: Reading, deadline: ClockView | None) -> str:
+    """Render the explanation of a due date, as a fragment for htmx requests and otherwise as a full page."""
     template = "due_sum.html" if request.headers.get("HX-Request") else "due_sum_page.html"
-    return render_template(template, **sum_facts(read, clock))
+    return render_template(template, **sum_facts(read, deadline))
 
 
-def sum_facts(read: Reading, clock: ClockView | None) -> dict[str, object]:
-    """Return what due_sum.html shows, for pages that include it."""
-    if clock is None:
+def sum_facts(read: Reading, deadline: ClockView | None) -> dict[str, object]:
+    """Return the template context of due_sum.html, for pages that include it."""
+    if deadline is None:
         return {"clock": None}
-    moves = [line for line in clock.history if line.kind in MOVES]
+    moves = [entry for entry in deadline.history if entry.kind in MOVES]
     return {
-        **rule_facts(clock.rule, sum_of(read.session, clock, areas_of)),
-        "clock": clock,
+        **rule_facts(deadline.rule, sum_of(read.session, deadline, areas_of)),
+        "clock": deadline,
         "moves": moves,
         "links_to_clock": _links_to_clock(),
-        "names": directory().names_then(read.session, {line.actor for line in moves}),
+        "names": directory().names_then(read.session, {entry.actor for entry in moves}),
     }
 
 
 def _links_to_clock() -> bool:
-    """Tell whether the page of the clock opens from here: for who sees the task, moves dates, or reads all orders."""
+    """Return whether to link to the deadline's page.
+
+    That page is open to users who can see the task, move due dates or read all orders.
+    """
     if request.endpoint in {"tasks.due_sum", "clocks.show"}:
         return request.endpoint == "tasks.due_sum"
     return may_read_clocks(current_user.actor.groups)
 
 
 def rule_facts(rule: str, counted: Explanation | None) -> dict[str, object]:
-    """Return what due_sum.html shows of the rule behind a due date and of its sum."""
-    named = read_cycle_date(rule)
+    """Return the part of the context of due_sum.html that describes the rule and the counted days."""
+    cycle_date = read_cycle_date(rule)
     if counted is not None and not counted.days and not counted.skipped:
-        counted = None  # a day that was set, on which offices are open (again)
+        counted = None  # a fixed date on a working day needs no explanation
     return {
         "counted": counted,
         "lines": list(lines_of(counted.start, counted.due, counted.skipped)) if counted else [],
-        "step": cycle_date_words(named) if named is not None else None,
-        "stands": named is not None and named.distance is None,
-        "awaited": named is not None and counted is not None and not _is_by_calendar(named, counted),
+        "step": cycle_date_words(cycle_date) if cycle_date is not None else None,
+        "stands": cycle_date is not None and cycle_date.distance is None,
+        "awaited": cycle_date is not None and counted is not None and not _is_by_calendar(cycle_date, counted),
     }
 
 
-def _is_by_calendar(named: CycleDate, counted: Explanation) -> bool:
-    """Tell whether a date of the cycle's calendar was counted from; a task that began before it has another period."""
-    distance = named.distance or THAT_DAY
-    return (counted.days, counted.unit) == (distance.number, distance.unit)
+def _is_by_calendar(cycle_date: CycleDate, explanation: Explanation) -> bool:
+    """Return whether the due date was counted from the cycle's calendar.
+
+    A task that began before that calendar was set uses a different period.
+    """
+    distance = cycle_date.distance or THAT_DAY
+    return (explanation.days, explanation.unit) == (distance.number, distance.unit)

@@ -1,4 +1,4 @@
-"""The history of a run from its beginning, read a page at a time."""
+"""Reads the history of a process instance from its beginning, one page at a time."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from web.core.composition import Reading
 
 
 def read_lines(read: Reading, instance_id: str, kinds: tuple[str, ...]) -> Iterator[HistoryEntry]:
-    """Yield the lines of some kinds in their order."""
+    """Yield an instance's audit entries of the given kinds, oldest first."""
     after = 0
     while page := read.history.of_instance(instance_id, after=after, kinds=kinds):
         yield from page

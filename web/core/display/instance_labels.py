@@ -1,4 +1,4 @@
-"""A run in words, for administrators: its history line by line, its jobs, what keeps it from going on."""
+"""Provides labels for an instance's audit entries, jobs, elements and incidents, for administrators."""
 
 from __future__ import annotations
 
@@ -64,7 +64,7 @@ TOLD_KINDS: Final = (
     "task_due_changed",
     "error_uncaught",
 )
-"""What people did and what happened to the whole; the rest is the machine's own book-keeping."""
+"""The entries for users' actions and events of the whole instance. The others are the engine's bookkeeping."""
 JOB_KINDS: Final[dict[str, LazyString]] = {
     "timer": _l("wait for a timer"),
     "external": _l("external task"),
@@ -125,18 +125,20 @@ _TROUBLE: Final = _l("The case cannot continue by itself.")
 
 
 def element_names(process: Process) -> dict[str, str]:
-    """Return what people call each element of a diagram, by id."""
+    """Return the display name of each element of a diagram, by ID."""
     return placed_names(_placed(process))
 
 
 def picked_names(process: Process) -> dict[str, str]:
-    """Return what elements are called where one is picked: of several alike each has the steps beside it."""
-    placed = _placed(process)
-    often = Counter((one.kind, one.name) for one in placed.values() if one.name)
+    """Return element names for a selection list. Duplicate names are qualified by the neighbouring steps."""
+    elements = _placed(process)
+    name_counts = Counter((element.kind, element.name) for element in elements.values() if element.name)
     return placed_names(
         {
-            key: replace(one, name="", kind=one.name) if often[one.kind, one.name] > 1 else one
-            for key, one in placed.items()
+            key: replace(element, name="", kind=element.name)
+            if name_counts[element.kind, element.name] > 1
+            else element
+            for key, element in elements.items()
         }
     )
 
@@ -156,17 +158,17 @@ def _placed(process: Process) -> dict[str, Placed]:
 
 
 def trouble_of(incident: Incident) -> str:
-    """Return in words what keeps a run from going on."""
+    """Return a message that explains why an incident has stopped its instance."""
     return str(TROUBLES.get(incident.code, _TROUBLE))
 
 
 def stuck_elements(incidents: Sequence[Incident]) -> frozenset[str]:
-    """Return the elements at which a run is stuck."""
+    """Return the IDs of the elements at which these incidents occurred."""
     return frozenset(incident.element_id for incident in incidents if incident.element_id)
 
 
 def run_title(read: Reading, run: Instance) -> str:
-    """Name a run that is no plan and no matter, so that it can be told from others of its process."""
+    """Return a title that identifies an instance that is neither a plan nor a case."""
     definition = read.deployments.get(run.definition_id)
-    which = run.business_key or _("case number %(number)s", number=run.id)
-    return f"{translated(definition.name) or definition.key} · {which}"
+    identifier = run.business_key or _("case number %(number)s", number=run.id)
+    return f"{translated(definition.name) or definition.key} · {identifier}"

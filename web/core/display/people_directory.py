@@ -1,4 +1,4 @@
-"""Who the people are and what their positions are called, as the organisation knows them, in the reader's language."""
+"""Looks up people and position titles in the staff register, in the reader's language."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ from workflows.organization.units import unit_names
 
 
 class OrganizationDirectory(Directory):
-    """Answers the pages from the tables of the organisation and the calendar."""
+    """Implements `Directory` with the organisation's tables and the calendar."""
 
     def __init__(self) -> None:
         self._between = WorkingDaysBetween(lambda _session, unit: areas_or_nation(unit))
@@ -57,13 +57,13 @@ class OrganizationDirectory(Directory):
 
     @override
     def find_people(self, session: Session, text: str, among: Among, at: dt.datetime) -> FoundPeople:
-        found = people_search.find_people(session, text, among, at)
-        return FoundPeople(tuple(_named(session, found.people)), found.more)
+        matches = people_search.find_people(session, text, among, at)
+        return FoundPeople(tuple(_named(session, matches.people)), matches.more)
 
     @override
     def find_choosable(self, session: Session, person_id: str, among: Among, at: dt.datetime) -> Colleague | None:
-        found = people_search.find_choosable(session, person_id, among, at)
-        return next(_named(session, [found])) if found else None
+        candidate = people_search.find_choosable(session, person_id, among, at)
+        return next(_named(session, [candidate])) if candidate else None
 
     @override
     def group_title(self, session: Session, group: str) -> str:
@@ -78,21 +78,21 @@ class OrganizationDirectory(Directory):
     def capacity_title(self, session: Session, capacity: str) -> str:
         position, order_id = capacities.split_capacity(capacity)
         if not split_group(position)[1]:
-            return ""  # the engine itself, or an act from outside of the organisation
+            return ""  # the engine itself, or an actor outside the organisation
         title = position_title(session, position, language=language())
         order = session.get(ActingOrder, order_id) if order_id is not None else None
         return title if order is None else f"{title} ({order_with_authors(session, order)})"
 
     @override
     def day_counter(self, session: Session, now: dt.datetime) -> DayCounter:
-        today, own = day_of(now), _present_unit()
+        today, user_unit = day_of(now), _present_unit()
 
         @cache
         def days_off(unit: str) -> DaysOff:
             return read_calendar(session, areas_or_nation(unit)).days_off
 
         def count(due: dt.datetime | None, unit: str = "") -> int | None:
-            return abs(days_off(unit or own).between(today, day_of(due))) if due is not None else None
+            return abs(days_off(unit or user_unit).between(today, day_of(due))) if due is not None else None
 
         return count
 
@@ -117,17 +117,21 @@ class OrganizationDirectory(Directory):
             person = DemoPerson(holder.person, holder.name, title, capacity.id)
             homes.setdefault(province_of(unit) or unit, []).append(person)
         units = unit_names(session, homes)
-        upwards = sorted(homes, key=lambda home: province_of(home) is None)
-        return [DemoUnit(unit_name(units[home], language=language()), tuple(homes[home])) for home in upwards]
+        provinces_first = sorted(homes, key=lambda home: province_of(home) is None)
+        return [DemoUnit(unit_name(units[home], language=language()), tuple(homes[home])) for home in provinces_first]
 
 
 def _named(session: Session, people: Sequence[Candidate]) -> Iterator[Colleague]:
-    """Yield people with jobs and positions in words; of two who would look the same, also with their addresses."""
-    titles = position_titles(session, {post.position for one in people for post in one.posts}, language=language())
-    said = [(one.name, " · ".join(_standing(one, titles))) for one in people]
-    for one, (name, title) in zip(people, said, strict=True):
-        same = said.count((name, title)) > 1
-        yield Colleague(one.person, name, " · ".join(filter(None, (title, one.email if same else ""))))
+    """Yield people with their job titles and positions. Identical entries also get their email addresses."""
+    titles = position_titles(
+        session, {post.position for candidate in people for post in candidate.posts}, language=language()
+    )
+    descriptions = [(candidate.name, " · ".join(_standing(candidate, titles))) for candidate in people]
+    for candidate, (name, title) in zip(people, descriptions, strict=True):
+        is_ambiguous = descriptions.count((name, title)) > 1
+        yield Colleague(
+            candidate.person, name, " · ".join(filter(None, (title, candidate.email if is_ambiguous else "")))
+        )
 
 
 def _standing(person: Candidate, titles: Mapping[str, str]) -> Iterator[str]:

@@ -1,4 +1,4 @@
-"""The one wording of "recorded from letter … by …", for pages, notifications, exports and the public site."""
+"""Describes paper records ("recorded from letter … by …") for pages, notifications and exports."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ _WARNINGS: Final = "confirmation_warnings"
 
 
 def provenance_words(paper: Provenance, recorder: str) -> str:
-    """Say what a record comes from and who entered it."""
+    """Describe the source of a paper record and who entered it."""
     date, number = long_date(paper.dated), paper.reference
     if paper.is_before_adoption:
         facts = {"date": date, "entered": long_date(paper.entered_at), "who": recorder}
@@ -51,17 +51,17 @@ def provenance_label(paper: Provenance) -> str:
 
 
 def public_provenance(paper: Provenance) -> str:
-    """Word a record for the public, with the office in place of people and without the evidence."""
+    """Describe a paper record for the public. It names the office instead of people and omits the evidence."""
     return provenance_words(
         paper, _("the provincial office") if paper.level == Level.PROVINCE else _("the cluster office")
     )
 
 
 def staff_provenance(read: Reading, paper_id: int | None) -> str:
-    """Word a record for signed-in readers; empty for work that was done online."""
-    if (found := _load(read, paper_id)) is None:
+    """Describe a paper record for signed-in readers. The result is empty for work that was done online."""
+    if (loaded := _load(read, paper_id)) is None:
         return ""
-    paper, names = found
+    paper, names = loaded
     parts = [provenance_words(paper, names.shown(paper.recorded_by, paper.entered_at))]
     if paper.confirmed_by:
         parts.append(_("confirmed by %(who)s", who=names.shown(paper.confirmed_by, paper.entered_at)))
@@ -100,8 +100,8 @@ def paper_record(paper_id: int | None) -> Provenance | None:
     if paper_id is None:
         return None
     with reading_at_hand() as read:
-        found = _load(read, paper_id)
-    return found[0] if found else None
+        loaded = _load(read, paper_id)
+    return loaded[0] if loaded else None
 
 
 def paper_words(paper_id: int | None) -> str:
@@ -113,9 +113,9 @@ def paper_words(paper_id: int | None) -> str:
 
 
 def paper_url(paper: Provenance) -> str:
-    """Return the address of a record with its scan; empty if the signed-in person may not read it."""
-    may = may_read(current_user.actor.groups, paper.unit)
-    return url_for("confirmations.show", number=paper.request_id) if may else ""
+    """Return the URL of a record and its scan, or an empty string if the user may not read it."""
+    is_allowed = may_read(current_user.actor.groups, paper.unit)
+    return url_for("confirmations.show", number=paper.request_id) if is_allowed else ""
 
 
 def paper_id_of_task(task_id: str) -> int | None:

@@ -1,4 +1,4 @@
-"""QR codes that stand in a page."""
+"""Draws QR codes for embedding in pages."""
 
 from __future__ import annotations
 
@@ -6,8 +6,8 @@ from markupsafe import Markup
 
 
 def picture_of(address: str) -> Markup:
-    """Return the QR code of an address as SVG: dark on light in every theme, and nothing is fetched."""
+    """Return a URL's QR code as inline SVG, which is dark on light in every theme."""
     import segno
 
-    drawn = segno.make(address, error="m", micro=False)
-    return Markup(drawn.svg_inline(scale=5, border=4, dark="#000", light="#fff", omitsize=True))  # noqa: S704 (made of modules, not of text)
+    qr_code = segno.make(address, error="m", micro=False)
+    return Markup(qr_code.svg_inline(scale=5, border=4, dark="#000", light="#fff", omitsize=True))  # noqa: S704 (made of modules, not of text)

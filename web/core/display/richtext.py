@@ -85,15 +85,18 @@ class BlockView:
 def install_richtext(app: App) -> None:
     """Register the template functions that the macros call."""
     app.jinja_env.globals.update(
-        block_views=block_views, book_numbers=book_numbers, caption_text=caption_text, images_url=_images_url,
+        block_views=block_views,
+        book_numbers=book_numbers,
+        caption_text=caption_text,
+        images_url=_images_url,
         footnote_prefix=_footnote_prefix,
-    )  # fmt: skip
+    )
 
 
 def book_numbers(content: Content) -> Numbers:
     """Return the numbers of the tables, figures and footnotes of a plan."""
     if content not in _numbers:
-        _numbers[content] = number_book((one.uid, one.body.blocks) for one in content.every(Section))
+        _numbers[content] = number_book((section.uid, section.body.blocks) for section in content.every(Section))
     return _numbers[content]
 
 
@@ -105,7 +108,7 @@ def caption_text(caption: Caption) -> str:
 
 
 def block_name(block: Block) -> str:
-    """Return what a table or figure is called where its number is not known."""
+    """Return a name for a table or figure whose number is not known."""
     kind = _("Table") if block.table or (block.live and block.live.view == "table") else _("Illustration")
     name = block.caption or (block.image.alt if block.image else "")
     return f"{kind} “{name}”" if name else str(kind)
@@ -114,8 +117,8 @@ def block_name(block: Block) -> str:
 def block_views(blocks: Sequence[Block], book: Content | None = None, uid: str = "") -> list[BlockView]:
     """Return the visible blocks of the chapter `uid`. Without its `book`, footnotes count from 1."""
     numbers = book_numbers(book) if book is not None else Numbers()
-    known = (note.number for block in blocks for note in numbers.footnotes.get((uid, block.id), ()))
-    builder, views = _Builder(next(known, 1)), []
+    footnote_numbers = (note.number for block in blocks for note in numbers.footnotes.get((uid, block.id), ()))
+    builder, views = _Builder(next(footnote_numbers, 1)), []
     for view in builder.views(blocks):
         caption = numbers.captions.get((uid, view.block.id))
         caption = caption._replace(text=view.block.caption) if caption else None
@@ -149,12 +152,12 @@ class _Builder:
     def _table(self, block_id: str, table: Table) -> TableView:
         rows = [[self._cell(cell, cell_key(block_id, row.id, cell.column)) for cell in row.cells] for row in table.rows]
         head, widths = table.header_rows, [column.width for column in table.columns]
-        crosses = any(at + cell.rowspan > head for at, row in enumerate(table.rows[:head]) for cell in row.cells)
+        crosses = any(index + cell.rowspan > head for index, row in enumerate(table.rows[:head]) for cell in row.cells)
         shares = [max(100 * width // sum(widths), 1) for width in widths] if all(widths) else []
         return TableView(rows, 0 if crosses else head, shares)
 
     def _cell(self, cell: Cell, key: str) -> CellView:
-        text, is_text = cell_text(cell), all(one.kind is not BlockKind.IMAGE for one in cell.blocks)
+        text, is_text = cell_text(cell), all(block.kind is not BlockKind.IMAGE for block in cell.blocks)
         is_short = is_text and (len(text) <= _SHORT_CELL or bool(_AMOUNT.fullmatch(text)))
         return CellView(cell, key, list(self.views(cell.blocks)), is_short)
 

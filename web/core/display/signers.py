@@ -1,4 +1,4 @@
-"""Who stands where a signature does: the deputy who gave it by an order, or those who let the plan go on without."""
+"""Provides the names shown in a signature block: the signer, an acting deputy, or who skipped the step."""
 
 from __future__ import annotations
 
@@ -24,21 +24,21 @@ from workflows.plans.queries.skipped_decisions import LeftOutView
 
 @dataclass(frozen=True, slots=True)
 class Signature:
-    """A name with the lines under it; `order` is what allows a deputy to sign, and stands beside the paper."""
+    """A signer's name and titles. `order` describes a deputy's acting order, shown beside the document."""
 
     name: str
     posts: Sequence[str] = ()
     order: str = ""
 
 
-def skipped_by(one: LeftOutView) -> str:
-    """Return who let a plan go on without a step."""
+def skipped_by(skipped_step: LeftOutView) -> str:
+    """Return the "Skipped by …" label for a step of a plan."""
     with reading_at_hand() as read:
-        return skipped_words(read, one.people, one.at)
+        return skipped_words(read, skipped_step.people, skipped_step.at)
 
 
 def decision_skipped_by(decision: DecisionView) -> str:
-    """Return the same of a decision; empty where a body has decided."""
+    """Return the "Skipped by …" label for a decision, or an empty string if it was not skipped."""
     if decision.outcome != Outcome.SKIPPED:
         return ""
     if decision.left_out is not None:
@@ -48,7 +48,7 @@ def decision_skipped_by(decision: DecisionView) -> str:
 
 
 def signature_of(session: Session, person: str, capacity: str, at: dt.datetime) -> Signature:
-    """Return how somebody signs in a capacity at a moment."""
+    """Return the signature block of a person in a given capacity at a given time."""
     name = directory().names_then(session, [person]).at(person, at) or person
     order_id = split_capacity(capacity)[1]
     order = session.get(ActingOrder, order_id) if order_id is not None else None
@@ -57,7 +57,7 @@ def signature_of(session: Session, person: str, capacity: str, at: dt.datetime) 
 
 
 def deputy_of(decision: DecisionView) -> Signature | None:
-    """Return who has decided by an acting order; None where the holder did, or nobody."""
+    """Return the signature of the deputy who decided under an acting order, or None if no deputy did."""
     if decision.outcome == Outcome.SKIPPED or decision.paper_id or split_capacity(decision.capacity)[1] is None:
         return None
     with reading_at_hand() as read:
@@ -65,6 +65,6 @@ def deputy_of(decision: DecisionView) -> Signature | None:
 
 
 def register(app: Flask) -> None:
-    """Let templates ask."""
+    """Make the signature and provenance helpers available to templates."""
     provenance.register(app)
     app.jinja_env.globals.update(skipped_by=skipped_by, decision_skipped_by=decision_skipped_by, deputy_of=deputy_of)

@@ -1,4 +1,4 @@
-"""What lists say beside a plan that has gone on without a step, in the same few questions however long they are."""
+"""Labels the plans in a list that have skipped steps. The number of queries does not grow with the list."""
 
 from __future__ import annotations
 
@@ -12,14 +12,14 @@ from workflows.plans.queries.omissions import standing_skips
 
 
 def skip_marks(read: Reading, plan_keys: Collection[str]) -> dict[str, str]:
-    """Return which steps of these plans were skipped and by whom, in their names of then, by the plan's key."""
+    """Return a label by plan key that lists the skipped steps and who skipped them, as named at the time."""
     skips = standing_skips(read.session, plan_keys)
     if not skips:
         return {}
     names = directory().names_then(read.session, {who for own in skips.values() for one in own for who in one.people})
     marks = {}
-    for key, own in skips.items():
-        called = {who: names.at(who, one.at) or who for one in own for who in one.people}
-        steps = ", ".join(dict.fromkeys(translated(one.name) for one in own))
-        marks[key] = f"{steps}: {_('Skipped by %(names)s', names=', '.join(called.values()))}"
+    for key, plan_skips in skips.items():
+        names_by_person = {person: names.at(person, skip.at) or person for skip in plan_skips for person in skip.people}
+        steps = ", ".join(dict.fromkeys(translated(skip.name) for skip in plan_skips))
+        marks[key] = f"{steps}: {_('Skipped by %(names)s', names=', '.join(names_by_person.values()))}"
     return marks

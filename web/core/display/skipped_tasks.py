@@ -1,4 +1,4 @@
-"""Which tasks have ended because administrators let the run go on without them, and who that was."""
+"""Finds the tasks and decisions that administrators skipped, and builds their "Skipped by …" labels."""
 
 from __future__ import annotations
 
@@ -20,19 +20,19 @@ _MOST_REPAIRS: Final = 1_000
 
 
 def skipped_words(read: Reading, people: Sequence[str], at: dt.datetime) -> str:
-    """Return what stands instead of a signature, in the names that people had then."""
+    """Return the "Skipped by …" label that replaces a signature, with people's names at that time."""
     names = directory().names_then(read.session, people)
     return str(_("Skipped by %(names)s", names=", ".join(names.at(person, at) or person for person in people)))
 
 
 def skipped_decision(read: Reading, decision_id: int | None) -> str:
-    """Return those words for a decision; empty where a body has decided."""
-    instead = instead_of_one(read.session, decision_id) if decision_id is not None else None
-    return skipped_words(read, instead.people, instead.at) if instead is not None else ""
+    """Return the "Skipped by …" label for a decision, or an empty string if it was not skipped."""
+    skip = instead_of_one(read.session, decision_id) if decision_id is not None else None
+    return skipped_words(read, skip.people, skip.at) if skip is not None else ""
 
 
 def skipped_outcome(read: Reading, entry: HistoryEntry) -> str:
-    """Return them for a line of history that attests a decision, or by which a plan was told of one."""
+    """Return the "Skipped by …" label for an audit entry that records a decision or reports it to a plan."""
     if entry.details.get("outcome") == Outcome.SKIPPED:
         return skipped_decision(read, number(entry.details, "decision"))
     review = mapping(mapping(entry.details.get("variables")).get("review"))
@@ -42,60 +42,73 @@ def skipped_outcome(read: Reading, entry: HistoryEntry) -> str:
 
 
 def skipped_value(read: Reading, run: Instance, name: str) -> str:
-    """Return them for a variable of a run whose outcome says that its step was skipped."""
+    """Return the "Skipped by …" label for an instance variable whose outcome is "skipped"."""
     if "body" in (review := mapping(run.variables.get(name))):
         return _skipped_review(read, run.id, review, read.now)
     elements = read.deployments.process(run.definition_id).elements
-    own = [one for one in left_out_under(read.session, [run.business_key or ""]) if str(one.run) == run.id]
-    steps = {key for key, one in elements.items() if any(put.target.partition(".")[0] == name for put in one.outputs)}
-    last = next((one for one in own[::-1] if not steps or one.element_id in steps), None)
-    return skipped_words(read, last.people, last.at) if last is not None else ""
+    skips = [skip for skip in left_out_under(read.session, [run.business_key or ""]) if str(skip.run) == run.id]
+    steps = {
+        key
+        for key, element in elements.items()
+        if any(output.target.partition(".")[0] == name for output in element.outputs)
+    }
+    last_skip = next((skip for skip in skips[::-1] if not steps or skip.element_id in steps), None)
+    return skipped_words(read, last_skip.people, last_skip.at) if last_skip is not None else ""
 
 
 def skipped_in_repair(read: Reading, repair: HistoryEntry) -> str:
-    """Return them for the steps that a repair went past; the system does so where an agenda has become empty."""
+    """Return the label for the steps that a repair skipped. The system skips steps when an agenda is empty."""
     return skipped_words(read, people_of(repair), repair.at) if repair.actor != SYSTEM.id else str(_("Not needed"))
 
 
 def skipped_tasks(read: Reading, tasks: Iterable[Task]) -> dict[str, str]:
-    """Return those words for the tasks that were skipped, by their ids."""
+    """Return the "Skipped by …" label of each skipped task, by task ID."""
     ended = [task for task in tasks if task.state is TaskState.CANCELLED and task.ended_at is not None]
     if not ended:
         return {}
-    kept = left_out_under(read.session, {task.business_key or "" for task in ended})
-    of_plans = {task: (one.people, one.at) for one in kept for task in one.task_ids}
-    others = {task.instance_id for task in ended if task.id not in of_plans}
-    repaired = {place: people for run in others for place, people in _skipped_in(read, run)}
-    found = {task.id: of_plans[task.id] for task in ended if task.id in of_plans}
+    plan_skips = left_out_under(read.session, {task.business_key or "" for task in ended})
+    plan_skips_by_task = {task: (skip.people, skip.at) for skip in plan_skips for task in skip.task_ids}
+    other_instance_ids = {task.instance_id for task in ended if task.id not in plan_skips_by_task}
+    repaired = {place: people for instance_id in other_instance_ids for place, people in _skipped_in(read, instance_id)}
+    skips_by_task = {task.id: plan_skips_by_task[task.id] for task in ended if task.id in plan_skips_by_task}
     for task in ended:
         if task.ended_at and (people := repaired.get((task.instance_id, task.element_id, task.ended_at))):
-            found.setdefault(task.id, (people, task.ended_at))
-    words = {one: skipped_words(read, *one) for one in set(found.values())}
-    return {task: words[one] for task, one in found.items()}
+            skips_by_task.setdefault(task.id, (people, task.ended_at))
+    labels = {skip: skipped_words(read, *skip) for skip in set(skips_by_task.values())}
+    return {task: labels[skip] for task, skip in skips_by_task.items()}
 
 
 def skipped_lines(read: Reading, entries: Collection[HistoryEntry]) -> dict[tuple[str, int], str]:
-    """Return those words for the lines of history by which such tasks ended, by run and number."""
-    lines = {(one.instance_id, one.seq): text(one.details, "task") for one in entries if one.kind == "task_cancelled"}
-    skipped = skipped_tasks(read, read.tasks.named(set(lines.values()) - {""}).values()) if lines else {}
-    return {line: skipped[task] for line, task in lines.items() if task in skipped}
+    """Return the "Skipped by …" labels of the entries that cancelled skipped tasks, by instance and sequence."""
+    task_ids = {
+        (entry.instance_id, entry.seq): text(entry.details, "task")
+        for entry in entries
+        if entry.kind == "task_cancelled"
+    }
+    skipped = skipped_tasks(read, read.tasks.named(set(task_ids.values()) - {""}).values()) if task_ids else {}
+    return {entry_key: skipped[task] for entry_key, task in task_ids.items() if task in skipped}
 
 
 def people_of(repair: HistoryEntry) -> tuple[str, ...]:
-    """Return who has asked for a repair and who has approved it; one where it was done alone."""
+    """Return the requester and the approver of a repair, or one person if they acted alone."""
     return tuple(dict.fromkeys([text(repair.details, "asked_by") or repair.actor, repair.actor]))
 
 
-def _skipped_review(read: Reading, run: str, review: Mapping[str, object], until: dt.datetime) -> str:
-    of_plan = select(Decision.id).join(Document, Document.id == Decision.document_id)
-    wanted = of_plan.where(Document.process_instance_id == int(run), Decision.body == text(review, "body"))
-    last = wanted.where(Decision.outcome == Outcome.SKIPPED, Decision.at <= until).order_by(Decision.id.desc())
-    return skipped_decision(read, read.session.scalar(last.limit(1)))
+def _skipped_review(read: Reading, instance_id: str, review: Mapping[str, object], until: dt.datetime) -> str:
+    decisions = select(Decision.id).join(Document, Document.id == Decision.document_id)
+    body_decisions = decisions.where(
+        Document.process_instance_id == int(instance_id), Decision.body == text(review, "body")
+    )
+    newest_first = body_decisions.where(Decision.outcome == Outcome.SKIPPED, Decision.at <= until).order_by(
+        Decision.id.desc()
+    )
+    return skipped_decision(read, read.session.scalar(newest_first.limit(1)))
 
 
-def _skipped_in(read: Reading, run: str) -> Iterator[tuple[tuple[str, str, dt.datetime], tuple[str, ...]]]:
-    for line in read.history.latest(run, limit=_MOST_REPAIRS, kinds=("instance_repaired",)):
-        for step in rows(line.details.get("steps")) if line.actor != SYSTEM.id else ():
+def _skipped_in(read: Reading, instance_id: str) -> Iterator[tuple[tuple[str, str, dt.datetime], tuple[str, ...]]]:
+    """Yield (instance ID, element ID, time) and the authors for each step that a person's repair skipped."""
+    for repair in read.history.latest(instance_id, limit=_MOST_REPAIRS, kinds=("instance_repaired",)):
+        for step in rows(repair.details.get("steps")) if repair.actor != SYSTEM.id else ():
             if step.get("act") in {RepairAct.SKIP, RepairAct.LEAVE_OUT}:
                 for element in cast("Sequence[str]", step.get("at", ())):
-                    yield (run, element, line.at), people_of(line)
+                    yield (instance_id, element, repair.at), people_of(repair)

@@ -60,7 +60,7 @@ _COMPUTED_ROLES: Final[Mapping[str, LazyString]] = {
     "regional_position": _l("Regional sub-committee"),
     "national_position": _l("National committee"),
 }
-"""Who is meant by the variables with which shipped diagrams assign tasks."""
+"""Labels for the variables with which the shipped diagrams assign tasks."""
 _ROLE: Final = re.compile(r"(\w+)@")
 
 
@@ -80,7 +80,7 @@ class LabelledStage:
 
     @property
     def viewer_data(self) -> dict[str, object]:
-        """What the diagram viewer needs to show the stage."""
+        """The data that the diagram viewer needs to show the stage."""
         return {"elements": self.stage.elements, "roles": self.roles}
 
 

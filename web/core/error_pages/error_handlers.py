@@ -1,4 +1,4 @@
-"""Every error as a page in words: what happened, what is safe, what to do; never a traceback."""
+"""Turns errors into pages that say what happened, what is safe and what to do. No traceback is shown."""
 
 from __future__ import annotations
 
@@ -119,7 +119,7 @@ UNREADABLE_TEXT = ErrorText(
     _NOTHING_CHANGED,
     _l("Ask the administrator to start the newer version again. Everything else still works."),
 )
-# Why nothing can be written now, where the database says so.
+# The texts for the reasons that the database gives when it cannot write.
 DATABASE_TEXTS: dict[str, ErrorText] = {
     "disk_full": ErrorText(
         _l("The server's disk is full."),
@@ -156,7 +156,7 @@ _STATUS: tuple[tuple[type[Exception], int], ...] = (
     (ExpressionError, 422),
     (DeploymentRejected, 422),
 )
-_TOO_LARGE_A_NUMBER = frozenset({"22003"})  # as PostgreSQL says it; SQLite's driver raises an OverflowError
+_TOO_LARGE_A_NUMBER = frozenset({"22003"})  # PostgreSQL's SQLSTATE; SQLite's driver raises OverflowError
 _DENIED = frozenset({HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN, HTTPStatus.NOT_FOUND})
 _REFUSED = frozenset({HTTPStatus.CONFLICT, HTTPStatus.UNPROCESSABLE_ENTITY})
 _HANDED_IN = _l("Your office has handed this part in. It can only be read now.")
@@ -210,7 +210,7 @@ def status_of(error: Exception) -> int:
 
 
 def install_errors(app: Flask) -> None:
-    """Answer every error by its page."""
+    """Register the handlers that respond to every error with an error page."""
     app.extensions.setdefault(WHY_SIGNED_OUT, lambda: None)
     app.extensions.setdefault(COMES_BACK, lambda _error, _status: None)
     app.register_error_handler(EngineError, _on_rejection)
@@ -227,13 +227,13 @@ def install_errors(app: Flask) -> None:
 def _on_rejection(error: Exception) -> Response:
     status = status_of(error)
     reason = str(error.facts.get("reason", "")) if isinstance(error, DatabaseUnavailable) else ""
-    told = {"code": getattr(error, "code", ""), "status": status, "kind": type(error).__name__}
+    log_fields = {"code": getattr(error, "code", ""), "status": status, "kind": type(error).__name__}
     if reason:
-        log.warning("database_unavailable", reason=reason, **told)
-    elif status in _DENIED:  # what is another's is answered, and told here, as what does not exist
-        log.warning("access_denied", endpoint=request.endpoint, **told)
+        log.warning("database_unavailable", reason=reason, **log_fields)
+    elif status in _DENIED:  # includes 404, which is also the response for another unit's records
+        log.warning("access_denied", endpoint=request.endpoint, **log_fields)
     else:
-        log.info("command_rejected", **told)
+        log.info("command_rejected", **log_fields)
     text = UNREADABLE_TEXT if isinstance(error, StateUnreadable) else DATABASE_TEXTS.get(reason)
     if text is None and (page := _page_of_form(error, status)):
         return page
@@ -243,10 +243,10 @@ def _on_rejection(error: Exception) -> Response:
 
 
 def _page_of_form(error: Exception, status: int) -> Response | None:
-    """Return the page from which a refused form was sent, with the refusal and all that was typed."""
+    """Return the page that sent a rejected form, with the error and the user's input."""
     if request.method != "POST" or status >= HTTPStatus.INTERNAL_SERVER_ERROR or _wants_json():
         return None
-    if is_of_public_site(request):  # its forms answer for themselves
+    if is_of_public_site(request):  # public forms handle their own errors
         return None
     page: Response | None = current_app.extensions[COMES_BACK](error, status)
     return page
@@ -257,7 +257,7 @@ def _wants_json() -> bool:
 
 
 def _on_too_much_text(error: TooMuchText) -> Response:
-    """Show a text again that is too long, in a field in which it can be shortened and sent."""
+    """Show an overlong text in a field where the user can shorten it and submit it again."""
     log.info("command_rejected", code="too_much_text", status=HTTPStatus.UNPROCESSABLE_ENTITY.value, kind="TooMuchText")
     return error_page(422, TOO_MUCH_TEXT, too_long=error)
 
@@ -265,43 +265,43 @@ def _on_too_much_text(error: TooMuchText) -> Response:
 def _on_database(error: DBAPIError) -> Response:
     if getattr(error.orig, "sqlstate", None) in _TOO_LARGE_A_NUMBER:
         return _without_such_a_number()
-    is_away = error.connection_invalidated or isinstance(error, OperationalError | InterfaceError)
-    if not is_away and not isinstance(error, IntegrityError):
-        return _on_accident(error)  # a statement of ours is wrong: no waiting mends that
+    is_unavailable = error.connection_invalidated or isinstance(error, OperationalError | InterfaceError)
+    if not is_unavailable and not isinstance(error, IntegrityError):
+        return _on_accident(error)  # a bug in our SQL, which waiting will not fix
     log.error("database_failed", kind=type(error).__name__, disconnected=error.connection_invalidated)
-    return error_page(503) if is_away else _page_of_form(error, 409) or error_page(409)
+    return error_page(503) if is_unavailable else _page_of_form(error, 409) or error_page(409)
 
 
 def _on_unfit_number(error: OverflowError | ValueError) -> Response:
-    """Tell numbers that SQLite, or Python itself, does not read from accidents of ours."""
-    if any(sign in str(error) for sign in ("SQLite INTEGER", "integer string conversion")):
+    """Distinguish numbers that are too large for SQLite or Python from unexpected errors."""
+    if any(phrase in str(error) for phrase in ("SQLite INTEGER", "integer string conversion")):
         return _without_such_a_number()
     return _on_accident(error)
 
 
 def _without_such_a_number() -> Response:
-    """Answer an address with a number that is larger than any can be: nothing has it."""
+    """Respond with 404 to a URL whose number is too large to be the ID of any record."""
     log.info("number_too_large", endpoint=request.endpoint)
     return error_page(404)
 
 
 def _on_csrf(error: CSRFError) -> Response:
     log.info("csrf_rejected", reason=error.description)
-    answer = (_page_of_form(error, 400) if is_stale() else None) or error_page(400, CSRF_TEXT)
-    answer.headers[PROBLEM] = "session"
-    return answer
+    response = (_page_of_form(error, 400) if is_stale() else None) or error_page(400, CSRF_TEXT)
+    response.headers[PROBLEM] = "session"
+    return response
 
 
 def _on_http(error: HTTPException) -> Response:
     if error.code is None or error.code < HTTPStatus.BAD_REQUEST:
-        answer = error.get_response()
-        return Response(answer.get_data(), answer.status_code, answer.headers)
+        response = error.get_response()
+        return Response(response.get_data(), response.status_code, response.headers)
     if error.code in _DENIED and request.endpoint is not None:
         log.warning("access_denied", endpoint=request.endpoint, status=error.code)
     if error.code == HTTPStatus.UNAUTHORIZED:
-        answer = error_page(401, current_app.extensions[WHY_SIGNED_OUT]())
-        answer.headers[PROBLEM] = "session"
-        return answer
+        response = error_page(401, current_app.extensions[WHY_SIGNED_OUT]())
+        response.headers[PROBLEM] = "session"
+        return response
     if error.code == HTTPStatus.REQUEST_ENTITY_TOO_LARGE:
         leave_unread(read_remains() if _is_over_the_limit() else Remains())
         return _page_of_form(error, error.code) or error_page(error.code, too_large())
@@ -311,17 +311,17 @@ def _on_http(error: HTTPException) -> Response:
 
 
 def too_large() -> ErrorText:
-    """Return the words about a request that is too large: of its text, or of its files with their limit."""
-    words, limit = TEXTS[HTTPStatus.REQUEST_ENTITY_TOO_LARGE], request.max_content_length
+    """Return the error text for an oversized request, which refers to either its text or its files."""
+    error_text, limit = TEXTS[HTTPStatus.REQUEST_ENTITY_TOO_LARGE], request.max_content_length
     if request.mimetype == "application/x-www-form-urlencoded":
-        return ErrorText(TOO_MUCH_TEXT.happened, words.safe, TOO_MUCH_TEXT.todo)
-    return too_large_files(limit) if limit is not None and _is_over_the_limit() else words
+        return ErrorText(TOO_MUCH_TEXT.happened, error_text.safe, TOO_MUCH_TEXT.todo)
+    return too_large_files(limit) if limit is not None and _is_over_the_limit() else error_text
 
 
 def too_large_files(limit: int) -> ErrorText:
-    """Return the words about files that are together more than so many bytes."""
-    told = _l("What you sent is larger than allowed: at most %(size)s at once.", size=file_size(limit))
-    return replace(TEXTS[HTTPStatus.REQUEST_ENTITY_TOO_LARGE], happened=told)
+    """Return the error text for files that together exceed `limit` bytes."""
+    message = _l("What you sent is larger than allowed: at most %(size)s at once.", size=file_size(limit))
+    return replace(TEXTS[HTTPStatus.REQUEST_ENTITY_TOO_LARGE], happened=message)
 
 
 def _is_over_the_limit() -> bool:
@@ -338,49 +338,55 @@ def _on_accident(error: Exception) -> Response:
 def error_page(
     status: int, text: ErrorText | None = None, *, may_be_saved: bool = False, too_long: TooMuchText | None = None
 ) -> Response:
-    """Return the page of an error; it reads no database, since that may be what is gone.
+    """Return an error page without using the database, which may be the cause of the error.
 
-    A form that failed by no fault of its own is offered to be sent again. `may_be_saved`: its commit got no answer.
+    If a form failed for a reason other than its content, the page offers to submit it again. `may_be_saved` means that
+    the database did not respond to the commit.
     """
-    words = text or TEXTS.get(status, TEXTS[400 if status < HTTPStatus.INTERNAL_SERVER_ERROR else 500])
-    is_ours = status >= HTTPStatus.INTERNAL_SERVER_ERROR
-    may_be_saved = is_ours and (may_be_saved or has_saved())
+    error_text = text or TEXTS.get(status, TEXTS[400 if status < HTTPStatus.INTERNAL_SERVER_ERROR else 500])
+    is_server_error = status >= HTTPStatus.INTERNAL_SERVER_ERROR
+    may_be_saved = is_server_error and (may_be_saved or has_saved())
     if may_be_saved:
-        words = replace(words, safe=_MAY_BE_SAVED, todo=_LOOK_FIRST)
+        error_text = replace(error_text, safe=_MAY_BE_SAVED, todo=_LOOK_FIRST)
     reference = g.get("request_id", "-")
     if _wants_json():
-        problem = {"type": "about:blank", "status": status, "title": str(words.happened), "detail": str(words.todo)}
-        answer = make_response({**problem, "reference": reference}, status)
-        answer.mimetype = "application/problem+json"
+        problem = {
+            "type": "about:blank",
+            "status": status,
+            "title": str(error_text.happened),
+            "detail": str(error_text.todo),
+        }
+        response = make_response({**problem, "reference": reference}, status)
+        response.mimetype = "application/problem+json"
     else:
         is_signed_out = status == HTTPStatus.UNAUTHORIZED
-        goes_again = is_ours or (is_signed_out and text is None) or too_long is not None
+        offers_resubmit = is_server_error or (is_signed_out and text is None) or too_long is not None
         is_refused = status in _REFUSED or (status in _DENIED and request.method == "POST" and page_of_forms() != "")
-        sent = find_sent_form() if goes_again or is_signed_out or is_refused else None
+        submitted_form = find_sent_form() if offers_resubmit or is_signed_out or is_refused else None
         page = _rendered(
             "public/error.html" if is_of_public_site(request) else "error.html",
-            words=words,
+            words=error_text,
             has_own_words=text is not None,
             status=status,
             reference=reference,
-            kept=sent if goes_again else None,
-            texts=sent.texts if sent else (),
+            kept=submitted_form if offers_resubmit else None,
+            texts=submitted_form.texts if submitted_form else (),
             too_long=too_long,
-            to_shorten=sent.place_of(too_long.text) if sent and too_long else None,
+            to_shorten=submitted_form.place_of(too_long.text) if submitted_form and too_long else None,
             may_be_saved=may_be_saved,
             is_unread=is_unread(),
         )
-        answer = make_response(page, status)
+        response = make_response(page, status)
     if status == HTTPStatus.SERVICE_UNAVAILABLE:
-        answer.headers["Retry-After"] = RETRY_AFTER
-    return answer
+        response.headers["Retry-After"] = RETRY_AFTER
+    return response
 
 
 def _rendered(template: str, *, words: ErrorText, reference: str, **values: object) -> str:
-    """Render the page of an error; when even that fails, its sentences without any frame."""
+    """Render an error page. If the template fails too, return the error's sentences as minimal HTML."""
     try:
         return render_template(template, words=words, reference=reference, **values)
-    except Exception:  # the last resort: behind it there is only the bare page of the server, in English
+    except Exception:  # otherwise the user would get the server's default page, in English
         log.exception("error_page_failed")
     lines = "".join(f"<p>{escape(line)}</p>" for line in (words.safe, words.todo, reference))
     title = escape(words.happened)

@@ -1,4 +1,4 @@
-"""What is said of a refusal by its code, and at which field it is mended."""
+"""Finds the message for a rejected command, and the form field in which the user can fix the problem."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ _FIELDS: Final[Mapping[str, tuple[str, ...]]] = {
     "office_exists": ("name",),
     "cause_refused": ("cause",),
 }
-"""By its code, the keys of the fields at which a refusal is mended; the first that a form has."""
+"""The keys of the fields that can show an error, by error code. The first one that a form has is used."""
 _CHANGED: Final = frozenset(
     {
         "agendas_changed",
@@ -56,80 +56,82 @@ _CHANGED: Final = frozenset(
         "substitutes_changed",
     }
 )
-"""Beside conflicts, what is refused because somebody else has changed what the page showed."""
+"""Error codes that, like status 409, mean that somebody else has changed the data that the page showed."""
 
 
 @dataclass(frozen=True, slots=True)
 class Refusal:
-    """A refusal as a page tells it."""
+    """The message (`words`) for a rejected form, and the fields at which it can be shown."""
 
     words: str
     fields: tuple[str, ...] = ()
-    is_outdated: bool = False  # what the page showed has changed: that must be seen before it is overwritten
-    without_form: str = ""  # what is said in place of `words` on a page that has the form no more
+    is_outdated: bool = False  # the page's data has changed, and the user must see that before overwriting it
+    without_form: str = ""  # replaces `words` if the page no longer has the form
 
 
-def fields_of(refused: DomainError) -> tuple[str, ...]:
-    """Return the keys of the fields at which a refusal may be mended, the most fitting first."""
-    named = refused.facts.get("field")
-    return (*([named] if isinstance(named, str) else []), *_FIELDS.get(refused.code, ()))
+def fields_of(error: DomainError) -> tuple[str, ...]:
+    """Return the keys of the fields in which the user may fix an error, the most relevant first."""
+    named = error.facts.get("field")
+    return (*([named] if isinstance(named, str) else []), *_FIELDS.get(error.code, ()))
 
 
-def own_words(refused: DomainError | EngineError) -> str:
-    """Return the rule that is in the way and what to do; nothing where its status says all."""
-    if refused.code == "notice_too_short":
-        return told_notice(int(str(refused.facts["days"])), as_day(refused.facts["first"]))
-    if refused.code == "opinions_unanswered" and "round" in refused.facts:
-        counted = _(
+def own_words(error: DomainError | EngineError) -> str:
+    """Return a message with the violated rule and the remedy, or an empty string if the code has none."""
+    if error.code == "notice_too_short":
+        return told_notice(int(str(error.facts["days"])), as_day(error.facts["first"]))
+    if error.code == "opinions_unanswered" and "round" in error.facts:
+        opinions_message = _(
             "Round %(number)s of the consultation has %(unanswered)s opinions without result or reason, and %(held)s "
             "that are held. The plan's drafters must resolve them in the register of opinions first.",
-            number=str(refused.facts["round"]).rpartition("/")[2],
-            **{name: f"{refused.facts[name]:,}" for name in ("unanswered", "held")},
+            number=str(error.facts["round"]).rpartition("/")[2],
+            **{name: f"{error.facts[name]:,}" for name in ("unanswered", "held")},
         )
-        return str(counted)
-    if isinstance(refused, ImportInUse):
-        return " ".join([str(ERROR_MESSAGES[refused.code]), *dependency_sentences(refused)])
-    if refused.code == "administrator_needed":
+        return str(opinions_message)
+    if isinstance(error, ImportInUse):
+        return " ".join([str(ERROR_MESSAGES[error.code]), *dependency_sentences(error)])
+    if error.code == "administrator_needed":
         return last_administrator_words()
-    if refused.code == "not_the_ending_body":
-        body = str(refused.facts["ending_body"])
-        told = _(
+    if error.code == "not_the_ending_body":
+        body = str(error.facts["ending_body"])
+        message = _(
             "In this cycle only %(body)s can end a plan by not approving it. "
             "Send the plan back, or pass it on with your opinion.",
             body=label(BODIES, body),
         )
-        return closed_up(told, body)
-    rule, limit = str(ERROR_MESSAGES.get(refused.code, "")), refused.facts.get("limit")
-    if "missing_step" in refused.facts:
-        rule = rule.replace("%(step)s", translated(str(refused.facts["missing_step"])))
-    if refused.code == "data_period_mismatch" and "nearest" in refused.facts:
-        rule = rule.replace("%(nearest)s", period_label(str(refused.facts["nearest"]), str(refused.facts["kind"])))
+        return closed_up(message, body)
+    rule, limit = str(ERROR_MESSAGES.get(error.code, "")), error.facts.get("limit")
+    if "missing_step" in error.facts:
+        rule = rule.replace("%(step)s", translated(str(error.facts["missing_step"])))
+    if error.code == "data_period_mismatch" and "nearest" in error.facts:
+        rule = rule.replace("%(nearest)s", period_label(str(error.facts["nearest"]), str(error.facts["kind"])))
     return rule.replace("%(limit)s", long_date(limit)) if isinstance(limit, dt.date) else rule
 
 
 def refusal_of(error: Exception, status: int) -> Refusal:
-    """Return what is told of any refusal."""
+    """Return the message and fields to show for any error that rejected a form."""
     if isinstance(error, CSRFError):
-        again = _("Check this page and submit it again.")
-        gone = _("The form is no longer on this page. Check the current status.")
-        return Refusal(f"{CSRF_TEXT.happened} {again}", without_form=f"{CSRF_TEXT.happened} {gone}")
+        resubmit_hint = _("Check this page and submit it again.")
+        missing_form_hint = _("The form is no longer on this page. Check the current status.")
+        return Refusal(
+            f"{CSRF_TEXT.happened} {resubmit_hint}", without_form=f"{CSRF_TEXT.happened} {missing_form_hint}"
+        )
     if isinstance(error, RequestEntityTooLarge):
-        told = too_large()
-        return Refusal(f"{told.happened} {told.safe} {told.todo}")
+        error_text = too_large()
+        return Refusal(f"{error_text.happened} {error_text.safe} {error_text.todo}")
     return _of_a_command(error, status)
 
 
 def _of_a_command(error: Exception, status: int) -> Refusal:
-    words = own_words(error) if isinstance(error, DomainError | EngineError) else ""
+    message = own_words(error) if isinstance(error, DomainError | EngineError) else ""
     fields = fields_of(error) if isinstance(error, DomainError) else ()
     is_outdated = status == HTTPStatus.CONFLICT or getattr(error, "code", "") in _CHANGED
     if status == HTTPStatus.NOT_FOUND:
         return Refusal(_("This item no longer exists. Check the current status."), is_outdated=True)
-    if words:
-        return Refusal(words, fields, is_outdated)
+    if message:
+        return Refusal(message, fields, is_outdated)
     if is_outdated:
-        anew = _("Check the current status and decide again.")
-        return Refusal(f"{TEXTS[HTTPStatus.CONFLICT].happened} {anew}", is_outdated=True)
+        remedy = _("Check the current status and decide again.")
+        return Refusal(f"{TEXTS[HTTPStatus.CONFLICT].happened} {remedy}", is_outdated=True)
     if status == HTTPStatus.FORBIDDEN:
         return Refusal(f"{TEXTS[status].happened} {_('Ask the head of your unit, or an administrator.')}")
     if status == HTTPStatus.REQUEST_ENTITY_TOO_LARGE:

@@ -1,4 +1,4 @@
-"""The other positions of whoever was refused something: the page of the refusal leads back to it in one of them."""
+"""Lets a user who was denied access retry the page in another of their positions."""
 
 from __future__ import annotations
 
@@ -14,21 +14,23 @@ from web.core.users.current_user import Capacity
 
 
 def fitting_positions() -> Sequence[Capacity]:
-    """Return the other positions in which the present person might open what was refused.
+    """Return the user's other positions in which the denied page might be allowed.
 
-    It asks no database: the guard of every page that is not public has found the person before.
+    This runs no query, because the guard of every non-public page has already loaded the user.
     """
     access = access_of(current_app, request.endpoint) if request.endpoint is not None else None
     if access is None or access.kind is Kind.PUBLIC or not current_user.is_authenticated:
         return ()
     if current_user.must_choose or current_user.must_enrol:
-        return ()  # a password or second step is owed first, in every position
-    present = current_user.capacity
-    return [held for held in current_user.capacities if held != present and access.fits([held])]
+        return ()  # in any position, a password or two-factor authentication must be set up first
+    current_capacity = current_user.capacity
+    return [
+        capacity for capacity in current_user.capacities if capacity != current_capacity and access.fits([capacity])
+    ]
 
 
 def refused_page() -> str:
-    """Return the address of what was refused; of a form that was sent, the page on which it stands."""
+    """Return the URL of the denied page. For a submitted form, that is the page that contains the form."""
     if request.method == "GET":
         return here()
     return own_page(sent_from(), "/")

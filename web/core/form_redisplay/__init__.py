@@ -1,4 +1,4 @@
-"""A refused form comes back on the page from which it was sent, also where its view has not expected the refusal."""
+"""Shows a rejected form again on its own page, even if its view does not handle the error."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Puts a refused form back into its page: what was typed into its fields, the refusal above it and at its field."""
+"""Refills a rejected form with the user's input, and shows the error above the form and at its field."""
 
 from __future__ import annotations
 
@@ -20,7 +20,8 @@ from web.core.text.typed_text import with_plain_lines
 from web.core.users.current_user import Capacity
 
 _PARTS: Final = "refused.html"
-_UNWRITABLE: Final = re.compile("[\x00-\x08\x0e-\x1f\ud800-\udfff\ufffe\uffff]")  # signs that no page can hold
+# characters that are invalid in HTML
+_UNWRITABLE: Final = re.compile("[\x00-\x08\x0e-\x1f\ud800-\udfff\ufffe\uffff]")
 _TICKED: Final = frozenset({"checkbox", "radio"})
 _NOT_TYPED: Final = frozenset({"hidden", "submit", "button", "file", "password"})
 Controls = Mapping[str, Sequence[HtmlElement]]
@@ -29,7 +30,7 @@ Entries = Mapping[str, Sequence[str]]
 
 @dataclass(frozen=True, slots=True)
 class WayOn:
-    """The person's other positions in which what was refused may be allowed, and the page to open in them."""
+    """The user's other positions that may allow the denied action, and the page to open after switching."""
 
     positions: Sequence[Capacity]
     page: str
@@ -38,9 +39,9 @@ class WayOn:
 def refilled(
     page: str, address: str, action: str, sent: SentForm, refusal: Refusal, *, way_on: WayOn | None = None
 ) -> str:
-    """Return the page at `address` as the answer to the form that was sent to `action`.
+    """Return the HTML of the page at `page_url`, refilled with the form that was submitted to `action`.
 
-    What has no place in it any more, or would hide what somebody else has saved, stands under the refusal.
+    Input that no longer has a field, or that would hide somebody else's saved change, is listed below the error.
     """
     root = html.document_fromstring(page, parser=html.HTMLParser(huge_tree=True))
     _keep_addresses(root, address)
@@ -50,69 +51,84 @@ def refilled(
     forms = _forms_to(root, action)
     form = _form_of(forms, entries)
     controls = _controls(form) if form is not None else {}
-    left = {name: said for name, said in entries.items() if not _put(controls.get(name, ()), said, refusal)}
+    unplaced = {
+        name: submitted_values
+        for name, submitted_values in entries.items()
+        if not _put(controls.get(name, ()), submitted_values, refusal)
+    }
     if entries and not (refusal.is_outdated or sent.lacks_text):
         _untick(controls, entries)
     field = _marked(controls, refusal)
     files = [_UNWRITABLE.sub("", with_plain_lines(name)) for names in sent.files.values() for name in names]
-    words = refusal.words if forms else refusal.without_form or refusal.words
-    summary = _part("summary", words, field, list(_told(root, controls, entries, left)), files, way_on, sent.lacks_text)
-    if is_stale():  # drafts.js saves what could not be saved
+    message = refusal.words if forms else refusal.without_form or refusal.words
+    summary = _part(
+        "summary", message, field, list(_told(root, controls, entries, unplaced)), files, way_on, sent.lacks_text
+    )
+    if is_stale():  # drafts.js then saves the input that could not be saved
         summary.set("data-stale", "")
-    if is_unread():  # unsent.js puts back what the browser has kept
+    if is_unread():  # unsent.js then restores the input that the browser has kept
         summary.set("data-unread", "")
-    if form is not None and any(_is_typed(one) for same in controls.values() for one in same) and _reveal(form):
+    if (
+        form is not None
+        and any(_is_typed(one) for named_controls in controls.values() for one in named_controls)
+        and _reveal(form)
+    ):
         form.insert(0, summary)
     else:
         root.get_element_by_id("messages").append(summary)
-    if way_on is not None:  # forms cannot stand in forms: its buttons name it
+    if way_on is not None:  # forms cannot be nested, so the summary's buttons refer to this one
         root.get_element_by_id("messages").append(_part("other_position", way_on))
     return str(html.tostring(root, encoding="unicode", doctype="<!DOCTYPE html>"))
 
 
-def _keep_addresses(root: HtmlElement, address: str) -> None:
-    """Let forms and links lead where they did: the browser stands at the address to which the form was sent."""
+def _keep_addresses(root: HtmlElement, page_url: str) -> None:
+    """Point relative links and forms at the original page, because the browser is now at the form's URL."""
     for link in root.iterfind(".//a[@href]"):
         if link.attrib["href"].startswith("?"):
-            link.set("href", urlsplit(address).path + link.attrib["href"])
+            link.set("href", urlsplit(page_url).path + link.attrib["href"])
     for form in root.iter("form"):
         if form.get("method") != "dialog" and form.get("action", "")[:1] in {"", "#"}:
-            form.set("action", address + form.get("action", ""))
+            form.set("action", page_url + form.get("action", ""))
 
 
 def _forms_to(root: HtmlElement, action: str) -> list[HtmlElement]:
-    """Return the forms of a page that can be sent to an address."""
-    wanted = urlsplit(action).path
+    """Return the forms of a page that can be submitted to a URL."""
+    action_path = urlsplit(action).path
 
-    def goes_there(form: HtmlElement) -> bool:
-        addresses = (form.get("action", ""), *(one.attrib["formaction"] for one in form.iterfind(".//*[@formaction]")))
-        return form.get("method") == "post" and any(unquote(urlsplit(one).path) == wanted for one in addresses)
+    def posts_to_action(form: HtmlElement) -> bool:
+        urls = (form.get("action", ""), *(button.attrib["formaction"] for button in form.iterfind(".//*[@formaction]")))
+        return form.get("method") == "post" and any(unquote(urlsplit(url).path) == action_path for url in urls)
 
-    return [form for form in root.iter("form") if goes_there(form)]
+    return [form for form in root.iter("form") if posts_to_action(form)]
 
 
 def _form_of(forms: Sequence[HtmlElement], entries: Entries) -> HtmlElement | None:
-    """Return the form that was sent; of several with one address, that whose own entries were sent."""
+    """Return the submitted form. Among several, choose by their hidden fields, buttons and field names."""
 
     def likeness(form: HtmlElement) -> tuple[int, int]:
         controls = _controls(form)
-        own = [(name, one) for name, same in controls.items() for one in same if _kind(one) in {"hidden", "submit"}]
-        same = sum(one.get("value", "") in entries.get(name, ()) for name, one in own)
-        return same, -len(controls.keys() ^ entries.keys())
+        own = [
+            (name, one)
+            for name, named_controls in controls.items()
+            for one in named_controls
+            if _kind(one) in {"hidden", "submit"}
+        ]
+        named_controls = sum(one.get("value", "") in entries.get(name, ()) for name, one in own)
+        return named_controls, -len(controls.keys() ^ entries.keys())
 
     if names := entries.keys() - CARRIED:  # a form that has none of the submitted fields is another form
         forms = [form for form in forms if names & _controls(form).keys()]
-    ranked = sorted(((likeness(form), form) for form in forms), key=lambda one: one[0], reverse=True)
+    ranked = sorted(((likeness(form), form) for form in forms), key=lambda scored_form: scored_form[0], reverse=True)
     is_sure = len(ranked) == 1 or (len(ranked) > 1 and ranked[0][0] != ranked[1][0])
-    return ranked[0][1] if is_sure else None  # never into the form of a neighbour
+    return ranked[0][1] if is_sure else None  # on a tie, the input could end up in the wrong form
 
 
 def _controls(form: HtmlElement) -> Controls:
-    found = defaultdict(list)
-    for one in form.xpath(".//*[@name][not(ancestor::template)] | //*[@name][@form=$id]", id=form.get("id", "")):
-        if one.tag in {"input", "select", "textarea", "button"} and one.get("name") not in CARRIED:
-            found[one.get("name")].append(one)
-    return dict(found)
+    controls = defaultdict(list)
+    for control in form.xpath(".//*[@name][not(ancestor::template)] | //*[@name][@form=$id]", id=form.get("id", "")):
+        if control.tag in {"input", "select", "textarea", "button"} and control.get("name") not in CARRIED:
+            controls[control.get("name")].append(control)
+    return dict(controls)
 
 
 def _kind(control: HtmlElement) -> str:
@@ -125,51 +141,52 @@ def _is_typed(control: HtmlElement) -> bool:
     return _kind(control) not in _NOT_TYPED
 
 
-def _put(same: Sequence[HtmlElement], said: Sequence[str], refusal: Refusal) -> bool:
-    """Put what was sent under one name into its fields; tells whether nothing typed is left over."""
-    typed = [one for one in same if _is_typed(one)]
-    if not typed:
-        hidden = [one for one in same if _kind(one) == "hidden"]
-        if not refusal.is_outdated and len(hidden) == len(said):
-            for one, value in zip(hidden, said, strict=True):
-                one.set("value", value)  # what the page had seen stays that, so nobody else's change passes as seen
-        return bool(same)
-    standing = _values(typed)
-    if not refusal.is_outdated or not standing:
-        _write(typed, said)
-        standing = _values(typed)
-        if standing and _kind(typed[0]) in {"textarea", "text"}:
-            _reveal(typed[0])
-    return all(value in standing for value in said if value)
+def _put(named_controls: Sequence[HtmlElement], submitted_values: Sequence[str], refusal: Refusal) -> bool:
+    """Write the values submitted under one name into its controls. Return whether all of them were placed."""
+    editable_controls = [control for control in named_controls if _is_typed(control)]
+    if not editable_controls:
+        hidden = [control for control in named_controls if _kind(control) == "hidden"]
+        if not refusal.is_outdated and len(hidden) == len(submitted_values):
+            for control, value in zip(hidden, submitted_values, strict=True):
+                # keep the original version, so that others' changes are still detected
+                control.set("value", value)
+        return bool(named_controls)
+    current_values = _values(editable_controls)
+    if not refusal.is_outdated or not current_values:
+        _write(editable_controls, submitted_values)
+        current_values = _values(editable_controls)
+        if current_values and _kind(editable_controls[0]) in {"textarea", "text"}:
+            _reveal(editable_controls[0])
+    return all(value in current_values for value in submitted_values if value)
 
 
-def _values(typed: Sequence[HtmlElement]) -> list[str]:
+def _values(editable_controls: Sequence[HtmlElement]) -> list[str]:
     values = []
-    for one in typed:
-        if one.tag == "select":
-            values += [option.get("value", "") for option in one.iterfind(".//option[@selected]")]
-        elif one.tag == "textarea":
-            values.append((one.text or "").removeprefix("\n"))
-        elif _kind(one) not in _TICKED:
-            values.append(one.get("value", ""))
-        elif "checked" in one.attrib:
-            values.append(one.get("value", "on"))
+    for control in editable_controls:
+        if control.tag == "select":
+            values += [option.get("value", "") for option in control.iterfind(".//option[@selected]")]
+        elif control.tag == "textarea":
+            values.append((control.text or "").removeprefix("\n"))
+        elif _kind(control) not in _TICKED:
+            values.append(control.get("value", ""))
+        elif "checked" in control.attrib:
+            values.append(control.get("value", "on"))
     return [value for value in values if value]
 
 
 def _write(typed: Sequence[HtmlElement], said: Sequence[str]) -> None:
     texts = iter(said)
-    for one in typed:
-        if _kind(one) in _TICKED:
-            _switch(one, "checked", on=one.get("value", "on") in said)
-        elif one.tag == "select":
-            chosen = said if "multiple" in one.attrib else [next(texts, "")]
-            for option in one.iter("option"):
+    for control in typed:
+        if _kind(control) in _TICKED:
+            _switch(control, "checked", on=control.get("value", "on") in said)
+        elif control.tag == "select":
+            chosen = said if "multiple" in control.attrib else [next(texts, "")]
+            for option in control.iter("option"):
                 _switch(option, "selected", on=option.get("value", "") in chosen)
-        elif one.tag == "textarea":
-            one.text = f"\n{next(texts, '')}"  # browsers drop the first line end
+        elif control.tag == "textarea":
+            control.text = f"\n{next(texts, '')}"  # browsers drop the first line end
         else:
-            one.set("value", next(texts, ""))
+            control.set("value", next(texts, ""))
 
 
 def _switch(element: HtmlElement, name: str, *, on: bool) -> None:
@@ -180,56 +197,76 @@ def _switch(element: HtmlElement, name: str, *, on: bool) -> None:
 
 
 def _untick(controls: Controls, entries: Entries) -> None:
-    """Take out the ticks that were taken out: a browser sends nothing of them."""
-    for name, same in controls.items():
-        for one in same if name not in entries else ():
-            if _kind(one) == "checkbox" and "disabled" not in one.attrib:
-                _switch(one, "checked", on=False)
+    """Uncheck the boxes that the user cleared. Browsers submit nothing for an unchecked box."""
+    for name, named_controls in controls.items():
+        for control in named_controls if name not in entries else ():
+            if _kind(control) == "checkbox" and "disabled" not in control.attrib:
+                _switch(control, "checked", on=False)
 
 
 def _marked(controls: Controls, refusal: Refusal) -> str:
-    """Say a refusal at its field; returns the id of that, nothing where the form has none."""
-    fields = {name.removeprefix("v:").partition(":")[0]: same[0] for name, same in reversed(list(controls.items()))}
+    """Show the error at its field and return the field's ID, or an empty string if there is no such field."""
+    fields = {
+        name.removeprefix("v:").partition(":")[0]: named_controls[0]
+        for name, named_controls in reversed(list(controls.items()))
+    }
     control = next((fields[key] for key in refusal.fields if key in fields and _is_typed(fields[key])), None)
     if control is None:
         return ""
     control.set("id", html_id := control.get("id") or "refused-field")
     control.set("aria-invalid", "true")
     control.set("aria-describedby", f"{control.get('aria-describedby', '')} refused-error".strip())
-    box = next((one for one in control.iterancestors() if "field" in one.classes), None)
+    box = next((ancestor for ancestor in control.iterancestors() if "field" in ancestor.classes), None)
     if box is not None:
         box.classes.add("has-error")
-    inside = next((one for one in control.iterancestors() if box is not None and one.getparent() is box), control)
+    inside = next(
+        (ancestor for ancestor in control.iterancestors() if box is not None and ancestor.getparent() is box), control
+    )
     inside.addprevious(_part("at_field", refusal.words))
     _reveal(control)
     return html_id
 
 
 def _reveal(element: HtmlElement) -> bool:
-    """Open the folds and the dialog in which something stands; tells whether it can be seen then."""
-    around = [element, *element.iterancestors()]
-    for one in around:
-        if one.tag in {"details", "dialog"}:
-            one.set("open" if one.tag == "details" else "data-open", "")
-    return not any("hidden" in one.attrib for one in around)
+    """Open the `details` and `dialog` elements around an element, and return whether it is then visible."""
+    ancestors = [element, *element.iterancestors()]
+    for ancestor in ancestors:
+        if ancestor.tag in {"details", "dialog"}:
+            ancestor.set("open" if ancestor.tag == "details" else "data-open", "")
+    return not any("hidden" in ancestor.attrib for ancestor in ancestors)
 
 
-def _told(root: HtmlElement, controls: Controls, entries: Entries, left: Entries) -> Iterator[tuple[str, str]]:
-    """Yield what is left over, each with the label of its field; of a field that is gone, what a person wrote."""
-    labels = {one.get("for"): " ".join(one.text_content().split()) for one in root.iterfind(".//label[@for]")}
-    dates = whole_dates({name: said[-1] for name, said in entries.items()})
-    days = {name.rpartition(":")[0]: dates[name] for name in left if dates.get(name)}
+def _told(root: HtmlElement, controls: Controls, entries: Entries, unplaced: Entries) -> Iterator[tuple[str, str]]:
+    """Yield the label and text of each unplaced value. For a removed field, only typed text is included."""
+    labels = {
+        label_element.get("for"): " ".join(label_element.text_content().split())
+        for label_element in root.iterfind(".//label[@for]")
+    }
+    dates = whole_dates({name: submitted_values[-1] for name, submitted_values in entries.items()})
+    days = {name.rpartition(":")[0]: dates[name] for name in unplaced if dates.get(name)}
     yield from (("", day) for day in days.values())
-    for name, said in left.items():
-        same = controls.get(name, ())
-        options = {one.get("value"): one.text_content() for control in same for one in control.iter("option")}
-        options |= {one.get("value"): labels.get(one.get("id"), "") for one in same if _kind(one) in _TICKED}
-        label = labels.get(same[0].get("id"), "") if same and _kind(same[0]) not in _TICKED else ""
-        for value in said if name not in dates else ():
-            if value and (is_written(name, value) or (same and not options) or value in options):
+    for name, submitted_values in unplaced.items():
+        named_controls = controls.get(name, ())
+        options = {
+            option.get("value"): option.text_content()
+            for control in named_controls
+            for option in control.iter("option")
+        }
+        options |= {
+            control.get("value"): labels.get(control.get("id"), "")
+            for control in named_controls
+            if _kind(control) in _TICKED
+        }
+        label = (
+            labels.get(named_controls[0].get("id"), "")
+            if named_controls and _kind(named_controls[0]) not in _TICKED
+            else ""
+        )
+        for value in submitted_values if name not in dates else ():
+            if value and (is_written(name, value) or (named_controls and not options) or value in options):
                 yield label, options.get(value) or value
 
 
 def _part(macro: str, *values: object) -> HtmlElement:
-    made = str(get_template_attribute(_PARTS, macro)(*values)).strip()
-    return html.fragment_fromstring(made, parser=html.HTMLParser(huge_tree=True))
+    markup = str(get_template_attribute(_PARTS, macro)(*values)).strip()
+    return html.fragment_fromstring(markup, parser=html.HTMLParser(huge_tree=True))

@@ -1,4 +1,4 @@
-"""Answers a refused form with the page from which it was sent.
+"""Responds to a rejected form with the page from which it was submitted.
 
 An inner request renders that page for the same person, and opening a form's own URL also leads there. Pages also pass
 the request size limits to their script, so that a form that is too large is not sent and stays on the screen.
@@ -49,14 +49,14 @@ _ENDED_UNREAD = ErrorText(
 
 
 def register(app: Flask) -> None:
-    """Let the room of errors ask here first, and pages know what would be too large."""
+    """Connect form redisplay to the error handlers, and give templates the request size limits."""
     app.extensions[COMES_BACK] = _come_back
     app.register_error_handler(HTTPStatus.METHOD_NOT_ALLOWED, _lead_to_page)
     app.jinja_env.globals["most_sent"] = most_sent
 
 
 def _come_back(error: Exception, status: int) -> Response | None:
-    """Return the page of a refused form; None where no page of ours has sent it, or its script shows the answer."""
+    """Return the page of a rejected form, or None if it came from elsewhere or htmx handles the response."""
     came_from = sent_from() or (request.script_root + quote(request.path) if is_unread() and is_from_here() else "")
     if not came_from:
         return None
@@ -69,74 +69,80 @@ def _come_back(error: Exception, status: int) -> Response | None:
         if is_stale():
             bring_back(sent)
         positions = fitting_positions() if status in {HTTPStatus.FORBIDDEN, HTTPStatus.NOT_FOUND} else ()
-        way_on = WayOn(positions, refused_page()) if positions else None
-        for address in dict.fromkeys(_pages(came_from)):
-            if page := _opened(address):
+        position_switch = WayOn(positions, refused_page()) if positions else None
+        for url in dict.fromkeys(_pages(came_from)):
+            if page := _opened(url):
                 action = request.script_root + request.full_path.rstrip("?")
-                return make_response(refilled(page, address, action, sent, refusal, way_on=way_on), status)
-    except Exception:  # the page of errors needs no database, and shows what was typed too
+                return make_response(refilled(page, url, action, sent, refusal, way_on=position_switch), status)
+    except Exception:  # fall back to the error page, which needs no database and also shows the input
         log.exception("error_page_failed")
     return None
 
 
 def _lead_to_page(_error: Exception) -> Response:
-    """Lead a browser that opens the address of a form to the nearest page; programs are told the wrong method."""
+    """Redirect a browser that opens a form's POST URL to the nearest page. Other clients get a 405."""
     if request.method == "GET" and "text/html" in request.accept_mimetypes.values():
         is_page = _opened if current_user.is_authenticated else _is_read  # who is signed out signs in on the way
-        if address := next(filter(is_page, _upwards()), None):
-            return make_response(redirect(address, HTTPStatus.SEE_OTHER))
+        if url := next(filter(is_page, _upwards()), None):
+            return make_response(redirect(url, HTTPStatus.SEE_OTHER))
     return error_page(HTTPStatus.METHOD_NOT_ALLOWED)
 
 
 def _is_signed_out() -> bool:
-    """Tell whether the form needs a session, and its sender has none: that is its cause, whatever was noticed first."""
+    """Return whether the form needs a session that the user lacks. That outranks any other error."""
     is_public = request.endpoint is None or access_of(current_app, request.endpoint).kind is Kind.PUBLIC
     return not is_public and not current_user.is_authenticated
 
 
 def _session_ended() -> Response:
-    """Return the page that holds a form until its sender has signed in again; its own page opens for nobody now."""
-    answer = error_page(401, _ENDED_UNREAD if is_unread() else current_app.extensions[WHY_SIGNED_OUT]())
-    answer.headers[PROBLEM] = "session"
-    return answer
+    """Return an error page that holds the form until the user signs in, as its own page cannot be opened."""
+    response = error_page(401, _ENDED_UNREAD if is_unread() else current_app.extensions[WHY_SIGNED_OUT]())
+    response.headers[PROBLEM] = "session"
+    return response
 
 
 def _pages(came_from: str) -> Iterator[str]:
-    """Yield where the form may stand, the nearest first: a page that answered a form has that form's address."""
+    """Yield the URLs of the pages that may contain the form, the most likely first.
+
+    `came_from` is not always enough, because a page that was the response to a form has that form's URL.
+    """
     yield came_from
     yield from _upwards()
     yield url_for("tasks.inbox")
 
 
 def _upwards() -> Iterator[str]:
-    """Yield the address of this request, and those above it."""
+    """Yield the URL of this request, and then each of its parent paths."""
     path = request.path
     while path:
         yield request.script_root + quote(path)
         path = path.rpartition("/")[0]
 
 
-def _is_read(address: str) -> bool:
-    """Tell whether an address is one for reading, and that leaves no trace."""
-    with inner_request(address):
+def _is_read(url: str) -> bool:
+    """Return whether a URL is a GET route whose use is not recorded."""
+    with inner_request(url):
         route = routes_by_key(expected_routes()).get(("GET", request.endpoint or ""))
     return route is not None and route.trace is None
 
 
-def _opened(address: str) -> str:
-    """Return a page as the person gets it, past the same guards; nothing where it is none, or leaves a trace."""
-    with inner_request(address), suppress(HTTPException, NotAuthorized, NotFound, DomainError):
-        if not _is_read(address) or not passes_guards():
+def _opened(url: str) -> str:
+    """Render a page for the current user, with the usual permission checks.
+
+    Return an empty string if the URL is not a page, is denied, or would record the visit.
+    """
+    with inner_request(url), suppress(HTTPException, NotAuthorized, NotFound, DomainError):
+        if not _is_read(url) or not passes_guards():
             return ""
-        with run_view() as answer:
-            is_page = answer.status_code == HTTPStatus.OK and answer.mimetype == "text/html"
-            page = answer.get_data(as_text=True) if is_page else ""
+        with run_view() as response:
+            is_page = response.status_code == HTTPStatus.OK and response.mimetype == "text/html"
+            page = response.get_data(as_text=True) if is_page else ""
         return page if 'id="messages"' in page else ""
     return ""
 
 
 def most_sent() -> dict[str, tuple[int, str]]:
-    """Return for each kind of form its bytes at most, and what is said of more."""
+    """Return the size limit in bytes and the error message for each kind of form."""
     limit = int(current_app.config["MAX_CONTENT_LENGTH"])
     files, text = too_large_files(limit), f"{TOO_MUCH_TEXT.happened} {TOO_MUCH_TEXT.todo}"
     return {

@@ -1,4 +1,4 @@
-"""Submits change commands for the signed-in person, and shows their before and after in the reader's language."""
+"""Submits change commands for the signed-in user, and shows the old and new values in their language."""
 
 from __future__ import annotations
 
@@ -55,7 +55,7 @@ ACTS: Final[Mapping[str, LazyString]] = {
     "seal_certificate": _l("Register or withdraw a seal certificate"),
     "lower_rule": _l("Reduce two-person approval requirements"),
 }
-"""For what a second person can be asked, as the policy names it."""
+"""The labels of the actions that can require two-person approval, by their names in the policy."""
 
 
 class WaitsForAnother(Exception):
@@ -104,7 +104,7 @@ class Presentation:
 
 _PRESENTATIONS: Final[dict[str, Presentation]] = {}
 _VALUE_KINDS: Final[dict[str, Callable[[Reading, str], object]]] = {
-    "text": lambda _read, words: words,
+    "text": lambda _read, text: text,
     "day": lambda _read, date: long_date(dt.date.fromisoformat(date)),
     "area": lambda _read, area: area_name(area),
     "role": lambda _read, role: role_words(role),
@@ -150,7 +150,7 @@ def value_kind(kind: str, words: Callable[[Reading, str], object]) -> None:
 
 
 def translate_rows(read: Reading, rows: Sequence[Difference]) -> list[Row]:
-    """Return a before and after in the reader's language."""
+    """Translate the items and the old and new values of some differences into the reader's language."""
     values = {value for row in rows for cell in row for value in cell}
     people, positions = ([one.code for one in values if one.kind == kind] for kind in ("person", "position"))
     names = {
@@ -159,12 +159,12 @@ def translate_rows(read: Reading, rows: Sequence[Difference]) -> list[Row]:
     }
 
     @cache
-    def words(value: Value) -> str:
+    def translate_value(value: Value) -> str:
         if value.kind in names:
             return names[value.kind].get(value.code, value.code)
         return str(_VALUE_KINDS[value.kind](read, value.code))
 
-    return [Row(*(" · ".join(filter(None, map(words, cell))) or "–" for cell in row)) for row in rows]
+    return [Row(*(" · ".join(filter(None, map(translate_value, cell))) or "–" for cell in row)) for row in rows]
 
 
 def action_of(asked: ChangeRequest) -> str:
@@ -207,10 +207,11 @@ def submit_change(
         take_turns(uow.session)  # Commands take this lock first, so it must precede the lock on the form's record.
         return command(uow)
 
-    with suppress(ConcurrentUpdate), trying() as trial:  # a lost race says nothing about the command
-        tried = build(trial)
-        if tried.needs_rehearsal and changes.needs_approval(trial, tried):
-            changes.rehearse(trial, tried)
+    # a write conflict does not make the command invalid
+    with suppress(ConcurrentUpdate), trying() as trial_run:
+        trial_command = build(trial_run)
+        if trial_command.needs_rehearsal and changes.needs_approval(trial_run, trial_command):
+            changes.rehearse(trial_run, trial_command)
     outcome = transact(lambda uow: submit_in(uow, build(uow)))
     if outcome.request is not None and outcome.waits:
         raise WaitsForAnother(outcome.request, back)
@@ -223,22 +224,22 @@ def submit_in(uow: UnitOfWork, command: ChangeCommand[Result]) -> changes.Outcom
 
 
 def will_wait(command: ChangeCommand[Any]) -> bool:
-    """Tell whether a command of the signed-in person would wait for approval."""
-    with trying() as trial:
-        return changes.needs_approval(trial, command)
+    """Return whether a command of the signed-in user would wait for approval."""
+    with trying() as trial_run:
+        return changes.needs_approval(trial_run, command)
 
 
 def done_alone(*actions: str, outside: bool = False) -> bool:
-    """Tell a template whether the signed-in person would do one of these actions without a second person.
+    """Return whether the signed-in user would do any of these actions without a second person's approval.
 
-    With `outside`, the form staffs a position that a head does not staff alone.
+    `outside` means that the form fills a position that the head of an office may not fill alone.
     """
-    of_heads = {"account_access", *(OF_HEADS if outside else ())}
-    mine = actions if opens("operations.answer_act") else of_heads.intersection(actions)
-    if not mine:
+    head_actions = {"account_access", *(OF_HEADS if outside else ())}
+    relevant_actions = actions if opens("operations.answer_act") else head_actions.intersection(actions)
+    if not relevant_actions:
         return False
     with reading() as read:
-        return any(mode_of(read.session, action, current_user.actor) is not Mode.TWO for action in mine)
+        return any(mode_of(read.session, action, current_user.actor) is not Mode.TWO for action in relevant_actions)
 
 
 def register(app: Flask) -> None:
@@ -254,9 +255,9 @@ def _summary(read: Reading, command: ChangeCommand[Any], rows: Sequence[Differen
     return "\n".join([title_of(read, command, rows), *lines])
 
 
-def _lead_there(waits: WaitsForAnother) -> Response:
+def _lead_there(pending: WaitsForAnother) -> Response:
     if not opens("operations.asked_act"):  # the head of an office
         flash(_("Nothing has changed yet. An administrator has been asked to approve it."), "due")
-        return redirect(waits.back or request.script_root + request.path, code=303)
+        return redirect(pending.back or request.script_root + request.path, code=303)
     flash(_("Nothing has changed yet. Another administrator has been asked to approve it."), "due")
-    return redirect(url_for("operations.asked_act", number=waits.asked.id), code=303)
+    return redirect(url_for("operations.asked_act", number=pending.asked.id), code=303)

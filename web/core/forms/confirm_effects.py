@@ -1,7 +1,7 @@
-"""Acts that others feel: whoever does one is shown before what becomes of whom, and is asked once.
+"""Asks the user to confirm an action that affects other people, after showing its effects.
 
-The act itself is done; where it does something to others that the page has not shown, all of it is rolled back, and the
-page shows that instead. So what was shown is what happens, also when somebody else has acted meanwhile.
+The action is really executed. If it has effects on others that the page has not shown, it is rolled back and the page
+shows those effects. What the user confirmed is therefore what happens, even if somebody else acted in the meantime.
 """
 
 from __future__ import annotations
@@ -31,9 +31,9 @@ log = structlog.get_logger("web")
 Result = TypeVar("Result")
 PAGE: Final = 10
 MARK: Final = "effects"
-"""The field by which a form carries what its page has shown."""
+"""The form field that carries the fingerprint of the effects that the page showed."""
 _LOOKS: Final = ("effects_find", "effects_page")
-"""The buttons that only look on."""
+"""The buttons that search or page through the effects without confirming them."""
 _OWN_FIELDS: Final = frozenset({"csrf_token", SENT_FROM, MARK, "effects_sought", *_LOOKS})
 
 
@@ -80,7 +80,7 @@ _SUMS: Final[Mapping[Fate, Callable[[int], object]]] = {
 
 @dataclass(frozen=True, slots=True)
 class Question:
-    """What is asked about an act whose page has no place for its effects: it gets a page of its own."""
+    """The texts of a separate confirmation page, for an action whose own page cannot show its effects."""
 
     title: str
     button: str
@@ -98,7 +98,7 @@ class NotShown(Exception):
 
 @dataclass(frozen=True, slots=True)
 class Line:
-    """One effect in words."""
+    """One effect as text: who is affected (`whose`), which item (`what`) and how it changes (`becomes`)."""
 
     whose: str
     what: str
@@ -107,7 +107,10 @@ class Line:
 
 @dataclass(frozen=True, slots=True)
 class Shown:
-    """What a page shows of the effects of an act: numbers, then names, a page at a time."""
+    """An action's effects as a page shows them, with summary counts and one page of the list.
+
+    `sought` is the search text, `found` is the number of matches, and `mark` is the fingerprint of the effects.
+    """
 
     sums: Sequence[str]
     lines: Sequence[Line]
@@ -117,34 +120,34 @@ class Shown:
     sought: str
     mark: str
     can_be_taken_back: bool
-    changed: bool  # since the page that was confirmed
+    changed: bool  # whether the effects differ from those that the user confirmed
 
     @property
     def is_long(self) -> bool:
-        """Tell whether one has to search."""
+        """Whether the list has more than one page, and so needs a search field."""
         return self.total > PAGE
 
 
 def register(app: Flask) -> None:
-    """Ask on a page of its own where a view leaves that to it: the form is kept as it was sent."""
+    """Handle `NotShown` with a confirmation page that carries the submitted form unchanged."""
     app.register_error_handler(NotShown, _ask)
 
 
-def _ask(unseen: NotShown) -> tuple[str, int]:
-    question = unseen.question
+def _ask(error: NotShown) -> tuple[str, int]:
+    question = error.question
     assert question is not None, "a view that asks nothing shows the effects itself"
     with reading() as read:
-        shown = told_effects(read, unseen.effects)
-        page = render_template("confirm.html", shown=shown, question=question, sent=sent_again())
-        return page, 409 if shown.changed else 200
+        preview = told_effects(read, error.effects)
+        page = render_template("confirm.html", shown=preview, question=question, sent=sent_again())
+        return page, 409 if preview.changed else 200
 
 
 def sent_again(changed: Mapping[str, str] | None = None) -> list[tuple[str, str]]:
     """Return the submitted fields for a confirmation page to carry. `changed` replaces some, or drops them if empty."""
     changed = changed or {}
-    left_out = _OWN_FIELDS | changed.keys()
-    sent = [(name, value) for name, value in request.form.items(multi=True) if name not in left_out]
-    return [*sent, *((name, value) for name, value in changed.items() if value)]
+    excluded = _OWN_FIELDS | changed.keys()
+    fields = [(name, value) for name, value in request.form.items(multi=True) if name not in excluded]
+    return [*fields, *((name, value) for name, value in changed.items() if value)]
 
 
 def transact_shown(
@@ -153,27 +156,27 @@ def transact_shown(
     further: Further | None = None,
     question: Question | None = None,
 ) -> Result:
-    """Do an act in one transaction, as `transact` does, if its page has shown what it does to others.
+    """Run an action like `transact`, but only if the user has confirmed its effects on others.
 
     Args:
-        act: The act.
-        further: What else to read of its effects.
-        question: What is asked on a page of its own, unless the view shows the effects itself.
+        act: The action to run.
+        further: A function that finds additional effects.
+        question: The texts of a separate confirmation page. Omit it if the view shows the effects itself.
 
     Raises:
-        NotShown: It has not, or something else would happen by now.
+        NotShown: The effects have not been confirmed, or have changed since they were shown.
     """
-    seen = confirmed_mark()
+    confirmed = confirmed_mark()
 
-    def do(uow: UnitOfWork) -> Result:
+    def run_if_confirmed(uow: UnitOfWork) -> Result:
         since = len(uow.happened)
         result = act(uow)
         effects = effects_of(uow, since=since, further=further)
-        if effects.found and effects.mark != seen:
+        if effects.found and effects.mark != confirmed:
             raise NotShown(effects, question)
         return result
 
-    return transact(do)
+    return transact(run_if_confirmed)
 
 
 def transact_with_what_follows(
@@ -183,16 +186,18 @@ def transact_with_what_follows(
     question: Question | None = None,
     always: bool = False,
 ) -> Result:
-    """Do the same with an act whose effects come in transactions of their own, by messages, signals and times.
+    """Run an action like `transact_shown`, but also preview its effects in later transactions.
+
+    Such effects are caused by messages, signals and timers.
 
     Args:
-        act: The act.
-        further: What else to read of its effects.
-        question: As there.
-        always: Show them first also where nobody feels it now: it holds for what is still to come.
+        act: The action to run.
+        further: A function that finds additional effects.
+        question: The texts of a separate confirmation page. Omit it if the view shows the effects itself.
+        always: Ask for confirmation even if nobody is affected now, because the action applies to future work.
 
     Raises:
-        NotShown: As there.
+        NotShown: The effects have not been confirmed, or have changed since they were shown.
     """
     direct: Effects | None = None
     try:
@@ -202,7 +207,7 @@ def transact_with_what_follows(
             direct = effects_of(uow, further=further)
             run_on(uow, besides=waiting)
             effects = effects_of(uow, further=further)
-    except Exception:  # what follows fails, and is tried again by the worker: the act alone is foretold
+    except Exception:  # if only a later step fails, the worker retries it, so preview just the direct effects
         if direct is None:
             raise
         log.warning("effects_not_foretold", exc_info=True)
@@ -210,37 +215,37 @@ def transact_with_what_follows(
     if (effects.found or always) and effects.mark != confirmed_mark():
         raise NotShown(effects, question)
 
-    def do(uow: UnitOfWork) -> Result:
+    def run_if_unchanged(uow: UnitOfWork) -> Result:
         result = act(uow)
         if effects_of(uow, further=further).mark != direct.mark:
             raise NotShown(effects, question)
         return result
 
-    return transact(do)
+    return transact(run_if_unchanged)
 
 
 def told_effects(read: Reading, effects: Effects) -> Shown:
-    """Return effects in words, the part of them that the form asks for."""
-    sought = request.form.get("effects_sought", "").strip()[:100]
-    hits = _search(read, effects.found, sought) if sought else []
-    count = len(hits) if sought else len(effects.found)
+    """Describe the effects for display, using the search text and page number of the submitted form."""
+    search_text = request.form.get("effects_sought", "").strip()[:100]
+    hits = _search(read, effects.found, search_text) if search_text else []
+    count = len(hits) if search_text else len(effects.found)
     page = offset_page("effects_page", count, size=PAGE, values=request.form)
-    was = request.form.get(MARK, "")
+    previous_mark = request.form.get(MARK, "")
     return Shown(
         sums=[_sum(fate, count) for fate, count in effects.counts.items()],
-        lines=page.slice(hits) if sought else list(_lines(read, page.slice(effects.found))),
+        lines=page.slice(hits) if search_text else list(_lines(read, page.slice(effects.found))),
         found=count,
         total=len(effects.found),
         page=page,
-        sought=sought,
+        sought=search_text,
         mark=effects.mark,
         can_be_taken_back=effects.can_be_taken_back,
-        changed=bool(was) and was != effects.mark,
+        changed=bool(previous_mark) and previous_mark != effects.mark,
     )
 
 
-def _search(read: Reading, found: Sequence[Effect], sought: str) -> list[Line]:
-    return [one for one in _lines(read, found) if sought.casefold() in f"{one.whose} {one.what}".casefold()]
+def _search(read: Reading, effects: Sequence[Effect], search_text: str) -> list[Line]:
+    return [row for row in _lines(read, effects) if search_text.casefold() in f"{row.whose} {row.what}".casefold()]
 
 
 def confirmed_mark() -> str | None:
@@ -248,35 +253,36 @@ def confirmed_mark() -> str | None:
     return "" if any(name in request.form for name in _LOOKS) else request.form.get(MARK)
 
 
-def _lines(read: Reading, found: Sequence[Effect]) -> Iterator[Line]:
-    names = directory().names_of(read.session, {one.person for one in found if one.person})
-    titles = directory().group_titles(read.session, {group for one in found for group in one.groups[:1]})
-    units = unit_names(read.session, {one.unit for one in found if not one.groups})
-    for one in found:
-        position = titles.get(one.groups[0], "") if one.groups else _named(units.get(one.unit))
-        person = names.get(one.person or "", "")
-        everybody = str(_("all units without a date of their own")) if one.fate is Fate.DATE else "–"
-        yield Line(" · ".join(filter(None, [position, person])) or everybody, translated(one.name), _becomes(one))
+def _lines(read: Reading, effects: Sequence[Effect]) -> Iterator[Line]:
+    names = directory().names_of(read.session, {effect.person for effect in effects if effect.person})
+    titles = directory().group_titles(read.session, {group for effect in effects for group in effect.groups[:1]})
+    units = unit_names(read.session, {effect.unit for effect in effects if not effect.groups})
+    for effect in effects:
+        position = titles.get(effect.groups[0], "") if effect.groups else _named(units.get(effect.unit))
+        person = names.get(effect.person or "", "")
+        everybody = str(_("all units without a date of their own")) if effect.fate is Fate.DATE else "–"
+        yield Line(" · ".join(filter(None, [position, person])) or everybody, translated(effect.name), _becomes(effect))
 
 
 def _named(unit: UnitNames | None) -> str:
     return unit_name(unit, language=language()) if unit is not None else ""
 
 
-def _becomes(one: Effect) -> str:
-    due = short_date(one.due) if one.due is not None else ""
-    if one.fate in {Fate.MOVES, Fate.DATE}:
-        new = short_date(one.new_due) if one.new_due is not None else ""
-        if one.new_due is not None and new == due:
-            new = f"{new} {clock_time(one.new_due)}"  # offices close at another hour
+def _becomes(effect: Effect) -> str:
+    due = short_date(effect.due) if effect.due is not None else ""
+    if effect.fate in {Fate.MOVES, Fate.DATE}:
+        new = short_date(effect.new_due) if effect.new_due is not None else ""
+        if effect.new_due is not None and new == due:
+            # only the time changes, because the offices close at another hour
+            new = f"{new} {clock_time(effect.new_due)}"
         return str(_("%(old)s → %(new)s", old=due or _("no due date"), new=new or _("no due date")))
-    words = str(_BECOMES[one.fate])
-    if one.is_typed:
-        return str(_("%(what)s; what is typed in it is kept on its page", what=words))
-    if one.owed is not None:
-        words = str(_OWED[one.owed]) % {"what": words}
-        return str(_("%(what)s; its unit has until %(date)s", what=words, date=due)) if due else words
-    return str(_("%(what)s; due %(date)s", what=words, date=due)) if due else words
+    description = str(_BECOMES[effect.fate])
+    if effect.is_typed:
+        return str(_("%(what)s; what is typed in it is kept on its page", what=description))
+    if effect.owed is not None:
+        description = str(_OWED[effect.owed]) % {"what": description}
+        return str(_("%(what)s; its unit has until %(date)s", what=description, date=due)) if due else description
+    return str(_("%(what)s; due %(date)s", what=description, date=due)) if due else description
 
 
 def _sum(fate: Fate, count: int) -> str:

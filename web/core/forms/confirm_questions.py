@@ -68,7 +68,10 @@ def read_answers(form: TaskForm, variables: Mapping[str, object], typed: Raw) ->
     bound = TaskForm.submit(form, variables, answers)
     mark, questions = bound.to_confirm, Questions()
     if GO_BACK in typed:
-        first = next((one.first_input_id for one in bound.walk() if one.field.has_value and not one.hidden), "content")
+        first = next(
+            (control.first_input_id for control in bound.walk() if control.field.has_value and not control.hidden),
+            "content",
+        )
         notice = FormError(first, _("Not submitted yet. Your input is still below"), filled=True)
         bound.errors = bound.errors or (notice,)
     elif mark and all(error.asked for error in bound.errors):

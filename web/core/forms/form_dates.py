@@ -1,4 +1,4 @@
-"""What forms know of days: those of a plan and its cycle in words, and the days off of an office."""
+"""Provides the dates that forms validate against: those of a plan and its cycle, and an office's holidays."""
 
 from __future__ import annotations
 
@@ -37,22 +37,22 @@ _PLAN_DAYS: Final[dict[PlanDay, LazyString]] = {
 
 
 def day_names() -> dict[str, str]:
-    """Return in words the days that limits can name."""
-    path = {f"{PLAN_DAY}{day}": str(words) for day, words in _PLAN_DAYS.items()}
+    """Return a description of each date that a date limit can refer to, by its name."""
+    plan_dates = {f"{PLAN_DAY}{day}": str(description) for day, description in _PLAN_DAYS.items()}
     due = {
         f"{CYCLE_DUE}{code}": _("the due date of “%(step)s”", step=translated(name))
         for code, name in CALENDAR_NAMES.items()
     }
-    return path | due
+    return plan_dates | due
 
 
 def days_of_task(read: Reading, task: Task, *, plans: Collection[str] = ()) -> Days:
-    """Return the days of a task's form; nothing is read until a limit asks."""
+    """Return the reference dates for a task's form. They are loaded only when a limit needs them."""
     return Days(_OfTask(read, task, plans).known, days_off(read, unit_of(task.candidate_groups)))
 
 
 class _OfTask:
-    """The days of one task, each read once."""
+    """Looks up the reference dates of one task, and caches each one."""
 
     def __init__(self, read: Reading, task: Task, plans: Collection[str]) -> None:
         self._read, self._task, self._plans = read, task, plans
@@ -60,14 +60,14 @@ class _OfTask:
         self._days: TaskDays | None = None
 
     def known(self, name: str) -> KnownDay | None:
-        """Return the day that a limit names; None where it names none, or that day is not there yet."""
+        """Return the date that a limit refers to, or None if the name is unknown or the date is not set yet."""
         if name not in self._found:
             self._found[name] = self._find(name)
         return self._found[name]
 
     def _find(self, name: str) -> KnownDay | None:
-        what = day_names().get(name)
-        if what is None:
+        description = day_names().get(name)
+        if description is None:
             return None
         if self._days is None:
             self._days = TaskDays(self._read.session, self._task, today=bangkok_date(self._read.now), plans=self._plans)
@@ -77,21 +77,21 @@ class _OfTask:
             return None
         cycle = self._days.cycle
         is_notice = cycle is not None and name == f"{PLAN_DAY}{PlanDay.NOTICE}"
-        return KnownDay(day, what, told_notice(cycle.notice_days, day) if cycle and is_notice else "")
+        return KnownDay(day, description, told_notice(cycle.notice_days, day) if cycle and is_notice else "")
 
 
 def days_off(read: Reading, unit: str = NATION) -> Callable[[dt.date], str]:
-    """Return what tells the name of a day off at a unit, and nothing of a working day."""
+    """Return a function that gives the name of a unit's day off, or an empty string for a working day."""
 
     def name(day: dt.date) -> str:
-        found = read_calendar(read.session, areas_or_nation(unit)).days_off.find(day)
-        return translated(found.name) if found is not None else ""
+        day_off = read_calendar(read.session, areas_or_nation(unit)).days_off.find(day)
+        return translated(day_off.name) if day_off is not None else ""
 
     return name
 
 
 def told_notice(days: int, first: dt.date) -> str:
-    """Say how long before a consultative meeting it is called, and for which day it can be."""
+    """Return a message with the notice that a consultative meeting requires, and its earliest date."""
     if not days:
         return str(
             _("This date is in the past. The earliest possible meeting date is %(day)s.", day=weekday_date(first))

@@ -1,4 +1,4 @@
-"""Forms of pages in the schema of task forms: what they ask, and what only the domain can tell about what was typed."""
+"""Builds the forms of ordinary pages with the task form schema, and adds domain errors to their fields."""
 
 from __future__ import annotations
 
@@ -22,25 +22,25 @@ PEOPLE: Final = "people"
 POSITIONS: Final = "positions"
 OFFICES: Final = "offices"
 Within = Mapping[str, object]
-"""The limits of a date, as forms write them."""
+"""The earliest and latest value of a date field, in the format of form schemas."""
 
 
 def years_away(years: int, *, ask: bool = False) -> Mapping[str, object]:
-    """Return the limit so many years after today, where negative before it."""
+    """Return a date limit `years` after today, or before it if negative. With `ask`, users may override it."""
     return {"day": TODAY, "days": years * YEAR, "ask": ask}
 
 
 A_LIFETIME: Final[Within] = {"earliest": years_away(-60), "latest": years_away(60)}
-"""Of a day that may be long ago or far ahead."""
+"""The limits for a date that may be far in the past or future."""
 ON_A_PAPER: Final[Within] = {"earliest": [years_away(-60), years_away(-5, ask=True)], "latest": TODAY}
-"""Of the date of an order or announcement that somebody has in hand."""
+"""The limits for the date of an order or announcement that has already been issued."""
 UNTIL_TODAY: Final[Within] = {"earliest": years_away(-60), "latest": TODAY}
-"""Of a day on which something is sought that has happened."""
+"""The limits for a date in a search for past events."""
 A_DUE_DATE: Final[Within] = {
     "earliest": [years_away(-5), years_away(-1, ask=True)],
     "latest": [years_away(10), years_away(2, ask=True)],
 }
-"""Of a due date that is given anew, maybe afterwards."""
+"""The limits for a new due date, which may be set retroactively."""
 
 
 def schema(name: str, *components: Mapping[str, object]) -> FormSchema:
@@ -59,11 +59,11 @@ def page_form(
     """Return a form that can be opened and submitted.
 
     Args:
-        read: Where its fields look things up.
+        read: The transaction in which the fields look up records.
         made: The fields.
-        people: Who can be chosen in its fields for persons (web.picking); everybody, if nothing is said.
-        positions: Which can be chosen in its fields for positions.
-        days: What its dates are compared with; the days off of the nation, if nothing is said.
+        people: The people who can be chosen in person fields. The default is everybody.
+        positions: The positions that can be chosen in position fields.
+        days: The dates that date fields are checked against. The default has only the national days off.
     """
     records: dict[str, Records] = {PEOPLE: people or anybody(read)} if PEOPLE in made.searched else {}
     if positions is not None:
@@ -75,25 +75,25 @@ def page_form(
 
 
 def choices(pairs: Sequence[tuple[str, str]]) -> list[Mapping[str, str]]:
-    """Return options of a field: value and words."""
-    return [{"value": value, "label": words} for value, words in pairs]
+    """Convert pairs of a value and a label to the options of a field."""
+    return [{"value": value, "label": label} for value, label in pairs]
 
 
 def add_error(bound: BoundForm, key: str, message: str) -> None:
-    """Say beside a field, and in the summary, what only the domain could tell."""
+    """Show a domain error in the summary and beside the field with this key, or else the first field."""
     controls = [control for control in bound.walk() if control.field.has_value]
     mark(bound, next((control for control in controls if control.field.key == key), controls[0]), message)
 
 
 def mark(bound: BoundForm, control: Control, message: str) -> None:
-    """Say something beside this very control, and in the summary."""
+    """Show an error in the summary and beside a specific control."""
     control.error = message
     others = (error for error in bound.errors if error.html_id != control.first_input_id)
     bound.errors = (*others, FormError(control.first_input_id, message))
 
 
 def last_administrator_words() -> str:
-    """Say why the position or the account of an administrator cannot end."""
+    """Explain why the last administrator's position or account cannot be ended."""
     return str(
         _(
             "This is the last administrator who can sign in. First appoint another one with no end date, and have "
@@ -103,48 +103,48 @@ def last_administrator_words() -> str:
 
 
 def text_field(key: str, label: str, *, hint: str = "", longest: int = 300, required: bool = True) -> dict[str, object]:
-    """Return a line of text."""
+    """Return a single-line text field."""
     validate = {"required": required, "maxLength": longest}
     return {"type": "textfield", "key": key, "label": label, "description": hint, "validate": validate}
 
 
 def reason_field(label: str, *, hint: str = "") -> dict[str, object]:
-    """Return the field `reason`, which is needed."""
+    """Return the required text area `reason`."""
     return {**text_field("reason", label, hint=hint, longest=2000), "type": "textarea"}
 
 
 def date_field(
     key: str, label: str, *, hint: str = "", required: bool = True, within: Within = A_LIFETIME
 ) -> dict[str, object]:
-    """Return a day between its limits."""
+    """Return a date field with the limits in `within`."""
     validate = {"required": required}
-    said = {"dateLabel": label, "description": hint, "validate": validate}
-    return {"type": "datetime", "subtype": "date", "key": key, "saanphaen": dict(within), **said}
+    properties = {"dateLabel": label, "description": hint, "validate": validate}
+    return {"type": "datetime", "subtype": "date", "key": key, "saanphaen": dict(within), **properties}
 
 
 def folded(field: Mapping[str, object], *, always: bool = False) -> dict[str, object]:
-    """Return a field that is rarely needed; `always`, where it says the usual by itself and stays folded."""
+    """Collapse a rarely needed field. With `always`, it stays collapsed even though it has a default value."""
     return with_own(field, folded="always" if always else True)
 
 
-def with_own(field: Mapping[str, object], **own: object) -> dict[str, object]:
-    """Return a field with more of what is ours in it."""
-    known = field.get("saanphaen")
-    return {**field, "saanphaen": {**(known if isinstance(known, dict) else {}), **own}}
+def with_own(field: Mapping[str, object], **extensions: object) -> dict[str, object]:
+    """Return a copy of a field with additional properties under its `saanphaen` key."""
+    existing = field.get("saanphaen")
+    return {**field, "saanphaen": {**(existing if isinstance(existing, dict) else {}), **extensions}}
 
 
 def person_field(key: str, label: str, *, hint: str = "", required: bool = True) -> dict[str, object]:
-    """Return a search for a person among any number; who can be chosen is said with `page_form(…, people=…)`."""
-    said = {"label": label, "description": hint, "validate": {"required": required}}
-    return {"type": "textfield", "key": key, "saanphaen": {"search": PEOPLE}, **said}
+    """Return a field that searches for a person. `page_form(…, people=…)` sets who can be chosen."""
+    properties = {"label": label, "description": hint, "validate": {"required": required}}
+    return {"type": "textfield", "key": key, "saanphaen": {"search": PEOPLE}, **properties}
 
 
 def office_field(key: str, label: str, *, hint: str = "", required: bool = True) -> dict[str, object]:
-    """Return a search for an office within any province."""
+    """Return a field that searches for an office in any province."""
     return {**person_field(key, label, hint=hint, required=required), "saanphaen": {"search": OFFICES}}
 
 
 def choice_field(key: str, label: str, *, hint: str = "", required: bool = True, **more: object) -> dict[str, object]:
-    """Return a choice of one; `values=` or `valuesKey=` names the options."""
+    """Return a single-choice field. Pass its options as `values=` or `valuesKey=`."""
     validate = {"required": required}
     return {"type": "select", "key": key, "label": label, "description": hint, "validate": validate, **more}

@@ -1,7 +1,7 @@
-"""People and positions to choose from on any page: which can be chosen there, and what its script asks while one types.
+"""Provides the search for people, positions and offices in form fields, and the endpoint for its script.
 
-A page says once what can be chosen. That goes to the script sealed, for the signed-in person in the present capacity
-only: whoever may not open the page learns no name through the address.
+A page defines the criteria for what can be chosen. Its script receives them encrypted, and they are valid only for the
+signed-in user in the current capacity. A user who may not open the page therefore cannot get names from the endpoint.
 """
 
 from __future__ import annotations
@@ -50,45 +50,59 @@ class People:
 
     @property
     def sealed(self) -> str:
-        """Who can be chosen, for the page's script to send along."""
+        """The encrypted criteria, which the page's script sends with each search."""
         return present_sealer().seal(json.dumps(asdict(self.among)), purpose=_purpose())
 
     @property
     def sought(self) -> str:
-        """By what people are found, in words."""
+        """A hint that lists what the user can search by."""
         return str(_("Name, position, office or email"))
 
     def find(self, text: str) -> Hits:
-        """Return who can be chosen and has what was typed; asked once for a page, however many fields it has."""
+        """Return the eligible people who match a text. The result is cached for all fields of the page."""
         if text not in self._found:
-            found = directory().find_people(self.read.session, text, self.among, self.read.now)
-            options = self._options(found.people)
+            matches = directory().find_people(self.read.session, text, self.among, self.read.now)
+            options = self._options(matches.people)
             left_out = _only_by_rule() if self.among.held and text and not options else ""
-            self._found[text] = Hits(options, found.more, closed=self.among.others is Others.NOBODY, left_out=left_out)
+            self._found[text] = Hits(
+                options, matches.more, closed=self.among.others is Others.NOBODY, left_out=left_out
+            )
         return self._found[text]
 
     def chosen(self, code: str) -> Option | None:
-        """Return somebody who was chosen, None where that one cannot be."""
-        found = directory().find_choosable(self.read.session, code, self.among, self.read.now)
-        return self._options([found])[0] if found else None
+        """Return the option for a chosen person, or None if that person is not eligible."""
+        colleague = directory().find_choosable(self.read.session, code, self.among, self.read.now)
+        return self._options([colleague])[0] if colleague else None
 
     def _options(self, people: Sequence[Colleague]) -> tuple[Option, ...]:
-        """Return people with their positions; of who is to stand in also the last day there, if there is one."""
-        read, held = self.read, self.among.held
-        ends = held_until(read.session, [one.id for one in people], held, read.now) if held and people else {}
-        lasts = {
+        """Return options that show people's positions. For substitutes, they also show the end of the term."""
+        read, held_positions = self.read, self.among.held
+        ends = (
+            held_until(read.session, [colleague.id for colleague in people], held_positions, read.now)
+            if held_positions and people
+            else {}
+        )
+        term_notes = {
             person: _("in this position up to %(date)s", date=long_date(end - dt.timedelta.resolution))
             for person, end in ends.items()
             if end is not None and end > read.now
         }
         return tuple(
-            Option(one.name, one.id, explain=" · ".join(filter(None, (one.title, lasts.get(one.id))))) for one in people
+            Option(
+                colleague.name,
+                colleague.id,
+                explain=" · ".join(filter(None, (colleague.title, term_notes.get(colleague.id)))),
+            )
+            for colleague in people
         )
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Positions:
-    """The positions among which a field searches: those of some provinces, clusters or bodies that one may fill."""
+    """The positions that a field searches, which are those in `homes` that the user may fill.
+
+    `homes` holds the codes of provinces, clusters or bodies.
+    """
 
     read: Reading = field(kw_only=False)
     homes: tuple[str, ...]
@@ -97,36 +111,36 @@ class Positions:
 
     @property
     def sealed(self) -> str:
-        """Which can be chosen, for the page's script to send along."""
-        kept = {"homes": self.homes, "without": self.without}
-        return present_sealer().seal(json.dumps(kept), purpose=_purpose())
+        """The encrypted criteria, which the page's script sends with each search."""
+        criteria = {"homes": self.homes, "without": self.without}
+        return present_sealer().seal(json.dumps(criteria), purpose=_purpose())
 
     @property
     def sought(self) -> str:
-        """By what positions are found, in words."""
+        """A hint that lists what the user can search by."""
         return str(_("Position or office"))
 
     def find(self, text: str) -> Hits:
-        """Return those that have what was typed; asked once for a page."""
+        """Return the eligible positions that match a text. The result is cached for the page."""
         if text not in self._found:
-            places = self._places(text)
-            found = [code for code in places if code not in self.without]
-            held = [code for code in places if code in self.without] if text else []
-            titles = directory().group_titles(self.read.session, [*found[:SHOWN], *held])
-            options = tuple(Option(titles[code], code) for code in found[:SHOWN])
-            left_out = _held_already(", ".join(titles[code] for code in held)) if held else ""
-            self._found[text] = Hits(options, more=len(found) > SHOWN, closed=True, left_out=left_out)
+            positions = self._places(text)
+            available = [code for code in positions if code not in self.without]
+            already_held = [code for code in positions if code in self.without] if text else []
+            titles = directory().group_titles(self.read.session, [*available[:SHOWN], *already_held])
+            options = tuple(Option(titles[code], code) for code in available[:SHOWN])
+            left_out = _held_already(", ".join(titles[code] for code in already_held)) if already_held else ""
+            self._found[text] = Hits(options, more=len(available) > SHOWN, closed=True, left_out=left_out)
         return self._found[text]
 
     def chosen(self, code: str) -> Option | None:
-        """Return one that was chosen, None where it cannot be."""
+        """Return the option for a chosen position, or None if that position is not eligible."""
         if code in self.without or code not in self._places(""):
             return None
         return Option(directory().group_title(self.read.session, code), code)
 
     def _places(self, text: str) -> list[str]:
-        may = _POLICY.staffing(self.read.session, current_user.actor, self.read.now)
-        return find_places(self.read.session, text, self.homes, may=may)
+        may_fill = _POLICY.staffing(self.read.session, current_user.actor, self.read.now)
+        return find_places(self.read.session, text, self.homes, may=may_fill)
 
 
 @dataclass(frozen=True, slots=True)
@@ -138,24 +152,24 @@ class Offices:
 
     @property
     def sealed(self) -> str:
-        """Which can be chosen, for the page's script to send along."""
+        """The encrypted criteria, which the page's script sends with each search."""
         return present_sealer().seal(json.dumps({"kinds": self.kinds}), purpose=_purpose())
 
     @property
     def sought(self) -> str:
-        """By what offices are found, in words."""
+        """A hint that lists what the user can search by."""
         return str(_("Part of the name of the office, and its province"))
 
     def find(self, text: str) -> Hits:
-        """Return the first that have what was typed; none before anything is."""
+        """Return the first offices that match a text. An empty text matches none."""
         text = clean_text(text)
-        found = find_offices(self.read.session, text, self.kinds, limit=SHOWN + 1) if text.strip() else ()
-        return Hits(tuple(map(_office, found[:SHOWN])), more=len(found) > SHOWN)
+        offices = find_offices(self.read.session, text, self.kinds, limit=SHOWN + 1) if text.strip() else ()
+        return Hits(tuple(map(_office, offices[:SHOWN])), more=len(offices) > SHOWN)
 
     def chosen(self, code: str) -> Option | None:
-        """Return one that was chosen, also where it has closed since; None where there is none."""
-        found = self.read.session.get(Unit, code) if code.isascii() and code.isprintable() else None
-        return _office(found) if found is not None and found.kind in self.kinds else None
+        """Return the option for a chosen office, even if it has since closed, or None if it does not exist."""
+        office = self.read.session.get(Unit, code) if code.isascii() and code.isprintable() else None
+        return _office(office) if office is not None and office.kind in self.kinds else None
 
 
 def _office(unit: Unit) -> Option:
@@ -163,31 +177,33 @@ def _office(unit: Unit) -> Option:
 
 
 def _only_by_rule() -> str:
-    words = _(
+    message = _(
         "No eligible person was found. Only people allowed by “Who may act for whom” are listed. Clear the search to "
         "see them."
     )
-    return str(words)
+    return str(message)
 
 
 def _held_already(positions: str) -> str:
-    words = _(
+    message = _(
         "Already holds this position: %(positions)s. To change only the job title, edit it there.",
         positions=positions,
     )
-    return str(words)
+    return str(message)
 
 
 def heads_country(read: Reading) -> bool:
-    """Tell whether the signed-in person looks after the offices and people of the whole country."""
+    """Return whether the signed-in user manages the offices and people of the whole country."""
     return _POLICY.heads(read.session, NATION, current_user.actor, read.now)
 
 
 def anybody(read: Reading, *, near: Collection[str] = (), without: Collection[str] = (), left: bool = False) -> People:
-    """Return everybody in the register, those at these units first; `left`, also who has left and may come back.
+    """Return a search of the staff register that lists people at the `near` units first.
 
-    Administrators search among all. Others see who is in their own province or cluster; who is elsewhere they find by
-    the whole name or address only, so that nobody learns of people here.
+    With `left`, it includes former staff, who may return.
+
+    Administrators search everybody. Other users see the people in their own province or cluster. They can find people
+    elsewhere only by full name or email address, so that the search does not reveal who works there.
     """
     among = Among(units=tuple(near), without=tuple(without), others=Others.EVERYBODY, left=left)
     if not heads_country(read):
@@ -196,26 +212,26 @@ def anybody(read: Reading, *, near: Collection[str] = (), without: Collection[st
 
 
 def whole_register(read: Reading) -> People:
-    """Return everybody who is or was in the register, for administrators who look after data of persons."""
+    """Return a search of all current and former staff, for administrators who manage personal data."""
     return People(read, Among(others=Others.EVERYBODY, left=True))
 
 
 def people_in(
     read: Reading, groups: Collection[str], *, persons: Collection[str] = (), without: Collection[str] = ()
 ) -> People:
-    """Return who may act in one of these positions or is one of these persons, as those who may do a task."""
+    """Return a search of `persons` and of those who may act in `groups`, such as a task's candidates."""
     return People(read, Among(groups=tuple(groups), persons=tuple(persons), without=tuple(without)))
 
 
 def holders_of(read: Reading, positions: Collection[str], *, without: Collection[str] = ()) -> People:
-    """Return who holds one of these positions, as those who may act for somebody."""
+    """Return a search of the holders of these positions, such as a person's possible substitutes."""
     return People(read, Among(held=tuple(positions), without=tuple(without)))
 
 
 @blueprint.post("/people/search")
 @signed_in
 def search() -> Response:
-    """Answer a page's script who has what was typed; sent as a form, because a name does not belong into an address."""
+    """Return the matches for a picker's script. It uses POST to keep names out of URLs."""
     try:
         among = present_sealer().unseal(request.form.get("among", ""), purpose=_purpose())
     except SealBroken:
@@ -223,36 +239,37 @@ def search() -> Response:
     text = request.form.get("text", "")[:LONGEST]
     with reading() as read:
         hits = _records(read, json.loads(among)).find(text)
-    found = [{"code": each.code, "label": each.label, "explain": each.explain} for each in hits.options]
-    return jsonify(found=found, said=said(hits, text))
+    options = [{"code": option.code, "label": option.label, "explain": option.explain} for option in hits.options]
+    return jsonify(found=options, said=said(hits, text))
 
 
-def _records(read: Reading, kept: dict[str, Any]) -> Records:
-    """Return what a page has sealed."""
-    if "kinds" in kept:
-        return Offices(read, tuple(kept["kinds"]))
-    if "homes" in kept:
-        return Positions(read, homes=tuple(kept["homes"]), without=tuple(kept["without"]))
+def _records(read: Reading, criteria: dict[str, Any]) -> Records:
+    """Rebuild a page's search from its decrypted criteria."""
+    if "kinds" in criteria:
+        return Offices(read, tuple(criteria["kinds"]))
+    if "homes" in criteria:
+        return Positions(read, homes=tuple(criteria["homes"]), without=tuple(criteria["without"]))
     among = Among(
-        groups=tuple(kept["groups"]),
-        held=tuple(kept["held"]),
-        persons=tuple(kept["persons"]),
-        units=tuple(kept["units"]),
-        areas=tuple(kept["areas"]),
-        others=Others(kept["others"]),
-        without=tuple(kept["without"]),
-        left=kept["left"],
+        groups=tuple(criteria["groups"]),
+        held=tuple(criteria["held"]),
+        persons=tuple(criteria["persons"]),
+        units=tuple(criteria["units"]),
+        areas=tuple(criteria["areas"]),
+        others=Others(criteria["others"]),
+        without=tuple(criteria["without"]),
+        left=criteria["left"],
     )
     return People(read, among)
 
 
 def _purpose() -> str:
+    """Return the encryption purpose, which binds the criteria to the user and their current capacity."""
     capacity = current_user.capacity.id if current_user.capacity else ""
     return f"people for {current_user.person_id} as {capacity}"
 
 
 def _own_areas() -> tuple[str, ...]:
-    """Return the province or cluster in which the signed-in person acts, a cluster with its provinces."""
+    """Return the signed-in user's province, or their cluster together with its provinces."""
     unit = current_user.capacity.unit if current_user.capacity else ""
     if unit in clusters():
         return (unit, *(code for code, province in provinces().items() if province.cluster == unit))

@@ -1,4 +1,4 @@
-"""What an administrator types to put a run right: an entry of its data with another value, why, and what is wrong."""
+"""Reads and validates the form in which an administrator corrects a variable of a process instance."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ LONGEST_NAME: Final = 200
 
 @dataclass(frozen=True, slots=True)
 class EntryError:
-    """What is wrong with one field."""
+    """A validation error in one field."""
 
     html_id: str
     message: str
@@ -27,15 +27,16 @@ class EntryError:
 
 @dataclass(slots=True, kw_only=True)
 class TypedRepair:
-    """A repair as it was typed, with what is wrong with it."""
+    """The input of a repair form, with its validation errors."""
 
-    entry: str = ""  # the value that was picked, by its path; else one is given by name, kind and value
+    entry: str = ""  # the path of the picked value; if empty, `name`, `kind` and `value` are used
     answers: Mapping[str, Sequence[str]] | None = None  # all fields of forms, as typed
     picked: Mapping[str, object] = field(default_factory=dict)  # the variable that has the picked value
     name: str = ""
     kind: str = ValueKind.TEXT
     value: str = ""
     reason: str = ""
+    # `value` after parsing
     read: object = None
     errors: list[EntryError] = field(default_factory=list)
 
@@ -45,15 +46,15 @@ class TypedRepair:
         return dict(self.picked) or ({self.name: self.read} if self.name else {})
 
     def error_of(self, html_id: str) -> str:
-        """Return what is wrong with one field."""
+        """Return the error message of a field, or an empty string."""
         return next((error.message for error in self.errors if error.html_id == html_id), "")
 
     def refuse(self, html_id: str, message: str) -> None:
-        """Say what is wrong with a field."""
+        """Record an error for a field."""
         self.errors.append(EntryError(html_id, message))
 
     def take(self, form: MultiDict[str, str]) -> None:
-        """Take over what was typed."""
+        """Copy the input from a submitted form."""
         self.entry, self.answers = form.get("entry", ""), form.to_dict(flat=False)
         self.name = form.get("name", "").strip()
         self.kind = form.get("kind", "")
@@ -61,7 +62,7 @@ class TypedRepair:
         self.reason = form.get("reason", "").strip()
 
     def check_entry(self) -> None:
-        """Read the value, and say what is wrong with the entry."""
+        """Parse the value, and record any errors in the name, kind and value."""
         if not self.name or len(self.name) > LONGEST_NAME:
             self.refuse("name", _("Enter the name of the value to correct."))
         if self.kind not in set(ValueKind):
@@ -73,24 +74,24 @@ class TypedRepair:
             self.refuse("value", str(error))
 
     def check_reason(self) -> None:
-        """Say what is wrong with the reason."""
+        """Record an error if the reason is missing or too long."""
         if problem := reason_problem(self.reason):
             self.refuse("reason", problem)
 
     def fill_in(self, known: list[Variable]) -> None:
-        """Fill in the present value of an entry that was named and not typed yet."""
+        """Prefill the current value of the named variable if the user has not typed a value yet."""
         chosen = next((variable for variable in known if variable.name == self.name), None)
         if chosen is not None and not self.errors and not self.value:
             self.kind, self.value = chosen.kind, chosen.typed
 
 
 def has_words(typed: str) -> bool:
-    """Tell whether a text says something: a dash, a number or a single letter does not."""
-    return any(sign.isalpha() for sign in typed) and sum(category(sign)[0] in "LMN" for sign in typed) > 1
+    """Return whether a text contains words. A dash, a number or a single letter does not count."""
+    return any(char.isalpha() for char in typed) and sum(category(char)[0] in "LMN" for char in typed) > 1
 
 
 def reason_problem(reason: str) -> str:
-    """Return what is wrong with a reason that the history of a run keeps; empty when nothing is."""
+    """Validate a reason for an instance's history. Return an error message, or an empty string."""
     if not has_words(reason):
         return str(_("Enter a reason. It is kept in the plan's history."))
     if len(reason) > LONGEST_REASON:

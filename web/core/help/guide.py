@@ -147,5 +147,5 @@ def search(language: str, query: str) -> list[Page]:
         for text in (fold(page.title), fold(page.summary), page.search_text):
             yield sum(text.count(word) for word in words)
 
-    found = [page for page in pages(language).values() if all(word in page.search_text for word in words)]
-    return sorted(found, key=lambda page: tuple(matches(page)), reverse=True)
+    matching_pages = [page for page in pages(language).values() if all(word in page.search_text for word in words)]
+    return sorted(matching_pages, key=lambda page: tuple(matches(page)), reverse=True)

@@ -10,5 +10,5 @@ from web.core.help.guide import pages
 def guide_url(process_id: str, element_id: str) -> str:
     """Return the URL of the how-to for a step. An office's own steps lead to the general page about tasks."""
     step = f"{process_id}/{element_id}"
-    found = (page.slug for page in pages("en").values() if step in page.tasks)
-    return url_for("help.show", slug=next(found, "tasks"))
+    slugs = (page.slug for page in pages("en").values() if step in page.tasks)
+    return url_for("help.show", slug=next(slugs, "tasks"))

@@ -21,10 +21,10 @@ def index() -> str:
     """List the search results, or else all pages, with those of the user's own roles first."""
     language, user = select_locale(), present_user()
     query = request.args.get("q", "").strip()[:MAX_QUERY_LENGTH]
-    shown = search(language, query) if query else list(pages(language).values())
+    listed_pages = search(language, query) if query else list(pages(language).values())
     roles = {capacity.role for capacity in user.capacities} if user.is_authenticated else set()
-    own = [page for page in shown if page.roles & roles]
-    return render_template("help/index.html", query=query, pages=shown, own=own, sections=SECTIONS)
+    role_pages = [page for page in listed_pages if page.roles & roles]
+    return render_template("help/index.html", query=query, pages=listed_pages, own=role_pages, sections=SECTIONS)
 
 
 @blueprint.get("/help/<slug>")

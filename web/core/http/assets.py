@@ -1,4 +1,4 @@
-"""Hashed addresses of scripts, styles, fonts and icons, from the manifest that the front-end build writes."""
+"""Provides the hashed URLs of scripts, styles, fonts and icons from the front-end build's manifest."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ class AssetsMissing(Exception):
 
 
 def manifest() -> dict[str, str]:
-    """Return logical name → hashed file name; read again when the front end was built anew.
+    """Return the hashed file names by logical name. The manifest is reloaded after each front-end build.
 
     Raises:
         AssetsMissing: The front end has not been built.
@@ -43,11 +43,11 @@ def _read(_built_at: int) -> dict[str, str]:
 
 
 def asset(name: str) -> str:
-    """Return the address of one asset, e.g. `app.css`; a page asks for each once."""
-    known: dict[str, str] = g.setdefault("assets", {})
-    if name not in known:
-        known[name] = static_address(f"dist/{manifest()[name]}")
-    return known[name]
+    """Return the URL of an asset such as `app.css`. The result is cached for the request."""
+    urls: dict[str, str] = g.setdefault("assets", {})
+    if name not in urls:
+        urls[name] = static_address(f"dist/{manifest()[name]}")
+    return urls[name]
 
 
 def icon(name: str, label: str = "") -> Markup:
@@ -63,10 +63,10 @@ def _icon(sprite: str, name: str, label: str) -> Markup:
 
 @lru_cache(maxsize=100)
 def glyph(name: str) -> Markup:
-    """Return an icon as decoration that stands in the page itself, for pages that do not load the sprite."""
+    """Return a decorative icon as inline SVG, for pages that do not load the sprite."""
     sprite = (DIST / manifest()["icons.svg"]).read_text("utf-8")
-    drawn = sprite.split(f'<symbol id="{name}"')[1].partition("</symbol>")[0]
-    return Markup(f'<svg class="icon" aria-hidden="true"{drawn}</svg>')  # noqa: S704 (a file of our own build)
+    symbol = sprite.split(f'<symbol id="{name}"')[1].partition("</symbol>")[0]
+    return Markup(f'<svg class="icon" aria-hidden="true"{symbol}</svg>')  # noqa: S704 (a file of our own build)
 
 
 def send_static(filename: str) -> Response:

@@ -1,4 +1,4 @@
-"""The one cookie: signed, out of reach of scripts and other sites, and over TLS bound to this host."""
+"""Configures the session cookie, which is signed, HttpOnly, SameSite and, over TLS, bound to this host."""
 
 from __future__ import annotations
 
@@ -20,13 +20,13 @@ from web.core.permissions.route_guards import is_background
 from web.core.runtime.context_locals import present_request
 
 NAME = "saanphaen"
-# Browsers take a cookie of this name only when it is Secure, of the path / and of no wider domain.
+# Browsers accept a `__Host-` cookie only if it is Secure, has the path / and has no Domain attribute.
 SECURE_NAME = f"__Host-{NAME}"
 _AS_FLASK: Final = orjson.OPT_SORT_KEYS | orjson.OPT_PASSTHROUGH_DATETIME | orjson.OPT_PASSTHROUGH_SUBCLASS
 
 
 class _Tagged(TaggedJSONSerializer):
-    """Writes what Flask does, without asking for each text whether it is one of eight other things."""
+    """Serialises like Flask, but skips Flask's eight type checks for strings and Booleans."""
 
     @override
     def tag(self, value: Any) -> Any:
@@ -36,15 +36,16 @@ class _Tagged(TaggedJSONSerializer):
     def dumps(self, value: Any) -> str:
         try:
             return orjson.dumps(self.tag(value), option=_AS_FLASK).decode()
-        except orjson.JSONEncodeError:  # half a character, a day, a text that is translated late
+        except orjson.JSONEncodeError:  # a lone surrogate, a date or a lazily translated string
             return super().dumps(value)
 
 
 class Cookie(SecureCookieSessionInterface):
-    """Sends the cookie over TLS only as soon as the site is reached over TLS, also where nobody set it so."""
+    """The session interface. It marks the cookie Secure for every TLS request, even if not configured to."""
 
     serializer = _Tagged()
-    digest_method = staticmethod(hashlib.sha1)  # Flask's own, but known to OpenSSL, which then does all of the HMAC
+    # Flask's default, passed directly so that OpenSSL computes the HMAC
+    digest_method = staticmethod(hashlib.sha1)
 
     def __init__(self, settings: Settings) -> None:
         self._always_secure = settings.cookie_secure
@@ -68,9 +69,9 @@ class Cookie(SecureCookieSessionInterface):
         if has_request_context() and is_of_public_site(present_request()):
             return
         if session.modified and has_request_context() and is_background(app, present_request()):
-            session.modified = False  # the answer may arrive after a sign-in, whose cookie it would replace
+            session.modified = False  # the response may arrive after a sign-in and would replace its cookie
         if session.modified:
-            session.accessed = False  # Flask says `Vary` with the cookie; it would work that header out twice
+            session.accessed = False  # Flask adds `Vary` when it sets the cookie, so avoid computing it twice
         super().save_session(app, session, response)
 
     @override
@@ -90,9 +91,9 @@ def install_cookie(app: Flask, settings: Settings) -> None:
         SESSION_COOKIE_SAMESITE="Lax",
         SESSION_COOKIE_PATH="/",
         SESSION_COOKIE_DOMAIN=None,
-        # It outlives the session, of which the database knows the end: language and form token stay usable.
+        # The cookie outlives the session, whose expiry is in the database, so the language and form token stay usable.
         PERMANENT_SESSION_LIFETIME=30 * settings.session_absolute,
-        # Sent when it changes only: an answer to an older request must not bring an older token back.
+        # Send the cookie only when it changes, so that a late response cannot restore an old token.
         SESSION_REFRESH_EACH_REQUEST=False,
     )
     lead_to_https(app, settings)

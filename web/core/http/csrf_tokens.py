@@ -1,4 +1,4 @@
-"""The check of a form's token; over TLS the browser must also say that a page of this site has sent the form."""
+"""Checks the CSRF token of forms. Over TLS, the request's headers must also show that it is same-origin."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from flask_wtf.csrf import CSRFError, CSRFProtect, same_origin
 
 
 class FormTokens(CSRFProtect):  # type: ignore[misc]  # Flask-WTF has no types
-    """Flask-WTF's own strict check knows only `Referer`, which privacy settings and proxies take out."""
+    """Replaces Flask-WTF's strict check, which needs the `Referer` that privacy settings and proxies remove."""
 
     def protect(self, *arguments: object, **options: object) -> None:
         """Refuse a request without the session's token, or from another site."""
@@ -22,13 +22,13 @@ class FormTokens(CSRFProtect):  # type: ignore[misc]  # Flask-WTF has no types
 
 
 def is_stale() -> bool:
-    """Tell whether the token was refused of a form that a page of this site has sent: one of an earlier session."""
+    """Return whether a form from this site had an invalid token, as happens after its session has ended."""
     return bool(g.get("token_is_stale"))
 
 
 def is_from_here() -> bool:
-    """Tell whether a page of this site has sent the request, by the first header that says; no page can set any."""
-    named = request.referrer or request.origin
-    if named and named != "null":  # a browser that keeps the referrer to itself sends "null" for the origin
-        return bool(same_origin(named, request.host_url))
+    """Return whether a page of this site sent the request, judged by headers that pages cannot set."""
+    source = request.referrer or request.origin
+    if source and source != "null":  # a browser that hides the referrer sends "null" as the origin
+        return bool(same_origin(source, request.host_url))
     return request.headers.get("Sec-Fetch-Site") == "same-origin"

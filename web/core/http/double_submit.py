@@ -1,4 +1,4 @@
-"""The same form sent twice: by a double click, from another window, or again after the line broke before the answer."""
+"""Detects forms submitted twice, by a double click, from another window or after a lost connection."""
 
 from __future__ import annotations
 
@@ -10,15 +10,15 @@ from web.core.composition import Reading, reading
 
 
 def key_of(*facts: object) -> str:
-    """Return the key under which a form with these facts counts once: what it says, and what its page had seen."""
+    """Return an idempotency key for a form, from its input and the state that its page showed."""
     return hashlib.sha256(repr(facts).encode()).hexdigest()
 
 
 def was_done(instance_id: str, kind: str, **details: object) -> bool:
-    """Tell whether the latest act of this kind on a run is this very one: the same person, the same words.
+    """Return whether the current user did an instance's latest action of this kind, with these details.
 
-    The history says so, which is written in the transaction of the act itself; a form that is refused because it has
-    done its work already is then answered as the first time. The same act with other words stays refused.
+    This reads the history, which is written in the action's own transaction. A form that is rejected because it has
+    already been applied can then get the same response as the first time. With other details, it stays rejected.
     """
     with reading() as read:
         latest = read.history.latest(instance_id, limit=1, kinds=(kind,))
@@ -28,6 +28,6 @@ def was_done(instance_id: str, kind: str, **details: object) -> bool:
 
 
 def latest_line(read: Reading, instance_id: str) -> str:
-    """Return the number of the latest line of history: a form that is sent again still names it."""
+    """Return the sequence number of the latest audit entry. A resubmitted form still carries the old one."""
     latest = read.history.latest(instance_id, limit=1)
     return str(latest[0].seq) if latest else ""

@@ -40,5 +40,5 @@ def download_sheet(sheet: Sheet, file_format: str) -> Response:
 
 
 def is_download(response: Response) -> bool:
-    """Tell whether a response delivers a file rather than a page."""
+    """Return whether a response delivers a file rather than a page."""
     return "Content-Disposition" in response.headers

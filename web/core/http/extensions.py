@@ -19,7 +19,7 @@ class _Languages(Babel):  # type: ignore[misc]  # Flask-Babel has no types
 
 class _Logins(LoginManager):  # type: ignore[misc]  # Flask-Login has no types
     def _session_protection_failed(self) -> bool:
-        """Bind no session to an address: mobile networks change it. The database knows when a session ends."""
+        """Do not bind sessions to IP addresses, which change on mobile networks. The database tracks expiry."""
         return False
 
 

@@ -1,4 +1,4 @@
-"""Whoever came by plain http is led to the address of the site: over http browsers bring no secure cookie back."""
+"""Redirects plain HTTP requests to the site's HTTPS URL, because a secure cookie is not sent over HTTP."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from web.core.outbound.host_resolution import is_this_machine
 
 
 def lead_to_https(app: Flask, settings: Settings) -> None:
-    """Lead pages that people open to the site's own address, where that is one with https."""
+    """Redirect page requests to the site's URL, if that uses HTTPS and the cookie is always secure."""
     site = urlsplit(settings.site_url)
     if site.scheme != "https" or not settings.cookie_secure:
         return
@@ -20,9 +20,10 @@ def lead_to_https(app: Flask, settings: Settings) -> None:
     @app.before_request
     def lead() -> Response | None:
         is_page = request.method == "GET" and "text/html" in request.headers.get("Accept", "")
-        came_by_proxy = "X-Forwarded-For" in request.headers  # one that is not counted: it would lead here again
-        is_there = request.host.lower() == site.netloc.lower()
-        here = urlsplit(f"//{request.host}").hostname or ""
-        if not is_page or request.is_secure or came_by_proxy or is_there or is_this_machine(here):
-            return None  # browsers take this machine for safe
+        # behind an untrusted proxy, the redirect would loop
+        came_by_proxy = "X-Forwarded-For" in request.headers
+        is_site_host = request.host.lower() == site.netloc.lower()
+        hostname = urlsplit(f"//{request.host}").hostname or ""
+        if not is_page or request.is_secure or came_by_proxy or is_site_host or is_this_machine(hostname):
+            return None  # browsers treat localhost as secure
         return redirect(f"https://{site.netloc}{request.full_path.rstrip('?')}", code=302)

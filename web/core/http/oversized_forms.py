@@ -1,4 +1,4 @@
-"""What was typed into a form that is too large: it stands at both ends of the request, around what made it so."""
+"""Recovers the typed input of an oversized form from the start and the end of the request body."""
 
 from __future__ import annotations
 
@@ -14,37 +14,37 @@ from werkzeug.http import parse_options_header
 from web.core.config.settings import MOST_DISCARDED
 
 END: Final = 1024 * 1024
-"""Bytes that are kept of each end."""
+"""The number of bytes that are kept from each end of the body."""
 _MOST_ENTRIES: Final = 10_000  # of each end
-_LONGEST_HEAD: Final = 4096  # bytes, of one part
+_LONGEST_HEAD: Final = 4096
 _DISPOSITION: Final = re.compile(r"^content-disposition:(.*)$", re.IGNORECASE | re.MULTILINE)
 
 
 class Ends:
-    """Takes any number of bytes, and keeps the first and the last; a server hands them on as the request's body."""
+    """A buffer that keeps only the first and last bytes of a body. A server passes these on as the body."""
 
     def __init__(self) -> None:
         self.first, self.last = bytearray(), bytearray()
 
     def append(self, data: bytes) -> None:
-        """Take the next bytes."""
-        room = END - len(self.first)
-        self.first += data[:room]
-        self.last += data[room:]
+        """Add the next bytes of the body."""
+        free_space = END - len(self.first)
+        self.first += data[:free_space]
+        self.last += data[free_space:]
         del self.last[:-END]
 
     def getfile(self) -> IO[bytes]:
-        """Return both ends, one after the other: whoever keeps the ends of that has the same."""
+        """Return both ends joined in one file. Buffering that file again gives the same two ends."""
         return io.BytesIO(self.first + self.last)
 
     def close(self) -> None:
-        """Forget them."""
+        """Discard the buffered bytes."""
         self.first, self.last = bytearray(), bytearray()
 
 
 @dataclass(slots=True)
 class Remains:
-    """The entries that were read whole, and by their field the names of files."""
+    """The complete entries and the file names, by field, that were recovered from an oversized form."""
 
     entries: list[tuple[str, str]] = field(default_factory=list)
     files: dict[str, list[str]] = field(default_factory=dict)
@@ -52,7 +52,7 @@ class Remains:
 
 
 def read_remains() -> Remains:
-    """Take the rest of a request of which nothing is read yet: a browser that is still sending would show no page."""
+    """Consume an unread request body and recover its input. A browser shows no page while still sending."""
     length, stream, ends, taken = request.content_length or 0, request.environ["wsgi.input"], Ends(), 0
     while (left := min(length, MOST_DISCARDED) - taken) > 0 and (chunk := stream.read(min(left, END))):
         ends.append(chunk)
@@ -69,37 +69,37 @@ def read_remains() -> Remains:
 
 def _of_pairs(first: bytes, last: bytes, *, is_whole: bool) -> Remains:
     *early, cut = first.split(b"&", _MOST_ENTRIES)
-    said = b"&".join([*early, *last.rsplit(b"&", _MOST_ENTRIES)[1:]]).decode(errors="replace")
-    return Remains(parse_qsl(said, keep_blank_values=True), lacks_text=bool(cut) or not is_whole)
+    query = b"&".join([*early, *last.rsplit(b"&", _MOST_ENTRIES)[1:]]).decode(errors="replace")
+    return Remains(parse_qsl(query, keep_blank_values=True), lacks_text=bool(cut) or not is_whole)
 
 
-def _of_parts(first: bytes, last: bytes, between: bytes, *, is_whole: bool) -> Remains:
-    *early, cut = first.split(between, _MOST_ENTRIES)
-    found = Remains()
+def _of_parts(first: bytes, last: bytes, delimiter: bytes, *, is_whole: bool) -> Remains:
+    *early, cut = first.split(delimiter, _MOST_ENTRIES)
+    recovered = Remains()
     for part in early[1:]:
-        _read_part(part, found)
-    is_in_a_file = _read_part(cut, found, is_cut=True)
-    rest, *late = last.rsplit(between, _MOST_ENTRIES)
+        _read_part(part, recovered)
+    is_in_a_file = _read_part(cut, recovered, is_cut=True)
+    rest, *late = last.rsplit(delimiter, _MOST_ENTRIES)
     for part in late[:-1]:
-        _read_part(part, found)
-    found.lacks_text = not (cut.startswith(b"--") if is_whole else is_in_a_file and not _may_be_text(rest))
-    return found
+        _read_part(part, recovered)
+    recovered.lacks_text = not (cut.startswith(b"--") if is_whole else is_in_a_file and not _may_be_text(rest))
+    return recovered
 
 
 def _may_be_text(rest: bytes) -> bool:
-    """Tell whether the part with which the last end begins may be typed text; its first letter may be cut."""
+    """Return whether the truncated part after the gap may be typed text. Its first character may be cut."""
     return "\ufffd" not in rest.decode(errors="replace").lstrip("\ufffd")
 
 
-def _read_part(part: bytes, found: Remains, *, is_cut: bool = False) -> bool:
-    """Note the text of a part unless it is cut, or the name of its file; tells whether it is a file."""
-    whole = part[:_LONGEST_HEAD] + (b"" if is_cut else b"\r\n")  # an empty text may come without its empty line
-    head, ends, _rest = whole.partition(b"\r\n\r\n")
-    said = _DISPOSITION.search(head.decode(errors="replace")) if ends else None
-    options = parse_options_header(said[1].strip())[1] if said else {}
+def _read_part(part: bytes, recovered: Remains, *, is_cut: bool = False) -> bool:
+    """Record a part's file name, or its text if it is complete. Return whether the part is a file."""
+    start = part[:_LONGEST_HEAD] + (b"" if is_cut else b"\r\n")  # an empty value may lack the blank line
+    head, separator, _rest = start.partition(b"\r\n\r\n")
+    disposition = _DISPOSITION.search(head.decode(errors="replace")) if separator else None
+    options = parse_options_header(disposition[1].strip())[1] if disposition else {}
     name = options.get("name")
     if name and options.get("filename"):
-        found.files.setdefault(name, []).append(options["filename"])
+        recovered.files.setdefault(name, []).append(options["filename"])
     elif name and "filename" not in options and not is_cut:
-        found.entries.append((name, part[len(head + ends) :].decode(errors="replace")))
+        recovered.entries.append((name, part[len(head + separator) :].decode(errors="replace")))
     return "filename" in options

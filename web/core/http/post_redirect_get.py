@@ -48,7 +48,7 @@ def keep_page() -> str:
 def _after_post(response: Response) -> Response:
     if present_request().method != "POST" or response.status_code >= HTTPStatus.INTERNAL_SERVER_ERROR:
         return response
-    with suppress(*_DATABASE_ERRORS):  # the direct answer still holds everything that was typed
+    with suppress(*_DATABASE_ERRORS):  # the direct response still contains all the input
         if g.get("csrf_valid") and _KEY in session:
             with unit_of_work(SYSTEM) as uow:
                 uow.session.execute(delete(KeptPage).where(KeptPage.token == session.pop(_KEY)))
@@ -87,19 +87,21 @@ def _redirect_to(token: str) -> Response:
 
 
 def _show() -> Response | None:
-    """Answer with a kept page. Without one, routing continues and leads to the form's live page."""
-    asked = present_request()
-    token = asked.args.get(_KEY, "") if asked.method == "GET" and asked.query_string else ""
+    """Respond with a stored page. If there is none, routing continues to the form's live page."""
+    current_request = present_request()
+    token = (
+        current_request.args.get(_KEY, "") if current_request.method == "GET" and current_request.query_string else ""
+    )
     if not _TOKEN.fullmatch(token) or not _has_session():
         return None
-    reader = _reader()
+    purpose = _reader()
     with reading() as read, suppress(SealBroken):
-        kept = read.session.get(KeptPage, token)
-        if kept is not None and kept.created_at >= read.now - LIFETIME:
-            page = Sealer(session["csrf_token"]).unseal(kept.sealed, purpose=reader)
-            if kept.status != HTTPStatus.CONFLICT:  # a conflict page may hold the only copy of what was typed
+        stored_page = read.session.get(KeptPage, token)
+        if stored_page is not None and stored_page.created_at >= read.now - LIFETIME:
+            page = Sealer(session["csrf_token"]).unseal(stored_page.sealed, purpose=purpose)
+            if stored_page.status != HTTPStatus.CONFLICT:  # a conflict page may hold the only copy of what was typed
                 session[_KEY] = token
-            return make_response(page, kept.status)
+            return make_response(page, stored_page.status)
     return None
 
 

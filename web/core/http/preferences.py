@@ -1,4 +1,4 @@
-"""Small choices: the language, which browser and account remember, and whether single keys are shortcuts."""
+"""Handles the user's language and keyboard shortcut preferences, and validates return URLs."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from web.core.permissions.route_guards import MAX_RETURN_URL, public, signed_in
 from workflows.notifications.preference_commands import chosen_language, save_language
 
 LANGUAGES = ("th", "en")
-JUST_CHOSEN: Final = "language_chosen"  # by somebody who has not signed in yet
+JUST_CHOSEN: Final = "language_chosen"  # set if the language was chosen before signing in
 blueprint = Blueprint("preferences", __name__, url_prefix="/preferences")
 
 
@@ -30,20 +30,20 @@ def select_locale() -> str:
 
 
 def speak(language: str) -> None:
-    """Let this browser have its pages in a language that the account knows of."""
+    """Set this browser's language, and clear the flag that it still has to be saved to the account."""
     session["language"] = language
     session.pop(JUST_CHOSEN, None)
 
 
 def settle_language(uow: UnitOfWork, person: str) -> str:
-    """Return the language of somebody who signs in: what they have just chosen, which is kept; else their account's."""
+    """Return a user's language at sign-in. A language chosen just before is first saved to their account."""
     if JUST_CHOSEN in session:
         save_language(uow.session, person, select_locale(), now=uow.now)
     return chosen_language(uow.session, person) or select_locale()
 
 
 def babel_locale() -> Locale:
-    """Return the same for Flask-Babel, which would look among its files with every request for what a code means."""
+    """Return the browser's language as a cached `Locale`, so that Flask-Babel need not look it up each time."""
     return _locale(select_locale())
 
 
@@ -53,56 +53,57 @@ def _locale(language: str) -> Locale:
 
 
 def shortcuts_on() -> bool:
-    """Tell whether single keys act (WCAG 2.1.4: they can be switched off)."""
+    """Return whether single-key shortcuts are on. WCAG 2.1.4 requires that they can be switched off."""
     return bool(session.get("shortcuts", "on") == "on")
 
 
 def here() -> str:
-    """Return the present address when it can be opened again, for coming back to it after a small choice."""
+    """Return the current URL as a return address, or "/" if this is not a GET request."""
     return request.full_path.rstrip("?") if request.method == "GET" else "/"
 
 
-def local_address(text: str | None, otherwise: str) -> str:
-    """Return an address of this site as given, anything else replaced: nobody is sent away by a link."""
+def local_address(text: str | None, fallback: str) -> str:
+    """Return a URL if it is a path on this site, and otherwise `fallback`. This prevents open redirects."""
     if not text or not text.startswith("/") or text[1:2] in {"/", "\\"} or len(text) > MAX_RETURN_URL:
-        return otherwise
-    if "\\" in text or not text.isprintable():  # browsers read a backslash as a slash and drop what cannot be seen
-        return otherwise
+        return fallback
+    if "\\" in text or not text.isprintable():  # browsers treat \ as / and drop unprintable characters
+        return fallback
     try:
         parts = urlsplit(text)
     except ValueError:
-        return otherwise
-    return otherwise if parts.scheme or parts.netloc else text
+        return fallback
+    return fallback if parts.scheme or parts.netloc else text
 
 
 _LEADS_NOWHERE: Final = frozenset({"static", "accounts.sign_in", "accounts.second_step", "accounts.ask_sign_out"})
 
 
-def own_page(text: str | None, otherwise: str) -> str:
-    """Return the address of a page of this site as given, anything else replaced.
+def own_page(text: str | None, fallback: str) -> str:
+    """Return a URL if it matches a page of this site, and otherwise `fallback`.
 
-    The pages are the list of what may be gone to: a trick that no rule forbids leads nowhere either.
+    The routes act as an allow list, which also rejects malicious URLs that pass the other checks.
     """
-    wanted = local_address(text, "")
-    if not wanted:
-        return otherwise
-    parts = urlsplit(wanted)
+    url = local_address(text, "")
+    if not url:
+        return fallback
+    parts = urlsplit(url)
     routes = current_app.url_map.bind_to_environ(request.environ)
     try:
         endpoint, _arguments = routes.match(unquote(parts.path), method="GET")
     except (HTTPException, RequestRedirect):
-        return otherwise
-    return otherwise if endpoint in _LEADS_NOWHERE else wanted
+        return fallback
+    return fallback if endpoint in _LEADS_NOWHERE else url
 
 
 @blueprint.post("/language")
 @public
 def language() -> Response:
-    """Switch the language, for the account too: its messages and its other devices follow."""
+    """Switch the language. It is saved to the account, so notifications and other devices use it too."""
     chosen, user = request.form.get("language", ""), present_user()
     if chosen in LANGUAGES:
         speak(chosen)
-        if user.is_authenticated and "visitor" not in request.form:  # a link may be opened in another's browser
+        # a visitor may use another person's browser
+        if user.is_authenticated and "visitor" not in request.form:
             transact(lambda uow: save_language(uow.session, user.person_id, chosen, now=uow.now))
         else:
             session[JUST_CHOSEN] = True
@@ -112,7 +113,7 @@ def language() -> Response:
 @blueprint.get("/token")
 @signed_in
 def token() -> dict[str, str]:
-    """Answer a fresh form token, for a page that was open while its session ended and another began."""
+    """Return a fresh CSRF token for a page that stayed open while its session was replaced."""
     return {"token": generate_csrf()}
 
 
@@ -125,6 +126,6 @@ def shortcuts() -> Response:
 
 
 def install_preferences(app: Flask) -> None:
-    """Register the pages and what templates ask."""
+    """Register the preference routes and their template functions."""
     app.register_blueprint(blueprint)
     app.jinja_env.globals.update(shortcuts_on=shortcuts_on, here=here)

@@ -1,4 +1,4 @@
-"""Which requests are those of the public site: it knows no session, and has its own frame, for errors too."""
+"""Identifies requests for the public site, which has no session and has its own layout and error pages."""
 
 from __future__ import annotations
 
@@ -10,5 +10,5 @@ PREFIX: Final = "/p"
 
 
 def is_of_public_site(request: Request) -> bool:
-    """Tell whether an address lies in the public site, whether or not there is such a page."""
+    """Return whether a request's path is under the public site, even if no such page exists."""
     return f"{request.path}/".startswith(f"{PREFIX}/")

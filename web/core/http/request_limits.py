@@ -1,4 +1,4 @@
-"""What a request may bring: little, except where people who have signed in send files; and text that can be stored."""
+"""Limits the size of requests and removes NUL characters. Only signed-in users may send large requests."""
 
 from __future__ import annotations
 
@@ -22,11 +22,11 @@ from web.core.runtime.context_locals import present_app, present_request
 
 API_PATHS: Final = re.compile(r"/(v2|api/v1|oauth/token)(/|$)")
 ORDINARY: Final = 4 * 1024 * 1024
-"""Bytes of a request that brings no files; what people type into a form is far less."""
+"""The size limit of a request without files. Typed input is far smaller."""
 LONG_FORM: Final = 32 * 1024 * 1024
-"""Bytes of a task's form, which may have thousands of rows: a browser sends nine for a Thai letter."""
+"""The size limit of a task form, which may have thousands of rows. A Thai character takes nine bytes."""
 MAX_REQUEST_LINE: Final = 16 * 1024
-"""Bytes of the line with the method and URL: about 1,800 Thai letters."""
+"""The size limit in bytes of the line with the method and URL. It allows about 1,800 Thai characters."""
 _MOST_ENTRIES: Final = 200_000
 _TAKES_LONG_FORM: Final = "saanphaen_takes_long_form"
 _TAKES_FILES: Final = "saanphaen_takes_files"
@@ -34,7 +34,7 @@ View = TypeVar("View", bound=Callable[..., Any])
 
 
 def takes_files(view: View) -> View:
-    """Mark a view to which people send files: the installation's limit of one request holds for it."""
+    """Mark a view that accepts files, so that the installation's upload limit applies to it."""
     setattr(view, _TAKES_FILES, True)
     return view
 
@@ -46,15 +46,15 @@ def takes_long_form(view: View) -> View:
 
 
 def install_intake(app: Flask) -> None:
-    """Set the limit of every request before anything of it is read."""
+    """Set the size limit of every request before its body is read."""
     app.request_class = Intake
     app.before_request(_limit)
 
 
 def most_taken(app: Flask, cookies: str) -> int:
-    """Return the bytes that any page could take from who brings these cookies; it asks no database.
+    """Return the largest body that any page accepts from a client with these cookies, without a query.
 
-    A server that keeps a request until all of it is there need not keep a longer one: the page refuses it unread.
+    A server that buffers whole requests need not keep a larger body, because the application rejects it unread.
     """
     interface = app.session_interface
     signing = interface.get_signing_serializer(app) if isinstance(interface, Cookie) else None
@@ -66,14 +66,14 @@ def most_taken(app: Flask, cookies: str) -> int:
 
 
 def ordinary_limit() -> int:
-    """Return the bytes that a page takes to which neither files nor the form of a task are sent."""
+    """Return the size limit in bytes for a page that accepts neither files nor a task form."""
     return min(ORDINARY, int(current_app.config["MAX_CONTENT_LENGTH"]))
 
 
 def _limit() -> None:
     request = present_request()
     if "\0" in request.path:
-        abort(404)  # nothing is called so, and databases do not like to be asked
+        abort(404)  # no record has NUL in its name, and databases reject it in queries
     view = present_app().view_functions.get(request.endpoint or "")
     if getattr(view, _TAKES_LONG_FORM, False) and present_user().is_authenticated:
         request.max_form_memory_size, request.max_form_parts = LONG_FORM, _MOST_ENTRIES
@@ -84,18 +84,18 @@ def _limit() -> None:
 
 
 class Entries(ImmutableMultiDict[str, Any]):
-    """What an address or a form says, without the sign of nothing (NUL).
+    """The parameters of a URL or form, with NUL characters removed.
 
-    PostgreSQL stores none. Nobody types it, but text that is pasted from other programs may have it.
+    PostgreSQL cannot store NUL. Nobody types it, but text pasted from other programs may contain it.
     """
 
     def __init__(self, mapping: Any = None) -> None:
-        said = iter_multi_items(mapping) if mapping else ()
-        super().__init__([(_without_nothing(name), _without_nothing(entry)) for name, entry in said])
+        pairs = iter_multi_items(mapping) if mapping else ()
+        super().__init__([(_without_nothing(name), _without_nothing(entry)) for name, entry in pairs])
 
 
 class Intake(Request):
-    """A request whose entries can be stored."""
+    """A request whose parameters contain no NUL characters, and so can be stored."""
 
     parameter_storage_class = Entries
     form_data_parser_class = FormReader
@@ -103,9 +103,9 @@ class Intake(Request):
     @cached_property
     @override
     def cookies(self) -> ImmutableMultiDict[str, str]:
-        """The cookies, without a walk through all headers: a WSGI server joins those of one name."""
-        sent = sansio.parse_cookie(self.environ.get("HTTP_COOKIE"), cls=self.dict_storage_class)
-        return cast("ImmutableMultiDict[str, str]", sent)
+        """The cookies, read without scanning all headers, because a WSGI server joins repeated headers."""
+        parsed_cookies = sansio.parse_cookie(self.environ.get("HTTP_COOKIE"), cls=self.dict_storage_class)
+        return cast("ImmutableMultiDict[str, str]", parsed_cookies)
 
 
 def _without_nothing(entry: Any) -> Any:

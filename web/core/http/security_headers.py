@@ -1,4 +1,4 @@
-"""The security headers of every answer; one page that needs more says so by name, here."""
+"""Adds security headers to every response. Pages that need a looser policy are listed here."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ POLICY = {
     "frame-ancestors": "'none'",
 }
 SERVER_ERROR_PAGE = "server_error"  # fixed text with style attributes, sent before any view runs
-# The editor of diagrams aligns its menus by style attributes; style sheets and scripts stay ours there too.
+# The diagram editor positions its menus with style attributes. Style sheets and scripts remain same-origin only.
 OF_PAGE = {page: {"style-src-attr": "'unsafe-inline'"} for page in ("processes.edit_draft", SERVER_ERROR_PAGE)}
 HEADERS = {
     "X-Content-Type-Options": "nosniff",
@@ -32,24 +32,24 @@ HEADERS = {
 
 _ALWAYS = (
     *HEADERS.items(),
-    ("Cache-Control", "no-store"),  # files of ours say that they may be kept
+    ("Cache-Control", "no-store"),  # files that may be cached set their own header
 )
 
 
 def install_security_headers(app: Flask) -> None:
-    """Add the headers to whatever is answered; pages of people are not kept by shared caches."""
+    """Add the headers to every response. They also keep users' pages out of shared caches."""
     app.after_request(_add_headers)
 
 
 def headers_of(endpoint: str) -> tuple[tuple[str, str], ...]:
-    """Return what every answer of an address says, of none with the empty name."""
+    """Return the security headers of an endpoint. An empty name gives the defaults."""
     return ("Content-Security-Policy", _policy(endpoint)), *_ALWAYS
 
 
 def _add_headers(response: Response) -> Response:
-    request, said = present_request(), {name.lower() for name, _value in response.headers}
+    request, existing_names = present_request(), {name.lower() for name, _value in response.headers}
     for name, value in headers_of(request.endpoint or ""):
-        if name.lower() not in said:
+        if name.lower() not in existing_names:
             response.headers.add(name, value)
     if request.is_secure:
         response.headers.setdefault("Strict-Transport-Security", "max-age=31536000; includeSubDomains")

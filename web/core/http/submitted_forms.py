@@ -1,4 +1,4 @@
-"""What a form has brought, for a page that offers to send it again; never passwords or codes."""
+"""Captures a submitted form so that a page can offer to resubmit it. Passwords and codes are never kept."""
 
 from __future__ import annotations
 
@@ -20,11 +20,11 @@ from web.core.text.formatting import month_names
 from workflows.core.thai import tidy
 
 PROOF = "proof"
-"""The field of a password or code with which a form is sent again, see `web.organization.accounts.reauthentication`."""
+"""The field for the password or code that confirms a resubmission (`web.organization.accounts.reauthentication`)."""
 SENT_FROM = "proof_from"
-"""The field in which every form names the page on which it stood first; the macro `csrf` writes it."""
+"""The field that holds the URL of the page on which a form was first shown. The `csrf` macro writes it."""
 CARRIED = frozenset({"csrf_token", PROOF, SENT_FROM})
-"""What a page that keeps a form for sending it again never keeps."""
+"""The fields that are dropped when a form is kept for resubmission."""
 _NOT_KEPT = frozenset(
     {
         "accounts",
@@ -42,9 +42,10 @@ _OUR_OWN = re.compile(
     r"draft_base|draft_version|began|ways|once|shown|seen|seen_name|effects|check_answers|sure|sure_before|next|back_\w+|(was|paste_report|version):.+"
     r"|.+:(row|chosen|pasted-at|ticked|fill|unpaste|set-all|put-together)"
 )
-"""The names of hidden fields and buttons: they are sent again, but nobody has typed them.
+"""Matches the names of hidden fields and buttons, which are resubmitted but were not typed by the user.
 
-A request does not say which fields were hidden, and some of those carry what was typed a page before.
+The names are listed because a request does not say which fields were hidden, and because some hidden fields carry input
+from the previous page.
 """
 _DATE = ("day", "month", "year", "time")
 _PASSWORDS = frozenset({"password", "new_password"})
@@ -52,70 +53,70 @@ _PASSWORDS = frozenset({"password", "new_password"})
 
 @dataclass(frozen=True, slots=True)
 class SentForm:
-    """The entries of a form, and by their field the names of its files, which a page cannot hold."""
+    """The entries of a submitted form, and its file names by field. A page cannot carry the files themselves."""
 
     entries: Sequence[tuple[str, str]]
     files: Mapping[str, Sequence[str]]
-    lacks_text: bool = False  # it was too large to be read whole
+    lacks_text: bool = False  # whether text was lost because the form was too large
 
     @property
     def texts(self) -> list[str]:
-        """What a person may want to copy."""
-        dates, texts, told = whole_dates(dict(self.entries)), [], set()
+        """The typed texts and dates, which the user may want to copy."""
+        dates, texts, listed_date_fields = whole_dates(dict(self.entries)), [], set()
         for name, value in self.entries:
             if name not in dates:
                 texts.append(value if is_written(name, value) else "")
-            elif (field := name.rpartition(":")[0]) not in told:
-                told.add(field)
+            elif (field := name.rpartition(":")[0]) not in listed_date_fields:
+                listed_date_fields.add(field)
                 texts.append(dates[name])
         return [text for text in texts if text]
 
     def place_of(self, text: str) -> int | None:
-        """Return which of the entries holds a text: that which is nearest to it in length."""
-        places, length = range(len(self.entries)), len(tidy(text))
-        return min(places, key=lambda at: abs(len(tidy(self.entries[at][1])) - length), default=None)
+        """Return the index of the entry that holds a text, judged by the closest length."""
+        indexes, length = range(len(self.entries)), len(tidy(text))
+        return min(indexes, key=lambda index: abs(len(tidy(self.entries[index][1])) - length), default=None)
 
 
 def whole_dates(entries: Mapping[str, str]) -> dict[str, str]:
-    """Return by the name of each part of a date the whole of it, as it was typed: "๒๖ ธันวาคม ๖๙"."""
+    """Map the name of each date part to the complete date as it was typed, such as "๒๖ ธันวาคม ๖๙"."""
     fields = [name.removesuffix(":day") for name in entries if name.endswith(":day") and name != "v:day"]
     months = {str(number): name for number, name in enumerate(month_names(), 1)} if fields else {}
     dates: dict[str, str] = {}
-    for field in (one for one in fields if f"{one}:year" in entries):
+    for field in (candidate for candidate in fields if f"{candidate}:year" in entries):
         day, month, year, time = (entries.get(f"{field}:{part}", "").strip() for part in _DATE)
         whole = " ".join(filter(None, (day, months.get(month, month), year, time)))
-        is_fixed = f"{field}:month" not in entries  # a date that can only be read sends no month
+        is_fixed = f"{field}:month" not in entries  # a read-only date submits no month
         dates |= {f"{field}:{part}": "" if is_fixed else whole for part in _DATE}
     return dates
 
 
 def is_written(name: str, value: str) -> bool:
-    """Tell whether an entry reads as written by a person: no field of our own, no code of a choice, no token."""
+    """Return whether an entry looks like typed text, and not like an internal field, option code or token."""
     if _OUR_OWN.fullmatch(name):
         return False
     return " " in value.strip() or not value.isascii() or _ADDRESS_OR_NUMBER.fullmatch(value) is not None
 
 
 def sent_from() -> str:
-    """Return the address within this site at which the form of this request stood; nothing where none is known.
+    """Return the local URL of the page that contained this request's form, or an empty string if unknown.
 
-    The form says it itself. Only for one that does not, or is too large to be read, the browser is asked.
+    The URL comes from a hidden field. The referrer is used if that field is missing or the form is too large to read.
     """
     return _local((None if is_unread() else request.form.get(SENT_FROM)) or request.referrer)
 
 
 def is_unread() -> bool:
-    """Tell whether the form of this request is too large to be read."""
+    """Return whether this request's form is too large to be read."""
     return g.get("unread_form") is not None
 
 
-def leave_unread(remains: Remains) -> None:
-    """Note that the form of this request was turned away for its size, unless it was read before."""
-    g.unread_form = None if "form" in request.__dict__ else remains
+def leave_unread(recovered: Remains) -> None:
+    """Record that this request's form was rejected for its size, unless it has already been parsed."""
+    g.unread_form = None if "form" in request.__dict__ else recovered
 
 
 def bring_back(sent: SentForm) -> None:
-    """Offer a refused form to the page that is rendered for it, which alone can make the rows that were added."""
+    """Pass a rejected form's input to the page rendered for it. Only that page can recreate added rows."""
     typed: dict[str, list[str]] = {}
     for name, value in sent.entries:
         typed.setdefault(name, []).append(value)
@@ -123,59 +124,60 @@ def bring_back(sent: SentForm) -> None:
 
 
 def brought_back(action: str) -> Mapping[str, Sequence[str]] | None:
-    """Return what was sent to an address, where the present page answers its refusal."""
+    """Return the input that was submitted to `action`, if the current page is showing its rejection."""
     typed: Mapping[str, Sequence[str]] | None = g.get("brought_back", {}).get(action)
     return typed or None
 
 
 def page_of_forms() -> str:
-    """Return where the forms stand that are rendered now: a page that answers a form stands for that form's page."""
+    """Return the page URL for the forms being rendered. After a POST, it is that of the submitted form."""
     if request.headers.get("HX-Request"):
         return _local(request.headers.get("HX-Current-URL"))
     if request.method != "POST":
         return _local(request.script_root + quote(request.path) + _query()) or request.script_root + "/"
-    return sent_from() if "form" in request.__dict__ else ""  # what was turned away unread stays unread
+    return sent_from() if "form" in request.__dict__ else ""  # do not parse a body that was rejected unread
 
 
 def _query() -> str:
     return f"?{quote(request.query_string, safe='%&=+:,/@')}" if request.query_string else ""
 
 
-def _local(address: str | None) -> str:
-    if address and address.startswith(request.host_url):
-        address = address.removeprefix(request.host_url.rstrip("/"))
-    return local_address(address, "").partition("#")[0]
+def _local(url: str | None) -> str:
+    if url and url.startswith(request.host_url):
+        url = url.removeprefix(request.host_url.rstrip("/"))
+    return local_address(url, "").partition("#")[0]
 
 
 def find_sent_form() -> SentForm | None:
-    """Return the form of this request, None where there is none that may be sent again; no database is asked.
+    """Return this request's form if it may be resubmitted, and otherwise None. No query is run.
 
-    Its token is compared here, since an error may come before that: the form of another site gets no token of ours.
+    The CSRF token is checked here, because an error may occur before the usual check. Otherwise a form from another
+    site could be given a valid token.
     """
     if request.method != "POST" or request.headers.get("HX-Request") or request.blueprint in _NOT_KEPT:
         return None
     if is_unread():
         return _of_remains(g.unread_form)
-    is_only_shown = is_of_public_site(request)  # there it is never sent again, and no session has a token
+    is_only_shown = is_of_public_site(request)  # the public site never resubmits, and has no session token
     if not (is_only_shown or is_stale() or _has_token()) or not _PASSWORDS.isdisjoint(request.form):
         return None
-    files = {name: [file.filename for file in sent if file.filename] for name, sent in request.files.lists()}
+    files = {name: [file.filename for file in uploads if file.filename] for name, uploads in request.files.lists()}
     return SentForm(
         [(name, value) for name, value in request.form.items(multi=True) if name not in CARRIED],
         {name: names for name, names in files.items() if names},
     )
 
 
-def _of_remains(remains: Remains) -> SentForm | None:
-    """Return what was read of a form that is too large; like one with a stale token, only if a page of ours sent it."""
-    if not is_from_here() or any(name in _PASSWORDS for name, _value in remains.entries):
+def _of_remains(recovered: Remains) -> SentForm | None:
+    """Return the recovered part of an oversized form. As with a stale token, it must come from this site."""
+    if not is_from_here() or any(name in _PASSWORDS for name, _value in recovered.entries):
         return None
-    entries = [(name, value.replace("\0", "")) for name, value in remains.entries if name not in CARRIED]
-    return SentForm(entries, remains.files, remains.lacks_text)
+    entries = [(name, value.replace("\0", "")) for name, value in recovered.entries if name not in CARRIED]
+    return SentForm(entries, recovered.files, recovered.lacks_text)
 
 
 def _has_token() -> bool:
-    if "csrf_token" not in session:  # nothing is read of somebody who never had a page of ours
+    if "csrf_token" not in session:  # do not read the body of a client that has never loaded a page
         return False
     try:
         validate_csrf(request.form.get("csrf_token"))

@@ -1,4 +1,4 @@
-"""What an upload asks for and what is wrong with it, in words; the bytes are checked as they come."""
+"""Reads upload forms, checks the files as they are received, and explains why a file is rejected."""
 
 from __future__ import annotations
 
@@ -61,7 +61,7 @@ _UNAVAILABLE: dict[str, LazyString] = {
 
 @dataclass(frozen=True, slots=True)
 class UploadProblem:
-    """One line of the error summary; `field` is the id of the input that it is about."""
+    """One entry of the error summary. `html_id` identifies the input that it is about."""
 
     html_id: str
     message: str
@@ -69,17 +69,17 @@ class UploadProblem:
 
 @dataclass(frozen=True, slots=True)
 class Wanted:
-    """What was chosen beside the files; kept when they are refused."""
+    """The choices submitted with the files. They stay in the form if the files are rejected."""
 
     role: FileRole | None = FileRole.PLAN
-    keep: str = ""  # `plan` or `edition`; else by its kind
-    replaces: int | None = None  # the file that gives way; those that come take its place
-    step: str = ""  # beside whose task the form stands
-    proposed: str = ""  # the kind that stood in the form before anybody chose
+    keep: str = ""  # `plan` or `edition`; if empty, the role decides
+    replaces: int | None = None  # the file that the uploaded files replace
+    step: str = ""  # the step on whose task page the form is shown
+    proposed: str = ""  # the role that the form preselected
 
     @classmethod
     def from_form(cls) -> Wanted:
-        """Read what was sent."""
+        """Read the options from the submitted form."""
         role = request.form.get("role", "")
         replaces = request.form.get("replaces", "")[:18]
         return cls(
@@ -91,34 +91,34 @@ class Wanted:
         )
 
     def kind_instead_of(self, old: FileRole) -> FileRole:
-        """Return the kind of what replaces a file: the old one, unless one is chosen that partners never read."""
-        is_meant = self.role != self.proposed or old is FileRole.ATTACHMENT
-        return self.role if self.role is not None and self.role in NAMING_PEOPLE and is_meant else old
+        """Return a replacement's role. It is the old one, unless the user chose one that partners cannot read."""
+        is_deliberate = self.role != self.proposed or old is FileRole.ATTACHMENT
+        return self.role if self.role is not None and self.role in NAMING_PEOPLE and is_deliberate else old
 
     @property
     def whole_plan(self) -> bool:
-        """Whether the files stay with the plan as a whole: papers of meetings and surveys do, by default."""
+        """Whether the files belong to the whole plan, which is the default for meeting and survey documents."""
         by_kind = self.keep != "edition" and self.role in ALSO_OF_THE_PLAN
         return self.keep == "plan" or by_kind
 
     @property
     def goes_with_an_answer(self) -> bool:
-        """Whether the files stay with the plan while its unit answers a body: no further edition is sent then."""
+        """Whether the files stay with the plan while its unit answers a body, when no new edition is submitted."""
         return self.keep != "edition" and self.role in OF_THE_PLAN
 
     def problems(self, sent: Sequence[FileStorage]) -> list[UploadProblem]:
-        """Return what is missing or does not go together."""
-        found = []
-        most = composition().settings.upload_files
+        """Return the errors for missing or incompatible choices."""
+        errors = []
+        max_files = composition().settings.upload_files
         if not sent:
-            found.append(UploadProblem("upload-file", _("Choose a file.")))
-        elif len(sent) > most:
-            found.append(UploadProblem("upload-file", _("Choose at most %(num)s files at once.", num=most)))
+            errors.append(UploadProblem("upload-file", _("Choose a file.")))
+        elif len(sent) > max_files:
+            errors.append(UploadProblem("upload-file", _("Choose at most %(num)s files at once.", num=max_files)))
         if self.role is None:
-            found.append(UploadProblem("upload-role", _("Choose the file type.")))
+            errors.append(UploadProblem("upload-role", _("Choose the file type.")))
         elif self.replaces is None and self.whole_plan and self.role not in OF_THE_PLAN:
-            found.append(UploadProblem("upload-keep", _("The plan document and its forms belong to one edition.")))
-        return found
+            errors.append(UploadProblem("upload-keep", _("The plan document and its forms belong to one edition.")))
+        return errors
 
 
 def sent_files() -> list[FileStorage]:
@@ -128,7 +128,7 @@ def sent_files() -> list[FileStorage]:
 
 @dataclass(slots=True)
 class Reception:
-    """The files of a request while they are decided on: received and checked, in the store only when they are kept."""
+    """The checked files of a request. They enter the store only when `keep` is called."""
 
     files: list[tuple[str, IncomingFile]] = field(default_factory=list)
     problems: list[UploadProblem] = field(default_factory=list)
@@ -137,20 +137,20 @@ class Reception:
 
     @property
     def size(self) -> int:
-        """Bytes of all of them."""
+        """The total size of the files in bytes."""
         return sum(file.stored.size for _name, file in self.files)
 
     def keep(self) -> None:
-        """Take them into the store; the last act of the transaction that refers to them."""
+        """Move the files into the store. Call this last in the transaction that refers to them."""
         for _name, file in self.files:
             file.keep()
 
     def stay(self) -> None:
-        """Say that the transaction was committed."""
+        """Record that the transaction was committed, so that `end` leaves the files in the store."""
         self._stays = True
 
     def end(self) -> None:
-        """Leave nothing of them behind, unless they stay."""
+        """Delete the files, unless `stay` was called."""
         if not self._stays:
             for _name, file in self.files:
                 file.drop()
@@ -165,28 +165,28 @@ def receiving(
     photographs: bool = False,
     kinds: Sequence[FileKind] = (),
 ) -> Iterator[Reception]:
-    """Receive files one after the other; whatever does not stay leaves nothing behind."""
-    coming = Reception()
+    """Receive and check files one by one. They are deleted after the block unless `stay` was called."""
+    received = Reception()
     also = (*kinds, *chosen_kinds(PHOTOGRAPHS if photographs or role in PHOTOGRAPHED else ()))
     try:
         for file in sent:
             name = file.filename or ""
             try:
-                coming.files.append((name, store.receive(file.stream, name=name, declared=file.mimetype, also=also)))
-            except FileRefused as refused:
-                coming.problems.append(UploadProblem("upload-file", told_refusal(refused, name)))
+                received.files.append((name, store.receive(file.stream, name=name, declared=file.mimetype, also=also)))
+            except FileRefused as refusal:
+                received.problems.append(UploadProblem("upload-file", told_refusal(refusal, name)))
             except (ScannerUnavailable, StoreFull) as error:
                 log.warning("upload_not_possible", code=error.code)
-                coming.problems.append(UploadProblem("upload-file", str(_UNAVAILABLE[error.code])))
-                coming.unavailable = True
+                received.problems.append(UploadProblem("upload-file", str(_UNAVAILABLE[error.code])))
+                received.unavailable = True
                 break
-        yield coming
+        yield received
     finally:
-        coming.end()
+        received.end()
 
 
 def kinds_in_words(*, photographs: bool = False) -> str:
-    """Return what is accepted: "PDF, Word (.docx) or Excel (.xlsx)"."""
+    """Return the accepted file types as text, such as "PDF, Word (.docx) or Excel (.xlsx)"."""
     *others, last = (kind.called for kind in _accepted(photographs=photographs))
     return _("%(others)s or %(last)s", others=", ".join(others), last=last) if others else last
 
@@ -197,7 +197,7 @@ def largest_file() -> int:
 
 
 def accepted_endings(*, photographs: bool = False) -> str:
-    """Return what the browser offers to choose from."""
+    """Return the accepted extensions for the `accept` attribute of a file input."""
     return ",".join(ending for kind in _accepted(photographs=photographs) for ending in kind.endings)
 
 
@@ -205,16 +205,16 @@ def _accepted(*, photographs: bool) -> tuple[FileKind, ...]:
     return chosen_kinds((*composition().settings.upload_types, *(PHOTOGRAPHS if photographs else ())))
 
 
-def told_refusal(refused: FileRefused, name: str) -> str:
+def told_refusal(error: FileRefused, name: str) -> str:
     """Return why a file was refused, and what to do."""
-    reason, limit = str(refused.facts.get("reason")), refused.facts.get("limit")
+    reason, limit = str(error.facts.get("reason")), error.facts.get("limit")
     size = file_size(limit) if isinstance(limit, int) else ""
     if reason == "too_large":
         return str(_("“%(name)s” is larger than %(size)s. Reduce its size or split it.", name=name, size=size))
     if reason == "many":
         return str(_("At most %(num)s files can be attached. Remove some, or combine them into one.", num=limit))
     if reason == "quota":
-        told = _("These files would exceed the plan's total limit of %(size)s.", size=size)
-        return f"{told} {_('Remove what is no longer needed, or reduce the file sizes.')}"
-    words = _REASONS.get(reason, _REASONS["broken"])
-    return str(words) % {"name": name, "kinds": kinds_in_words(), "kind": refused.facts.get("kind", "")}
+        message = _("These files would exceed the plan's total limit of %(size)s.", size=size)
+        return f"{message} {_('Remove what is no longer needed, or reduce the file sizes.')}"
+    template = _REASONS.get(reason, _REASONS["broken"])
+    return str(template) % {"name": name, "kinds": kinds_in_words(), "kind": error.facts.get("kind", "")}

@@ -1,4 +1,4 @@
-"""Addresses of pages that are the same for everybody: the router is asked for each once."""
+"""Caches the URLs that are the same for every user, so that the router builds each only once."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ _SAFE: Final = "!$'()*,/:;?@"  # as Werkzeug writes a query
 
 
 def address(endpoint: str, **values: Any) -> str:
-    """Return what `url_for` does."""
+    """Build a URL like `url_for`, using the cache for static files and endpoints without arguments."""
     if endpoint == "static" and values.keys() == {"filename"}:
         return static_address(values["filename"])
     if values or not has_request_context():
@@ -24,26 +24,26 @@ def address(endpoint: str, **values: Any) -> str:
 
 
 def with_query(endpoint: str, /, **query: str | int | None) -> str:
-    """Return what `url_for` does for a page whose path has no values."""
-    asked = urlencode({name: value for name, value in query.items() if value is not None}, safe=_SAFE)
-    return f"{address(endpoint)}?{asked}" if asked else address(endpoint)
+    """Build a URL with a query string, like `url_for`, for a page whose path has no variables."""
+    query_string = urlencode({name: value for name, value in query.items() if value is not None}, safe=_SAFE)
+    return f"{address(endpoint)}?{query_string}" if query_string else address(endpoint)
 
 
 def static_address(filename: str) -> str:
-    """Return the address of a file of the front end."""
+    """Return the URL of a static file."""
     return _known("static", filename) if has_request_context() else url_for("static", filename=filename)
 
 
 def _known(endpoint: str, filename: str | None = None) -> str:
-    known: dict[tuple[str, str, str | None], str] = present_app().extensions[_EXTENSION]
+    urls: dict[tuple[str, str, str | None], str] = present_app().extensions[_EXTENSION]
     key = (present_request().script_root, endpoint, filename)
-    found = known.get(key)
-    if found is None:
-        found = known[key] = url_for(endpoint, filename=filename)
-    return found
+    url = urls.get(key)
+    if url is None:
+        url = urls[key] = url_for(endpoint, filename=filename)
+    return url
 
 
 def install_addresses(app: Flask) -> None:
-    """Let templates ask here."""
+    """Create the cache, and make templates use it for `url_for`."""
     app.extensions[_EXTENSION] = {}
     app.jinja_env.globals.update(url_for=address, with_query=with_query, pagination_url=pagination_url)

@@ -1,4 +1,4 @@
-"""Names of hosts: their addresses, of which the first one may be away, and whether the whole world knows them."""
+"""Resolves host names to IP addresses, and classifies names as public or local."""
 
 from __future__ import annotations
 
@@ -12,16 +12,16 @@ _NAME: Final = re.compile(
     r"(?=.{1,253}\Z)([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\.)+([a-z]{2,63}|xn--[a-z0-9-]{1,59})", re.IGNORECASE
 )
 _OF_A_HOUSE: Final = frozenset({"internal", "invalid", "lan", "local", "localdomain", "localhost", "test"})
-"""Ends of names that mean something else in every network (RFC 6761, 6762)."""
+"""The top-level domains whose names are only meaningful inside one network (RFC 6761, 6762)."""
 
 
 def is_public_name(host: str) -> bool:
-    """Tell whether a name is one that the whole world could know; numbers are none."""
+    """Return whether a host could be a public DNS name. An IP address is not one."""
     return _NAME.fullmatch(host) is not None and host.rpartition(".")[2].lower() not in _OF_A_HOUSE
 
 
 def is_this_machine(host: str) -> bool:
-    """Tell whether a host's name means this machine for itself alone."""
+    """Return whether a host is a loopback address or a localhost name."""
     try:
         return ipaddress.ip_address(host).is_loopback
     except ValueError:
@@ -29,15 +29,15 @@ def is_this_machine(host: str) -> bool:
 
 
 def opens_here_only(site_url: str) -> bool:
-    """Tell whether an address of the site can be opened on this machine alone: links in invitations lead there."""
+    """Return whether the site's URL, which invitation links use, works only on this machine."""
     return is_this_machine(urlsplit(site_url).hostname or "")
 
 
 def addresses_of(host: str, port: int) -> list[tuple[str, int]]:
-    """Return number and port of every address of a host, the preferred one first.
+    """Return every IP address of a host with its port, the preferred one first.
 
     Raises:
-        OSError: Nobody knows the host.
+        OSError: The host name cannot be resolved.
     """
-    found = socket.getaddrinfo(host, port, type=socket.SOCK_STREAM)
-    return list(dict.fromkeys((str(entry[4][0]), int(entry[4][1])) for entry in found))
+    address_infos = socket.getaddrinfo(host, port, type=socket.SOCK_STREAM)
+    return list(dict.fromkeys((str(entry[4][0]), int(entry[4][1])) for entry in address_infos))

@@ -1,4 +1,7 @@
-"""Requests to addresses that people or settings name: to hosts that the operator allows, never into our own network."""
+"""Sends HTTP requests to URLs from users or settings.
+
+It contacts only hosts that the operator allows, and internal addresses only if their host is listed by name.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +26,7 @@ from web.core.outbound.proxies import Proxy, authority, parse_proxy, proxy_url_f
 
 ANY_PUBLIC: Final = "*"
 PATIENCE: Final = 10.0  # seconds for each step
-WHOLE_PATIENCE: Final = 20.0  # for all of it, however slowly the other side talks
+WHOLE_PATIENCE: Final = 20.0  # seconds for the whole request, however slowly the server responds
 LONGEST_ADDRESS: Final = 1_000
 _LONGEST_ANSWER: Final = 64 * 1024
 _TRANSLATED: Final = (IPv6Network("64:ff9b::/96"), IPv6Network("64:ff9b:1::/48"))
@@ -83,7 +86,7 @@ class Download:
 
 @dataclass(frozen=True, slots=True)
 class Answer:
-    """What the other side said; redirects are answers, nobody follows them."""
+    """A server's response. Redirects are returned as responses and are never followed."""
 
     status: int
     body: bytes
@@ -107,14 +110,14 @@ class _Route:
 
 
 def check(url: str, allowed: Collection[str]) -> str:
-    """Look whether an address may be asked at all, and return it; its host is looked up with each request anew.
+    """Check that a URL is allowed, and return it. Its host is resolved and checked with each request.
 
     Args:
-        url: `https://host[:port]/path`; `http://` only to hosts that are named.
-        allowed: Names of hosts, which may stand in our own network, and `*` for everything public.
+        url: `https://host[:port]/path`. `http://` is allowed only for hosts that are listed by name.
+        allowed: The allowed host names, which may be internal, and `*` for all public hosts.
 
     Raises:
-        AddressForbidden: It may not.
+        AddressForbidden: The URL is not allowed.
     """
     _read(url, allowed)
     return url
@@ -129,12 +132,12 @@ def post(
     patience: float = PATIENCE,
     whole_patience: float = WHOLE_PATIENCE,
 ) -> Answer:
-    """Send a request and return the answer.
+    """Send a POST request and return the response.
 
     Raises:
-        AddressForbidden: The address may not be asked, or its host lies in a network that is not public.
-        NotReached: Nobody is there at present.
-        NoAnswer: Nobody answers, or not in time.
+        AddressForbidden: The URL is not allowed, or its host has an address that is not public.
+        NotReached: The host cannot be reached, so nothing was sent.
+        NoAnswer: The response is missing or late.
     """
     return request("POST", url, body, headers, allowed=allowed, patience=patience, whole_patience=whole_patience)
 
@@ -174,28 +177,30 @@ def request(
         routes = [_Route(address) for address in _proxy_addresses(proxy)]
         target, headers = f"http://{parts.netloc}{target}", {**headers, **proxy.headers}
     tls = (trusts or ssl.create_default_context()) if is_secure else None
-    line = _Line(host, port, routes, patience, tls=tls, proxy=proxy)
-    alarm = threading.Timer(whole_patience, line.hang_up)
+    connection = _Line(host, port, routes, patience, tls=tls, proxy=proxy)
+    alarm = threading.Timer(whole_patience, connection.hang_up)
     alarm.daemon = True
     alarm.start()
     try:
-        line.connect()
-        line.request(method, target, body, headers)
-        with line.getresponse() as answer:
-            content = _whole_body(answer, download.max_bytes) if download else answer.read(_LONGEST_ANSWER)
-            said = Answer(answer.status, content, {name.lower(): value for name, value in answer.getheaders()})
+        connection.connect()
+        connection.request(method, target, body, headers)
+        with connection.getresponse() as raw_response:
+            content = _whole_body(raw_response, download.max_bytes) if download else raw_response.read(_LONGEST_ANSWER)
+            response = Answer(
+                raw_response.status, content, {name.lower(): value for name, value in raw_response.getheaders()}
+            )
     except NotReached:
         raise
     except (OSError, http.client.HTTPException, ValueError) as error:
         raise NoAnswer(type(error).__name__) from error
     finally:
         alarm.cancel()
-        line.close()
-    if line.was_ended:  # cut off, it may read like a whole one
+        connection.close()
+    if connection.was_ended:  # a response that the timeout cut off may look complete
         raise NoAnswer("too slow")
-    if proxy is not None and not is_secure and said.status == HTTPStatus.PROXY_AUTHENTICATION_REQUIRED:
-        raise ProxyFailed(f"proxy {said.status}")
-    return said
+    if proxy is not None and not is_secure and response.status == HTTPStatus.PROXY_AUTHENTICATION_REQUIRED:
+        raise ProxyFailed(f"proxy {response.status}")
+    return response
 
 
 def _whole_body(response: http.client.HTTPResponse, max_bytes: int) -> bytes:
@@ -206,7 +211,7 @@ def _whole_body(response: http.client.HTTPResponse, max_bytes: int) -> bytes:
     return body
 
 
-def _read(url: str, allowed: Collection[str], longest: int = LONGEST_ADDRESS) -> tuple[SplitResult, str]:
+def _read(url: str, allowed: Collection[str], max_length: int = LONGEST_ADDRESS) -> tuple[SplitResult, str]:
     try:
         parts = urlsplit(url)
         host = (parts.hostname or "").encode("idna").decode("ascii").rstrip(".").lower()
@@ -214,7 +219,7 @@ def _read(url: str, allowed: Collection[str], longest: int = LONGEST_ADDRESS) ->
     except (ValueError, UnicodeError) as error:
         raise AddressForbidden("Expected an address of the web, but this is none.") from error
     is_plain = url.isascii() and url.isprintable() and " " not in url and "\\" not in url
-    if not host or not has_port or "@" in parts.netloc or not is_plain or len(url) > longest:
+    if not host or not has_port or "@" in parts.netloc or not is_plain or len(url) > max_length:
         raise AddressForbidden("Expected an address of the web without a user's name, but this is none.")
     if host not in allowed and (ANY_PUBLIC not in allowed or parts.scheme != "https"):
         raise AddressForbidden("Expected https:// and a host that the operator allows.")
@@ -225,12 +230,12 @@ def _read(url: str, allowed: Collection[str], longest: int = LONGEST_ADDRESS) ->
 
 def _checked_addresses(host: str, port: int, allowed: Collection[str]) -> list[tuple[str, int]]:
     try:
-        found = addresses_of(host, port)
+        addresses = addresses_of(host, port)
     except (OSError, UnicodeError) as error:
         raise NotReached("unknown host") from error
-    if host not in allowed and not all(_is_public(number) for number, _port in found):
+    if host not in allowed and not all(_is_public(ip) for ip, _port in addresses):
         raise AddressForbidden("Expected a public address, but the host has others.")
-    return found
+    return addresses
 
 
 def _proxy_for(url: str) -> Proxy | None:
@@ -249,7 +254,7 @@ def _proxy_addresses(proxy: Proxy) -> list[tuple[str, int]]:
 
 
 def _tunnel_targets(host: str, port: int, allowed: Collection[str]) -> list[str]:
-    """Return what to ask the proxy for: a trusted name, or else the addresses that passed the check.
+    """Return the targets for the proxy's tunnel: a trusted name, or else the addresses that passed the check.
 
     Given a user's host name, the proxy would resolve it again and could get an internal address.
     """
@@ -262,18 +267,18 @@ def _tunnel_targets(host: str, port: int, allowed: Collection[str]) -> list[str]
         raise HostUnchecked("unknown host") from error
 
 
-def _is_public(number: str) -> bool:
-    """Tell whether an address belongs to the whole world; those that stand for another one do not."""
-    address = ip_address(number.partition("%")[0])
+def _is_public(ip: str) -> bool:
+    """Return whether an IP address is public. IPv6 addresses that embed an IPv4 address are not."""
+    address = ip_address(ip.partition("%")[0])
     if isinstance(address, IPv6Address):
-        stands_for_another = address.ipv4_mapped or address.sixtofour or address.teredo
-        if stands_for_another or any(address in network for network in _TRANSLATED):
+        embeds_ipv4 = address.ipv4_mapped or address.sixtofour or address.teredo
+        if embeds_ipv4 or any(address in network for network in _TRANSLATED):
             return False
     return address.is_global and not address.is_multicast and not address.is_reserved
 
 
 class _Line(http.client.HTTPConnection):
-    """A line to the very addresses that were looked at, in their order: a second look-up could tell others."""
+    """Connects only to the checked addresses, in order, because a second DNS lookup could return others."""
 
     def __init__(
         self,
@@ -320,7 +325,7 @@ class _Line(http.client.HTTPConnection):
         self.sock.settimeout(self._patience)
 
     def hang_up(self) -> None:
-        """End whatever is being said."""
+        """Abort the request by shutting down its socket."""
         self.was_ended = True
         if (sock := self._socket) is not None:
             with suppress(OSError):

@@ -64,7 +64,7 @@ def _variable(name: str) -> str:
 
 
 def _matches(entry: str, host: str, port: int) -> bool:
-    """Tell whether one entry of NO_PROXY covers a host. Names are not resolved."""
+    """Return whether one entry of NO_PROXY covers a host. Names are not resolved."""
     with suppress(ValueError):
         return ip_address(host) in ip_network(entry.strip("[]"), strict=False)
     suffix = "." + entry.lstrip("*.").rstrip(".")

@@ -1,4 +1,7 @@
-"""The terms of the access table: answers, objects, sets of roles, lines and routes, and the lines that many share."""
+"""Defines the vocabulary of the access table, and builds the expectations that many routes share.
+
+A "line" of the table gives the response that each kind of user should get for one kind of object.
+"""
 
 from __future__ import annotations
 
@@ -13,18 +16,18 @@ from workflows.organization.roles import IN_PROVINCES, ROLES, UnitKind
 
 
 class Answer(StrEnum):
-    """What somebody is answered."""
+    """The response that a user is expected to get."""
 
-    YES = "yes"  # 200, 204, or led on by 303
-    CHECKED = "checked"  # 422: let in, but what was sent is wrong
-    CONFLICT = "conflict"  # 409: let in, but somebody was faster, or it is over
-    FORBIDDEN = "forbidden"  # 403: it may be seen, this may not be done
-    UNKNOWN = "unknown"  # 404, the same page as for what does not exist
-    SIGN_IN = "sign_in"  # led to the sign-in page
+    YES = "yes"  # 200, 204 or a 303 redirect
+    CHECKED = "checked"  # 422: access is allowed, but the input is invalid
+    CONFLICT = "conflict"  # 409: access is allowed, but somebody else acted first or the work has ended
+    FORBIDDEN = "forbidden"  # 403: the user may see the object, but not do this
+    UNKNOWN = "unknown"  # 404, the same page as for an object that does not exist
+    SIGN_IN = "sign_in"  # a redirect to the sign-in page
 
 
 class Thing(StrEnum):
-    """What is asked for, seen from an office in Lampang; everything far away lies in another region."""
+    """The object of a request, relative to an office in Lampang. "Far" objects are in another region."""
 
     NOTHING = "nothing"
     OWN_TASK = "own"
@@ -52,8 +55,11 @@ class Thing(StrEnum):
 
 
 ANONYMOUS, NO_POSITION, ELSEWHERE = "anonymous", "no_position", "elsewhere"
-"""Beside the codes of roles: not signed in (or disabled), signed in without a position (or after an acting order has
-expired), and the same roles in another province, cluster or region."""
+"""The kinds of user other than role codes.
+
+They are: not signed in (or disabled), signed in without a position (or with an expired acting order), and holding a
+role in another province, cluster or region.
+"""
 
 
 def _roles(*levels: UnitKind) -> frozenset[str]:
@@ -71,12 +77,12 @@ EVERYBODY: Final = SIGNED_IN | {ANONYMOUS}
 ADMINISTRATORS: Final = frozenset({"system_admin"})
 AUDITORS: Final = frozenset({"auditor"})
 OVERSEERS: Final = ADMINISTRATORS | AUDITORS
-"""Who reads the rules of the system: versions of processes, repairs, ladders, orders."""
+"""The roles that may read the system's rules: process versions, repairs, escalation policies and orders."""
 CYCLE_DESK: Final = frozenset({"nesdc"})
 PLANNERS: Final = frozenset({"province_strategy"})
 CLUSTER_PLANNERS: Final = frozenset({"cluster_office"})
 READERS: Final = frozenset({"province_strategy", "province_office_head", "governor", "system_admin", "auditor"})
-"""Who learns who has read the files of the own plan: who writes it, who heads its unit, administrators, auditors."""
+"""The roles that may see who has read a plan's files: its planners and heads, administrators and auditors."""
 NOBODY: Final[frozenset[str]] = frozenset()
 
 SEES: Final[Mapping[Thing, frozenset[str]]] = {
@@ -90,28 +96,28 @@ SEES: Final[Mapping[Thing, frozenset[str]]] = {
     Thing.FINISHED_CYCLE: IN_OFFICE,
     Thing.FAR_CYCLE: NATION,
 }
-"""Whose plans and cycles one sees (workflows/plans/access/visibility.py)."""
+"""The roles that can see each kind of plan and cycle (workflows/plans/access/visibility.py)."""
 
 
 @dataclass(frozen=True, slots=True)
 class Line:
-    """The answers for one object: those who are named, and everybody else who has signed in."""
+    """The expected responses for one object. Signed-in users who are not in `answers` get `otherwise`."""
 
     thing: Thing
     answers: Mapping[Answer, frozenset[str]]
     otherwise: Answer
 
     def answer(self, standing: str) -> Answer:
-        """Return what somebody is answered; who has not signed in is asked to."""
-        for answer, named in self.answers.items():
-            if standing in named:
+        """Return the expected response for a kind of user. By default, anonymous users are sent to sign in."""
+        for answer, user_kinds in self.answers.items():
+            if standing in user_kinds:
                 return answer
         return Answer.SIGN_IN if standing == ANONYMOUS else self.otherwise
 
 
 @dataclass(frozen=True, slots=True)
 class Route:
-    """One address with one method; `trace` says what is written although it only reads."""
+    """The expectations for one endpoint and method. `trace` describes what a read-only route records."""
 
     method: str
     endpoint: str
@@ -122,75 +128,98 @@ class Route:
 
 
 PLANS: Final = (
-    Thing.OWN_PLAN, Thing.CLUSTERS_PLAN, Thing.NEIGHBOURS_PLAN, Thing.PLAN_IN_REGION, Thing.FAR_PLAN,
+    Thing.OWN_PLAN,
+    Thing.CLUSTERS_PLAN,
+    Thing.NEIGHBOURS_PLAN,
+    Thing.PLAN_IN_REGION,
+    Thing.FAR_PLAN,
     Thing.FINISHED_PLAN,
-)  # fmt: skip
+)
 
 
 def line(thing: Thing, who: Collection[str], otherwise: Answer, *, answer: Answer = Answer.YES) -> Line:
-    """Return a line with one answer for those who are named."""
+    """Return a line in which the users in `who` get `answer`, and other signed-in users get `otherwise`."""
     return Line(thing, {answer: frozenset(who)}, otherwise)
 
 
 def page_lines(who: Collection[str], *, answer: Answer = Answer.YES) -> tuple[Line, ...]:
-    """Return the line of a page about nothing in particular."""
+    """Return the line for a page that is not about a specific object."""
     return (line(Thing.NOTHING, who, Answer.FORBIDDEN, answer=answer),)
 
 
 def managed_lines(*, who: Collection[str] = ADMINISTRATORS, answer: Answer = Answer.YES) -> tuple[Line, ...]:
-    """Return the lines of what only administrators open, or also those who read it."""
+    """Return the lines for an object that only the users in `who` may open, by default administrators."""
     unknown = Line(Thing.UNKNOWN, {Answer.UNKNOWN: frozenset(who)}, Answer.FORBIDDEN)
     return (line(Thing.KNOWN, who, Answer.FORBIDDEN, answer=answer), unknown)
 
 
 def task_lines(
-    *, own: Answer, open_: Answer, colleague: Answer, next_step: Answer, finished: Answer,
+    *,
+    own: Answer,
+    open_: Answer,
+    colleague: Answer,
+    next_step: Answer,
+    finished: Answer,
     repair: Mapping[Thing, Answer] | None = None,
-) -> tuple[Line, ...]:  # fmt: skip
-    """Return the lines of what is done with a task; `repair` is what administrators are answered instead."""
+) -> tuple[Line, ...]:
+    """Return the lines for an action on a task. `repair` overrides the responses for administrators."""
     answers = {
-        Thing.OWN_TASK: own, Thing.OPEN_TASK: open_, Thing.COLLEAGUES_TASK: colleague, Thing.NEXT_STEP: next_step,
+        Thing.OWN_TASK: own,
+        Thing.OPEN_TASK: open_,
+        Thing.COLLEAGUES_TASK: colleague,
+        Thing.NEXT_STEP: next_step,
         Thing.FINISHED_TASK: finished,
-    }  # fmt: skip
+    }
     special = repair or {}
     lines = []
-    for thing, answer in answers.items():
-        named = {answer: IN_OFFICE} if thing not in special else {
-            special[thing]: ADMINISTRATORS, answer: IN_OFFICE - ADMINISTRATORS,
-        }  # fmt: skip
-        lines.append(Line(thing, named, Answer.UNKNOWN))
+    for target, answer in answers.items():
+        named = (
+            {answer: IN_OFFICE}
+            if target not in special
+            else {
+                special[target]: ADMINISTRATORS,
+                answer: IN_OFFICE - ADMINISTRATORS,
+            }
+        )
+        lines.append(Line(target, named, Answer.UNKNOWN))
     hidden = (Thing.OTHER_OFFICES_TASK, Thing.FAR_TASK, Thing.UNKNOWN)
-    return (*lines, *(line(thing, NOBODY, Answer.UNKNOWN) for thing in hidden))
+    return (*lines, *(line(target, NOBODY, Answer.UNKNOWN) for target in hidden))
 
 
-def seen_lines(*things: Thing) -> tuple[Line, ...]:
-    """Return the lines of what everybody reads who sees the plan or cycle."""
-    return tuple(line(thing, SEES.get(thing, NOBODY), Answer.UNKNOWN) for thing in (*things, Thing.UNKNOWN))
+def seen_lines(*targets: Thing) -> tuple[Line, ...]:
+    """Return the lines for a page that is open to everybody who can see the plan or cycle."""
+    return tuple(line(target, SEES.get(target, NOBODY), Answer.UNKNOWN) for target in (*targets, Thing.UNKNOWN))
 
 
-def audited_lines(*things: Thing) -> tuple[Line, ...]:
-    """Return the lines of what only auditors read about a plan."""
+def audited_lines(*targets: Thing) -> tuple[Line, ...]:
+    """Return the lines for a page about a plan that only auditors may read."""
     unknown = line(Thing.UNKNOWN, AUDITORS, Answer.FORBIDDEN, answer=Answer.UNKNOWN)
-    return (*(line(thing, AUDITORS, Answer.FORBIDDEN) for thing in things), unknown)
+    return (*(line(target, AUDITORS, Answer.FORBIDDEN) for target in targets), unknown)
 
 
-def written_lines(may: Mapping[Thing, Collection[str]], *things: Thing, ends: Answer = Answer.YES) -> tuple[Line, ...]:
-    """Return the lines of what some of those do who see the plan; `ends` is the answer for a finished plan."""
+def written_lines(may: Mapping[Thing, Collection[str]], *targets: Thing, ends: Answer = Answer.YES) -> tuple[Line, ...]:
+    """Return the lines for an action on a plan that only the roles in `may` can do.
+
+    Others who can see the plan get 403. `ends` is the response for a finished plan.
+    """
     lines = []
-    for thing in things:
-        doers, seers = frozenset(may.get(thing, NOBODY)), SEES[thing]
-        answer = ends if thing is Thing.FINISHED_PLAN else Answer.YES
-        lines.append(Line(thing, {answer: doers, Answer.FORBIDDEN: seers - doers}, Answer.UNKNOWN))
+    for target in targets:
+        allowed_roles, viewer_roles = frozenset(may.get(target, NOBODY)), SEES[target]
+        answer = ends if target is Thing.FINISHED_PLAN else Answer.YES
+        lines.append(
+            Line(target, {answer: allowed_roles, Answer.FORBIDDEN: viewer_roles - allowed_roles}, Answer.UNKNOWN)
+        )
     return tuple(lines)
 
 
 def under(heading: str, *routes: Route) -> tuple[Route, ...]:
-    """Return the routes as they stand under a heading of the page of the table."""
+    """Assign routes to a heading on the access table's page."""
     return tuple(replace(route, heading=heading) for route in routes)
 
 
 MOVERS: Final = CYCLE_DESK | ADMINISTRATORS
-"""Who may open cycles and move due dates, of any task."""
+"""The roles that may open cycles and move the due date of any task."""
+# For task routes that respond with 409 to every visible task in the table.
 NOT_KEPT_LINES: Final = task_lines(
     own=Answer.CONFLICT,
     open_=Answer.CONFLICT,
@@ -199,12 +228,12 @@ NOT_KEPT_LINES: Final = task_lines(
     finished=Answer.CONFLICT,
 )
 PASSED_OVER_LINES: Final = tuple(
-    line(thing, SIGNED_IN, Answer.UNKNOWN) for thing in (Thing.OWN_RECORD, Thing.FOREIGN_RECORD, Thing.UNKNOWN)
+    line(target, SIGNED_IN, Answer.UNKNOWN) for target in (Thing.OWN_RECORD, Thing.FOREIGN_RECORD, Thing.UNKNOWN)
 )
-"""Of what is not one's own nothing happens, and the answer is the same."""
+"""For routes that ignore other users' records and unknown ones, with the same response as for one's own."""
 CHECKED_LINES: Final = page_lines(SIGNED_IN, answer=Answer.CHECKED)
 WORKING_COPY_LINES: Final = (
     *written_lines({Thing.OWN_PLAN: PROVINCE, Thing.FINISHED_PLAN: PROVINCE, Thing.CLUSTERS_PLAN: CLUSTER}, *PLANS),
     line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
 )
-"""Of a page that shows the working copy of a plan, which is its unit's own."""
+"""For a page that shows a plan's working copy, which only the plan's own unit may read."""

@@ -1,4 +1,4 @@
-"""What needs a second person: who may approve it, what waits for whoever is signed in, and how one is asked."""
+"""Handles two-person approval: who may approve, which requests are waiting, and how to request a repair."""
 
 from __future__ import annotations
 
@@ -27,23 +27,23 @@ from workflows.simulation.test_runs.scenarios import set_aside
 
 
 def may_approve(*authors: str | None) -> bool:
-    """Tell whether the signed-in person may approve what these have made: a second one, unless there is one alone."""
+    """Return whether the user may approve these authors' work. Self-approval needs `single_administrator`."""
     return composition().settings.single_administrator or current_user.person_id not in authors
 
 
 def may_approve_repair(read: Reading, author: str) -> bool:
-    """Tell whether the signed-in person may approve a repair: the one who asked only while there is nobody else."""
+    """Return whether the user may approve a repair. Its requester may do so only if nobody else can."""
     return author != current_user.person_id or acts_alone(read.session, author)
 
 
 def approve_draft(
     uow: UnitOfWork, draft_id: int, *, revision: int, note: str = "", confirmed: Collection[str] = ()
 ) -> Draft:
-    """Approve a proposal; going back to an earlier version sets the scenarios aside that it undoes.
+    """Approve a proposal. If it restores an earlier version, the scenarios that it undoes are set aside.
 
     Raises:
         NotAuthorized: The actor proposed or edited it, and is not the only administrator.
-        DeploymentRejected: The gate refuses it by now.
+        DeploymentRejected: The proposal no longer passes the deployment checks.
     """
     if uow.proposals.goes_back_to(draft_id) is not None:
         set_aside(uow, draft_id)
@@ -52,7 +52,7 @@ def approve_draft(
 
 
 def waiting_proposals(read: Reading) -> list[Draft]:
-    """Return the proposals that wait for the signed-in person, the newest first; none for who is no administrator."""
+    """Return the proposals that the user may approve, newest first. Only administrators have any."""
     if not administers(current_user.all_groups):
         return []
     return [
@@ -61,28 +61,34 @@ def waiting_proposals(read: Reading) -> list[Draft]:
 
 
 def waiting_repairs(read: Reading) -> list[RepairRequested]:
-    """Return the repairs that wait for the signed-in person, the newest first; none for who is no administrator."""
+    """Return the pending repairs that the user may approve, newest first. Only administrators have any."""
     if not administers(current_user.all_groups):
         return []
-    found = (asked for asked in requests(read.session, waiting=True) if may_approve_repair(read, asked.asked_by))
-    return [asked for asked in found if as_it_stands(read, asked).is_waiting]
+    approvable = (
+        request for request in requests(read.session, waiting=True) if may_approve_repair(read, request.asked_by)
+    )
+    return [request for request in approvable if as_it_stands(read, request).is_waiting]
 
 
 def waiting_acts(read: Reading) -> list[ChangeRequest]:
-    """Return the other acts that wait for the signed-in person, the newest first; none for who is no administrator."""
+    """Return the change requests that the user may approve, newest first. Only administrators have any."""
     if not administers(current_user.all_groups):
         return []
-    return [asked for asked in find_changes(read.session, waiting=True) if may_approve_repair(read, asked.asked_by)]
+    return [
+        request for request in find_changes(read.session, waiting=True) if may_approve_repair(read, request.asked_by)
+    ]
 
 
 def ask_second_person(plan: RepairPlan, reason: str) -> RepairRequested:
-    """Ask another administrator for a repair; where there is one alone it is done at once, and the history says so.
+    """Ask another administrator to approve a repair.
+
+    If there is no other administrator, the repair is applied at once, and the history records that.
 
     Raises:
-        RepairRefused: Something is in the way already; nobody is asked.
+        RepairRefused: The preview finds an obstacle, so no request is created.
     """
 
-    def act(uow: UnitOfWork) -> RepairRequested:
+    def submit_request(uow: UnitOfWork) -> RepairRequested:
         request = ask_for_repair(uow, plan, reason=reason)
         if request.is_waiting and acts_alone(uow.session, uow.actor.id):
             approve_request(uow, request.id, revision=plan.revision)
@@ -93,13 +99,15 @@ def ask_second_person(plan: RepairPlan, reason: str) -> RepairRequested:
         verdict = composition().engine.preview_repair(plan)
         if any(one.code is not ObstacleCode.SUSPENDED for one in verdict.obstacles):  # that one only makes it wait
             raise RepairRefused(verdict)  # noqa: TRY301 (told like one that the act itself meets)
-        request = transact(act)
+        request = transact(submit_request)
     except RepairRefused:  # perhaps because the same form came twice at the same moment
         with reading() as read:
-            done = same_request(read.session, plan, reason=reason, person=current_user.person_id, now=read.now)
-        if done is None:
+            earlier_request = same_request(
+                read.session, plan, reason=reason, person=current_user.person_id, now=read.now
+            )
+        if earlier_request is None:
             raise
-        request = done
+        request = earlier_request
     if request.is_waiting:
         flash(_("Nothing has changed yet. Another administrator has been asked to approve it."), "due")
     else:

@@ -1,4 +1,4 @@
-"""Whom the installation serves, for menus and pickers."""
+"""Limits menus and pickers to the province or cluster that the installation serves."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ def own_unit() -> str:
 
 
 def serves_one_province() -> bool:
-    """Tell whether the installation serves a single province, so that its changes affect no other unit."""
+    """Return whether the installation serves a single province, so that its changes affect no other unit."""
     return own_unit() in provinces()
 
 
@@ -27,8 +27,8 @@ def served_choices(*, clusters_too: bool = False) -> list[tuple[str, str]]:
     """
     with reading_at_hand() as read:
         units = staffed_units(read.session)
-    found = area_choices(clusters_too=clusters_too)
+    choices = area_choices(clusters_too=clusters_too)
     if units is None:
-        return found
+        return choices
     above = {NATION} if clusters_too else {area for unit in units for area in areas_of_code(unit)}
-    return [(code, name) for code, name in found if code in units or code in above]
+    return [(code, name) for code, name in choices if code in units or code in above]

@@ -1,4 +1,4 @@
-"""What a partner of a plan does not learn: the names in its texts, and who gives opinions."""
+"""Hides the names in a plan's texts, and the authors of opinions, from the plan's partners."""
 
 from __future__ import annotations
 
@@ -23,18 +23,21 @@ class _Keyed(NamedTuple):
 
 
 def is_partner(document: OfAUnit) -> bool:
-    """Tell whether the signed-in person reads a plan without its speakers."""
+    """Return whether the user reads a plan as a partner, who may not see who gave opinions."""
     return reader_of(current_user.actor.capacity, document) not in KNOWS_SPEAKERS
 
 
 def is_partner_under(key: str, position: str = "") -> bool:
-    """Tell the same by a business key alone, in a position or the present one."""
+    """Return whether `position`, by default the user's, reads the plan with this business key as a partner."""
     unit = key.partition("/")[2]
     return bool(unit) and reader_of(position or current_user.actor.capacity, _Keyed(unit)) not in KNOWS_SPEAKERS
 
 
 def veil_for(read: Reading, key: str | None, position: str = "") -> Veil | None:
-    """Return what lies over the texts under a business key for a partner, in a position or the present one."""
+    """Return the mask for the plan with this business key, or None if the reader is not a partner.
+
+    The reader is `position`, or by default the user's current position.
+    """
     if not key or not is_partner_under(key, position):
         return None
     document = find_document(read.session, key)
@@ -42,34 +45,34 @@ def veil_for(read: Reading, key: str | None, position: str = "") -> Veil | None:
 
 
 def as_read(read: Reading, document: Document, shown: _Shown) -> _Shown:
-    """Return what is shown of a plan as the signed-in person reads it."""
+    """Return content from a plan, masked if the user is a partner of that plan."""
     return veil_of(read.session, document.id).through(shown) if is_partner(document) else shown
 
 
 def under_key(read: Reading, key: str | None, shown: _Shown) -> _Shown:
-    """Return the same of what is known by a business key, which may be that of no plan."""
-    return veil.through(shown) if (veil := veil_for(read, key)) else shown
+    """Mask content like `as_read`, given a business key. Content that belongs to no plan is unchanged."""
+    return mask.through(shown) if (mask := veil_for(read, key)) else shown
 
 
 def an_invited_office() -> str:
-    """Return what stands for a partner that other partners are not told of."""
+    """Return the placeholder for an office whose name is hidden from other partners."""
     return str(_("an invited office"))
 
 
 def is_anothers_opinion(task: Task) -> bool:
-    """Tell whether a task is that by which another office gives its opinion."""
+    """Return whether a task asks an office other than the user's for its opinion."""
     is_opinion = (task.process_id, task.element_id) == OPINING
     return is_opinion and not task.is_offered_to(current_user.person_id, current_user.all_groups)
 
 
 def hides_giver(task: Task) -> bool:
-    """Tell whether neither the person nor the office of a task is named: one partner looks at another's opinion."""
+    """Return whether to hide a task's person and office, because a partner is viewing another's opinion."""
     return is_anothers_opinion(task) and is_partner_under(task.business_key or "")
 
 
 def is_hidden(read: Reading, element_id: str | None, task_id: object) -> bool:
-    """Tell the same of a line that names a task; only that of an opinion is looked up."""
+    """Apply `hides_giver` to an audit entry's task. The task is loaded only if it asks for an opinion."""
     if element_id != OPINING[1] or task_id is None:
         return False
-    found = read.tasks.named([str(task_id)])  # without the state of its run
-    return all(hides_giver(task) for task in found.values())
+    tasks = read.tasks.named([str(task_id)])  # does not load the instance's state
+    return all(hides_giver(task) for task in tasks.values())

@@ -1,4 +1,4 @@
-"""Who may open which page: every view declares it; a route without a declaration stops the start."""
+"""Enforces who may open each view. The application does not start if a view declares no access."""
 
 from __future__ import annotations
 
@@ -21,7 +21,8 @@ BACKGROUND = "saanphaen_background"
 POLL_HEADER = "X-Saanphaen-Poll"  # sent by polling.js
 WHILE_CHOOSING = "saanphaen_while_choosing"
 WHILE_ENROLLING = "saanphaen_while_enrolling"
-# What somebody may owe before anything else opens, in this order: the mark of what stays open, and where to go.
+# The steps that a user may have to complete first, in order. Each has the user's flag, the marker of the views that
+# stay open, and the endpoint to redirect to.
 _OWED = (
     ("must_choose", WHILE_CHOOSING, "own_password.show"),
     ("must_enrol", WHILE_ENROLLING, "own_factor.show"),
@@ -32,10 +33,10 @@ View = TypeVar("View", bound=Callable[..., Any])
 
 
 class Kind(StrEnum):
-    """The three ways to open a page, and that of a page which does not say."""
+    """The level of access that a view declares."""
 
     PUBLIC = "public"  # anyone, signed in or not
-    SIGNED_IN = "signed_in"  # any person with a capacity; what they see of it is the view's query
+    SIGNED_IN = "signed_in"  # any signed-in user; the view's queries limit what they see
     ROLE = "role"  # persons who act in one of the named roles
     CLOSED = "closed"  # nobody: the view declares nothing
 
@@ -49,7 +50,7 @@ class Access:
     in_any_position: bool = False  # also for those who hold one of the roles, but act in another position now
 
     def allows(self, user: Any) -> bool:
-        """Tell whether this user may open the view."""
+        """Return whether this user may open the view."""
         if self.kind is Kind.PUBLIC:
             return True
         if not user.is_authenticated:
@@ -59,7 +60,7 @@ class Access:
         return self.fits(user.capacities if self.in_any_position else filter(None, [user.capacity]))
 
     def fits(self, capacities: Iterable[Capacity]) -> bool:
-        """Tell whether one of these positions is what the declaration asks for."""
+        """Return whether any of these positions satisfies the declaration."""
         return self.kind is not Kind.ROLE or any(capacity.role in self.roles for capacity in capacities)
 
 
@@ -95,7 +96,7 @@ def oversees(view: View) -> View:
 
 
 def background(view: View) -> View:
-    """Mark a view that pages ask by themselves: it is no sign that somebody is there, so no session lives on by it."""
+    """Mark a view that pages request automatically. Such requests do not keep a session alive."""
     setattr(view, BACKGROUND, True)
     return view
 
@@ -113,12 +114,12 @@ def while_enrolling(view: View) -> View:
 
 
 def is_background(app: Flask, sent: Request) -> bool:
-    """Tell whether a page sent this request without a user action: the request or its view says so."""
+    """Return whether a request was sent without a user action, according to its header or its view."""
     return POLL_HEADER in sent.headers or getattr(app.view_functions.get(sent.endpoint or ""), BACKGROUND, False)
 
 
 def access_of(app: Flask, endpoint: str) -> Access:
-    """Return the declaration of an endpoint; what declares nothing is closed to everybody."""
+    """Return an endpoint's access declaration. A view without one is closed to everybody."""
     if endpoint == "static":
         return Access(Kind.PUBLIC)
     declared: Access = getattr(app.view_functions[endpoint], DECLARATION, Access(Kind.CLOSED))
@@ -126,12 +127,12 @@ def access_of(app: Flask, endpoint: str) -> Access:
 
 
 def may_open(app: Flask, endpoint: str, user: Any) -> bool:
-    """Tell whether navigation may offer this endpoint."""
+    """Return whether the navigation may offer this endpoint to a user."""
     return endpoint in app.view_functions and access_of(app, endpoint).allows(user)
 
 
 def opens(endpoint: str) -> bool:
-    """Tell a template whether the signed-in person may open an endpoint: nothing links to what answers 403."""
+    """Return whether the user may open an endpoint, so that templates can omit links that would give 403."""
     return may_open(current_app, endpoint, present_user())
 
 
@@ -161,7 +162,7 @@ def _declare(view: View, access: Access) -> View:
 def _guard() -> Response | None:
     app, endpoint = present_app(), present_request().endpoint
     if endpoint is None:
-        return None  # an unknown address: 404 by the router
+        return None  # the router responds with 404 to an unknown URL
     access = access_of(app, endpoint)
     if access.kind is Kind.PUBLIC:
         return None
@@ -174,11 +175,11 @@ def _guard() -> Response | None:
     if user.is_authenticated:
         abort(403)
     if request.headers.get("HX-Request"):
-        abort(401)  # a part of a page: the page stays, with what is typed in it
+        abort(401)  # an htmx request, so the page and its input stay in place
     if request.method not in _READS and "_user_id" in session:
-        abort(401)  # was signed in: the answer keeps what was typed
-    wanted = _return_url() if request.method in _READS else None
-    return redirect(url_for("accounts.sign_in", next=wanted), code=303)
+        abort(401)  # the session has ended, and the error page keeps the input
+    return_url = _return_url() if request.method in _READS else None
+    return redirect(url_for("accounts.sign_in", next=return_url), code=303)
 
 
 def _return_url() -> str:
@@ -187,7 +188,7 @@ def _return_url() -> str:
 
 
 def _lead_to(endpoint: str) -> Response:
-    """Lead somebody to what must be done first; nothing else is answered until then."""
+    """Redirect to a step that the user must complete first. Writes and htmx requests get 403 instead."""
     if request.method not in _READS or request.headers.get("HX-Request"):
         abort(403)
     return redirect(url_for(endpoint, next=_return_url()), code=303)

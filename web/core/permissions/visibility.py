@@ -1,4 +1,4 @@
-"""Whose plans and which tasks the signed-in person sees in the present capacity: for all pages, lists and searches."""
+"""Decides which plans and tasks the user can see in the current capacity, for pages, lists and searches."""
 
 from __future__ import annotations
 
@@ -18,21 +18,21 @@ from workflows.organization.safeguards.barred_signers import signs
 from workflows.plans.access.visibility import Sight, withheld_keys
 
 GUESTS = frozenset(IN_PROVINCES)
-"""They owe a province data and opinions: they see its plan, and of others only what they are consulted on."""
+"""Units that give a province data and opinions. They see its plan, and other plans only when consulted."""
 
 
 def sight() -> Sight:
-    """Return how far the signed-in person sees."""
+    """Return the signed-in user's visibility, which determines the plans that they can see."""
     return sight_of(current_user)
 
 
 def sight_of(user: SignedIn) -> Sight:
-    """Return how far a person sees from the unit of the present capacity; without a capacity, nothing."""
+    """Return a user's visibility in their current capacity. Without a capacity, nothing is visible."""
     return sight_from(user.capacity)
 
 
 def sight_from(capacity: Capacity | None) -> Sight:
-    """Return how far one sees in a capacity."""
+    """Return the visibility that a capacity grants."""
     role = find_role(capacity.role) if capacity is not None else None
     if capacity is None or role is None:
         return Sight()
@@ -42,29 +42,32 @@ def sight_from(capacity: Capacity | None) -> Sight:
 
 
 def withheld_from(user: SignedIn) -> Withheld | None:
-    """Return the business keys whose work is kept from a person, also where they once had a part in it."""
+    """Return the business keys whose tasks are hidden from a user, even if the user once worked on them."""
     return withheld_keys(sight_of(user))
 
 
 def task_filter(user: SignedIn) -> InboxFilter:
-    """Return the filter of what this person may see in the present capacity; without one there are no lists."""
+    """Return the inbox filter for a user's current capacity. Without a capacity, the lists are empty."""
     if user.capacity is None:
         return InboxFilter(person="", groups=user.actor.groups, withheld=withheld_from(user))
     return _filter_in(user.person_id, user.capacity)
 
 
 def count_work(read: Reading, person_id: str, capacity: Capacity) -> int:
-    """Count what a person has or could take in a capacity, also in one that is not the present; each up to a limit.
+    """Count the tasks that a person has or can claim in any one of their capacities. Each list is capped.
 
-    What was given to the person by name stands in every capacity, and counts in none; nor does what they may not sign.
+    Tasks that are assigned to the person by name appear in every capacity, so they are not counted. Neither are tasks
+    that the person may not sign.
     """
-    wanted = _filter_in(person_id, capacity)
-    found = read.inbox.counts({TaskList.MINE: PART_LIMIT, TaskList.TAKEABLE: PART_LIMIT}, wanted)
-    by_name = read.inbox.count(TaskList.MINE, replace(wanted, groups=frozenset())) if found[TaskList.MINE] else 0
-    signing = [which for which, count in found.items() if count and signs(capacity.groups)]
-    listed = (task for which in signing for task in read.inbox.page(which, wanted, limit=PART_LIMIT).items)
-    barred = sum(is_barred(read, task, person_id) for task in listed)
-    return max(found[TaskList.TAKEABLE] + max(found[TaskList.MINE] - by_name, 0) - barred, 0)
+    inbox_filter = _filter_in(person_id, capacity)
+    counts = read.inbox.counts({TaskList.MINE: PART_LIMIT, TaskList.TAKEABLE: PART_LIMIT}, inbox_filter)
+    by_name = read.inbox.count(TaskList.MINE, replace(inbox_filter, groups=frozenset())) if counts[TaskList.MINE] else 0
+    signing_lists = [task_list for task_list, count in counts.items() if count and signs(capacity.groups)]
+    tasks = (
+        task for task_list in signing_lists for task in read.inbox.page(task_list, inbox_filter, limit=PART_LIMIT).items
+    )
+    barred = sum(is_barred(read, task, person_id) for task in tasks)
+    return max(counts[TaskList.TAKEABLE] + max(counts[TaskList.MINE] - by_name, 0) - barred, 0)
 
 
 def _filter_in(person_id: str, capacity: Capacity) -> InboxFilter:
@@ -74,19 +77,19 @@ def _filter_in(person_id: str, capacity: Capacity) -> InboxFilter:
 def visible_task(read: Reading, user: SignedIn, task_id: str) -> Task:
     """Return a task that this person may see.
 
-    It is work of the present capacity; or the person's own, in a position that they still hold; or something of a plan
-    that they see and of which they have done a step.
+    A task is visible if it is offered to the current capacity, if it is the person's own task in a position that they
+    still hold, or if it belongs to a visible plan of which they have completed a step.
 
     Raises:
-        TaskNotFound: There is none, or it belongs to others; both are told alike.
+        TaskNotFound: The task does not exist or is not visible. The two cases look the same.
     """
     task = read.tasks.get(task_id)
     if task.is_offered_to(user.person_id, user.actor.groups):
         return task
     if user.person_id in {task.assignee, task.completed_by} and task.is_offered_to(user.person_id, user.all_groups):
         return task
-    about = replace(task_filter(user), task_id=task_id)
-    if read.inbox.count(TaskList.WAITING, about) or read.inbox.count(TaskList.DONE, about):
+    inbox_filter = replace(task_filter(user), task_id=task_id)
+    if read.inbox.count(TaskList.WAITING, inbox_filter) or read.inbox.count(TaskList.DONE, inbox_filter):
         return task
     raise TaskNotFound
 
@@ -95,7 +98,7 @@ def readable_task(read: Reading, user: SignedIn, task_id: str) -> Task:
     """Return a task that this person may see, or that they waited for until it ended.
 
     Raises:
-        TaskNotFound: There is none, or it belongs to others; both are told alike.
+        TaskNotFound: The task does not exist or is not visible. The two cases look the same.
     """
     try:
         return visible_task(read, user, task_id)
@@ -107,9 +110,10 @@ def readable_task(read: Reading, user: SignedIn, task_id: str) -> Task:
 
 
 def _waited_for(read: Reading, user: SignedIn, task: Task) -> bool:
-    """Tell whether a task that has ended stood among what a person waits for, and its plan is still theirs to see.
+    """Return whether an ended task was in the user's waiting list, and its plan is still visible to them.
 
-    The history is asked: a step that was taken back is no longer among those done, and withdraws what followed it.
+    This searches the history, because undoing a step removes it from the completed tasks and withdraws the tasks that
+    followed it.
     """
     key, withheld = task.business_key, withheld_from(user)
     if task.ended_at is None or not key or user.capacity is None:
@@ -119,15 +123,17 @@ def _waited_for(read: Reading, user: SignedIn, task: Task) -> bool:
         if read.session.scalar(select(keys).where(keys == key).limit(1), dict(withheld.values)):
             return False
     until = task.ended_at + dt.timedelta(microseconds=1)
-    own = HistoryFilter(kinds=("task_completed",), actor=user.person_id, until=until, business_keys={key: ""})
-    if read.history.search(own, limit=1):
+    completed_by_user = HistoryFilter(
+        kinds=("task_completed",), actor=user.person_id, until=until, business_keys={key: ""}
+    )
+    if read.history.search(completed_by_user, limit=1):
         return True
-    handed = read.history.search(replace(own, kinds=("task_assigned",)))
-    return any(line.details.get("task") == task.id for line in handed)
+    assignments = read.history.search(replace(completed_by_user, kinds=("task_assigned",)))
+    return any(entry.details.get("task") == task.id for entry in assignments)
 
 
 def opens_task(read: Reading, user: SignedIn, task_id: str) -> bool:
-    """Tell whether the page of a task opens for somebody: many see a due date and not the work."""
+    """Return whether a user may open a task's page. Many users can see its due date but not the task."""
     try:
         readable_task(read, user, task_id)
     except TaskNotFound:

@@ -51,8 +51,8 @@ class EditForm(Form, Generic[Record]):
     versions comes from an older client, and is saved as it is.
 
     Args:
-        record: What the form edits. It is read here, so create the form inside `reading()`.
-        initial: What fields show instead of their stored values, such as a suggestion for an empty one.
+        record: The record to edit. It is read here, so create the form inside `reading()`.
+        initial: Values to show instead of the stored ones, such as a suggestion for an empty field.
     """
 
     merges: ClassVar[bool] = True  # False if the fields only make sense together: then every change is a conflict
@@ -66,7 +66,7 @@ class EditForm(Form, Generic[Record]):
         self._kept: list[str] = []
         self.initial = {**self._stored, **(initial or {})}
 
-    # What a subclass may override
+    # Methods that a subclass may override
 
     def values_of(self, _record: Record, /) -> Mapping[str, object]:
         """Return the stored values that are not attributes of the record, and those of fields from `add`.
@@ -76,7 +76,7 @@ class EditForm(Form, Generic[Record]):
         return {}
 
     def state_of(self, _record: Record, /) -> object:
-        """Return what the page shows beside the fields, if the user must see a change to it before saving."""
+        """Return other data on the page, if the user must see any change to it before saving."""
         return None
 
     def lock(self, uow: UnitOfWork) -> Record:
@@ -86,7 +86,7 @@ class EditForm(Form, Generic[Record]):
         record = uow.session.get(type(self.record), identity, with_for_update=locking, populate_existing=True)
         return record or abort(HTTPStatus.NOT_FOUND)
 
-    # What a view calls
+    # Methods that views call
 
     def submit_unchanged(self, act: Act[Result]) -> Saved[Result] | None:
         """Run an action that ignores the entries, such as removing the record, unless the record has changed."""
@@ -94,12 +94,12 @@ class EditForm(Form, Generic[Record]):
         with reading_at_hand() as read:
             self.bound = self._decorate(self._task_form(read).open(self._variables(), self.submission()))
 
-        def checked(uow: UnitOfWork) -> Result:
+        def run_if_unchanged(uow: UnitOfWork) -> Result:
             self._require_unchanged(self.lock(uow))
             return act(uow)
 
         try:
-            return Saved(transact(checked))
+            return Saved(transact(run_if_unchanged))
         except EditConflict as conflict:
             self._show_conflicts(conflict.merge)
         except DomainError as error:
@@ -234,7 +234,7 @@ class EditForm(Form, Generic[Record]):
         versions = {key: self._version(key, stored) for key, stored in self._stored.items() if key in self.fields}
         versions[_STATE] = self._state
         if self.is_submitted:
-            # A form that comes back still states what it showed at first. An older client's form gains no versions.
+            # A redisplayed form keeps the versions that it first showed. An older client's form gets no versions.
             versions = versions | self._sent_versions if self._sent_versions else {}
         _attach(bound, versions)
         return bound

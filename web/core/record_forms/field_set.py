@@ -117,12 +117,12 @@ class FormField(Generic[Value]):
         return answer
 
     def in_words(self, value: Any) -> str:
-        """Return a value as a message quotes it."""
+        """Format a value for use in a message."""
         shown = self.to_input(value)
         return "" if shown is None else str(shown)
 
     def accept_older_input(self, _name: str, _submission: Submission, /) -> None:
-        """Rewrite what an older client sends for this field into the inputs that the renderer expects."""
+        """Convert an older client's input for this field to the inputs that the renderer expects."""
 
     def questions(self, _value: Any, _stored: Any, _row_name: str, /) -> list[str]:
         """Return the questions that the user has to confirm before a valid value is saved."""
@@ -170,6 +170,7 @@ class FieldSet:
         return {key: self.values[key] for key in texts if key not in keys}
 
     def _owner_of(self, path: str) -> tuple[dict[str, FormField[Any]], str]:
+        """Return the dictionary that holds a field, and its key. A `Rows` field is first copied for this form."""
         if path in self.fields:
             return self.fields, path
         rows_key, _dot, key = path.partition(".")
@@ -200,8 +201,8 @@ class Rows(FormField[list[Row]]):
     def read(self, fields: FieldSet) -> list[Row]:
         if self.key not in fields.fields:
             return []
-        own = cast("Rows[Row]", fields.fields[self.key])
-        return [own.row(values) for values in fields.values[self.key]]
+        rows_field = cast("Rows[Row]", fields.fields[self.key])
+        return [rows_field.row(values) for values in fields.values[self.key]]
 
     def row(self, values: Mapping[str, Any]) -> Row:
         """Return a row whose attributes are these values."""
@@ -229,7 +230,7 @@ class Rows(FormField[list[Row]]):
         return "; ".join(self.row_in_words(row) for row in value)
 
     def row_in_words(self, row: Mapping[str, Any]) -> str:
-        """Return the cells of a row as a message quotes them."""
+        """Format the cells of a row for use in a message."""
         cells = (cell.in_words(row.get(key)) for key, cell in self.fields.items() if cell.control_type)
         return " · ".join(filter(None, cells))
 

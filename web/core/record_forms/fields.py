@@ -104,7 +104,7 @@ class Lines(FormField[tuple[str, ...]]):
 
 
 class Checkbox(FormField[bool]):
-    """A yes or no. A required one must be ticked."""
+    """A yes-or-no field. A required checkbox must be ticked."""
 
     control_type = FieldType.CHECKBOX
 
@@ -212,7 +212,7 @@ class Search(FormField[str]):
 
 
 class Day(FormField[Value]):
-    """A date in the Buddhist era. `within` holds the limits that are refused or queried."""
+    """A date in the Buddhist Era. A date outside the limits in `within` is rejected or must be confirmed."""
 
     control_type = FieldType.DATETIME
 
@@ -377,7 +377,7 @@ class Money(FormField[Value]):
         super().__init__(label, required=required, **options)
         self.signed = signed
         self.reference: int | None = None
-        self.usual: int | None = None  # what a new amount is compared with if nothing is on record
+        self.usual: int | None = None  # the amount to compare with if none is on record
         self.asks = True  # False where the command refuses an implausible amount
 
     @override

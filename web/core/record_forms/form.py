@@ -1,4 +1,4 @@
-"""A declared form, and the steps that every view takes with it: validate, ask, save, and show a refusal."""
+"""Defines declared forms, which validate input, ask for confirmation, save and show domain errors."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ _SHOWN_IN_THE_FORM: Final = frozenset({HTTPStatus.CONFLICT, HTTPStatus.UNPROCESS
 
 @dataclass(frozen=True, slots=True)
 class Saved(Generic[Result]):
-    """Says that a form was saved, and holds what its command returned."""
+    """The outcome of a form that was saved, with the result of its command."""
 
     result: Result
 
@@ -44,7 +44,7 @@ class Form(FieldSet):
     """A form that creates a record or performs an action. A form that changes stored values is an `EditForm`.
 
     Args:
-        initial: What the fields show at first, by their keys.
+        initial: The initial values of the fields, by key.
         instance: Makes the HTML ids unique, if a page has several forms with the same fields.
     """
 
@@ -59,7 +59,7 @@ class Form(FieldSet):
         self.is_submitted = False
         self._status = HTTPStatus.UNPROCESSABLE_ENTITY
 
-    # What a view calls
+    # Methods that views call
 
     def submit(self, act: Act[Result], *, run: Callable[[Act[Result]], Result] = transact) -> Saved[Result] | None:
         """Validate a POST request and run `act` in one transaction. Call it outside `reading()`.
@@ -69,7 +69,8 @@ class Form(FieldSet):
             run: Opens the transaction, for example `transact_shown` for an action whose effects are confirmed first.
 
         Returns:
-            None if the view has to show the form: the request is no POST, an entry is wrong, or the domain refused.
+            None if the view has to show the form, because the request is not a POST, an entry is invalid, or the domain
+                rejected the command.
         """
         return self.attempt(lambda: run(lambda uow: self._run(uow, act)))
 
@@ -88,7 +89,7 @@ class Form(FieldSet):
             return None
 
     def validate(self) -> bool:
-        """Read a POST request into the form's attributes, and tell whether it is valid.
+        """Read a POST request into the form's attributes, and return whether it is valid.
 
         Raises:
             OpenQuestions: The entries are valid, but the user has to confirm some. The application shows that page.
@@ -114,13 +115,13 @@ class Form(FieldSet):
         else:
             self.problems.append(message)
 
-    # What a subclass may override
+    # Methods that a subclass may override
 
     def check(self, read: Reading, /) -> None:
         """Check valid entries against each other, and call `add_error`. Rules belong in the domain instead."""
 
     def questions(self, _read: Reading, /) -> list[str]:
-        """Return what the user has to confirm about valid entries. An override adds to this list."""
+        """Return the questions that the user must confirm about valid entries. An override adds to this list."""
         return [
             question
             for key, field in self.fields.items()
@@ -129,7 +130,7 @@ class Form(FieldSet):
         ]
 
     def show_refusal(self, error: DomainError) -> None:
-        """Show an error of the domain at the field that its facts `field` and `row`, or its code, name."""
+        """Show a domain error at the field identified by its `field` and `row` facts, or by its code."""
         row = error.facts.get("row")
         row = row if isinstance(row, int) else None
         file_keys = {file.key for file in self.files}
@@ -149,7 +150,7 @@ class Form(FieldSet):
         return None
 
     def positions(self, _read: Reading, /) -> Positions | None:
-        """Return what can be chosen in the form's searches for positions."""
+        """Return the positions that can be chosen in the form's position fields."""
         return None
 
     def days(self, _read: Reading, /) -> Days | None:
@@ -159,7 +160,7 @@ class Form(FieldSet):
     def prepare(self, uow: UnitOfWork) -> None:
         """Make the form's attributes final, at the start of the transaction that saves them."""
 
-    # What the macros in `macros/form.html` read
+    # Members that the macros in `macros/form.html` read
 
     @cached_property
     def schema(self) -> FormSchema:
@@ -201,9 +202,9 @@ class Form(FieldSet):
     @property
     def errors(self) -> tuple[FormError, ...]:
         """All errors, for the summary."""
-        of_fields = self.bound.errors if "bound" in vars(self) else ()
-        of_files = (FormError(f"file-{file.key}", file.error) for file in self.files if file.error)
-        return (*of_fields, *of_files, *(FormError(self.html_id, problem) for problem in self.problems))
+        field_errors = self.bound.errors if "bound" in vars(self) else ()
+        file_errors = (FormError(f"file-{file.key}", file.error) for file in self.files if file.error)
+        return (*field_errors, *file_errors, *(FormError(self.html_id, problem) for problem in self.problems))
 
     @property
     def status(self) -> int:
@@ -215,6 +216,7 @@ class Form(FieldSet):
         return next(control for control in self.bound.walk() if control.field.key == key and not control.field.scope)
 
     def _bind(self) -> None:
+        """Validate the submission, receive its files, convert its values and ask any open questions."""
         with reading_at_hand() as read:
             self.bound = self._decorate(self._task_form(read).submit(self._variables(), self.submission()))
         for file in self.files:
@@ -235,6 +237,7 @@ class Form(FieldSet):
         return act(uow)
 
     def _refuse(self, error: DomainError) -> None:
+        """Show a conflict or validation error in the form, and raise any other error again."""
         status = status_of(error)
         if status not in _SHOWN_IN_THE_FORM:
             raise error
@@ -248,7 +251,7 @@ class Form(FieldSet):
         )
 
     def _variables(self) -> dict[str, object]:
-        """Return what the renderer shows at first. Initial values without a field are there for FEEL conditions."""
+        """Return the initial values for the renderer. Those without a field are used by FEEL conditions."""
         return {
             key: self.fields[key].to_input(value) if key in self.fields else value
             for key, value in self.initial.items()

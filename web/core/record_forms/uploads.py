@@ -34,7 +34,7 @@ class FileField:
     photographs: bool = True
     value: Attachment | None = None
     error: str = ""
-    accept: str = ""  # the endings that the browser offers, if they are not the usual ones
+    accept: str = ""  # the extensions that the browser offers, if they differ from the default
 
     @property
     def token(self) -> str:

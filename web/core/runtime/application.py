@@ -1,4 +1,4 @@
-"""Flask and Jinja without what every process or request would pay for and none needs."""
+"""Configures Flask and Jinja, and removes overhead that this application does not need."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from workflows.core.numbers import without_exponent
 class _Templates(Environment):
     @override
     def make_globals(self, d: MutableMapping[str, Any] | None) -> MutableMapping[str, Any]:
-        """Let templates share one dictionary: a chain of two is walked name by name at each import of a macro."""
+        """Share one dictionary of globals. Jinja's default chain of two is copied at every macro import."""
         return super().make_globals(d) if d else self.globals
 
 

@@ -1,4 +1,4 @@
-"""Templates that were compiled at set-up. Compiling those of one task page takes over a second."""
+"""Loads templates that were compiled at set-up. Compiling one task page's templates takes over a second."""
 
 from __future__ import annotations
 
@@ -65,7 +65,10 @@ def compile_templates(environment: Environment, folder: Path = FOLDER) -> None:
 
 
 def _compiler_digest(environment: Environment) -> str:
-    """Hash what shapes compiled code beside the source. It passes a filter the context if its signature asks for it."""
+    """Hash the settings that affect compiled code.
+
+    They include the signatures of filters, because compiled code passes the context to a filter that asks for it.
+    """
     functions = {**environment.filters, **environment.tests, "finalize": environment.finalize}
     signatures = sorted((name, _parameters(function)) for name, function in functions.items())
     options = (environment.trim_blocks, environment.lstrip_blocks, sorted(environment.extensions))

@@ -1,4 +1,7 @@
-"""What Flask's proxies stand for, for code that runs with every request: through a proxy each attribute is a search."""
+"""Returns the objects behind Flask's proxies, which are slow because each attribute repeats a lookup.
+
+Use these functions in code that runs with every request.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What computes for long within a request: others go on meanwhile, and no more is computed at once than cores can."""
+"""Limits concurrent CPU-heavy requests to the number of cores, while other requests continue."""
 
 from __future__ import annotations
 
@@ -9,16 +9,16 @@ from typing import Final
 from flask import request
 
 COMPUTING: Final = "saanphaen.computing"
-"""Under this name a server hands to each request what waits for a core, in the order of coming."""
+"""The WSGI key of a context manager that waits for a free core, in order of arrival."""
 
 WAITING: Final = "saanphaen.waiting"
 """The WSGI key of a context manager in which an idle request does not count against the server's thread limit."""
 
 ABANDONED: Final = "saanphaen.abandoned"
-"""The WSGI key of a function that tells whether the client has disconnected or the server is stopping."""
+"""The WSGI key of a function that returns whether the client has disconnected or the server is stopping."""
 
 
 def computing() -> AbstractContextManager[None]:
-    """Let this request compute for long; `saanphaen serve` sees to the order, other servers have their own."""
-    aside: Callable[[], AbstractContextManager[None]] = request.environ.get(COMPUTING, nullcontext)
-    return aside()
+    """Return a context manager for a long computation. Only `saanphaen serve` queues such requests."""
+    cpu_slot: Callable[[], AbstractContextManager[None]] = request.environ.get(COMPUTING, nullcontext)
+    return cpu_slot()

@@ -11,7 +11,7 @@ from flask import Response, current_app, make_response, request
 
 
 def passes_guards() -> bool:
-    """Run the hooks that precede the current request's view, and tell whether none of them answered in its place."""
+    """Run the hooks that precede the current request's view, and return whether none of them responded."""
     hooks = (hook for scope in _scopes() for hook in current_app.before_request_funcs.get(scope, ()))
     return all(hook() is None for hook in hooks)
 

@@ -1,6 +1,7 @@
-"""Structured logs: one JSON object a line, static event names, a request id, no names, nothing that was typed.
+"""Writes structured logs, with one JSON object per line, fixed event names and a request ID.
 
-An exception is written as its kinds and frames. What it says is left out: it may quote values, and those are people's.
+Logs contain no names and no user input. An exception is logged as its types and stack frames, without its message,
+which may quote personal data.
 """
 
 from __future__ import annotations
@@ -26,15 +27,15 @@ log = structlog.get_logger("web")
 
 
 def configure_logging(settings: Settings, stream: TextIO | None = None) -> None:
-    """Set the process's logging; called by the command line, not by create_app, so that tests keep their own.
+    """Configure logging for the process. The CLI calls this, not `create_app`, so tests keep their own.
 
-    What the engine and libraries say through `logging` comes out in the same form. It goes to standard error, or into
-    a stream.
+    Records that the engine and libraries write through `logging` get the same format. The output goes to `stream`, or
+    by default to standard error.
     """
     target = stream or sys.stderr
     renderer: structlog.types.Processor = structlog.processors.JSONRenderer(ensure_ascii=False)
     if settings.log_format == "text":
-        plain = structlog.dev.plain_traceback  # ours is made before; the pretty one would show local values
+        plain = structlog.dev.plain_traceback  # the rich formatter would show local variables
         renderer = structlog.dev.ConsoleRenderer(colors=target.isatty(), exception_formatter=plain)
     shared: list[structlog.types.Processor] = [
         structlog.contextvars.merge_contextvars,
@@ -55,16 +56,16 @@ def configure_logging(settings: Settings, stream: TextIO | None = None) -> None:
     handler = logging.StreamHandler(target)
     handler.setFormatter(foreign)
     logging.basicConfig(handlers=[handler], level=settings.log_level, force=True)
-    # Their own book-keeping says nothing that the engine does not say better, and SQLAlchemy's shows rows.
+    # These libraries only repeat what the engine logs, and SQLAlchemy's log would show row data.
     for library in ("apscheduler", "alembic", "sqlalchemy"):
         logging.getLogger(library).setLevel(logging.WARNING)
-    logging.getLogger("flask_wtf").setLevel(logging.WARNING)  # says `csrf_rejected` in words of its own
+    logging.getLogger("flask_wtf").setLevel(logging.WARNING)  # it duplicates `csrf_rejected`
 
 
 def _frames(exc_info: structlog.typing.ExcInfo) -> str:
-    """Write an exception, and those that led to it, as kinds and frames, the innermost last."""
+    """Format an exception and its causes as types and stack frames, with the innermost frame last."""
     _kind, error, _trace = exc_info
-    return "\n".join(line for one in reversed(list(_causes(error))) for line in _lines(one))
+    return "\n".join(line for cause in reversed(list(_causes(error))) for line in _lines(cause))
 
 
 def _causes(error: BaseException | None) -> Iterator[BaseException]:
@@ -82,7 +83,7 @@ def _lines(error: BaseException) -> Iterator[str]:
 
 
 def _who(_logger: object, _name: str, event: structlog.types.EventDict) -> structlog.types.EventDict:
-    """Add the account that asks, as its number: who that is stands in the database only."""
+    """Add the ID of the requesting account. The user's name stays in the database."""
     if has_request_context():
         account = getattr(present_globals().get("_login_user"), "account_id", None)
         if account is not None:
@@ -91,7 +92,7 @@ def _who(_logger: object, _name: str, event: structlog.types.EventDict) -> struc
 
 
 def _in_one_line(_logger: object, _name: str, event: structlog.types.EventDict) -> structlog.types.EventDict:
-    """Write control characters as what they are, so that nothing that was sent can begin a line of its own."""
+    """Escape control characters, so that submitted data cannot forge a log line."""
     for key, value in event.items():
         if isinstance(value, str) and not value.isprintable():
             event[key] = "".join(char if char.isprintable() else ascii(char)[1:-1] for char in value)
@@ -112,8 +113,8 @@ def follow_requests(app: Flask) -> None:
 
 
 def _open() -> None:
-    g, given = present_globals(), present_request().headers.get("X-Request-ID", "")
-    g.request_id = given if _REQUEST_ID.fullmatch(given) else secrets.token_hex(8)
+    g, incoming_id = present_globals(), present_request().headers.get("X-Request-ID", "")
+    g.request_id = incoming_id if _REQUEST_ID.fullmatch(incoming_id) else secrets.token_hex(8)
     g.started = time.perf_counter()
     structlog.contextvars.clear_contextvars()
     structlog.contextvars.bind_contextvars(request_id=g.request_id)

@@ -1,4 +1,4 @@
-"""The folder for what set-up computes once, so that no process has to: see `web.cli.prebuild`.
+"""Defines the folder for files that set-up computes once for all processes. See `web.cli.prebuild`.
 
 Git ignores the folder, and running services only read it. Each reader checks that an entry was made from the present
 sources, and otherwise does the work itself.

@@ -24,7 +24,7 @@ class Highlighter:
         self._pattern = re.compile(f"((?:{choices}){_ATTACHED}*)", re.IGNORECASE)
 
     def explains(self, text: str, title: str) -> bool:
-        """Tell whether a text has a search word that its title lacks."""
+        """Return whether a text has a search word that its title lacks."""
         return any(match[0].lower() not in title.lower() for match in self._pattern.finditer(text))
 
     def excerpt(self, text: str, length: int) -> Markup:
@@ -39,5 +39,6 @@ class Highlighter:
 
 
 def _boundary(text: str, position: int) -> int:
+    """Move a cut to the right, past any Thai marks that belong to the preceding consonant."""
     trailing = _TRAILING.match(text, position)
     return trailing.end() if trailing else position

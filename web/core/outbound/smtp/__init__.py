@@ -1,4 +1,4 @@
-"""Mail by SMTP: written to the standards, handed in one by one over one line, never inside a transaction."""
+"""Composes standard email messages and sends them over one SMTP connection, never inside a transaction."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""An open line to a mail server, with the patience that RFC 5321 (4.5.3.2) asks for: who hangs up early sends twice."""
+"""Connects to a mail server. Timeouts follow RFC 5321 (4.5.3.2), as shorter ones cause duplicate emails."""
 
 from __future__ import annotations
 
@@ -33,29 +33,29 @@ if TYPE_CHECKING:
 
 _TO_REACH_IT: Final = 15.0  # seconds, for each address of the host
 _FOR_AN_ANSWER: Final = 300.0
-_AT_THE_END: Final = 600.0  # it may look through the letter before it says that it has it
-_FOR_A_SIGN: Final = 30.0  # where somebody waits for it
+_AT_THE_END: Final = 600.0  # the server may scan the email before it confirms receipt
+_FOR_A_SIGN: Final = 30.0  # shorter, because a person is waiting for the result
 _LONGEST_COMMAND: Final = 512  # bytes, with the line ending
 _SIGNED_IN: Final = 235
 _TAKEN: Final = 250
 _CHALLENGE: Final = 334
-_REFUSED: Final = 500  # below it a server only asks to come again
+_REFUSED: Final = 500  # lower error codes are temporary
 
 LONGEST_HAND_IN: Final = dt.timedelta(seconds=3 * _FOR_AN_ANSWER + 2 * _AT_THE_END)
-"""What handing in one letter to one receiver may take."""
+"""The longest time that submitting one email to one recipient can take."""
 
 
 class Line:
-    """An open line to a mail server."""
+    """An open connection to a mail server."""
 
     def __init__(self, server: Server, talk: smtplib.SMTP) -> None:
         self._server, self._talk = server, talk
 
     def greet(self, sender: str = "", receivers: Sequence[str] = ()) -> Mapping[str, MailRefused]:
-        """Ask for a sign of life, and return for whom letters of this sender would not be taken; none is handed in.
+        """Test the connection without sending an email, and return the recipients that the server rejects.
 
         Raises:
-            MailUnavailable: It takes none of this sender.
+            MailUnavailable: The server does not accept this sender.
         """
         self._talk.noop()
         if not sender:
@@ -63,16 +63,17 @@ class Line:
         code, text = self._talk.mail(sender)
         if code != _TAKEN:
             raise of_sender(code, text)
-        said = {receiver: self._talk.rcpt(receiver) for receiver in receivers if receiver.isascii()}
+        replies = {receiver: self._talk.rcpt(receiver) for receiver in receivers if receiver.isascii()}
         self._talk.rset()
-        return _refusals({receiver: answer for receiver, answer in said.items() if answer[0] >= _REFUSED})
+        return _refusals({receiver: answer for receiver, answer in replies.items() if answer[0] >= _REFUSED})
 
     def hand_in(self, message: EmailMessage) -> Mapping[str, MailRefused]:
-        """Hand in a message; when this returns, the server has taken it, except for the receivers that are returned.
+        """Submit an email. The server has then accepted it, except for the recipients that are returned.
 
         Raises:
-            MailRefused: It does not take this message, for nobody.
-            MailUnavailable: It takes none at present; `over_letter` says that it may have taken this one.
+            MailRefused: The server rejects this email for all recipients.
+            MailUnavailable: The server accepts no email at present. If `over_letter` is set, it may have accepted this
+                one.
         """
         try:
             refused = self._talk.send_message(message)
@@ -83,7 +84,8 @@ class Line:
         except smtplib.SMTPDataError as error:
             raise of_message(error.smtp_code, _bytes(error.smtp_error)) from error
         except smtplib.SMTPNotSupportedError as error:
-            raise MailRefused("no_address", final=True) from error  # written in letters that the server cannot read
+            # the server lacks support for non-ASCII addresses
+            raise MailRefused("no_address", final=True) from error
         except (OSError, smtplib.SMTPException) as error:
             raise _unavailable(self._server, error, over_letter=True) from error
         return _refusals(refused)
@@ -91,37 +93,37 @@ class Line:
 
 @contextmanager
 def connected(server: Server, *, patience: float = _FOR_AN_ANSWER) -> Iterator[Line | DemoMailbox]:
-    """Open a line to a mail server, signed in where there is a user.
+    """Open a connection to a mail server, and sign in if a user is configured.
 
     Raises:
-        MailUnavailable: It does not answer, or not as it should.
+        MailUnavailable: The server does not respond, or responds with an error.
     """
     if server.demo_dir is not None:
         yield DemoMailbox(server.demo_dir)
         return
-    talk = None
+    smtp = None
     try:
-        talk = _signed_in(server, patience)
-        yield Line(server, talk)
-        with suppress(OSError, smtplib.SMTPException):  # all is handed in: how it says goodbye matters to nobody
-            talk.quit()
+        smtp = _signed_in(server, patience)
+        yield Line(server, smtp)
+        with suppress(OSError, smtplib.SMTPException):  # everything is submitted, so a failed QUIT is harmless
+            smtp.quit()
     except (OSError, smtplib.SMTPException) as error:
         raise _unavailable(server, error) from error
     finally:
-        if talk is not None:
-            talk.close()
+        if smtp is not None:
+            smtp.close()
 
 
 def check(server: Server, sender: str = "", receivers: Sequence[str] = ()) -> Mapping[str, MailRefused]:
-    """Ask the server for a sign of life, signed in where there is a user, and whether it takes letters of a sender.
+    """Check that the server responds, accepts any configured credentials and accepts email from a sender.
 
-    Returns those of the receivers for whom it refuses them.
+    Return the recipients that the server rejects.
 
     Raises:
-        MailUnavailable: There is none, or it does not.
+        MailUnavailable: The server cannot be reached, or rejects the credentials or the sender.
     """
-    with connected(server, patience=_FOR_A_SIGN) as line:
-        return line.greet(sender, receivers)
+    with connected(server, patience=_FOR_A_SIGN) as connection:
+        return connection.greet(sender, receivers)
 
 
 def send(
@@ -133,15 +135,15 @@ def send(
     text: str,
     attachments: Sequence[Attachment] = (),
 ) -> Mapping[str, MailRefused]:
-    """Hand in a message, and return for whom it was not taken.
+    """Send an email, and return the recipients that the server rejected.
 
     Raises:
-        MailUnavailable: The server takes it for nobody.
+        MailUnavailable: The server accepted the email for no recipient.
     """
     try:
         message = write(sender=sender, receivers=receivers, subject=subject, text=text, attachments=attachments)
-        with connected(server) as line:
-            return line.hand_in(message)
+        with connected(server) as connection:
+            return connection.hand_in(message)
     except MailRefused as error:
         raise MailUnavailable(
             f"Expected {server.host} to take a message, but it says {error.answer or 'no'} ({error.code}).",
@@ -152,7 +154,7 @@ def send(
 
 
 class _Talk(smtplib.SMTP):
-    """Talks to one address of a server, and waits as long as the standard says."""
+    """An SMTP client that connects to one IP address of a server and uses the timeouts of RFC 5321."""
 
     def __init__(self, server: Server, address: tuple[str, int], patience: float) -> None:
         self._server, self._address, self._patience = server, address, patience
@@ -167,7 +169,7 @@ class _Talk(smtplib.SMTP):
 
     @override
     def send(self, s: ReadableBuffer | str) -> None:
-        if self.sock is not None:  # commands are text, the letter is bytes
+        if self.sock is not None:  # commands are sent as text, and the email as bytes
             self.sock.settimeout(self._patience if isinstance(s, str) else _AT_THE_END)
         super().send(s)
 
@@ -216,23 +218,23 @@ def _xoauth2(smtp: smtplib.SMTP, user: str, token: str) -> None:
         raise of_token(code, text)
 
 
-def _dial(server: Server, patience: float) -> smtplib.SMTP:
+def _dial(server: Server, timeout: float) -> smtplib.SMTP:
     """Try every address of the host in order, until one greets (RFC 5321, 5.1)."""
     *first, last = addresses_of(server.host, server.port)
     for address in first:
         with suppress(OSError, smtplib.SMTPException):
-            return _Talk(server, address, patience)
-    return _Talk(server, last, patience)
+            return _Talk(server, address, timeout)
+    return _Talk(server, last, timeout)
 
 
-def _refusals(said: Mapping[str, tuple[int, bytes]]) -> Mapping[str, MailRefused]:
-    answers = {receiver: of_receiver(*answer) for receiver, answer in said.items()}
+def _refusals(replies: Mapping[str, tuple[int, bytes]]) -> Mapping[str, MailRefused]:
+    answers = {receiver: of_receiver(*answer) for receiver, answer in replies.items()}
     return {receiver: answer for receiver, answer in answers.items() if isinstance(answer, MailRefused)}
 
 
-def _gravest(answers: Sequence[MailRefused | MailUnavailable]) -> MailRefused | MailUnavailable:
-    """Return what one says of a letter that nobody was to get: it is over only where it is over for all."""
-    return next((answer for answer in answers if not isinstance(answer, MailRefused) or not answer.final), answers[0])
+def _gravest(errors: Sequence[MailRefused | MailUnavailable]) -> MailRefused | MailUnavailable:
+    """Choose the error for an email that no recipient accepted. It is final only if all errors are final."""
+    return next((error for error in errors if not isinstance(error, MailRefused) or not error.final), errors[0])
 
 
 def _bytes(text: bytes | str) -> bytes:
@@ -240,7 +242,7 @@ def _bytes(text: bytes | str) -> bytes:
 
 
 def _unavailable(server: Server, error: Exception, *, over_letter: bool = False) -> MailUnavailable:
-    # Not what the server said: it may repeat an address or a password.
-    words = f"Expected the mail server {server.host}:{server.port} to take mail, but: {type(error).__name__}."
+    # The server's reply is left out, because it may repeat an address or a password.
+    message = f"Expected the mail server {server.host}:{server.port} to take mail, but: {type(error).__name__}."
     reason = "no_access" if isinstance(error, smtplib.SMTPAuthenticationError) else "no_server"
-    return MailUnavailable(words, reason=reason, over_letter=over_letter)
+    return MailUnavailable(message, reason=reason, over_letter=over_letter)

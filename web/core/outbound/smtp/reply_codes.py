@@ -1,7 +1,7 @@
-"""What a refusal of a mail server means (RFC 5321, 4.2; RFC 3463): whose fault it is, and whether it is for good.
+"""Classifies a mail server's error replies by cause and permanence (RFC 5321, 4.2; RFC 3463).
 
-A rule of the server (relaying, lists of spammers, SPF) refuses with a 5xx too, and ends when somebody mends it. So only
-what is surely the fault of the address, or of the letter itself, is final.
+A server policy (relaying, block lists, SPF) also gives a 5xx reply, but somebody can fix it. An error is therefore
+final only if it is certainly caused by the address or by the email itself.
 """
 
 from __future__ import annotations
@@ -15,14 +15,15 @@ _FOR_GOOD: Final = 500
 _NO_SUCH_RECEIVER: Final = {"5.1.1", "5.1.2", "5.1.3", "5.1.6", "5.1.10", "5.2.1"}
 _OF_THE_SENDER: Final = {"5.1.7", "5.1.8"}
 _TOO_LARGE: Final = {"5.2.3", "5.3.4"}
-_TOO_LARGE_WITHOUT: Final = 552  # without such a number (RFC 1870, 6.1)
+_TOO_LARGE_WITHOUT: Final = 552  # used if there is no enhanced status code (RFC 1870, 6.1)
 
 
 class MailUnavailable(Exception):
     """Expected the mail server to take mail, but it takes none at present; try again later.
 
-    `reason` is a code of the delivery log, such as `no_server` or `no_access`. `over_letter` says that it happened
-    while an email was being sent, which may have arrived, or be the cause. `answer` is as that of `MailRefused`.
+    `reason` is a code of the delivery log, such as `no_server` or `no_access`. `over_letter` means that the failure
+    occurred while an email was being sent, so that email may have arrived or may be the cause. `answer` holds the
+    server's status codes, as in `MailRefused`.
     """
 
     def __init__(self, words: str, *, reason: str = "no_server", over_letter: bool = False, answer: str = "") -> None:
@@ -33,7 +34,7 @@ class MailUnavailable(Exception):
 class MailRefused(Exception):
     """Expected the mail server to take a message, but it does not take this one; `final` says whether it ever will.
 
-    `answer` are the numbers that the server said, such as `554 5.7.1`; never its words, which may name persons.
+    `answer` holds the server's status codes, such as `554 5.7.1`. It omits the reply's text, which may name people.
     """
 
     def __init__(self, code: str, *, final: bool, answer: str = "") -> None:
@@ -44,28 +45,28 @@ class MailRefused(Exception):
 def of_token(code: int, text: bytes) -> MailUnavailable:
     """Interpret a failed XOAUTH2 sign-in. A 4xx reply is temporary and says nothing about the token."""
     answer = _numbers(code, text)
-    words = f"Expected the mail server to accept the access token, but it says {answer}."
-    return MailUnavailable(words, reason="oauth_rejected" if code >= _FOR_GOOD else "no_server", answer=answer)
+    message = f"Expected the mail server to accept the access token, but it says {answer}."
+    return MailUnavailable(message, reason="oauth_rejected" if code >= _FOR_GOOD else "no_server", answer=answer)
 
 
 def of_sender(code: int, text: bytes) -> MailRefused | MailUnavailable:
-    """Read the refusal of a sender: it concerns all letters, unless this one is too large (RFC 1870)."""
+    """Interpret the rejection of a sender. It affects all emails, unless this one is too large (RFC 1870)."""
     if _is_too_large(code, text):
         return MailRefused("message_refused", final=True, answer=_numbers(code, text))
     if code < _FOR_GOOD:
         return MailUnavailable("Expected the mail server to take mail, but it takes none for now.")
     answer = _numbers(code, text)
-    words = f"Expected the mail server to take our sender, but it says {answer}."
-    return MailUnavailable(words, reason="sender_refused", answer=answer)
+    message = f"Expected the mail server to take our sender, but it says {answer}."
+    return MailUnavailable(message, reason="sender_refused", answer=answer)
 
 
 def of_receiver(code: int, text: bytes) -> MailRefused | MailUnavailable:
-    """Read the refusal of a receiver; without a number of RFC 3463 nobody knows whether it is the address."""
+    """Interpret the rejection of a recipient. Only an RFC 3463 status can show that the address is wrong."""
     return _read("receiver_refused", code, text, final=_number(text) in _NO_SUCH_RECEIVER)
 
 
 def of_message(code: int, text: bytes) -> MailRefused | MailUnavailable:
-    """Read the refusal of what was handed in."""
+    """Interpret the rejection of an email's content."""
     final = _is_too_large(code, text) or _number(text).startswith("5.6.")
     return _read("message_refused", code, text, final=final)
 
@@ -73,15 +74,15 @@ def of_message(code: int, text: bytes) -> MailRefused | MailUnavailable:
 def _read(reason: str, code: int, text: bytes, *, final: bool) -> MailRefused | MailUnavailable:
     if code == _CLOSING:
         return MailUnavailable("Expected the mail server to take mail, but it is closing.", over_letter=True)
-    number = _number(text)
-    if code >= _FOR_GOOD and (number.startswith("5.7.") or number in _OF_THE_SENDER):
+    status = _number(text)
+    if code >= _FOR_GOOD and (status.startswith("5.7.") or status in _OF_THE_SENDER):
         return MailRefused("mail_policy", final=False, answer=_numbers(code, text))
     return MailRefused(reason, final=final and code >= _FOR_GOOD, answer=_numbers(code, text))
 
 
 def _is_too_large(code: int, text: bytes) -> bool:
-    number = _number(text)
-    return number in _TOO_LARGE or (code == _TOO_LARGE_WITHOUT and not number)
+    status = _number(text)
+    return status in _TOO_LARGE or (code == _TOO_LARGE_WITHOUT and not status)
 
 
 def _numbers(code: int, text: bytes) -> str:
@@ -89,5 +90,5 @@ def _numbers(code: int, text: bytes) -> str:
 
 
 def _number(text: bytes) -> str:
-    found = _ENHANCED.match(text)
-    return found[1].decode() if found else ""
+    match = _ENHANCED.match(text)
+    return match[1].decode() if match else ""

@@ -1,4 +1,4 @@
-"""Where mail is handed in, as a setting says it."""
+"""Parses the URL of the mail server from the settings."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ _PORTS: Final = {"smtp": 25, "smtps": 465, "smtp+starttls": 587}
 
 @dataclass(frozen=True, slots=True)
 class Server:
-    """Where mail is handed in."""
+    """The address and credentials of a mail server."""
 
     scheme: str
     host: str
@@ -26,10 +26,10 @@ class Server:
 
 
 def read_address(url: str, *, allow_demo: bool = True) -> Server:
-    """Read `smtp://[user:password@]host[:port]`; `smtps://` speaks TLS at once, `smtp+starttls://` after a greeting.
+    """Parse `smtp://[user:password@]host[:port]`. `smtps://` uses implicit TLS, `smtp+starttls://` STARTTLS.
 
     Raises:
-        ValueError: It is no such url.
+        ValueError: The URL does not have this form.
     """
     expected = "smtp://[user:password@]host[:port], smtp+starttls://… or smtps://…"
     try:
