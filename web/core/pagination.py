@@ -113,7 +113,8 @@ def pagination_url(parameter: str, value: str | int | None, url: str = "", ancho
         query = MultiDict(parse_qsl(encoded, keep_blank_values=True))
     else:
         # The query stays out of url_for, which would take names such as `_scheme` as its own options.
-        path, query = url_for(request.endpoint or "", **(request.view_args or {})), request.args.copy()
+        path = url_for(request.endpoint or "", **(request.view_args or {}))
+        query = request.args.copy()
     query.setlist(parameter, [] if value is None else [str(value)])
     encoded = urlencode(list(query.items(multi=True)), safe=":,/")
     return path + (f"?{encoded}" if encoded else "") + (f"#{anchor}" if anchor else "")

@@ -24,7 +24,8 @@ from workflows.plans.queries.substitute_steps import away_during
 
 def order_in_words(order: ActingOrder | Holder) -> str:
     """Describe an acting order by its kind, and by its number and date if they were entered."""
-    kind, dated = signing_kind(order.kind or "", order.position), long_date(order.dated) if order.dated else ""
+    kind = signing_kind(order.kind or "", order.position)
+    dated = long_date(order.dated) if order.dated else ""
     return order_words(kind, order.number, dated, language=language())
 
 
@@ -32,7 +33,8 @@ def order_with_authors(session: Session, order: ActingOrder) -> str:
     """Describe an acting order, including who entered it and who approved it."""
     description = order_in_words(order)
     ((author, approver),) = authors_of(session, [order])
-    names, at = NamesThen(called(session, [author, approver])), order.recorded_at
+    names = NamesThen(called(session, [author, approver]))
+    at = order.recorded_at
     issuer = names.at(author, at)
     if order.recorded_by == SYSTEM.id or not issuer:
         return description

@@ -31,7 +31,13 @@ def who_did(session: Session, actions: Collection[str], records: Iterable[Writte
     record_list = list(records)
     writers = writers_of(session, [(record, actions) for record in record_list])
     names = directory().names_then(session, set[str]().union(*writers) - {""})
-    said = {one: with_approver(names, *both, one[1]) for one, both in zip(record_list, writers, strict=True)}
-    operators = operators_at(session, [at for who, at, _request in record_list if who == SYSTEM.id and at is not None])
-    by_operator = {one: operators[one[1]] for one in record_list if one[0] == SYSTEM.id and one[1] in operators}
-    return said | {one: by_command(operator) for one, operator in by_operator.items()}
+    descriptions: dict[Written, str] = {}
+    for record, (author, approver) in zip(record_list, writers, strict=True):
+        descriptions[record] = with_approver(names, author, approver, record[1])
+    system_times = [at for actor, at, _request in record_list if actor == SYSTEM.id and at is not None]
+    operators = operators_at(session, system_times)
+    for record in record_list:
+        actor, at, _request = record
+        if actor == SYSTEM.id and at in operators:
+            descriptions[record] = by_command(operators[at])
+    return descriptions

@@ -51,8 +51,11 @@ def standing_of(read: Reading, instance_id: str, *, late: Collection[str] = (), 
     tokens = read.instances.tokens(instance_id)
     counts: dict[str, int] = {}
     for token in sorted(tokens, key=lambda token: (token.element_id != first, token.kind != "user_task")):
-        counts[token.element_id] = counts.get(token.element_id, 0) + (not token.whole)
-    counts = {element: count or 1 for element, count in counts.items()}  # the whole alone is there until all are done
+        counts.setdefault(token.element_id, 0)
+        if not token.whole:
+            counts[token.element_id] += 1
+    # A `whole` token represents an entire multi-instance step, so it counts only if the step has no other token.
+    counts = {element: count or 1 for element, count in counts.items()}
     active_elements = frozenset(counts)
     counts |= dict.fromkeys(sorted(set(late) - active_elements), 1)
     marks: list[dict[str, object]] = [

@@ -85,7 +85,8 @@ class OrganizationDirectory(Directory):
 
     @override
     def day_counter(self, session: Session, now: dt.datetime) -> DayCounter:
-        today, user_unit = day_of(now), _present_unit()
+        today = day_of(now)
+        user_unit = _present_unit()
 
         @cache
         def days_off(unit: str) -> DaysOff:
@@ -102,9 +103,8 @@ class OrganizationDirectory(Directory):
 
     @override
     def demo_people(self, session: Session, at: dt.datetime) -> Sequence[DemoUnit]:
-        from workflows.simulation.replay.people import (
-            people,  # with the replay and all districts: of no use to a real installation
-        )
+        # This import loads the replay and all districts, which a real installation does not need.
+        from workflows.simulation.replay.people import people
 
         order = {person: place for place, person in enumerate(people())}
         holders = capacities.capacities_of_any(session, order, at)

@@ -28,7 +28,8 @@ _WARNINGS: Final = "confirmation_warnings"
 
 def provenance_words(paper: Provenance, recorder: str) -> str:
     """Describe the source of a paper record and who entered it."""
-    date, number = long_date(paper.dated), paper.reference
+    date = long_date(paper.dated)
+    number = paper.reference
     if paper.is_before_adoption:
         facts = {"date": date, "entered": long_date(paper.entered_at), "who": recorder}
         return str(_("Done on %(date)s, before adoption of this system; entered on %(entered)s by %(who)s", **facts))

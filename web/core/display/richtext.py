@@ -118,7 +118,8 @@ def block_views(blocks: Sequence[Block], book: Content | None = None, uid: str =
     """Return the visible blocks of the chapter `uid`. Without its `book`, footnotes count from 1."""
     numbers = book_numbers(book) if book is not None else Numbers()
     footnote_numbers = (note.number for block in blocks for note in numbers.footnotes.get((uid, block.id), ()))
-    builder, views = _Builder(next(footnote_numbers, 1)), []
+    builder = _Builder(next(footnote_numbers, 1))
+    views = []
     for view in builder.views(blocks):
         caption = numbers.captions.get((uid, view.block.id))
         caption = caption._replace(text=view.block.caption) if caption else None
@@ -139,7 +140,8 @@ class _Builder:
             if block.table or has_content(block):
                 runs = [self._run(run) for run in block.runs]
                 table = self._table(block.id, block.table) if block.table else None
-                yield BlockView(block, position, label, runs, table, from_json(block.chart) if block.chart else None)
+                chart = from_json(block.chart) if block.chart else None
+                yield BlockView(block=block, position=position, label=label, runs=runs, table=table, chart=chart)
 
     def _run(self, run: Run) -> RunView:
         if run.footnote:
@@ -151,13 +153,15 @@ class _Builder:
 
     def _table(self, block_id: str, table: Table) -> TableView:
         rows = [[self._cell(cell, cell_key(block_id, row.id, cell.column)) for cell in row.cells] for row in table.rows]
-        head, widths = table.header_rows, [column.width for column in table.columns]
+        head = table.header_rows
+        widths = [column.width for column in table.columns]
         crosses = any(index + cell.rowspan > head for index, row in enumerate(table.rows[:head]) for cell in row.cells)
         shares = [max(100 * width // sum(widths), 1) for width in widths] if all(widths) else []
         return TableView(rows, 0 if crosses else head, shares)
 
     def _cell(self, cell: Cell, key: str) -> CellView:
-        text, is_text = cell_text(cell), all(block.kind is not BlockKind.IMAGE for block in cell.blocks)
+        text = cell_text(cell)
+        is_text = all(block.kind is not BlockKind.IMAGE for block in cell.blocks)
         is_short = is_text and (len(text) <= _SHORT_CELL or bool(_AMOUNT.fullmatch(text)))
         return CellView(cell, key, list(self.views(cell.blocks)), is_short)
 

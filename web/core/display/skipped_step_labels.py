@@ -16,7 +16,8 @@ def skip_marks(read: Reading, plan_keys: Collection[str]) -> dict[str, str]:
     skips = standing_skips(read.session, plan_keys)
     if not skips:
         return {}
-    names = directory().names_then(read.session, {who for own in skips.values() for one in own for who in one.people})
+    people = {person for plan_skips in skips.values() for skip in plan_skips for person in skip.people}
+    names = directory().names_then(read.session, people)
     marks = {}
     for key, plan_skips in skips.items():
         names_by_person = {person: names.at(person, skip.at) or person for skip in plan_skips for person in skip.people}

@@ -41,10 +41,10 @@ from workflows.plans.content.errors import PartHandedIn
 log = structlog.get_logger("web")
 RETRY_AFTER = "10"
 PROBLEM = "X-Saanphaen-Problem"  # read by sessions.js
-WHY_SIGNED_OUT = "saanphaen_why_signed_out"  # the room of accounts leaves a function there that has better words
-COMES_BACK = (
-    "saanphaen_comes_back"  # web.core.form_redisplay leaves a function there that answers with the page of a form
-)
+# The key in `app.extensions` of a function from the accounts package that explains why a session ended.
+WHY_SIGNED_OUT = "saanphaen_why_signed_out"
+# The key in `app.extensions` of a function from `web.core.form_redisplay` that returns the page of a rejected form.
+COMES_BACK = "saanphaen_comes_back"
 
 
 @dataclass(frozen=True, slots=True)
@@ -269,7 +269,9 @@ def _on_database(error: DBAPIError) -> Response:
     if not is_unavailable and not isinstance(error, IntegrityError):
         return _on_accident(error)  # a bug in our SQL, which waiting will not fix
     log.error("database_failed", kind=type(error).__name__, disconnected=error.connection_invalidated)
-    return error_page(503) if is_unavailable else _page_of_form(error, 409) or error_page(409)
+    if is_unavailable:
+        return error_page(503)
+    return _page_of_form(error, 409) or error_page(409)
 
 
 def _on_unfit_number(error: OverflowError | ValueError) -> Response:
@@ -287,7 +289,8 @@ def _without_such_a_number() -> Response:
 
 def _on_csrf(error: CSRFError) -> Response:
     log.info("csrf_rejected", reason=error.description)
-    response = (_page_of_form(error, 400) if is_stale() else None) or error_page(400, CSRF_TEXT)
+    form_page = _page_of_form(error, 400) if is_stale() else None
+    response = form_page or error_page(400, CSRF_TEXT)
     response.headers[PROBLEM] = "session"
     return response
 
@@ -312,7 +315,8 @@ def _on_http(error: HTTPException) -> Response:
 
 def too_large() -> ErrorText:
     """Return the error text for an oversized request, which refers to either its text or its files."""
-    error_text, limit = TEXTS[HTTPStatus.REQUEST_ENTITY_TOO_LARGE], request.max_content_length
+    error_text = TEXTS[HTTPStatus.REQUEST_ENTITY_TOO_LARGE]
+    limit = request.max_content_length
     if request.mimetype == "application/x-www-form-urlencoded":
         return ErrorText(TOO_MUCH_TEXT.happened, error_text.safe, TOO_MUCH_TEXT.todo)
     return too_large_files(limit) if limit is not None and _is_over_the_limit() else error_text

@@ -71,8 +71,9 @@ class Refusal:
 
 def fields_of(error: DomainError) -> tuple[str, ...]:
     """Return the keys of the fields in which the user may fix an error, the most relevant first."""
-    named = error.facts.get("field")
-    return (*([named] if isinstance(named, str) else []), *_FIELDS.get(error.code, ()))
+    field_key = error.facts.get("field")
+    default_keys = _FIELDS.get(error.code, ())
+    return (field_key, *default_keys) if isinstance(field_key, str) else default_keys
 
 
 def own_words(error: DomainError | EngineError) -> str:
@@ -99,7 +100,8 @@ def own_words(error: DomainError | EngineError) -> str:
             body=label(BODIES, body),
         )
         return closed_up(message, body)
-    rule, limit = str(ERROR_MESSAGES.get(error.code, "")), error.facts.get("limit")
+    rule = str(ERROR_MESSAGES.get(error.code, ""))
+    limit = error.facts.get("limit")
     if "missing_step" in error.facts:
         rule = rule.replace("%(step)s", translated(str(error.facts["missing_step"])))
     if error.code == "data_period_mismatch" and "nearest" in error.facts:

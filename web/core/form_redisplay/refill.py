@@ -61,18 +61,14 @@ def refilled(
     field = _marked(controls, refusal)
     files = [_UNWRITABLE.sub("", with_plain_lines(name)) for names in sent.files.values() for name in names]
     message = refusal.words if forms else refusal.without_form or refusal.words
-    summary = _part(
-        "summary", message, field, list(_told(root, controls, entries, unplaced)), files, way_on, sent.lacks_text
-    )
+    unplaced_rows = list(_told(root, controls, entries, unplaced))
+    summary = _part("summary", message, field, unplaced_rows, files, way_on, sent.lacks_text)
     if is_stale():  # drafts.js then saves the input that could not be saved
         summary.set("data-stale", "")
     if is_unread():  # unsent.js then restores the input that the browser has kept
         summary.set("data-unread", "")
-    if (
-        form is not None
-        and any(_is_typed(one) for named_controls in controls.values() for one in named_controls)
-        and _reveal(form)
-    ):
+    has_editable_control = any(_is_typed(control) for group in controls.values() for control in group)
+    if form is not None and has_editable_control and _reveal(form):
         form.insert(0, summary)
     else:
         root.get_element_by_id("messages").append(summary)
@@ -107,14 +103,13 @@ def _form_of(forms: Sequence[HtmlElement], entries: Entries) -> HtmlElement | No
 
     def likeness(form: HtmlElement) -> tuple[int, int]:
         controls = _controls(form)
-        own = [
-            (name, one)
-            for name, named_controls in controls.items()
-            for one in named_controls
-            if _kind(one) in {"hidden", "submit"}
-        ]
-        named_controls = sum(one.get("value", "") in entries.get(name, ()) for name, one in own)
-        return named_controls, -len(controls.keys() ^ entries.keys())
+        matching_values = sum(
+            control.get("value", "") in entries.get(name, ())
+            for name, group in controls.items()
+            for control in group
+            if _kind(control) in {"hidden", "submit"}
+        )
+        return matching_values, -len(controls.keys() ^ entries.keys())
 
     if names := entries.keys() - CARRIED:  # a form that has none of the submitted fields is another form
         forms = [form for form in forms if names & _controls(form).keys()]
@@ -213,7 +208,8 @@ def _marked(controls: Controls, refusal: Refusal) -> str:
     control = next((fields[key] for key in refusal.fields if key in fields and _is_typed(fields[key])), None)
     if control is None:
         return ""
-    control.set("id", html_id := control.get("id") or "refused-field")
+    html_id = control.get("id") or "refused-field"
+    control.set("id", html_id)
     control.set("aria-invalid", "true")
     control.set("aria-describedby", f"{control.get('aria-describedby', '')} refused-error".strip())
     box = next((ancestor for ancestor in control.iterancestors() if "field" in ancestor.classes), None)

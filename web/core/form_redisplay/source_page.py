@@ -57,7 +57,9 @@ def register(app: Flask) -> None:
 
 def _come_back(error: Exception, status: int) -> Response | None:
     """Return the page of a rejected form, or None if it came from elsewhere or htmx handles the response."""
-    came_from = sent_from() or (request.script_root + quote(request.path) if is_unread() and is_from_here() else "")
+    came_from = sent_from()
+    if not came_from and is_unread() and is_from_here():
+        came_from = request.script_root + quote(request.path)
     if not came_from:
         return None
     try:
@@ -65,7 +67,8 @@ def _come_back(error: Exception, status: int) -> Response | None:
             return _session_ended()
         if request.headers.get("HX-Request"):
             return None
-        refusal, sent = refusal_of(error, status), find_sent_form() or SentForm((), {})
+        refusal = refusal_of(error, status)
+        sent = find_sent_form() or SentForm((), {})
         if is_stale():
             bring_back(sent)
         positions = fitting_positions() if status in {HTTPStatus.FORBIDDEN, HTTPStatus.NOT_FOUND} else ()
@@ -82,7 +85,8 @@ def _come_back(error: Exception, status: int) -> Response | None:
 def _lead_to_page(_error: Exception) -> Response:
     """Redirect a browser that opens a form's POST URL to the nearest page. Other clients get a 405."""
     if request.method == "GET" and "text/html" in request.accept_mimetypes.values():
-        is_page = _opened if current_user.is_authenticated else _is_read  # who is signed out signs in on the way
+        # A page cannot be rendered for a signed-out user, who is asked to sign in after the redirect.
+        is_page = _opened if current_user.is_authenticated else _is_read
         if url := next(filter(is_page, _upwards()), None):
             return make_response(redirect(url, HTTPStatus.SEE_OTHER))
     return error_page(HTTPStatus.METHOD_NOT_ALLOWED)
@@ -144,7 +148,8 @@ def _opened(url: str) -> str:
 def most_sent() -> dict[str, tuple[int, str]]:
     """Return the size limit in bytes and the error message for each kind of form."""
     limit = int(current_app.config["MAX_CONTENT_LENGTH"])
-    files, text = too_large_files(limit), f"{TOO_MUCH_TEXT.happened} {TOO_MUCH_TEXT.todo}"
+    files = too_large_files(limit)
+    text = f"{TOO_MUCH_TEXT.happened} {TOO_MUCH_TEXT.todo}"
     return {
         "files": (limit, f"{files.happened} {files.todo}"),
         "long": (LONG_FORM, text),

@@ -63,7 +63,8 @@ class WaitsForAnother(Exception):
 
     def __init__(self, asked: ChangeRequest, back: str) -> None:
         super().__init__(asked.id)
-        self.asked, self.back = asked, back
+        self.asked = asked
+        self.back = back
 
 
 class Row(NamedTuple):
@@ -136,7 +137,15 @@ def presents(
         needs_proof: Whether the approver must have confirmed their identity recently.
     """
     commands.register(command)
-    _PRESENTATIONS[command.kind] = Presentation(title, subject, overview, done, refusal, needs_proof, action)
+    _PRESENTATIONS[command.kind] = Presentation(
+        title=title,
+        subject=subject,
+        overview=overview,
+        done=done,
+        refusal=refusal,
+        needs_proof=needs_proof,
+        action=action,
+    )
 
 
 def presentation_of(kind: str) -> Presentation:
@@ -152,7 +161,8 @@ def value_kind(kind: str, words: Callable[[Reading, str], object]) -> None:
 def translate_rows(read: Reading, rows: Sequence[Difference]) -> list[Row]:
     """Translate the items and the old and new values of some differences into the reader's language."""
     values = {value for row in rows for cell in row for value in cell}
-    people, positions = ([one.code for one in values if one.kind == kind] for kind in ("person", "position"))
+    people = [value.code for value in values if value.kind == "person"]
+    positions = [value.code for value in values if value.kind == "position"]
     names = {
         "person": directory().names_of(read.session, people),
         "position": directory().group_titles(read.session, positions),

@@ -66,7 +66,8 @@ def read_answers(form: TaskForm, variables: Mapping[str, object], typed: Raw) ->
     """
     answers = {name: texts for name, texts in typed.items() if name not in {SURE, SAID_BEFORE}}
     bound = TaskForm.submit(form, variables, answers)
-    mark, questions = bound.to_confirm, Questions()
+    mark = bound.to_confirm
+    questions = Questions()
     if GO_BACK in typed:
         first = next(
             (control.first_input_id for control in bound.walk() if control.field.has_value and not control.hidden),

@@ -55,7 +55,9 @@ class _OfTask:
     """Looks up the reference dates of one task, and caches each one."""
 
     def __init__(self, read: Reading, task: Task, plans: Collection[str]) -> None:
-        self._read, self._task, self._plans = read, task, plans
+        self._read = read
+        self._task = task
+        self._plans = plans
         self._found: dict[str, KnownDay | None] = {}
         self._days: TaskDays | None = None
 

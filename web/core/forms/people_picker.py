@@ -76,7 +76,8 @@ class People:
 
     def _options(self, people: Sequence[Colleague]) -> tuple[Option, ...]:
         """Return options that show people's positions. For substitutes, they also show the end of the term."""
-        read, held_positions = self.read, self.among.held
+        read = self.read
+        held_positions = self.among.held
         ends = (
             held_until(read.session, [colleague.id for colleague in people], held_positions, read.now)
             if held_positions and people

@@ -55,7 +55,8 @@ class TypedRepair:
 
     def take(self, form: MultiDict[str, str]) -> None:
         """Copy the input from a submitted form."""
-        self.entry, self.answers = form.get("entry", ""), form.to_dict(flat=False)
+        self.entry = form.get("entry", "")
+        self.answers = form.to_dict(flat=False)
         self.name = form.get("name", "").strip()
         self.kind = form.get("kind", "")
         self.value = form.get("value", "")
@@ -82,7 +83,8 @@ class TypedRepair:
         """Prefill the current value of the named variable if the user has not typed a value yet."""
         chosen = next((variable for variable in known if variable.name == self.name), None)
         if chosen is not None and not self.errors and not self.value:
-            self.kind, self.value = chosen.kind, chosen.typed
+            self.kind = chosen.kind
+            self.value = chosen.typed
 
 
 def has_words(typed: str) -> bool:

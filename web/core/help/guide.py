@@ -111,7 +111,8 @@ def read_page(path: Path) -> Page:
         raise ValueError(f"{path}: the front matter must name one of these sections: {', '.join(SECTIONS)}.")
     markdown = MarkdownIt("commonmark", {"html": False})
     tokens = markdown.parse(source)
-    head, body = tokens[:6], tokens[6:]
+    head = tokens[:6]
+    body = tokens[6:]
     if [token.tag for token in head] != ["h1", "", "h1", "p", "", "p"]:
         raise ValueError(f"{path}: the page must start with a title and a summary paragraph.")
     for token in body:

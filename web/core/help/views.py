@@ -19,7 +19,8 @@ MAX_QUERY_LENGTH: Final = 100
 @public
 def index() -> str:
     """List the search results, or else all pages, with those of the user's own roles first."""
-    language, user = select_locale(), present_user()
+    language = select_locale()
+    user = present_user()
     query = request.args.get("q", "").strip()[:MAX_QUERY_LENGTH]
     listed_pages = search(language, query) if query else list(pages(language).values())
     roles = {capacity.role for capacity in user.capacities} if user.is_authenticated else set()

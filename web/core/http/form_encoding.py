@@ -31,7 +31,8 @@ class FormReader(FormDataParser):
         self, stream: IO[bytes], mimetype: str, content_length: int | None, options: dict[str, str]
     ) -> Any:
         """Parse a small, text-only form directly. Werkzeug handles other forms and those that reach a limit."""
-        max_bytes, boundary = self.max_form_memory_size, options.get("boundary", "").encode("ascii")
+        max_bytes = self.max_form_memory_size
+        boundary = options.get("boundary", "").encode("ascii")
         if not boundary or not content_length or content_length > _READ_AT_ONCE:
             return super()._parse_multipart(stream, mimetype, content_length, options)
         body = stream.read()

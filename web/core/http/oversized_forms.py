@@ -24,7 +24,8 @@ class Ends:
     """A buffer that keeps only the first and last bytes of a body. A server passes these on as the body."""
 
     def __init__(self) -> None:
-        self.first, self.last = bytearray(), bytearray()
+        self.first = bytearray()
+        self.last = bytearray()
 
     def append(self, data: bytes) -> None:
         """Add the next bytes of the body."""
@@ -39,7 +40,8 @@ class Ends:
 
     def close(self) -> None:
         """Discard the buffered bytes."""
-        self.first, self.last = bytearray(), bytearray()
+        self.first = bytearray()
+        self.last = bytearray()
 
 
 @dataclass(slots=True)
@@ -53,14 +55,19 @@ class Remains:
 
 def read_remains() -> Remains:
     """Consume an unread request body and recover its input. A browser shows no page while still sending."""
-    length, stream, ends, taken = request.content_length or 0, request.environ["wsgi.input"], Ends(), 0
-    while (left := min(length, MOST_DISCARDED) - taken) > 0 and (chunk := stream.read(min(left, END))):
+    length = request.content_length or 0
+    stream = request.environ["wsgi.input"]
+    ends = Ends()
+    remaining = min(length, MOST_DISCARDED)
+    while remaining > 0 and (chunk := stream.read(min(remaining, END))):
         ends.append(chunk)
-        taken += len(chunk)
-    first, last = bytes(ends.first), bytes(ends.last) if length <= MOST_DISCARDED else b""
+        remaining -= len(chunk)
+    first = bytes(ends.first)
+    last = bytes(ends.last) if length <= MOST_DISCARDED else b""
     is_whole = len(first) + len(last) == length
     if is_whole:
-        first, last = first + last, b""
+        first = first + last
+        last = b""
     if request.mimetype == "application/x-www-form-urlencoded":
         return _of_pairs(first + b"&" if is_whole else first, last, is_whole=is_whole)
     boundary = request.mimetype_params.get("boundary") if request.mimetype == "multipart/form-data" else None
@@ -82,7 +89,10 @@ def _of_parts(first: bytes, last: bytes, delimiter: bytes, *, is_whole: bool) ->
     rest, *late = last.rsplit(delimiter, _MOST_ENTRIES)
     for part in late[:-1]:
         _read_part(part, recovered)
-    recovered.lacks_text = not (cut.startswith(b"--") if is_whole else is_in_a_file and not _may_be_text(rest))
+    if is_whole:
+        recovered.lacks_text = not cut.startswith(b"--")  # the final delimiter ends with "--"
+    else:
+        recovered.lacks_text = not is_in_a_file or _may_be_text(rest)
     return recovered
 
 

@@ -99,7 +99,8 @@ def own_page(text: str | None, fallback: str) -> str:
 @public
 def language() -> Response:
     """Switch the language. It is saved to the account, so notifications and other devices use it too."""
-    chosen, user = request.form.get("language", ""), present_user()
+    chosen = request.form.get("language", "")
+    user = present_user()
     if chosen in LANGUAGES:
         speak(chosen)
         # a visitor may use another person's browser

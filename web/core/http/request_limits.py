@@ -76,7 +76,8 @@ def _limit() -> None:
         abort(404)  # no record has NUL in its name, and databases reject it in queries
     view = present_app().view_functions.get(request.endpoint or "")
     if getattr(view, _TAKES_LONG_FORM, False) and present_user().is_authenticated:
-        request.max_form_memory_size, request.max_form_parts = LONG_FORM, _MOST_ENTRIES
+        request.max_form_memory_size = LONG_FORM
+        request.max_form_parts = _MOST_ENTRIES
         if not getattr(view, _TAKES_FILES, False):
             request.max_content_length = LONG_FORM
     elif not getattr(view, _TAKES_FILES, False) or not present_user().is_authenticated:

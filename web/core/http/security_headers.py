@@ -47,7 +47,8 @@ def headers_of(endpoint: str) -> tuple[tuple[str, str], ...]:
 
 
 def _add_headers(response: Response) -> Response:
-    request, existing_names = present_request(), {name.lower() for name, _value in response.headers}
+    request = present_request()
+    existing_names = {name.lower() for name, _value in response.headers}
     for name, value in headers_of(request.endpoint or ""):
         if name.lower() not in existing_names:
             response.headers.add(name, value)

@@ -62,7 +62,9 @@ class SentForm:
     @property
     def texts(self) -> list[str]:
         """The typed texts and dates, which the user may want to copy."""
-        dates, texts, listed_date_fields = whole_dates(dict(self.entries)), [], set()
+        dates = whole_dates(dict(self.entries))
+        texts = []
+        listed_date_fields = set()
         for name, value in self.entries:
             if name not in dates:
                 texts.append(value if is_written(name, value) else "")
@@ -73,7 +75,8 @@ class SentForm:
 
     def place_of(self, text: str) -> int | None:
         """Return the index of the entry that holds a text, judged by the closest length."""
-        indexes, length = range(len(self.entries)), len(tidy(text))
+        indexes = range(len(self.entries))
+        length = len(tidy(text))
         return min(indexes, key=lambda index: abs(len(tidy(self.entries[index][1])) - length), default=None)
 
 

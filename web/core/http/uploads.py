@@ -83,11 +83,11 @@ class Wanted:
         role = request.form.get("role", "")
         replaces = request.form.get("replaces", "")[:18]
         return cls(
-            FileRole(role) if role in UPLOADED else None,
-            request.form.get("keep", ""),
-            int(replaces) if replaces.isdecimal() else None,
-            request.form.get("step", ""),
-            request.form.get("proposed", ""),
+            role=FileRole(role) if role in UPLOADED else None,
+            keep=request.form.get("keep", ""),
+            replaces=int(replaces) if replaces.isdecimal() else None,
+            step=request.form.get("step", ""),
+            proposed=request.form.get("proposed", ""),
         )
 
     def kind_instead_of(self, old: FileRole) -> FileRole:
@@ -207,7 +207,8 @@ def _accepted(*, photographs: bool) -> tuple[FileKind, ...]:
 
 def told_refusal(error: FileRefused, name: str) -> str:
     """Return why a file was refused, and what to do."""
-    reason, limit = str(error.facts.get("reason")), error.facts.get("limit")
+    reason = str(error.facts.get("reason"))
+    limit = error.facts.get("limit")
     size = file_size(limit) if isinstance(limit, int) else ""
     if reason == "too_large":
         return str(_("“%(name)s” is larger than %(size)s. Reduce its size or split it.", name=name, size=size))

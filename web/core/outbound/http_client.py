@@ -171,11 +171,13 @@ def request(
     if proxy is None:
         routes = [_Route(address) for address in _checked_addresses(host, port, allowed)]
     elif is_secure:
-        tunnels, addresses = _tunnel_targets(host, port, allowed), _proxy_addresses(proxy)
+        tunnels = _tunnel_targets(host, port, allowed)
+        addresses = _proxy_addresses(proxy)
         routes = [_Route(address, tunnel) for tunnel in tunnels for address in addresses]
     else:  # only hosts that the operator has listed may use plain HTTP
         routes = [_Route(address) for address in _proxy_addresses(proxy)]
-        target, headers = f"http://{parts.netloc}{target}", {**headers, **proxy.headers}
+        target = f"http://{parts.netloc}{target}"
+        headers = {**headers, **proxy.headers}
     tls = (trusts or ssl.create_default_context()) if is_secure else None
     connection = _Line(host, port, routes, patience, tls=tls, proxy=proxy)
     alarm = threading.Timer(whole_patience, connection.hang_up)
@@ -292,7 +294,10 @@ class _Line(http.client.HTTPConnection):
     ) -> None:
         super().__init__(host, port, timeout=patience)
         self.default_port = 80 if tls is None else 443
-        self._routes, self._patience, self._tls, self._proxy = routes, patience, tls, proxy
+        self._routes = routes
+        self._patience = patience
+        self._tls = tls
+        self._proxy = proxy
         self._socket: socket.socket | None = None  # http.client clears `sock` before the body is read
         self.was_ended = False
 
@@ -308,7 +313,8 @@ class _Line(http.client.HTTPConnection):
                 failure = error
             except (OSError, http.client.HTTPException) as error:
                 is_proxy_down = self._proxy is not None and self.sock is None
-                failure = (ProxyFailed if is_proxy_down else NotReached)(type(error).__name__)
+                error_class = ProxyFailed if is_proxy_down else NotReached
+                failure = error_class(type(error).__name__)
             else:
                 return
             self.close()

@@ -30,7 +30,8 @@ class Proxy:
 def proxy_url_for(url: str) -> str:
     """Return the URL of the proxy to use, or an empty string for a direct connection."""
     parts = urlsplit(url)
-    host, port = (parts.hostname or "").rstrip("."), parts.port or (443 if parts.scheme == "https" else 80)
+    host = (parts.hostname or "").rstrip(".")
+    port = parts.port or (443 if parts.scheme == "https" else 80)
     proxy = _variable(f"{parts.scheme}_proxy") or _variable("all_proxy")
     exceptions = _variable("no_proxy").lower().replace(",", " ").split()
     if not proxy or is_this_machine(host) or any(_matches(entry, host, port) for entry in exceptions):

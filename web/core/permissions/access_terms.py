@@ -54,7 +54,9 @@ class Thing(StrEnum):
     UNKNOWN_PLAN = "unknown_plan"
 
 
-ANONYMOUS, NO_POSITION, ELSEWHERE = "anonymous", "no_position", "elsewhere"
+ANONYMOUS = "anonymous"
+NO_POSITION = "no_position"
+ELSEWHERE = "elsewhere"
 """The kinds of user other than role codes.
 
 They are: not signed in (or disabled), signed in without a position (or with an expired acting order), and holding a
@@ -173,15 +175,11 @@ def task_lines(
     special = repair or {}
     lines = []
     for target, answer in answers.items():
-        named = (
-            {answer: IN_OFFICE}
-            if target not in special
-            else {
-                special[target]: ADMINISTRATORS,
-                answer: IN_OFFICE - ADMINISTRATORS,
-            }
-        )
-        lines.append(Line(target, named, Answer.UNKNOWN))
+        if target in special:
+            roles_by_answer = {special[target]: ADMINISTRATORS, answer: IN_OFFICE - ADMINISTRATORS}
+        else:
+            roles_by_answer = {answer: IN_OFFICE}
+        lines.append(Line(target, roles_by_answer, Answer.UNKNOWN))
     hidden = (Thing.OTHER_OFFICES_TASK, Thing.FAR_TASK, Thing.UNKNOWN)
     return (*lines, *(line(target, NOBODY, Answer.UNKNOWN) for target in hidden))
 
@@ -204,7 +202,8 @@ def written_lines(may: Mapping[Thing, Collection[str]], *targets: Thing, ends: A
     """
     lines = []
     for target in targets:
-        allowed_roles, viewer_roles = frozenset(may.get(target, NOBODY)), SEES[target]
+        allowed_roles = frozenset(may.get(target, NOBODY))
+        viewer_roles = SEES[target]
         answer = ends if target is Thing.FINISHED_PLAN else Answer.YES
         lines.append(
             Line(target, {answer: allowed_roles, Answer.FORBIDDEN: viewer_roles - allowed_roles}, Answer.UNKNOWN)

@@ -97,8 +97,9 @@ def ask_second_person(plan: RepairPlan, reason: str) -> RepairRequested:
 
     try:
         verdict = composition().engine.preview_repair(plan)
-        if any(one.code is not ObstacleCode.SUSPENDED for one in verdict.obstacles):  # that one only makes it wait
-            raise RepairRefused(verdict)  # noqa: TRY301 (told like one that the act itself meets)
+        # A suspended instance only delays the repair.
+        if any(obstacle.code is not ObstacleCode.SUSPENDED for obstacle in verdict.obstacles):
+            raise RepairRefused(verdict)  # noqa: TRY301 (handled like a refusal from the transaction)
         request = transact(submit_request)
     except RepairRefused:  # perhaps because the same form came twice at the same moment
         with reading() as read:

@@ -160,16 +160,19 @@ def _declare(view: View, access: Access) -> View:
 
 
 def _guard() -> Response | None:
-    app, endpoint = present_app(), present_request().endpoint
+    app = present_app()
+    endpoint = present_request().endpoint
     if endpoint is None:
         return None  # the router responds with 404 to an unknown URL
     access = access_of(app, endpoint)
     if access.kind is Kind.PUBLIC:
         return None
     user = present_user()
-    owed = next((each for each in _OWED if getattr(user, each[0], False)), None)
-    if owed is not None and not getattr(app.view_functions[endpoint], owed[1], False):
-        return _lead_to(owed[2])
+    required_step = next((step for step in _OWED if getattr(user, step[0], False)), None)
+    if required_step is not None:
+        _flag, view_marker, step_endpoint = required_step
+        if not getattr(app.view_functions[endpoint], view_marker, False):
+            return _lead_to(step_endpoint)
     if access.allows(user):
         return None
     if user.is_authenticated:

@@ -115,7 +115,8 @@ def _waited_for(read: Reading, user: SignedIn, task: Task) -> bool:
     This searches the history, because undoing a step removes it from the completed tasks and withdraws the tasks that
     followed it.
     """
-    key, withheld = task.business_key, withheld_from(user)
+    key = task.business_key
+    withheld = withheld_from(user)
     if task.ended_at is None or not key or user.capacity is None:
         return False
     if withheld is not None:

@@ -43,7 +43,8 @@ class FileField:
 
     def receive(self) -> None:
         """Store the uploaded file, or keep the one from before. The worker removes files that stay unused."""
-        store, upload = composition().files, request.files.get(self.key)
+        store = composition().files
+        upload = request.files.get(self.key)
         with suppress(BadData, FileGone):
             name, *stored = _signer(self).loads(request.form.get(f"{self.key}:kept", ""))
             store.open(stored[0]).close()

@@ -113,7 +113,8 @@ def follow_requests(app: Flask) -> None:
 
 
 def _open() -> None:
-    g, incoming_id = present_globals(), present_request().headers.get("X-Request-ID", "")
+    g = present_globals()
+    incoming_id = present_request().headers.get("X-Request-ID", "")
     g.request_id = incoming_id if _REQUEST_ID.fullmatch(incoming_id) else secrets.token_hex(8)
     g.started = time.perf_counter()
     structlog.contextvars.clear_contextvars()
@@ -121,7 +122,8 @@ def _open() -> None:
 
 
 def _close(response: Response) -> Response:
-    g, request = present_globals(), present_request()
+    g = present_globals()
+    request = present_request()
     response.headers.add("X-Request-ID", g.get("request_id", "-"))
     if request.endpoint not in {"static", "health.healthz", "metrics.show"}:
         milliseconds = round((time.perf_counter() - g.get("started", time.perf_counter())) * 1000, 1)

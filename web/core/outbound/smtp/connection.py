@@ -49,7 +49,8 @@ class Line:
     """An open connection to a mail server."""
 
     def __init__(self, server: Server, talk: smtplib.SMTP) -> None:
-        self._server, self._talk = server, talk
+        self._server = server
+        self._talk = talk
 
     def greet(self, sender: str = "", receivers: Sequence[str] = ()) -> Mapping[str, MailRefused]:
         """Test the connection without sending an email, and return the recipients that the server rejects.
@@ -157,7 +158,9 @@ class _Talk(smtplib.SMTP):
     """An SMTP client that connects to one IP address of a server and uses the timeouts of RFC 5321."""
 
     def __init__(self, server: Server, address: tuple[str, int], patience: float) -> None:
-        self._server, self._address, self._patience = server, address, patience
+        self._server = server
+        self._address = address
+        self._patience = patience
         super().__init__(server.host, server.port, timeout=patience)
 
     def _get_socket(self, _host: str, _port: int, timeout: float) -> socket.socket:

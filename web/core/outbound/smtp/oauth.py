@@ -60,7 +60,8 @@ def new_token(client: OAuthClient) -> str:
     Raises:
         MailUnavailable: The provider is unreachable, or issues no token.
     """
-    previous, requested_at = _CACHE.get(client), monotonic()
+    previous = _CACHE.get(client)
+    requested_at = monotonic()
     refresh = client.refresh_token if previous is None else previous.refresh
     response = _request(client, refresh)
     data = response.json_object()

@@ -27,7 +27,9 @@ class MailUnavailable(Exception):
     """
 
     def __init__(self, words: str, *, reason: str = "no_server", over_letter: bool = False, answer: str = "") -> None:
-        self.reason, self.over_letter, self.answer = reason, over_letter, answer
+        self.reason = reason
+        self.over_letter = over_letter
+        self.answer = answer
         super().__init__(words)
 
 
@@ -38,7 +40,9 @@ class MailRefused(Exception):
     """
 
     def __init__(self, code: str, *, final: bool, answer: str = "") -> None:
-        self.code, self.final, self.answer = code, final, answer
+        self.code = code
+        self.final = final
+        self.answer = answer
         super().__init__(code)
 
 

@@ -41,5 +41,6 @@ def read_address(url: str, *, allow_demo: bool = True) -> Server:
         return Server("demo", "demo", 0, demo_dir=Path(unquote(parts.path)))
     if parts.scheme not in _PORTS or not parts.hostname or parts.path.strip("/") or parts.query:
         raise ValueError(expected)
-    user, password = unquote(parts.username or ""), unquote(parts.password or "")
+    user = unquote(parts.username or "")
+    password = unquote(parts.password or "")
     return Server(parts.scheme, parts.hostname, port or _PORTS[parts.scheme], user, password)
