@@ -42,19 +42,19 @@ def cases() -> str:
     with reading() as read:
         filters = read_filters(read)
         figure = _figure(read, filters.selection)
-        found = figure.find(offset=(page_number() - 1) * PAGE_SIZE, limit=PAGE_SIZE)
-        page = offset_page("page", found.total)
+        case_page = figure.find(offset=(page_number() - 1) * PAGE_SIZE, limit=PAGE_SIZE)
+        page = offset_page("page", case_page.total)
         if page.number != page_number():
-            found = figure.find(offset=page.offset, limit=PAGE_SIZE)
-        keys = {key for row in found.rows if (key := row.plan_key or row.business_key)}
-        offices = unit_names(read.session, {row.office for row in found.rows if row.office})
+            case_page = figure.find(offset=page.offset, limit=PAGE_SIZE)
+        keys = {key for row in case_page.rows if (key := row.plan_key or row.business_key)}
+        offices = unit_names(read.session, {row.office for row in case_page.rows if row.office})
         return render_template(
             "analytics/cases.html",
             words=labels,
             filters=filters,
             fields=fields_of(read, filters),
             figure=figure,
-            rows=found.rows,
+            rows=case_page.rows,
             page=page,
             plans=composition().panels.subjects(read, sorted(keys)),
             offices={code: unit_name(names, language=language()) for code, names in offices.items()},
@@ -65,7 +65,9 @@ def cases() -> str:
 def _figure(read: Reading, selection: Selection) -> Figure:
     query = request.args
     if step := query.get("step"):
-        subset = next((one for one in Subset if one == query.get("subset", Subset.MEASURED)), None) or abort(404)
+        subset = next((member for member in Subset if member == query.get("subset", Subset.MEASURED)), None) or abort(
+            404
+        )
         find = partial(step_cases, read, selection, query.get("of") or selection.process_id, step, subset=subset)
         tab = "returns" if subset in {Subset.RETURNS, Subset.REWORK} else "heatmap"
         return Figure(tab, str(labels.SUBSETS[subset]), find, is_step=True)

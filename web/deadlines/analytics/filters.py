@@ -58,11 +58,13 @@ class Filters:
 
 def read_filters(read: Reading) -> Filters:
     """Read the request. A process or version that the user cannot choose gives 404."""
-    seen, query = sight(), request.args
-    own = "cluster-plan" if seen.home in clusters() else "provincial-plan"
+    visibility, query = sight(), request.args
+    home_process = "cluster-plan" if visibility.home in clusters() else "provincial-plan"
     latest = {definition.key: definition for definition in definitions(read)}
-    default = own if own in latest else next(iter(latest), None) or abort(404)
-    offered = {key: latest[key] for key in dict.fromkeys((default, *visible_processes(read, seen))) if key in latest}
+    default = home_process if home_process in latest else next(iter(latest), None) or abort(404)
+    offered = {
+        key: latest[key] for key in dict.fromkeys((default, *visible_processes(read, visibility))) if key in latest
+    }
     process = query.get("process") or default
     if process not in offered:
         if not process.isprintable() or not may_open(current_app, "processes.index", present_user()):
@@ -72,11 +74,20 @@ def read_filters(read: Reading) -> Filters:
     version = int_cursor("version") if query.get("previous", process) == process else None
     definition = offered[process]
     if version is not None:
-        definition = next((one for one in _versions(read, process) if one.version == version), None) or abort(404)
+        definition = next(
+            (candidate for candidate in _versions(read, process) if candidate.version == version), None
+        ) or abort(404)
     selection = Selection(
-        process, seen, version, cycle=query.get("cycle", ""), region=query.get("region", ""), unit=query.get("unit", "")
+        process,
+        visibility,
+        version,
+        cycle=query.get("cycle", ""),
+        region=query.get("region", ""),
+        unit=query.get("unit", ""),
     )
-    return Filters(selection, definition, {key: translated(one.name) or key for key, one in offered.items()})
+    return Filters(
+        selection, definition, {key: translated(candidate.name) or key for key, candidate in offered.items()}
+    )
 
 
 def fields_of(read: Reading, filters: Filters) -> list[Field]:
@@ -99,6 +110,6 @@ def fields_of(read: Reading, filters: Filters) -> list[Field]:
 
 def _versions(read: Reading, process: str) -> Iterator[ProcessDefinition]:
     after = None
-    while found := read.deployments.find(process_id=process, after=after):
-        yield from found
-        after = found[-1].id
+    while page := read.deployments.find(process_id=process, after=after):
+        yield from page
+        after = page[-1].id

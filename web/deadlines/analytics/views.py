@@ -40,7 +40,7 @@ class Row:
 
     stats: StepStats
     name: str
-    url: str  # its cases
+    url: str  # The URL of the step's cases.
     level: int  # its colour, from 1 to 4, or 0 for none
     is_own: bool  # False for a step of a called process
     shape: str  # the element that represents it in the diagram, if there is one
@@ -85,7 +85,7 @@ class Heatmap:
         return [{"element": row.shape, "marker": f"slow-{row.level}", "badges": [_badge(row)]} for row in self._drawn]
 
     def _only_listens(self, row: Row) -> bool:
-        """Tell whether a wait always starts again, like the one for late input. Such a wait delays nothing."""
+        """Return whether a wait always starts again, like the one for late input. Such a wait delays nothing."""
         flows, elements = self._process.flows.values(), self._process.elements
         before = {flow.source for flow in flows if flow.target == row.shape}
         after = {flow.target for flow in flows if flow.source == row.shape}
@@ -105,12 +105,19 @@ class Heatmap:
 
 
 def _is_listed(step: StepStats) -> bool:
-    """Leave out waits without a name, as the other lists of steps do."""
+    """Return whether to list a step. Unnamed waits are omitted, as in the other lists of steps."""
     return step.kind is not StepKind.WAIT or step.name not in {"", step.element_id}
 
 
 def _caller(process: Process, called: str) -> str:
-    return next((one.id for one in process.elements.values() if one.call and one.call.process_id.text == called), "")
+    return next(
+        (
+            element.id
+            for element in process.elements.values()
+            if element.call and element.call.process_id.text == called
+        ),
+        "",
+    )
 
 
 def _badge(row: Row) -> dict[str, str]:

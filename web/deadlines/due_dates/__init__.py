@@ -1,4 +1,4 @@
-"""The clock of a task: until when it is due and why, all that happened to it, who is told next, and orders on it."""
+"""The page of a task's deadline, with its calculation, history, upcoming reminders and orders."""
 
 from __future__ import annotations
 

@@ -73,12 +73,12 @@ class OrderForm(EditForm[ClockView]):
             orders.resume(uow, self.task_id, order)
 
     @override
-    def state_of(self, clock: ClockView, /) -> object:
-        return clock.due
+    def state_of(self, deadline: ClockView, /) -> object:
+        return deadline.due
 
     @override
     def lock(self, uow: UnitOfWork) -> ClockView:
-        """Read the clock without a lock. The engine refuses a concurrent change to its task."""
+        """Read the deadline without a lock. The engine rejects a concurrent change to its task."""
         return find_clock(uow.session, self.task_id) or abort(404)
 
     @override
@@ -94,14 +94,14 @@ class OrderForm(EditForm[ClockView]):
             super().show_refusal(error)
 
 
-def _refusal(refused: OrderRefused, clock: ClockView) -> str:
-    furthest = long_date(clock.due + FURTHEST)
+def _refusal(error: OrderRefused, deadline: ClockView) -> str:
+    furthest = long_date(deadline.due + FURTHEST)
     texts = {
-        "due": _("Choose a day after %(date)s.", date=long_date(clock.due)),
+        "due": _("Choose a day after %(date)s.", date=long_date(deadline.due)),
         "far": _("Choose a day up to %(date)s. One order extends by ten years at most.", date=furthest),
         "dated": _("The order cannot be dated later than today."),
         "number": _("Enter the number of the order."),
         "authority": _("Enter who decided it."),
         "reason": _("Enter a reason."),
     }
-    return str(texts.get(str(refused.facts["why"]), _("The deadline has changed in the meantime. Check it again.")))
+    return str(texts.get(str(error.facts["why"]), _("The deadline has changed in the meantime. Check it again.")))

@@ -1,4 +1,4 @@
-"""Clocks in words: their states, and each line of their history."""
+"""The labels of deadline states, and the descriptions of a deadline's history."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ _AN_HOUR: Final = dt.timedelta(hours=1)
 
 @dataclass(frozen=True, slots=True)
 class SaidLine:
-    """One line of a clock's history, in words."""
+    """One entry of a deadline's history, formatted for display."""
 
     at: dt.datetime
     text: str
@@ -57,55 +57,57 @@ class SaidLine:
     more: tuple[str, ...]
 
 
-def say_history(read: Reading, clock: ClockView) -> list[SaidLine]:
-    """Return what happened to a clock in words, the newest first."""
-    if is_hidden(read, clock.element_id, clock.task_id):
-        return []  # its lines name who was reminded and who has answered
-    lines = under_key(read, clock.business_key, clock.history)
-    people = {line.actor for line in clock.history} | {person for line in clock.history for person in line.told}
+def say_history(read: Reading, deadline: ClockView) -> list[SaidLine]:
+    """Describe the history of a deadline, newest entry first."""
+    if is_hidden(read, deadline.element_id, deadline.task_id):
+        return []  # The entries would reveal who was reminded and who answered.
+    entries = under_key(read, deadline.business_key, deadline.history)
+    people = {entry.actor for entry in deadline.history} | {
+        person for entry in deadline.history for person in entry.told
+    }
     names = directory().names_then(read.session, people)
-    return [_say(line, names, directory().capacity_title(read.session, line.capacity)) for line in reversed(lines)]
+    return [_say(entry, names, directory().capacity_title(read.session, entry.capacity)) for entry in reversed(entries)]
 
 
-def _say(line: ClockLine, names: NamesThen, title: str) -> SaidLine:
-    who = " · ".join(part for part in (names.at(line.actor, line.at), title) if part)
-    if line.kind is ClockEventKind.RUNG:
-        return SaidLine(line.at, _rung(line, names), who, tuple(_late(line)))
-    if line.kind is ClockEventKind.DEED:
-        deed, _colon, value = line.reason.partition(":")
-        said = _(
+def _say(entry: ClockLine, names: NamesThen, title: str) -> SaidLine:
+    author = " · ".join(part for part in (names.at(entry.actor, entry.at), title) if part)
+    if entry.kind is ClockEventKind.RUNG:
+        return SaidLine(entry.at, _rung(entry, names), author, tuple(_late(entry)))
+    if entry.kind is ClockEventKind.DEED:
+        action, _colon, value = entry.reason.partition(":")
+        message = _(
             "%(when)s: the escalation policy %(deed)s.",
-            when=when_words(line.rung or 0),
-            deed=act_words(Act(Deed(deed), value)),
+            when=when_words(entry.rung or 0),
+            deed=act_words(Act(Deed(action), value)),
         )
-        return SaidLine(line.at, str(said), who, ())
-    if line.kind is ClockEventKind.REMINDED:
-        people = ", ".join(names.shown(person, line.at) for person in line.told)
-        return SaidLine(line.at, str(_("Reminded manually: %(people)s.", people=people)), who, ())
-    if line.kind is ClockEventKind.EXPLAINED:
-        cause, _colon, note = line.reason.partition(": ")
-        said = _("Why it is late: %(cause)s", cause=labels.label(labels.DELAY_CAUSES, cause))
-        return SaidLine(line.at, str(said), who, (note,) if note else ())
-    text = str(KINDS[line.kind]) % {"due": _date(line.due), "old": _date(line.old_due)}
-    return SaidLine(line.at, text, who, tuple(part for part in (line.reason, line.order_ref) if part))
+        return SaidLine(entry.at, str(message), author, ())
+    if entry.kind is ClockEventKind.REMINDED:
+        people = ", ".join(names.shown(person, entry.at) for person in entry.told)
+        return SaidLine(entry.at, str(_("Reminded manually: %(people)s.", people=people)), author, ())
+    if entry.kind is ClockEventKind.EXPLAINED:
+        cause, _colon, note = entry.reason.partition(": ")
+        message = _("Why it is late: %(cause)s", cause=labels.label(labels.DELAY_CAUSES, cause))
+        return SaidLine(entry.at, str(message), author, (note,) if note else ())
+    text = str(KINDS[entry.kind]) % {"due": _date(entry.due), "old": _date(entry.old_due)}
+    return SaidLine(entry.at, text, author, tuple(part for part in (entry.reason, entry.order_ref) if part))
 
 
-def _rung(line: ClockLine, names: NamesThen) -> str:
-    when = when_words(line.rung or 0)
-    if not line.told:
+def _rung(entry: ClockLine, names: NamesThen) -> str:
+    when = when_words(entry.rung or 0)
+    if not entry.told:
         return str(_("%(when)s: there was nobody to notify.", when=when))
-    people = ", ".join(names.shown(person, line.at) for person in line.told)
+    people = ", ".join(names.shown(person, entry.at) for person in entry.told)
     return str(_("%(when)s: notified %(people)s.", when=when, people=people))
 
 
-def _late(line: ClockLine) -> list[str]:
-    """Say how much later than planned people were told; less than an hour is not worth a word."""
-    late = line.at - line.planned_at if line.planned_at is not None else dt.timedelta()
-    if late < _AN_HOUR:
+def _late(entry: ClockLine) -> list[str]:
+    """Describe how much later than planned people were notified. Less than an hour is ignored."""
+    delay = entry.at - entry.planned_at if entry.planned_at is not None else dt.timedelta()
+    if delay < _AN_HOUR:
         return []
-    if late.days:
-        return [str(ngettext("%(num)d day later than planned", "%(num)d days later than planned", late.days))]
-    return [str(ngettext("%(num)d hour later than planned", "%(num)d hours later than planned", late // _AN_HOUR))]
+    if delay.days:
+        return [str(ngettext("%(num)d day later than planned", "%(num)d days later than planned", delay.days))]
+    return [str(ngettext("%(num)d hour later than planned", "%(num)d hours later than planned", delay // _AN_HOUR))]
 
 
 def _date(moment: dt.datetime | None) -> str:

@@ -1,4 +1,4 @@
-"""The page of a task's clock, and orders that change it."""
+"""Views that show a task's deadline and record the orders that change it."""
 
 from __future__ import annotations
 
@@ -31,25 +31,25 @@ blueprint = Blueprint("clocks", __name__, url_prefix="/clocks")
 @blueprint.get("/<task_id>")
 @signed_in
 def show(task_id: str) -> str:
-    """Show until when a task is due and why, what happened to that date, and who is told next."""
+    """Show when and why a task is due, the history of that date, and the upcoming reminders."""
     with reading() as read:
         task, may_order = _task(read, task_id)
-        clock = find_clock(read.session, task.id)
-        return _page(read, task, clock, OrderForm(task.id, clock) if may_order and clock else None)
+        deadline = find_clock(read.session, task.id)
+        return _page(read, task, deadline, OrderForm(task.id, deadline) if may_order and deadline else None)
 
 
 @blueprint.post("/<task_id>")
 @signed_in
 def order(task_id: str) -> str | tuple[str, int] | Response:
-    """Record an order by which the date is extended, stands still or goes on."""
+    """Record an order that extends, pauses or resumes a deadline."""
     with reading() as read:
         task, may_order = _task(read, task_id)
         if not may_order:
             abort(403)
-        clock = find_clock(read.session, task.id)
-        if clock is None:
+        deadline = find_clock(read.session, task.id)
+        if deadline is None:
             return _page(read, task, None, None), 422
-        form = OrderForm(task.id, clock)
+        form = OrderForm(task.id, deadline)
     if not form.submit(form.record_order):
         with reading() as read:
             return _page(read, task, find_clock(read.session, task.id), form), form.status
@@ -58,15 +58,15 @@ def order(task_id: str) -> str | tuple[str, int] | Response:
 
 
 def _task(read: Reading, task_id: str) -> tuple[Task, bool]:
-    """Return a task whose clock this person may see, and whether they may record orders on it."""
-    found = read.tasks.get(task_id)
+    """Return a task whose deadline the user may see, and whether they may record orders on it."""
+    task = read.tasks.get(task_id)
     try:
-        _POLICY.check_task(read.session, "set_due", found, current_user.actor, read.now)
+        _POLICY.check_task(read.session, "set_due", task, current_user.actor, read.now)
     except NotAuthorized:
         if may_read_clocks(current_user.actor.groups):
-            return found, False  # orders on due dates are read by auditors, whosever work they are about
+            return task, False  # Auditors may read the orders on any unit's deadlines.
         return readable_task(read, current_user, task_id), False
-    return found, True
+    return task, True
 
 
 def _page(read: Reading, task: Task, clock: ClockView | None, form: OrderForm | None) -> str:

@@ -1,8 +1,8 @@
-"""Ladders of reminders and escalation: what they say, for whom they are, and who would be told on a day."""
+"""The pages that edit and assign escalation policies, and preview who will be notified on a day."""
 
 from __future__ import annotations
 
-from web.deadlines.escalation import dry_run as ahead  # noqa: F401  # it adds its page to the blueprint
+from web.deadlines.escalation import dry_run as ahead  # noqa: F401 - Importing it registers its route.
 from web.deadlines.escalation.views import blueprint
 
 __all__ = ["blueprint"]

@@ -1,4 +1,4 @@
-"""Who gets which answer at the addresses of this room: its lines of the access table."""
+"""The access table entries for the escalation policy pages."""
 
 from __future__ import annotations
 
@@ -22,4 +22,4 @@ ROUTES: Final = under(
     Route("GET", "ladders.ahead", _l("Preview recipients for a date"), page_lines(OVERSEERS)),
     Route("GET", "ladders.show", _l("An escalation policy with its versions"), managed_lines(who=OVERSEERS)),
     Route("POST", "ladders.save", _l("Change an escalation policy"), managed_lines()),
-)  # fmt: skip
+)

@@ -1,4 +1,4 @@
-"""A dry run of the ladders: who would be told on a day."""
+"""A dry run of the escalation policies, which shows who would be notified on a day."""
 
 from __future__ import annotations
 
@@ -26,24 +26,24 @@ _FURTHEST: Final = 366
 @blueprint.get("/ahead")
 @oversees
 def ahead() -> str:
-    """Show who would be told on a day if nothing changed until then; the next working day if none is asked for."""
+    """Show who would be notified on a day if nothing changed. The default is the next working day."""
     with reading() as read:
         today, days = bangkok_date(read.now), _working_days(read)
         day = _day(request.args.get("day", ""), today, next(day for day in days if day > today))
         unit = request.args.get("unit", "")
-        found = who_is_told(
+        forecast = who_is_told(
             read.session,
             day,
             positions=OrganizationPositions(),
             areas_of=lambda _session, code: areas_or_nation(code),
             unit=unit,
         )
-        people = {told.person for expected in found.expected for told in expected.people}
-        names = unit_names(read.session, {expected.unit for expected in found.expected})
-        keys = sorted({expected.business_key for expected in found.expected if expected.business_key})
+        people = {recipient.person for expected in forecast.expected for recipient in expected.people}
+        names = unit_names(read.session, {expected.unit for expected in forecast.expected})
+        keys = sorted({expected.business_key for expected in forecast.expected if expected.business_key})
         return render_template(
             "ladders/ahead.html",
-            found=found,
+            found=forecast,
             day=day,
             days=days,
             unit=unit,
@@ -57,7 +57,7 @@ def ahead() -> str:
 
 
 def _working_days(read: Reading) -> list[dt.date]:
-    """Return the working days from today on for which the dry run is offered; on others no ladder speaks."""
+    """Return the next working days, for the choice of day. Policies send nothing on other days."""
     days_off = read_calendar(read.session, (NATION,)).days_off
     days = [days_off.next_working(bangkok_date(read.now))]
     while len(days) < DAYS_AHEAD:
@@ -65,9 +65,9 @@ def _working_days(read: Reading) -> list[dt.date]:
     return days
 
 
-def _day(typed: str, today: dt.date, usual: dt.date) -> dt.date:
+def _day(text: str, today: dt.date, default: dt.date) -> dt.date:
     try:
-        day = dt.date.fromisoformat(typed)
+        day = dt.date.fromisoformat(text)
     except ValueError:
-        return usual
+        return default
     return min(max(day, today), today + dt.timedelta(days=_FURTHEST))

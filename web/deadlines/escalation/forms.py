@@ -47,7 +47,7 @@ from workflows.notifications.kinds import Audience
 from workflows.organization.safeguards.last_administrator import take_turns
 
 TOLD_ROLES: Final = ("province_office_head", "governor", "cluster_office", "cluster_head", "nesdc", "policy_committee")
-"""Roles that stand in the list of a rung; any other position is typed."""
+"""The roles that a level offers as recipients. Any other position has to be typed."""
 
 
 class LevelRow(FieldSet):
@@ -163,7 +163,7 @@ class EditPolicyForm(PolicyFields, EditForm[Ladder]):
 
     @override
     def values_of(self, policy: Ladder, /) -> Mapping[str, object]:
-        return {"rungs": [_row(rung) for rung in policy.rungs]}
+        return {"rungs": [_row(level) for level in policy.rungs]}
 
     @override
     def lock(self, uow: UnitOfWork) -> Ladder:
@@ -193,8 +193,8 @@ class AssignmentForm(EditForm[Book]):
         return AssignPolicy(Use(process, element, self.role), "" if self.ladder == NEW else self.ladder, self.reason)
 
     @override
-    def state_of(self, book: Book, /) -> object:
-        return book.uses
+    def state_of(self, policies: Book, /) -> object:
+        return policies.uses
 
     @override
     def lock(self, uow: UnitOfWork) -> Book:
@@ -213,44 +213,44 @@ def _locked_book(uow: UnitOfWork) -> Book:
     return read_ladders(uow.session)
 
 
-def _row(rung: Rung) -> Mapping[str, object]:
-    acts = {act.deed: act.value for act in rung.acts}
+def _row(level: Rung) -> Mapping[str, object]:
+    actions = {action.deed: action.value for action in level.acts}
     listed = {*AUDIENCES, *(f"{ROLE}{role}" for role in TOLD_ROLES)}
-    other = next((told for told in rung.tells if told not in listed), "")
+    position = next((recipient for recipient in level.tells if recipient not in listed), "")
     return {
-        "days": rung.days,
-        "every": rung.every or None,
-        "times": rung.times if rung.every else None,
-        "until": str(rung.until) if rung.until is not Until.DONE else None,
-        "tells": [told for told in rung.tells if told in listed],
-        "position": other.removeprefix(POSITION).removeprefix(ROLE),
-        "channels": list(rung.channels),
-        "priority": int(acts[Deed.PRIORITY]) if Deed.PRIORITY in acts else None,
-        "release": Deed.RELEASE in acts,
-        "offer": acts.get(Deed.OFFER),
-        "escalation": acts.get(Deed.ESCALATION, ""),
+        "days": level.days,
+        "every": level.every or None,
+        "times": level.times if level.every else None,
+        "until": str(level.until) if level.until is not Until.DONE else None,
+        "tells": [recipient for recipient in level.tells if recipient in listed],
+        "position": position.removeprefix(POSITION).removeprefix(ROLE),
+        "channels": list(level.channels),
+        "priority": int(actions[Deed.PRIORITY]) if Deed.PRIORITY in actions else None,
+        "release": Deed.RELEASE in actions,
+        "offer": actions.get(Deed.OFFER),
+        "escalation": actions.get(Deed.ESCALATION, ""),
     }
 
 
 def _rung(row: Mapping[str, object]) -> Rung:
-    acts = [
+    actions = [
         Act(Deed.PRIORITY, str(_whole(row, "priority"))) if row.get("priority") is not None else None,
         Act(Deed.RELEASE) if row.get("release") is True else None,
         Act(Deed.OFFER, _text(row, "offer")) if row.get("offer") else None,
         Act(Deed.ESCALATION, _text(row, "escalation")) if row.get("escalation") else None,
     ]
-    other = _text(row, "position")
-    told = [*_texts(row, "tells"), *([f"{POSITION if '@' in other else ROLE}{other}"] if other else [])]
-    every, days = _whole(row, "every"), _whole(row, "days")
-    most = min(MOST_TIMES, max(0, FURTHEST - days) // every + 1) if every else 1
+    position = _text(row, "position")
+    recipients = [*_texts(row, "tells"), *([f"{POSITION if '@' in position else ROLE}{position}"] if position else [])]
+    interval, days = _whole(row, "every"), _whole(row, "days")
+    max_times = min(MOST_TIMES, max(0, FURTHEST - days) // interval + 1) if interval else 1
     return Rung(
         days=days,
-        tells=tuple(told),
+        tells=tuple(recipients),
         channels=tuple(_texts(row, "channels")),
-        every=every,
-        times=(_whole(row, "times") or most) if every else 1,
+        every=interval,
+        times=(_whole(row, "times") or max_times) if interval else 1,
         until=Until(_text(row, "until") or Until.DONE),
-        acts=tuple(act for act in acts if act is not None),
+        acts=tuple(action for action in actions if action is not None),
     )
 
 
@@ -264,8 +264,8 @@ def _text(row: Mapping[str, object], key: str) -> str:
 
 
 def _texts(row: Mapping[str, object], key: str) -> list[str]:
-    found = row.get(key)
-    return [str(value) for value in found] if isinstance(found, (list, tuple)) else []
+    values = row.get(key)
+    return [str(value) for value in values] if isinstance(values, (list, tuple)) else []
 
 
 _REFUSED_AT: Final = {
@@ -278,10 +278,10 @@ _REFUSED_AT: Final = {
 }
 
 
-def _refusal_words(refused: LadderRefused) -> str:
-    """Return why a ladder, or for whom it is, was refused."""
-    why, number = str(refused.facts["why"]), refused.facts.get("rung", "")
-    if refused.facts.get("known"):
+def _refusal_words(error: LadderRefused) -> str:
+    """Return the message for a rejected policy or assignment."""
+    reason, number = str(error.facts["why"]), error.facts.get("rung", "")
+    if error.facts.get("known"):
         return str(_("There is an escalation policy with this short name already."))
     texts = {
         "name": _("Use lower-case letters, digits and hyphens, beginning with a letter."),
@@ -298,4 +298,4 @@ def _refusal_words(refused: LadderRefused) -> str:
         "audience": _("Level %(number)s: there is no such position.", number=number),
         "act": _("Level %(number)s: check the priority and the code of the escalation.", number=number),
     }
-    return str(texts.get(why, _("This cannot be saved; check the levels.")))
+    return str(texts.get(reason, _("This cannot be saved; check the levels.")))

@@ -1,4 +1,4 @@
-"""What the pages of ladders show: their rungs in words, for whom each is, and the versions of one."""
+"""Renders the escalation policy pages, with each policy's levels, assignments and versions."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ MOST_VERSIONS: Final = 50
 
 @dataclass(frozen=True, slots=True)
 class ShownUse:
-    """For whom a ladder is, in words."""
+    """The assignment of a policy to a process, step or role, with display names."""
 
     use: Use
     process: str
@@ -40,7 +40,7 @@ class ShownUse:
 
 @dataclass(frozen=True, slots=True)
 class Version:
-    """A version of a ladder, with who made it and why."""
+    """A version of an escalation policy, with its levels, its author and the reason for it."""
 
     number: int
     title: str
@@ -51,70 +51,74 @@ class Version:
 
 
 def index_page(read: Reading, form: Form) -> str:
-    """Return the list of ladders, with the form that says for whom one is."""
-    book = read_ladders(read.session)
+    """Render the list of escalation policies with the assignment form."""
+    policies = read_ladders(read.session)
     return render_template(
         "ladders/index.html",
-        ladders=[(ladder, say_rungs(ladder.rungs)) for ladder in book.ladders.values()],
+        ladders=[(policy, say_rungs(policy.rungs)) for policy in policies.ladders.values()],
         default=DEFAULT,
-        uses=_uses(read, book),
+        uses=_uses(read, policies),
         form=form,
     )
 
 
-def ladder_page(read: Reading, name: str, ladder: Ladder | None, form: Form) -> str:
-    """Return the page of a ladder, or of a new one."""
-    versions = _versions(read.session, name) if ladder else []
-    present = say_rungs(ladder.rungs) if ladder else []
+def ladder_page(read: Reading, name: str, policy: Ladder | None, form: Form) -> str:
+    """Render the page of an existing or a new escalation policy."""
+    versions = _versions(read.session, name) if policy else []
+    levels = say_rungs(policy.rungs) if policy else []
     return render_template(
-        "ladders/ladder.html", name=name, ladder=ladder, present=present, form=form, versions=versions
+        "ladders/ladder.html", name=name, ladder=policy, present=levels, form=form, versions=versions
     )
 
 
 def _versions(session: Session, name: str) -> list[Version]:
-    found = (
+    query = (
         select(LadderVersion, LadderRevision)
         .join(LadderRevision, LadderRevision.id == LadderVersion.revision_id)
         .where(LadderVersion.name == name)
         .order_by(LadderVersion.version.desc())
         .limit(MOST_VERSIONS)
     )
-    rows = session.execute(found).all()
+    rows = session.execute(query).all()
     names = who_did(
         session, ["reminders"], ((revision.actor, revision.at, revision.request_id) for _version, revision in rows)
     )
     return [
         Version(
-            version.version, translated(version.title), say_rungs(read_rungs(version.rungs)), revision.at,
-            names[revision.actor, revision.at, revision.request_id], revision.reason,
+            version.version,
+            translated(version.title),
+            say_rungs(read_rungs(version.rungs)),
+            revision.at,
+            names[revision.actor, revision.at, revision.request_id],
+            revision.reason,
         )
         for version, revision in rows
-    ]  # fmt: skip
+    ]
 
 
-def _uses(read: Reading, book: Book) -> list[ShownUse]:
-    known = step_titles(read)
+def _uses(read: Reading, policies: Book) -> list[ShownUse]:
+    titles = step_titles(read)
     return [
         ShownUse(
             use,
-            known.get(use.process_id, use.process_id),
-            known.get(f"{use.process_id}/{use.element_id}", use.element_id) if use.element_id else "",
+            titles.get(use.process_id, use.process_id),
+            titles.get(f"{use.process_id}/{use.element_id}", use.element_id) if use.element_id else "",
             role_words(use.role) if use.role else "",
-            translated(book.ladders[name].title) if name in book.ladders else name,
+            translated(policies.ladders[name].title) if name in policies.ladders else name,
         )
         for use, name in sorted(
-            book.uses.items(), key=lambda pair: (pair[0].process_id, pair[0].element_id, pair[0].role)
+            policies.uses.items(), key=lambda pair: (pair[0].process_id, pair[0].element_id, pair[0].role)
         )
     ]
 
 
 def step_titles(read: Reading) -> dict[str, str]:
-    """Return the processes and their steps that people do, in words."""
-    found: dict[str, str] = {}
+    """Return the display names of the processes and of their user tasks."""
+    titles: dict[str, str] = {}
     for definition in read.deployments.find(latest_only=True, limit=MOST_VERSIONS):
         name = translated(definition.name) or definition.key
-        found[definition.key] = name
+        titles[definition.key] = name
         steps = steps_of(read.deployments.xml(definition.id), definition.key)
         for step in (step for step in steps if step.kind == "userTask"):
-            found[f"{definition.key}/{step.element_id}"] = f"{name} · {translated(step.name)}"
-    return found
+            titles[f"{definition.key}/{step.element_id}"] = f"{name} · {translated(step.name)}"
+    return titles

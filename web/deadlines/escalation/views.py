@@ -29,7 +29,7 @@ blueprint = Blueprint("ladders", __name__, url_prefix="/ladders")
 @blueprint.get("")
 @oversees
 def index() -> str:
-    """List the ladders with their rungs, and for whom each is."""
+    """List the escalation policies with their levels and assignments."""
     with reading() as read:
         return index_page(read, AssignmentForm(read))
 
@@ -37,7 +37,7 @@ def index() -> str:
 @blueprint.post("/uses")
 @requires_role(ADMINISTRATOR)
 def assign() -> str | tuple[str, int] | Response:
-    """Say which ladder a process, step or role has, or take that back."""
+    """Assign a policy to a process, step or role, or remove such an assignment."""
     with reading() as read:
         form = AssignmentForm(read)
     if not form.submit_change(form.command):
@@ -50,19 +50,19 @@ def assign() -> str | tuple[str, int] | Response:
 @blueprint.get("/<name>")
 @oversees
 def show(name: str) -> str:
-    """Show a ladder for changing it, with its versions; `new` for another one."""
+    """Show a policy's edit form and its versions. The name `new` shows an empty form."""
     with reading() as read:
-        ladder = _find(read, name)
-        return ladder_page(read, name, ladder, EditPolicyForm(ladder) if ladder else NewPolicyForm())
+        policy = _find(read, name)
+        return ladder_page(read, name, policy, EditPolicyForm(policy) if policy else NewPolicyForm())
 
 
 @blueprint.post("/<name>")
 @requires_role(ADMINISTRATOR)
 def save(name: str) -> str | tuple[str, int] | Response:
-    """Save a new version of a ladder, or a new one; open tasks follow it from now on."""
+    """Save a new policy or a new version of one. It applies to open tasks from now on."""
     with reading() as read:
-        ladder = _find(read, name)
-        form = EditPolicyForm(ladder) if ladder else NewPolicyForm()
+        policy = _find(read, name)
+        form = EditPolicyForm(policy) if policy else NewPolicyForm()
     if not form.submit_change(lambda: form.command(form.name or name)):
         with reading() as read:
             return ladder_page(read, name, _find(read, name), form), form.status
@@ -71,26 +71,26 @@ def save(name: str) -> str | tuple[str, int] | Response:
 
 
 def _find(read: Reading, name: str) -> Ladder | None:
-    found = read_ladders(read.session).ladders.get(name)
-    if found is None and name != NEW:
+    policy = read_ladders(read.session).ladders.get(name)
+    if policy is None and name != NEW:
         abort(404)
-    return found
+    return policy
 
 
 @converts("ladders.save")
-def _stored_policy(read: Reading, sent: StoredForm) -> SavePolicy:
+def _stored_policy(read: Reading, stored_form: StoredForm) -> SavePolicy:
     form = NewPolicyForm()
     form.omit("name")
-    return fill_from_stored(read, form, sent.form).command(sent.arguments["name"])
+    return fill_from_stored(read, form, stored_form.form).command(stored_form.arguments["name"])
 
 
 @converts("ladders.assign")
-def _stored_assignment(read: Reading, sent: StoredForm) -> AssignPolicy:
-    return fill_from_stored(read, AssignmentForm(read), sent.form).command()
+def _stored_assignment(read: Reading, stored_form: StoredForm) -> AssignPolicy:
+    return fill_from_stored(read, AssignmentForm(read), stored_form.form).command()
 
 
-def _level_words(_read: Reading, written: str) -> str:
-    (level,) = say_rungs(read_rungs(written))
+def _level_words(_read: Reading, level_json: str) -> str:
+    (level,) = say_rungs(read_rungs(level_json))
     return "; ".join((level.tells, *level.more))
 
 

@@ -1,4 +1,4 @@
-"""Days off and working hours: everybody looks them up, administrators keep them; due dates follow."""
+"""The pages for holidays and working hours. All users can view holidays, and administrators edit both."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Who gets which answer at the addresses of this room: its lines of the access table."""
+"""The access table entries for the holiday pages."""
 
 from __future__ import annotations
 
@@ -42,4 +42,4 @@ ROUTES: Final = (
         Route("GET", "holidays.change", _l("A holiday change and its effects"), managed_lines()),
         Route("POST", "holidays.go_on", _l("Recalculate due dates after a holiday change"), managed_lines()),
     ),
-)  # fmt: skip
+)

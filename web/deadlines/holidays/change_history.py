@@ -1,4 +1,4 @@
-"""Who changed the calendar when and why, and how far the due dates have followed."""
+"""Shows the history of calendar changes, and the progress of recalculating due dates after each."""
 
 from __future__ import annotations
 
@@ -30,13 +30,13 @@ PAGE = 50
 def changes() -> str:
     """List the changes of the calendar, the newest first."""
     with reading() as read:
-        found = revisions(read.session, before=int_cursor("before"), limit=LISTED + 1)
-        shown, pagination = cursor_page("before", found, LISTED, lambda revision: revision.id)
+        rows = revisions(read.session, before=int_cursor("before"), limit=LISTED + 1)
+        page_revisions, pagination = cursor_page("before", rows, LISTED, lambda revision: revision.id)
         return render_template(
             "holidays/changes.html",
-            revisions=shown,
-            recounts=recounts_of(read.session, [revision.id for revision in shown]),
-            names=_makers(read, shown),
+            revisions=page_revisions,
+            recounts=recounts_of(read.session, [revision.id for revision in page_revisions]),
+            names=_makers(read, page_revisions),
             pagination=pagination,
             may_manage=opens("holidays.change"),
         )
@@ -47,28 +47,28 @@ def changes() -> str:
 def change(revision: int) -> str:
     """Show one change: what it added and withdrew, and each due date that it moved."""
     with reading() as read:
-        found = revisions(read.session, only=revision, limit=1)
-        if not found:
+        matches = revisions(read.session, only=revision, limit=1)
+        if not matches:
             abort(404)
-        recount = find_recount(read.session, revision)
+        recalculation = find_recount(read.session, revision)
         after = int_cursor("after") or 0
-        moved = moved_clocks(read.session, recount.id, after=after, limit=PAGE + 1) if recount else []
-        shown, pagination = cursor_page("after", moved, PAGE, lambda one: one.clock_id)
+        moved = moved_clocks(read.session, recalculation.id, after=after, limit=PAGE + 1) if recalculation else []
+        page_moves, pagination = cursor_page("after", moved, PAGE, lambda move: move.clock_id)
         holidays = changed_in(read.session, revision)
         open_from = read_calendar(read.session, (NATION,)).announced_until + dt.timedelta(days=1)
         return render_template(
             "holidays/change.html",
-            revision=found[0],
+            revision=matches[0],
             holidays=holidays,
             open_from=open_from if any(day.date.year >= open_from.year for day in holidays) else None,
-            recount=recount,
-            moved=shown,
+            recount=recalculation,
+            moved=page_moves,
             pagination=pagination,
-            units=[(area_name(unit), count) for unit, count in moved_units(read.session, recount.id)]
-            if recount
+            units=[(area_name(unit), count) for unit, count in moved_units(read.session, recalculation.id)]
+            if recalculation
             else [],
             area_name=area_name,
-            by=_makers(read, found).get(found[0].id, ""),
+            by=_makers(read, matches).get(matches[0].id, ""),
         )
 
 
@@ -76,18 +76,20 @@ def change(revision: int) -> str:
 @requires_role(ADMINISTRATOR)
 @background
 def go_on(revision: int) -> str:
-    """Move further due dates and tell how far it has come; the worker does the same without anybody looking."""
+    """Recalculate more due dates and show the progress. The worker does the same in the background."""
     with reading() as read:
         if not revisions(read.session, only=revision, limit=1):
             abort(404)
     move_on()
     with reading() as read:
-        recount = find_recount(read.session, revision)
-        return render_template("holidays/_progress.html", revision_id=revision, recount=recount)
+        recalculation = find_recount(read.session, revision)
+        return render_template("holidays/_progress.html", revision_id=revision, recount=recalculation)
 
 
-def _makers(read: Reading, some: Sequence[Revision]) -> dict[int, str]:
-    """Return who has made each of some revisions; what came with the product nobody has."""
-    made = [one for one in some if one.by != SYSTEM.id]
-    names = who_did(read.session, ["days_off"], ((one.by, one.at, one.request_id) for one in made))
-    return {one.id: names[one.by, one.at, one.request_id] for one in made}
+def _makers(read: Reading, calendar_revisions: Sequence[Revision]) -> dict[int, str]:
+    """Return the author of each revision by ID. Built-in revisions have no author."""
+    by_users = [revision for revision in calendar_revisions if revision.by != SYSTEM.id]
+    names = who_did(
+        read.session, ["days_off"], ((revision.by, revision.at, revision.request_id) for revision in by_users)
+    )
+    return {revision.id: names[revision.by, revision.at, revision.request_id] for revision in by_users}

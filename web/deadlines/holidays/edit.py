@@ -1,4 +1,4 @@
-"""Adding, correcting and withdrawing a day off: describe it, look at which due dates move, confirm."""
+"""Views that add, correct and withdraw a holiday, after a preview of the due dates that will move."""
 
 from __future__ import annotations
 
@@ -28,30 +28,30 @@ from workflows.organization.roles import ADMINISTRATOR
 @blueprint.get("/new")
 @requires_role(ADMINISTRATOR)
 def new() -> str:
-    """Ask for a day off."""
+    """Show the form for a new holiday."""
     return _page(HolidayForm(name=request.args.get("name", "")))
 
 
 @blueprint.post("/new")
 @requires_role(ADMINISTRATOR)
 def add() -> str | tuple[str, int] | Response:
-    """Show what a new day off would move, or add it."""
+    """Preview the due dates that a new holiday would move, or add it once confirmed."""
     return _submit(None)
 
 
 @blueprint.get("/<int:holiday_id>")
 @requires_role(ADMINISTRATOR)
 def correct(holiday_id: int) -> str:
-    """Ask for what is right about a day off."""
+    """Show the form for correcting a holiday."""
     with reading() as read:
-        held = get_holiday(read.session, holiday_id)
-        return _page(HolidayForm(held), held)
+        existing = get_holiday(read.session, holiday_id)
+        return _page(HolidayForm(existing), existing)
 
 
 @blueprint.post("/<int:holiday_id>")
 @requires_role(ADMINISTRATOR)
 def correct_submit(holiday_id: int) -> str | tuple[str, int] | Response:
-    """Show what the correction would move, or make it."""
+    """Preview the due dates that a correction would move, or save it once confirmed."""
     try:
         return _submit(holiday_id)
     except HolidayNotFound:  # A colleague has replaced or removed it. The entries can still be added as a new one.
@@ -64,47 +64,47 @@ def correct_submit(holiday_id: int) -> str | tuple[str, int] | Response:
 @blueprint.get("/<int:holiday_id>/withdraw")
 @requires_role(ADMINISTRATOR)
 def withdraw(holiday_id: int) -> str:
-    """Show what moves when a day off is worked, and ask why."""
+    """Preview the due dates that withdrawing a holiday would move, and ask for a reason."""
     with reading() as read:
-        held = get_holiday(read.session, holiday_id)
-        return _withdrawal(held, WithdrawalForm(), look(read, Change(withdraw=[held.id])))
+        existing = get_holiday(read.session, holiday_id)
+        return _withdrawal(existing, WithdrawalForm(), look(read, Change(withdraw=[existing.id])))
 
 
 @blueprint.post("/<int:holiday_id>/withdraw")
 @requires_role(ADMINISTRATOR)
 def withdraw_submit(holiday_id: int) -> str | tuple[str, int] | Response:
-    """Withdraw a day off."""
+    """Withdraw a holiday."""
     change = Change(withdraw=[holiday_id])
     with reading() as read:
-        held = get_holiday(read.session, holiday_id)
+        existing = get_holiday(read.session, holiday_id)
         form = WithdrawalForm()
         if not form.validate() or not form.is_confirmed:
-            return _withdrawal(held, form, look(read, change)), form.status
+            return _withdrawal(existing, form, look(read, change)), form.status
     revision = carry_out(change, note=form.note)
     if revision is None:
         with reading() as read:
-            return _withdrawal(held, form, look(read, change), changed=True), 409
-    flash(_("“%(name)s” on %(day)s is a working day again.", name=held.name, day=short_date(held.date)), "done")
+            return _withdrawal(existing, form, look(read, change), changed=True), 409
+    flash(_("“%(name)s” on %(day)s is a working day again.", name=existing.name, day=short_date(existing.date)), "done")
     return redirect(url_for("holidays.change", revision=revision), code=303)
 
 
 def _submit(holiday_id: int | None) -> str | tuple[str, int] | Response:
     with reading() as read:
-        held = get_holiday(read.session, holiday_id) if holiday_id is not None else None
-        form = HolidayForm(held)
+        existing = get_holiday(read.session, holiday_id) if holiday_id is not None else None
+        form = HolidayForm(existing)
         if not form.validate():
-            return _page(form, held), form.status
+            return _page(form, existing), form.status
         holiday = form.holiday()
         change = form.calendar_change()
         if not form.is_confirmed:
-            return _page(form, held, look(read, change))
+            return _page(form, existing, look(read, change))
     try:
         revision = carry_out(change, note=form.reason())
-    except (HolidayRefused, HolidayNotFound):  # somebody else was faster
+    except (HolidayRefused, HolidayNotFound):  # Somebody else changed the calendar first.
         revision = None
     if revision is None:
         with reading() as read:
-            return _page(form, held, look(read, change), changed=True), 409
+            return _page(form, existing, look(read, change), changed=True), 409
     flash(
         _("“%(name)s” on %(day)s has been added to the calendar.", name=holiday.name, day=short_date(holiday.date)),
         "done",
@@ -113,22 +113,22 @@ def _submit(holiday_id: int | None) -> str | tuple[str, int] | Response:
 
 
 @converts("holidays.add", "holidays.correct_submit")
-def _stored_holiday(read: Reading, sent: StoredForm) -> ChangeCalendar:
-    held = get_holiday(read.session, sent.arguments["holiday_id"]) if sent.arguments else None
-    form = fill_from_stored(read, HolidayForm(held), sent.form)
+def _stored_holiday(read: Reading, stored_form: StoredForm) -> ChangeCalendar:
+    existing = get_holiday(read.session, stored_form.arguments["holiday_id"]) if stored_form.arguments else None
+    form = fill_from_stored(read, HolidayForm(existing), stored_form.form)
     if form.is_duplicate(read):
         raise RequestOutdated
     return ChangeCalendar(form.calendar_change(), form.reason())
 
 
 @converts("holidays.withdraw_submit")
-def _stored_withdrawal(_read: Reading, sent: StoredForm) -> ChangeCalendar:
-    return ChangeCalendar(Change(withdraw=[sent.arguments["holiday_id"]]), sent.first("v:note"))
+def _stored_withdrawal(_read: Reading, stored_form: StoredForm) -> ChangeCalendar:
+    return ChangeCalendar(Change(withdraw=[stored_form.arguments["holiday_id"]]), stored_form.first("v:note"))
 
 
 def _page(form: Form, held: HeldHoliday | None = None, moves: Moves | None = None, *, changed: bool = False) -> str:
     return render_template("holidays/edit.html", form=form, held=held, moves=moves, changed=changed)
 
 
-def _withdrawal(held: HeldHoliday, form: Form, moves: Moves, *, changed: bool = False) -> str:
-    return render_template("holidays/withdraw.html", form=form, held=held, moves=moves, changed=changed)
+def _withdrawal(existing: HeldHoliday, form: Form, moves: Moves, *, changed: bool = False) -> str:
+    return render_template("holidays/withdraw.html", form=form, held=existing, moves=moves, changed=changed)

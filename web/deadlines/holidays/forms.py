@@ -47,7 +47,7 @@ def _note(label: Words, *, required: bool = True) -> LongText:
 
 
 class PreviewedForm(Form):
-    """A form whose change is saved from a preview. The preview names the calendar's revision for which it is right."""
+    """A form whose change is saved from a preview, which is valid for one revision of the calendar."""
 
     name_prefix = "v:"
 
@@ -60,7 +60,7 @@ class PreviewedForm(Form):
 
 
 class HolidayForm(PreviewedForm):
-    """Adds a holiday, which replaces `held` if there is one."""
+    """Adds a holiday, optionally replacing an existing one."""
 
     date = Day(_l("Day"), within=_SOME_YEARS)
     name = Text(_l("Name"), limit=LONGEST)
@@ -97,7 +97,7 @@ class HolidayForm(PreviewedForm):
         )
 
     def calendar_change(self) -> Change:
-        """Return what the form adds and removes."""
+        """Return the calendar change that adds the holiday and withdraws the one that it replaces."""
         return Change(add=[self.holiday()], withdraw=self.replaced)
 
     def reason(self) -> str:
@@ -105,9 +105,11 @@ class HolidayForm(PreviewedForm):
         return self.note or f"{self.holiday().name} {short_date(self.date)}"
 
     def is_duplicate(self, read: Reading) -> bool:
-        """Tell whether the calendar has this holiday already."""
+        """Return whether the calendar already has this holiday."""
         on_that_day = holidays_of(read.session, self.date, self.date, [self.area])
-        return any(known.name == self.holiday().name and known.id not in self.replaced for known in on_that_day)
+        return any(
+            existing.name == self.holiday().name and existing.id not in self.replaced for existing in on_that_day
+        )
 
     @override
     def check(self, read: Reading, /) -> None:

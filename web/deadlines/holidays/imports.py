@@ -73,7 +73,7 @@ TROUBLES: Mapping[Trouble, LazyString] = {
     Trouble.A_PERSON: _l("This looks like a person's name rather than a holiday."),
 }
 
-LARGEST: Final = 1_000_000  # bytes
+LARGEST: Final = 1_000_000
 LONGEST_NOTE: Final = 1_000
 
 
@@ -82,11 +82,12 @@ class Line:
     """A line of the file as the page shows it."""
 
     read: ReadLine
-    key: str  # names the day, whatever line it stands on
-    is_known: bool  # it stands in the calendar already
-    other: str  # another day off of that day
+    key: str  # Identifies the holiday independently of its line number.
+    is_known: bool  # The holiday is already in the calendar.
+    other: str  # The name of another holiday on the same day.
     chosen: bool
-    is_unseen: bool = False  # the text was mended or the area changed: it is shown before anything is kept
+    # The user has not seen this row since editing the text or area, so it needs a preview.
+    is_unseen: bool = False
 
 
 def chosen(lines: Sequence[Line]) -> list[SeedHoliday]:
@@ -100,40 +101,49 @@ def compare(
     """Compare rows with the calendar. The form has the ticks of the days that it shows; `saved` has earlier ones."""
     ticks = dict.fromkeys(form.get("shown", "").splitlines(), False) | dict.fromkeys(form.getlist("take"), True)
     days = [line.holiday.date for line in lines if line.holiday is not None]
-    held = holidays_of(read.session, min(days), max(days)) if days else []
-    known = {(holiday.date, holiday.area): holiday.name for holiday in held}
-    exact = {(holiday.date, holiday.area, holiday.name) for holiday in held}
-    found = []
-    for record, line in zip(record_keys(one.at for one in lines), lines, strict=True):
+    existing = holidays_of(read.session, min(days), max(days)) if days else []
+    names_by_day = {(holiday.date, holiday.area): holiday.name for holiday in existing}
+    exact = {(holiday.date, holiday.area, holiday.name) for holiday in existing}
+    rows = []
+    for record, line in zip(record_keys(source_line.at for source_line in lines), lines, strict=True):
         holiday = line.holiday
         if holiday is None:
-            found.append(Line(line, "", is_known=False, other="", chosen=False))
+            rows.append(Line(line, "", is_known=False, other="", chosen=False))
             continue
         key = f"{holiday.date}|{holiday.area}|{holiday.name}"
         is_known = (holiday.date, holiday.area, holiday.name) in exact
-        other = "" if is_known else _off_already(known, holiday)
+        other_name = "" if is_known else _off_already(names_by_day, holiday)
         fits = FIRST_DAY <= holiday.date <= LAST_DAY and len(holiday.name) <= LONGEST_NAME
-        usual = line.trouble is None and not other
-        wanted = ticks.get(key, (saved or {}).get(record, usual))
-        may = fits and not is_known and line.trouble is not Trouble.REPEATED
-        found.append(
-            Line(line, key, is_known=is_known, other=other, chosen=may and wanted, is_unseen=may and key not in ticks)
+        default_tick = line.trouble is None and not other_name
+        is_ticked = ticks.get(key, (saved or {}).get(record, default_tick))
+        is_addable = fits and not is_known and line.trouble is not Trouble.REPEATED
+        rows.append(
+            Line(
+                line,
+                key,
+                is_known=is_known,
+                other=other_name,
+                chosen=is_addable and is_ticked,
+                is_unseen=is_addable and key not in ticks,
+            )
         )
-    return found
+    return rows
 
 
 def changed_ticks(
     read: Reading, lines: Sequence[ReadLine], form: MultiDict[str, str], saved: Mapping[str, bool]
 ) -> dict[str, bool]:
     """Return the ticks that the user has changed, on this form or earlier, by record key."""
-    before, after = (compare(read, lines, one, saved) for one in (MultiDict[str, str](), form))
-    rows = zip(record_keys(one.at for one in lines), before, after, strict=True)
+    before, after = (compare(read, lines, form_data, saved) for form_data in (MultiDict[str, str](), form))
+    rows = zip(record_keys(line.at for line in lines), before, after, strict=True)
     return {**saved, **{record: new.chosen for record, old, new in rows if new.chosen != old.chosen}}
 
 
-def _off_already(known: Mapping[tuple[dt.date, str], str], holiday: SeedHoliday) -> str:
-    """Return the name of a day off that holds there on that day: its own, of its region or of the nation."""
-    return next(filter(None, (known.get((holiday.date, area)) for area in areas_of_code(holiday.area)[::-1])), "")
+def _off_already(names_by_day: Mapping[tuple[dt.date, str], str], holiday: SeedHoliday) -> str:
+    """Return the name of an existing holiday on the same day in the area, its region or the nation."""
+    return next(
+        filter(None, (names_by_day.get((holiday.date, area)) for area in areas_of_code(holiday.area)[::-1])), ""
+    )
 
 
 class HolidayImporter(TableImporter):
@@ -188,13 +198,19 @@ class HolidayImporter(TableImporter):
         draft = draft_of(stored)
         lines = compare(read, listed.lines, request.form, draft.get("ticks"))
         days = chosen(lines)
-        findings = (one for one in listed.findings if one.code is not Code.ASSUMED or not stored.source)
+        findings = (finding for finding in listed.findings if finding.code is not Code.ASSUMED or not stored.source)
         context = {
-            "lines": lines, "chosen": days, "moves": look(read, Change(add=days)) if days else None, "changed": False,
+            "lines": lines,
+            "chosen": days,
+            "moves": look(read, Change(add=days)) if days else None,
+            "changed": False,
             "notices": file_notices(findings),
-            "note": request.form.get("note", draft.get("note", "")), "troubles": TROUBLES,
-            "areas": served_choices(), "area_name": area_name, "has_rejected": any(one.trouble for one in listed.lines),
-        }  # fmt: skip
+            "note": request.form.get("note", draft.get("note", "")),
+            "troubles": TROUBLES,
+            "areas": served_choices(),
+            "area_name": area_name,
+            "has_rejected": any(line.trouble for line in listed.lines),
+        }
         return Page("holidays/import_preview.html", options_of(stored) | draft | context)
 
     @override
@@ -229,20 +245,22 @@ class HolidayImporter(TableImporter):
     @override
     def rejected(self, _read: Reading, stored: StoredImport, /) -> bytes:
         lines = load_holidays(stored.content).lines
-        return pages.reasons_workbook((one.at, one.text, str(TROUBLES[one.trouble])) for one in lines if one.trouble)
+        return pages.reasons_workbook(
+            (line.at, line.text, str(TROUBLES[line.trouble])) for line in lines if line.trouble
+        )
 
 
 @blueprint.get("/import")
 @requires_role(ADMINISTRATOR)
 def file_form() -> str:
-    """Ask for a file."""
+    """Show the upload form."""
     return pages.upload_page(HolidayImporter())
 
 
 @blueprint.post("/import")
 @requires_role(ADMINISTRATOR)
 def file_submit() -> tuple[str, int] | Response:
-    """Show what a file says and which due dates it would move, or import it."""
+    """Preview a file's holidays and the due dates that they would move, or import them."""
     importer, import_id, errors = HolidayImporter(), request.form.get("import_id", 0, type=int), []
     try:
         is_unchanged = False
@@ -254,8 +272,8 @@ def file_submit() -> tuple[str, int] | Response:
             import_id = flow.store_file(importer, flow.uploaded_file() or _typed(_("Text of the file")))
         if request.form.get("act") == "confirm" and (is_unchanged or "import_id" not in request.form):
             flow.apply_once(importer, import_id)
-    except flow.ReadingRefused as refused:
-        return pages.upload_page(importer, refused.args), 422
+    except flow.ReadingRefused as refusal:
+        return pages.upload_page(importer, refusal.args), 422
     except (PreviewOutdated, QuestionsOpen) as error:
         errors = [flow.refusal_of(importer, error)]
     with reading() as read:
@@ -293,8 +311,8 @@ def _update(importer: HolidayImporter, import_id: int) -> tuple[int, bool]:
 
 
 @converts("holidays.file_submit")
-def _from_stored_form(read: Reading, sent: StoredForm) -> ChangeCalendar:
-    form = MultiDict((name, value) for name, values in sent.form.items() for value in values)
+def _from_stored_form(read: Reading, stored_form: StoredForm) -> ChangeCalendar:
+    form = MultiDict((name, value) for name, values in stored_form.form.items() for value in values)
     lines = compare(read, read_lines(form.get("text", ""), area_of=find_area, area=_area(form)), form)
     if not chosen(lines) or any(line.chosen and line.is_unseen for line in lines):
         raise RequestOutdated

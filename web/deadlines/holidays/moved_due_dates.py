@@ -1,4 +1,4 @@
-"""What a change of the calendar moves, as pages show it; and making the change, with its first due dates at once."""
+"""Previews the due dates that a calendar change moves, applies the change and starts the recalculation."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ from workflows.organization.units import unit_names
 from workflows.plans.process.action_preview import Effect, Effects, Fate
 from workflows.plans.schedule.rescheduling import dates_on
 
-AT_ONCE = 1.0  # seconds that a request gives to due dates; the worker or the next request does the rest
+AT_ONCE = 1.0  # The worker or the next request does the rest.
 _FIELDS = {
     "hours": _l("Working hours"),
     "announced_on": _l("Announced on"),
@@ -43,45 +43,45 @@ _FIELDS = {
 
 @dataclass(frozen=True, slots=True)
 class Moves:
-    """A part of the due dates that would move, with the sums over all."""
+    """One page of the due dates that a change would move, with totals over all of them."""
 
     total: int
     looked_at: int
     late_before: int
     late_after: int
-    units: Sequence[tuple[str, int]]  # names, with how many
-    names: Shown  # whose they are, a page at a time
-    set_dates: Sequence[tuple[str, str, dt.datetime]]  # of cycles, on a day that will be off
-    seen: int  # the revision of the calendar that this was counted by
+    units: Sequence[tuple[str, int]]  # Each unit's name with its number of moved due dates.
+    names: Shown  # The affected tasks, one page at a time.
+    set_dates: Sequence[tuple[str, str, dt.datetime]]  # The dates of cycles that fall on a new holiday.
+    seen: int  # The calendar revision on which the preview is based.
 
 
 def look(read: Reading, change: Change) -> Moves:
-    """Count what a change would move."""
+    """Calculate which due dates a calendar change would move."""
     offices = {hours.area for hours in change.hours}
 
-    def within(session: Session, unit: str) -> tuple[str, ...]:
+    def areas_with_office(session: Session, unit: str) -> tuple[str, ...]:
         areas = areas_of(session, unit)
         return (*areas, unit) if unit in offices and unit not in areas else areas
 
-    found = preview(read.session, change, areas_of=within, now=read.now)
+    result = preview(read.session, change, areas_of=areas_with_office, now=read.now)
     return Moves(
-        total=len(found.moved),
-        looked_at=found.looked_at,
-        late_before=found.late_before,
-        late_after=found.late_after,
-        units=[(area_name(unit), count) for unit, count in found.units.items()],
-        names=told_effects(read, Effects(tuple(map(_effect, found.moved)))),
+        total=len(result.moved),
+        looked_at=result.looked_at,
+        late_before=result.late_before,
+        late_after=result.late_after,
+        units=[(area_name(unit), count) for unit, count in result.units.items()],
+        names=told_effects(read, Effects(tuple(map(_effect, result.moved)))),
         set_dates=dates_on(read.session, {day for day, _area in change.closes}),
         seen=newest_revision(read.session),
     )
 
 
-def _effect(clock: MovedClock) -> Effect:
-    return Effect(fate=Fate.MOVES, name=clock.name, unit=clock.unit, due=clock.old_due, new_due=clock.due)
+def _effect(deadline: MovedClock) -> Effect:
+    return Effect(fate=Fate.MOVES, name=deadline.name, unit=deadline.unit, due=deadline.old_due, new_due=deadline.due)
 
 
 def carry_out(change: Change, *, note: str) -> int | None:
-    """Make a change and return its revision; None when the calendar is no longer what the person has looked at."""
+    """Apply a change and return its revision, or None if the calendar has changed since the preview."""
     seen = request.form.get("seen", 0, type=int)
     try:
         revision = submit_change(ChangeCalendar(change, note, seen))
@@ -92,9 +92,9 @@ def carry_out(change: Change, *, note: str) -> int | None:
 
 
 def move_on() -> None:
-    """Move due dates for a moment, so that what is little is done when the page comes."""
-    duty, until = recounting(), monotonic() + AT_ONCE
-    while monotonic() < until and transact(duty.run, actor=SYSTEM):
+    """Run the recalculation briefly, so that a small one is finished before the next page loads."""
+    scheduled_job, until = recounting(), monotonic() + AT_ONCE
+    while monotonic() < until and transact(scheduled_job.run, actor=SYSTEM):
         pass
 
 

@@ -1,4 +1,4 @@
-"""The days off of a year and area as a list, and as files for other programs."""
+"""Lists the holidays of a year and area, and exports them as files."""
 
 from __future__ import annotations
 
@@ -29,11 +29,11 @@ blueprint = Blueprint("holidays", __name__, url_prefix="/holidays")
 
 @dataclass(frozen=True, slots=True)
 class Wish:
-    """Which days off are asked for."""
+    """The year and area whose holidays are requested."""
 
-    year: int  # of the Buddhist era
+    year: int  # In the Buddhist Era.
     fiscal: bool
-    area: str  # empty: of all areas
+    area: str  # Empty for all areas.
 
     @property
     def first(self) -> dt.date:
@@ -42,42 +42,49 @@ class Wish:
 
     @property
     def last(self) -> dt.date:
-        """The last one."""
+        """The last day of the year."""
         return year_of(self.year, fiscal=self.fiscal)[1]
 
     @property
     def areas(self) -> Sequence[str]:
-        """The areas whose days off an office there has; without one, those of the served unit, or none for all."""
+        """The areas whose holidays apply in the selected area.
+
+        Without a selection, they are those of the unit that the installation serves. An empty result means all areas.
+        """
         if self.area:
             return areas_or_nation(self.area)
         unit = own_unit()
-        return sorted({area for one in provinces_around(unit) for area in areas_or_nation(one)}) if unit else ()
+        return (
+            sorted({area for province in provinces_around(unit) for area in areas_or_nation(province)}) if unit else ()
+        )
 
 
 @blueprint.get("")
 @signed_in
 def index() -> str:
-    """List the days off of a year."""
+    """List the holidays of a year."""
     with reading() as read:
         today = bangkok_date(read.now)
-        wish = _wish(today)
-        found = holidays_of(read.session, wish.first, wish.last, wish.areas)
-        calendar = read_calendar(read.session, areas_or_nation(wish.area or own_unit() or NATION))
-        off = [holiday for holiday in found if holiday.kind is not Kind.AWAITED]
+        criteria = _wish(today)
+        holidays = holidays_of(read.session, criteria.first, criteria.last, criteria.areas)
+        calendar = read_calendar(read.session, areas_or_nation(criteria.area or own_unit() or NATION))
+        announced = [holiday for holiday in holidays if holiday.kind is not Kind.AWAITED]
         manages = opens("holidays.new")
         return render_template(
             "holidays/index.html",
-            wish=wish,
-            months=_by_month(found),
-            count=len({holiday.date for holiday in off if not _is_weekend(holiday.date)}),
-            awaited=[holiday for holiday in found if holiday.kind is Kind.AWAITED],
+            wish=criteria,
+            months=_by_month(holidays),
+            count=len({holiday.date for holiday in announced if not _is_weekend(holiday.date)}),
+            awaited=[holiday for holiday in holidays if holiday.kind is Kind.AWAITED],
             announced_until=calendar.announced_until,
-            open_from=max(wish.first, calendar.announced_until + dt.timedelta(days=1)),
+            open_from=max(criteria.first, calendar.announced_until + dt.timedelta(days=1)),
             hours=calendar.hours_on(today),
             years=range(to_buddhist_year(FIRST_YEAR), fiscal_year(today) + YEARS_AHEAD),
             choices=served_choices(),
             today=today,
-            next_off=next((one for one in off if one.date > today), None) if wish.first <= today <= wish.last else None,
+            next_off=next((holiday for holiday in announced if holiday.date > today), None)
+            if criteria.first <= today <= criteria.last
+            else None,
             area_name=area_name,
             manages=manages,
             offered=new_shipped_holidays(read.session) if manages else [],
@@ -87,23 +94,25 @@ def index() -> str:
 @blueprint.get("/file")
 @signed_in
 def download() -> Response:
-    """Hand out the days off of a year as a file."""
+    """Download the holidays of a year as a CSV or iCalendar file."""
     kind = "ics" if request.args.get("as") == "ics" else "csv"
     with reading() as read:
-        wish = _wish(bangkok_date(read.now))
-        found = holidays_of(read.session, wish.first, wish.last, wish.areas)
-        name = _("Holidays %(year)s", year=wish.year)
-        content = as_csv(found) if kind == "csv" else as_icalendar(found, name=name, now=read.now)
-    return downloads.download(content, f"holidays-{wish.year}.{kind}", "text/csv" if kind == "csv" else "text/calendar")
+        criteria = _wish(bangkok_date(read.now))
+        holidays = holidays_of(read.session, criteria.first, criteria.last, criteria.areas)
+        name = _("Holidays %(year)s", year=criteria.year)
+        content = as_csv(holidays) if kind == "csv" else as_icalendar(holidays, name=name, now=read.now)
+    return downloads.download(
+        content, f"holidays-{criteria.year}.{kind}", "text/csv" if kind == "csv" else "text/calendar"
+    )
 
 
 def _wish(today: dt.date) -> Wish:
     fiscal = request.args.get("by") == "fiscal"
-    usual = fiscal_year(today) if fiscal else to_buddhist_year(today.year)
-    year = request.args.get("year", type=int) or usual
+    current_year = fiscal_year(today) if fiscal else to_buddhist_year(today.year)
+    year = request.args.get("year", type=int) or current_year
     area = request.args.get("area", "")
-    known = {code for code, _name in served_choices()}
-    return Wish(year if 2500 <= year <= 2699 else usual, fiscal, area if area in known else "")  # noqa: PLR2004
+    valid_areas = {code for code, _name in served_choices()}
+    return Wish(year if 2500 <= year <= 2699 else current_year, fiscal, area if area in valid_areas else "")  # noqa: PLR2004
 
 
 def _by_month(holidays: Sequence[HeldHoliday]) -> list[tuple[dt.date, list[HeldHoliday]]]:

@@ -1,4 +1,4 @@
-"""Working hours by area and day, and until when days off are announced: two settings that due dates are counted by."""
+"""Views for two settings behind due dates: working hours, and the date up to which holidays are announced."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ from workflows.organization.units import unit_names, units_below
 @blueprint.get("/hours")
 @requires_role(ADMINISTRATOR)
 def hours() -> str:
-    """Show the working hours, and ask for others."""
+    """Show the working hours and the form that changes them."""
     with reading() as read:
         return _page(read, HoursForm(_areas(read)))
 
@@ -40,7 +40,7 @@ def hours() -> str:
 @blueprint.post("/hours")
 @requires_role(ADMINISTRATOR)
 def hours_submit() -> str | tuple[str, int] | Response:
-    """Show what other working hours would move, or set them."""
+    """Preview the due dates that new working hours would move, or save them once confirmed."""
     with reading() as read:
         form = HoursForm(_areas(read))
         if not form.validate():
@@ -59,7 +59,7 @@ def hours_submit() -> str | tuple[str, int] | Response:
 @blueprint.get("/announced")
 @requires_role(ADMINISTRATOR)
 def announced() -> str:
-    """Ask until when all days off are announced."""
+    """Show the form for the date up to which all holidays are announced."""
     with reading() as read:
         form = AnnouncedForm(read)
         return render_template("holidays/announced.html", form=form, until=form.record)
@@ -68,7 +68,7 @@ def announced() -> str:
 @blueprint.post("/announced")
 @requires_role(ADMINISTRATOR)
 def announced_submit() -> str | tuple[str, int] | Response:
-    """Set until when all days off are announced; what is due before that is final."""
+    """Set the date up to which all holidays are announced. Earlier due dates are then final."""
     with reading() as read:
         form = AnnouncedForm(read)
     saved = form.submit_change(form.command)
@@ -80,17 +80,17 @@ def announced_submit() -> str | tuple[str, int] | Response:
 
 
 @converts("holidays.hours_submit")
-def _stored_hours(read: Reading, sent: StoredForm) -> ChangeCalendar:
-    area = sent.first("v:area")
-    form = fill_from_stored(read, HoursForm({area: area}), sent.form)
+def _stored_hours(read: Reading, stored_form: StoredForm) -> ChangeCalendar:
+    area = stored_form.first("v:area")
+    form = fill_from_stored(read, HoursForm({area: area}), stored_form.form)
     if form.closes <= form.opens:
         raise RequestOutdated
     return ChangeCalendar(form.calendar_change(), form.note)
 
 
 @converts("holidays.announced_submit")
-def _stored_announcement(read: Reading, sent: StoredForm) -> ChangeCalendar:
-    return fill_from_stored(read, AnnouncedForm(read), sent.form).command()
+def _stored_announcement(read: Reading, stored_form: StoredForm) -> ChangeCalendar:
+    return fill_from_stored(read, AnnouncedForm(read), stored_form.form).command()
 
 
 def _page(read: Reading, form: Form, moves: Moves | None = None, *, changed: bool = False) -> str:
@@ -110,16 +110,16 @@ def _page(read: Reading, form: Form, moves: Moves | None = None, *, changed: boo
 
 
 def _province() -> str:
-    """Return the province whose offices are to be chosen from, if one is asked for."""
-    asked = request.values.get("of", "")
-    return asked if asked in provinces() else ""
+    """Return the province whose offices the form lists, or "" if the request names none."""
+    code = request.values.get("of", "")
+    return code if code in provinces() else ""
 
 
 def _areas(read: Reading) -> dict[str, str]:
-    """Return for whom working hours can be set: areas, and the offices of the province that is asked for."""
+    """Return the choices for whose hours are set: all areas, and the selected province's offices."""
     offices = units_below(read.session, [_province()]) if _province() else ()
-    named = [
+    office_choices = [
         (unit.code, unit_name(unit, language=select_locale()))
-        for unit in sorted(offices, key=lambda one: one.name_order)
+        for unit in sorted(offices, key=lambda office: office.name_order)
     ]
-    return dict([*named, *served_choices()])
+    return dict([*office_choices, *served_choices()])

@@ -1,4 +1,4 @@
-"""Deadlines: who is late, why, and what will be late, over all work that a person sees."""
+"""The deadline overview pages, which show the user what is late, why, and what is likely to be late."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Who gets which answer at the addresses of this room: its lines of the access table."""
+"""The access table entries for the deadline overview pages."""
 
 from __future__ import annotations
 
@@ -26,12 +26,12 @@ _DEADLINES: Final = (Thing.OWN_PLAN, Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN)
 
 
 def _from_above(answer: Answer) -> tuple[Line, ...]:
-    """Return the lines of what is for positions in the unit whose work it is, and above it; auditors only look."""
-    lines = []
-    for thing in _DEADLINES:
-        doers = SEES[thing] - GUESTS - AUDITORS
-        lines.append(Line(thing, {answer: doers, Answer.FORBIDDEN: SEES[thing] - doers}, Answer.UNKNOWN))
-    return (*lines, line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN))
+    """Return the rules of an action for the responsible unit and the units above it. Auditors may only read."""
+    rules = []
+    for plan in _DEADLINES:
+        allowed_users = SEES[plan] - GUESTS - AUDITORS
+        rules.append(Line(plan, {answer: allowed_users, Answer.FORBIDDEN: SEES[plan] - allowed_users}, Answer.UNKNOWN))
+    return (*rules, line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN))
 
 
 ROUTES: Final = under(
@@ -46,4 +46,4 @@ ROUTES: Final = under(
     Route("GET", "deadlines.due_sum", _l("How a step's due date is calculated"), seen_lines(*_DEADLINES)),
     Route("POST", "deadlines.remind_owner", _l("Remind the owner of a due date"), _from_above(Answer.YES)),
     Route("POST", "deadlines.give_cause", _l("Record a cause of delay"), _from_above(Answer.CHECKED)),
-)  # fmt: skip
+)

@@ -26,7 +26,7 @@ from workflows.organization.positions.titles import unit_name
 from workflows.organization.units import unit_names
 
 NAMED = 3
-"""Due dates that a day of the grid names; where there are more, it says how many."""
+"""The most due dates that a day in the grid lists. If there are more, it shows their number."""
 _WEEK = 7
 _FRIDAY = 5
 _WEEKENDS = DaysOff()
@@ -38,7 +38,7 @@ class Day:
     """One day of the grid."""
 
     date: dt.date
-    is_inside: bool  # of the month
+    is_inside: bool  # Whether the day belongs to the displayed month.
     is_today: bool
     day_off: str  # why the offices are closed; empty on a working day
     is_weekend: bool
@@ -49,80 +49,82 @@ class Day:
 @blueprint.get("/calendar")
 @signed_in
 def calendar() -> str:
-    """Show a month: days off, and how much is due on each day; one day opens with its steps."""
-    asked = Asked.from_query(request.args)
+    """Show a month with its holidays and the number of steps due each day, and list a selected day's steps."""
+    filters = Asked.from_query(request.args)
     with reading() as read:
         today = day_of(read.now)
-        chosen = _date(request.args.get("day", ""))
+        selected_day = _date(request.args.get("day", ""))
         month = month_asked(request.args, read.now)
-        extent = asked.cut(own_extent(read))
-        after = month_after(month)
-        days = due_days(read.session, extent, month, after, now=read.now)
-        few = sum(day.count for day in days.values()) <= MOST_NAMED
-        steps = steps_due(read.session, extent, month, after, now=read.now) if few else ()
-        opened: Sequence[DueStep] = ()
-        if chosen is not None:
-            opened = steps_due(read.session, extent, chosen, chosen + dt.timedelta(days=1), now=read.now)
+        extent = filters.cut(own_extent(read))
+        next_month = month_after(month)
+        days = due_days(read.session, extent, month, next_month, now=read.now)
+        can_list_all = sum(day.count for day in days.values()) <= MOST_NAMED
+        steps = steps_due(read.session, extent, month, next_month, now=read.now) if can_list_all else ()
+        selected_steps: Sequence[DueStep] = ()
+        if selected_day is not None:
+            selected_steps = steps_due(
+                read.session, extent, selected_day, selected_day + dt.timedelta(days=1), now=read.now
+            )
         home = current_user.capacity.unit if current_user.capacity else NATION
         grid = tuple(_grid(month, today, days, steps, days_off_of(read.session)(home)))
         return render_template(
             "deadlines/calendar.html",
-            asked=asked,
+            asked=filters,
             month=month,
             before=month_after(month, -1),
-            after=after,
-            weeks=[grid[place : place + _WEEK] for place in range(0, len(grid), _WEEK)],
+            after=next_month,
+            weeks=[grid[start : start + _WEEK] for start in range(0, len(grid), _WEEK)],
             days=[day for day in grid if day.is_inside and (day.due or day.day_off or day.is_today)],
             due=sum(day.count for day in days.values()),
             late=sum(day.late for day in days.values()),
             came_late=sum(day.came_late for day in days.values()),
-            chosen=chosen,
-            opened=opened,
-            whose=_whose(read, (*opened, *steps)),
-            leads_to=_leads_to(read, (*opened, *steps)),
-            choices=choices(own_extent(read), asked),
+            chosen=selected_day,
+            opened=selected_steps,
+            whose=_whose(read, (*selected_steps, *steps)),
+            leads_to=_leads_to(read, (*selected_steps, *steps)),
+            choices=choices(own_extent(read), filters),
             named=NAMED,
             now=read.now,
             address=lambda **parts: url_for(
-                "deadlines.calendar", **{**asked.query(show=None, step=None, fold=None), **parts}
+                "deadlines.calendar", **{**filters.query(show=None, step=None, fold=None), **parts}
             ),
         )
 
 
 def month_asked(query: Mapping[str, str], now: dt.datetime) -> dt.date:
-    """Return the first day of the month that an address asks for, by day or month; else of the present one."""
-    asked = _date(query.get("day", "")) or _date(f"{query.get('month', '')}-01")
-    return (asked or day_of(now)).replace(day=1)
+    """Return the first day of the month that the URL's `day` or `month` names, or else of the current month."""
+    requested = _date(query.get("day", "")) or _date(f"{query.get('month', '')}-01")
+    return (requested or day_of(now)).replace(day=1)
 
 
 def _whose(read: Reading, steps: Sequence[DueStep]) -> Callable[[DueStep], str]:
-    """Return who tells whose a step is: its office, for work of the nation what it is about."""
+    """Return a function that names a step's office or, for national work, its subject."""
     offices = unit_names(read.session, {step.unit for step in steps})
-    about = composition().panels.subjects(read, sorted({step.business_key for step in steps if step.unit == NATION}))
+    subjects = composition().panels.subjects(read, sorted({step.business_key for step in steps if step.unit == NATION}))
 
-    def whose(step: DueStep) -> str:
+    def owner_label(step: DueStep) -> str:
         if is_hidden(read, step.element_id, step.task_id):
             return an_invited_office()
-        if step.unit == NATION and step.business_key in about:
-            return about[step.business_key].title
+        if step.unit == NATION and step.business_key in subjects:
+            return subjects[step.business_key].title
         return unit_name(offices[step.unit], language=select_locale()) if step.unit in offices else step.unit
 
-    return whose
+    return owner_label
 
 
 def _leads_to(read: Reading, steps: Sequence[DueStep]) -> Callable[[DueStep], str]:
-    """Return who tells where a step leads: to its due date while it runs, then to what it was about.
+    """Return a function that gives a step's URL: its deadline while that is running, and then its subject.
 
-    Many see when something is due, and few the task itself.
+    It does not link to the task, because many users who see a due date may not open its task.
     """
-    about = composition().panels.subjects(read, sorted({step.business_key for step in steps} - {""}))
+    subjects = composition().panels.subjects(read, sorted({step.business_key for step in steps} - {""}))
 
-    def address(step: DueStep) -> str:
+    def step_url(step: DueStep) -> str:
         if step.state is ClockState.RUNNING:
             return url_for("deadlines.show", clock_id=step.clock_id)
-        return about[step.business_key].url if step.business_key in about else ""
+        return subjects[step.business_key].url if step.business_key in subjects else ""
 
-    return address
+    return step_url
 
 
 def _grid(
@@ -136,12 +138,12 @@ def _grid(
     end = month_after(month)
     while date < end or date.isoweekday() % _WEEK:
         inside = date.month == month.month
-        found = days_off.find(date)
+        day_off = days_off.find(date)
         yield Day(
             date=date,
             is_inside=inside,
             is_today=date == today,
-            day_off=translated(found.name) if found is not None and found != _WEEKENDS.find(date) else "",
+            day_off=translated(day_off.name) if day_off is not None and day_off != _WEEKENDS.find(date) else "",
             is_weekend=date.isoweekday() > _FRIDAY,
             due=days.get(date) if inside else None,
             steps=tuple(sorted(by_day.get(date, ()), key=lambda step: not step.is_open)),
@@ -150,7 +152,7 @@ def _grid(
 
 
 def _date(text: str) -> dt.date | None:
-    """Read a date of the address; what is none, or lies beyond any calendar, counts as not said."""
+    """Parse a date in the URL. Return None if it is invalid or outside the supported years."""
     try:
         date = dt.date.fromisoformat(text)
     except ValueError:

@@ -1,4 +1,4 @@
-"""The map of provinces by lateness, with the table beside it that says the same."""
+"""The map that colours provinces by their delay, with a table of the same data."""
 
 from __future__ import annotations
 
@@ -18,29 +18,29 @@ from workflows.deadlines.overview import Extent, Row, deadline_board
 from workflows.organization.roles import UnitKind
 
 WEEK, MONTH = 5, 22
-"""Working days from which a province is late by more than a week, and by more than a month."""
+"""The number of working days in a week and in a month, for the map's categories."""
 
 
 @blueprint.get("/map")
 @signed_in
 def country() -> str:
     """Show which provinces are late, and by how much."""
-    asked = Asked.from_query(request.args)
+    filters = Asked.from_query(request.args)
     with reading() as read:
-        whole = own_extent(read)
-        extent = asked.cut(whole)
+        full_extent = own_extent(read)
+        extent = filters.cut(full_extent)
         board = deadline_board(read.session, extent, now=read.now, days_off_of=days_off_of(read.session))
         rows = {row.place.code: row for row in board.rows}
-        listed = [row for row in board.rows if row.place.kind is UnitKind.PROVINCE]
-        listed.sort(key=lambda row: (-row.worst, -row.own_late, -row.came_late, row.place.code))
+        province_rows = [row for row in board.rows if row.place.kind is UnitKind.PROVINCE]
+        province_rows.sort(key=lambda row: (-row.worst, -row.own_late, -row.came_late, row.place.code))
         return render_template(
             "deadlines/country.html",
-            asked=asked,
-            choices=choices(whole, asked),
+            asked=filters,
+            choices=choices(full_extent, filters),
             lateness=_map(extent, rows),
-            rows=listed,
-            late=[row for row in listed if row.own_late],
-            came_late=sum(1 for row in listed if row.came_late and not row.own_late),
+            rows=province_rows,
+            late=[row for row in province_rows if row.own_late],
+            came_late=sum(1 for row in province_rows if row.came_late and not row.own_late),
             place_name=place_name,
             place_title=place_title,
             cluster_name=cluster_name,
@@ -49,7 +49,7 @@ def country() -> str:
 
 
 def kind_of(row: Row | None) -> str:
-    """Return how late a province is, in the steps of the map's key."""
+    """Return the category of the map's legend for a province's delay."""
     if row is None or not row.open:
         return "none"
     if not row.own_late:

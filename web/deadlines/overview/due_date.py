@@ -1,4 +1,4 @@
-"""One due date with its history: reminding its owner, and saying why it is late."""
+"""Views that show one deadline with its history, remind its owner and record why it is late."""
 
 from __future__ import annotations
 
@@ -38,7 +38,10 @@ from workflows.deadlines.overview.errors import AlreadyReminded, DeadlineNotFoun
 
 
 class CauseForm(EditForm[WorkItem]):
-    """Says why a step of the user's own office is late. The note explains the cause, so the two are not merged."""
+    """Records why a step of the user's own office is late.
+
+    The note explains the cause, so concurrent edits of the two are not merged.
+    """
 
     merges = False
 
@@ -53,8 +56,8 @@ class CauseForm(EditForm[WorkItem]):
         record_cause(uow, own_extent(uow), self.record.clock_id, self.cause, self.note, days_off_of=days_off)
 
     @override
-    def values_of(self, item: WorkItem, /) -> Mapping[str, object]:
-        return {"note": item.cause_note}
+    def values_of(self, work_item: WorkItem, /) -> Mapping[str, object]:
+        return {"note": work_item.cause_note}
 
     @override
     def lock(self, uow: UnitOfWork) -> WorkItem:
@@ -97,7 +100,7 @@ class RemarkForm(Form):
 @blueprint.get("/<int:clock_id>")
 @signed_in
 def show(clock_id: int) -> str:
-    """Show one due date: with whom, since when, what was done about it, and why it is late."""
+    """Show one deadline with its owner, its history and the cause of its delay."""
     with reading() as read:
         return _render(read, clock_id)
 
@@ -105,7 +108,7 @@ def show(clock_id: int) -> str:
 @blueprint.get("/<int:clock_id>/why")
 @signed_in
 def due_sum(clock_id: int) -> str:
-    """Tell how a due date came about."""
+    """Explain how a due date was calculated."""
     with reading() as read:
         return render_sum(read, find_clock(read.session, _item(read, clock_id).task_id))
 
@@ -113,28 +116,28 @@ def due_sum(clock_id: int) -> str:
 @blueprint.post("/<int:clock_id>/remind")
 @signed_in
 def remind_owner(clock_id: int) -> Response:
-    """Remind the owner; a second time on the same day tells so and does nothing."""
+    """Remind the owner. A second attempt on the same day only shows a message."""
     try:
-        told = transact(lambda uow: remind(uow, own_extent(uow), clock_id, days_off_of=days_off_of(uow.session)))
+        recipients = transact(lambda uow: remind(uow, own_extent(uow), clock_id, days_off_of=days_off_of(uow.session)))
     except AlreadyReminded:
         flash(_("Someone has already sent a reminder today. You can send another tomorrow."), "due")
     except NobodyToRemind:
         flash(_("Nobody holds this position, nor one above it: nobody could be reminded."), "late")
     else:
-        flash(ngettext("%(num)d person was reminded.", "%(num)d people were reminded.", len(told)), "done")
+        flash(ngettext("%(num)d person was reminded.", "%(num)d people were reminded.", len(recipients)), "done")
     return redirect(local_address(request.form.get("next"), url_for("deadlines.show", clock_id=clock_id)), code=303)
 
 
 @blueprint.post("/<int:clock_id>/cause")
 @signed_in
 def give_cause(clock_id: int) -> Response | tuple[str, int]:
-    """Write why a step of the own office is late; of others, add a remark."""
+    """Record the cause of a delay for the user's own office, or add a remark for another office."""
     with reading() as read:
-        item = _item(read, clock_id)
-        is_own = may_act(read, "explain")(item.unit)
-        if not is_own and not may_act(read, "remark")(item.unit):
+        work_item = _item(read, clock_id)
+        is_own = may_act(read, "explain")(work_item.unit)
+        if not is_own and not may_act(read, "remark")(work_item.unit):
             abort(403)
-        form = CauseForm(item) if is_own else RemarkForm(clock_id)
+        form = CauseForm(work_item) if is_own else RemarkForm(clock_id)
     if not form.submit(form.write):
         with reading() as read:
             return _render(read, clock_id, form), form.status
@@ -143,30 +146,30 @@ def give_cause(clock_id: int) -> Response | tuple[str, int]:
 
 
 def _item(read: Reading, clock_id: int) -> WorkItem:
-    item = find_item(read.session, own_extent(read), clock_id, now=read.now, days_off_of=days_off_of(read.session))
-    if item is None:
+    work_item = find_item(read.session, own_extent(read), clock_id, now=read.now, days_off_of=days_off_of(read.session))
+    if work_item is None:
         raise DeadlineNotFound(clock_id=clock_id)
-    return item
+    return work_item
 
 
 def _render(read: Reading, clock_id: int, form: Form | None = None) -> str:
-    item = _item(read, clock_id)
-    if not (is_own := may_act(read, "explain")(item.unit)):
-        item = under_key(read, item.business_key, item)
-    clock = find_clock(read.session, item.task_id)
-    if clock is None:
+    work_item = _item(read, clock_id)
+    if not (is_own := may_act(read, "explain")(work_item.unit)):
+        work_item = under_key(read, work_item.business_key, work_item)
+    deadline = find_clock(read.session, work_item.task_id)
+    if deadline is None:
         abort(404)
-    (line,) = lines_of(read, [item])
+    (row,) = lines_of(read, [work_item])
     return render_template(
         "deadlines/step.html",
-        line=line,
-        item=item,
-        clock=clock,
-        history=say_history(read, clock),
-        form=form or (CauseForm(item) if is_own else RemarkForm(clock_id)),
+        line=row,
+        item=work_item,
+        clock=deadline,
+        history=say_history(read, deadline),
+        form=form or (CauseForm(work_item) if is_own else RemarkForm(clock_id)),
         now=read.now,
         may_act=may_act(read),
         is_own=is_own,
-        opens_task=opens_task(read, current_user, item.task_id),
+        opens_task=opens_task(read, current_user, work_item.task_id),
         address_of=address_of_steps(),
     )

@@ -1,4 +1,4 @@
-"""What the address of a deadline page asks for, and how far the signed-in person sees."""
+"""Reads the filters in a deadline page's URL, and determines what the current user may see and do."""
 
 from __future__ import annotations
 
@@ -29,20 +29,20 @@ _COLUMNS = frozenset(column.code for column in COLUMNS)
 
 @dataclass(frozen=True, slots=True)
 class Asked:
-    """The filters of the address; what it says wrongly counts as not said."""
+    """The filters in the URL of a deadline page. Invalid values are ignored."""
 
     region: str = ""
     cluster: str = ""
     unit: str = ""
     step: str = ""
     show: str = ""
-    """Empty is what is late; `soon`, `on_time`, or `all` that is open."""
+    """The steps to list: `soon`, `on_time`, `all` open ones or, if empty, the late ones."""
     page: int = 1
     folded: tuple[str, ...] = ()
 
     @classmethod
     def from_query(cls, query: MultiDict[str, str]) -> Asked:
-        """Read the address."""
+        """Parse a query string."""
         show, step = query.get("show", ""), query.get("step", "")
         region, cluster = areas_asked(query)
         return cls(
@@ -57,16 +57,19 @@ class Asked:
 
     @property
     def lateness(self) -> Lateness | None:
-        """Return how pressing the listed work is to be; None is all of it."""
+        """The urgency of the steps to list, or None for all open steps."""
         return None if self.show == "all" else Lateness(self.show or Lateness.LATE)
 
     @property
     def filters(self) -> bool:
-        """Tell whether anything is left out."""
+        """Whether any area, unit or step filter is set."""
         return bool(self.region or self.cluster or self.unit or self.step)
 
     def query(self, **changes: str | int | Sequence[str] | None) -> dict[str, str | int | Sequence[str]]:
-        """Return the parts of an address that says this, with changes; another filter begins at the first page."""
+        """Return the query parameters for these filters, with `changes` applied.
+
+        The page number is omitted, so that a changed filter starts at the first page.
+        """
         parts: dict[str, str | int | Sequence[str] | None] = {
             "region": self.region,
             "cluster": self.cluster,
@@ -79,35 +82,35 @@ class Asked:
         return {name: value for name, value in parts.items() if value}
 
     def turned(self, code: str) -> tuple[str, ...]:
-        """Return the folds with one of them turned."""
+        """Return the codes of the collapsed groups, with one group toggled."""
         return tuple(sorted(set(self.folded) ^ {code}))
 
     def cut(self, extent: Extent) -> Extent:
-        """Return the part of an extent that is asked for."""
+        """Narrow an extent to the selected region, cluster or unit."""
         return extent.cut(region=self.region, cluster=self.cluster, unit=self.unit)
 
 
 def own_extent(read: Reading) -> Extent:
-    """Return how far the signed-in person sees in the present capacity."""
+    """Return the units whose deadlines the user sees in their current capacity."""
     return extent_of(read.session, sight(), read.now)
 
 
 def may_act(read: Reading, act: str = "remind") -> Callable[[str], bool]:
-    """Return who tells whether the signed-in person may do an act on the work of a unit, such as to remind of it."""
+    """Return a function that checks whether the user may take an action, such as reminding, for a unit."""
 
     @cache
-    def may(unit: str) -> bool:
+    def is_allowed(unit: str) -> bool:
         try:
             _POLICY.check_unit(read.session, act, current_user.actor, read.now, unit=unit)
         except NotAuthorized:
             return False
         return True
 
-    return may
+    return is_allowed
 
 
 def days_off_of(session: Session) -> DaysOffOf:
-    """Return who knows the days off of each unit, asked once for each area."""
+    """Return a function that gives a unit's non-working days, reading each area's calendar once."""
 
     @cache
     def of_areas(areas: tuple[str, ...]) -> DaysOff:

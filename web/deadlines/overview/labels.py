@@ -1,4 +1,4 @@
-"""The cells of the board and of the heat map in words; what many cells say alike is said once a page."""
+"""Formats the cells of the deadline board and of the heat map. Identical cells are cached."""
 
 from __future__ import annotations
 
@@ -25,12 +25,12 @@ _ICONS: Final = {
     Lateness.ON_TIME: ("hourglass-split", _l("on time")),
 }
 HEAT: Final = (50, 70, 85, 95)
-"""Percents from which a cell of the heat map is of the next shade."""
+"""The percentages at which a cell of the heat map takes the next shade."""
 
 
 @dataclass(frozen=True, slots=True)
 class Said:
-    """A cell of the board: what presses most, how many steps, and what its link asks for."""
+    """A formatted cell of the board: its most urgent state, its step count and its link's query string."""
 
     kind: str
     head: Markup
@@ -39,7 +39,7 @@ class Said:
 
 
 class BoardWords:
-    """Says the cells of one board; what a cell says is made once, not with every page."""
+    """Formats the cells of one board. The texts are cached across requests."""
 
     def __init__(self, columns: Sequence[Stage]) -> None:
         self._columns = [column.code for column in columns]
@@ -58,13 +58,14 @@ class BoardWords:
 
 @lru_cache(maxsize=20_000)
 def _say(_language: str, column: str, lateness: Lateness, days: int, count: int, came_late: int) -> Said:
-    own = count - came_late
-    head = (icon(*_ICONS[lateness]) if own else icon("clock")) + _days(lateness, days)
+    """Format one cell. `_language` only serves as part of the cache key."""
+    arrived_in_time = count - came_late
+    head = (icon(*_ICONS[lateness]) if arrived_in_time else icon("clock")) + _days(lateness, days)
     query = f"&step={column}" + ("" if lateness is Lateness.LATE else "&show=all")
-    steps = [_steps(own)] if own else []
+    steps = [_steps(arrived_in_time)] if arrived_in_time else []
     if came_late:
         steps.append(f"{came_late_words(0)} {_steps(came_late)}")
-    return Said(KINDS[lateness if own else Lateness.SOON], head, " · ".join(steps), query)
+    return Said(KINDS[lateness if arrived_in_time else Lateness.SOON], head, " · ".join(steps), query)
 
 
 def _steps(count: int) -> str:
@@ -78,7 +79,7 @@ def _days(lateness: Lateness, days: int) -> str:
 
 
 class RateWords:
-    """Says the cells of one heat map."""
+    """Formats the cells of one heat map as HTML."""
 
     def __init__(self) -> None:
         self._said: dict[Rate, Markup] = {}
@@ -90,15 +91,15 @@ class RateWords:
         """Return the cell of a rate."""
         if rate is None or not rate.due:
             return self._nothing
-        found = self._said.get(rate)
-        if found is None:
-            words = _("%(met)s of %(due)s", met=rate.met, due=rate.due)
-            shape = '<td class="heat heat-{}" title="{}">{}<span class="visually-hidden">% ({})</span></td>'
-            found = Markup(shape).format(heat(rate), words, rate.percent, words)  # noqa: S704
-            self._said[rate] = found
-        return found
+        cell = self._said.get(rate)
+        if cell is None:
+            title = _("%(met)s of %(due)s", met=rate.met, due=rate.due)
+            template = '<td class="heat heat-{}" title="{}">{}<span class="visually-hidden">% ({})</span></td>'
+            cell = Markup(template).format(heat(rate), title, rate.percent, title)  # noqa: S704
+            self._said[rate] = cell
+        return cell
 
 
 def heat(rate: Rate) -> int:
     """Return the shade of a rate: 0 for the worst, 4 for the best."""
-    return sum(rate.percent >= step for step in HEAT)
+    return sum(rate.percent >= threshold for threshold in HEAT)

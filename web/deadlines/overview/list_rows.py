@@ -1,4 +1,4 @@
-"""The rows of the deadline list in words: what, of which plan, with whom, what was done last."""
+"""Formats the rows of the deadline list, each with its step, plan, owner and last action."""
 
 from __future__ import annotations
 
@@ -23,12 +23,12 @@ from workflows.organization.positions.titles import unit_name
 from workflows.organization.units import unit_names
 
 ACTS: Final = ("task_created", "task_claimed", "task_released", "task_assigned", "task_completed", "variables_set")
-"""What people do with the work; what the machine does by itself is no action of theirs."""
+"""The kinds of audit entry that count as people's actions. Automatic work is excluded."""
 
 
 @dataclass(frozen=True, slots=True)
 class Line:
-    """One row."""
+    """One row of the deadline list, formatted for display."""
 
     item: WorkItem
     subject: str
@@ -39,64 +39,80 @@ class Line:
     last_act: str
     cause: str
     reminded: str
-    """When somebody reminded last; empty where nobody did."""
+    """The date of the last manual reminder, or empty if there was none."""
     is_reminded_today: bool
     outlook: Outlook | None
     safe: SafeDate | None
 
 
-def lines_of(read: Reading, items: Sequence[WorkItem], *, acts: bool = True) -> list[Line]:
-    """Return due dates in words; without `acts` not what was done last."""
+def lines_of(read: Reading, work_items: Sequence[WorkItem], *, acts: bool = True) -> list[Line]:
+    """Return the display rows of open steps, optionally with the last action on each."""
     days_off = read_calendar(read.session, (NATION,)).days_off
-    outlooks = forecast_steps(read.session, items, now=read.now, days_off=days_off)
-    safe_dates = task_safe_dates(read, items)
-    subjects = composition().panels.subjects(read, sorted({item.business_key for item in items if item.business_key}))
-    people = {item.assignee for item in items if item.assignee} | {user for item in items for user in item.users}
-    last = read.history.latest_of({item.instance_id for item in items}, kinds=ACTS) if acts else {}
-    names = directory().names_of(read.session, people | {act.actor for act in last.values()})
-    offices = directory().group_titles(read.session, {group for item in items for group in item.groups})
-    units = unit_names(read.session, {item.home for item in items})
-    lines = []
-    for item in items:
-        subject = subjects.get(item.business_key)
-        users = ", ".join(names.get(user, user) for user in item.users)
-        office = offices.get(item.groups[0], item.groups[0]) if item.groups else users
-        named = units.get(item.home)
-        owner, act = names.get(item.assignee, item.assignee) if item.assignee else "", last.get(item.instance_id)
-        is_partner = is_partner_under(item.business_key)  # for nobody else is each opinion looked up
-        if is_partner and is_hidden(read, item.element_id, item.task_id):
+    outlooks = forecast_steps(read.session, work_items, now=read.now, days_off=days_off)
+    safe_dates = task_safe_dates(read, work_items)
+    subjects = composition().panels.subjects(
+        read, sorted({work_item.business_key for work_item in work_items if work_item.business_key})
+    )
+    people = {work_item.assignee for work_item in work_items if work_item.assignee} | {
+        user for work_item in work_items for user in work_item.users
+    }
+    last_actions = (
+        read.history.latest_of({work_item.instance_id for work_item in work_items}, kinds=ACTS) if acts else {}
+    )
+    names = directory().names_of(read.session, people | {action.actor for action in last_actions.values()})
+    offices = directory().group_titles(read.session, {group for work_item in work_items for group in work_item.groups})
+    units = unit_names(read.session, {work_item.home for work_item in work_items})
+    rows = []
+    for work_item in work_items:
+        subject = subjects.get(work_item.business_key)
+        users = ", ".join(names.get(user, user) for user in work_item.users)
+        office = offices.get(work_item.groups[0], work_item.groups[0]) if work_item.groups else users
+        unit = units.get(work_item.home)
+        owner, action = (
+            names.get(work_item.assignee, work_item.assignee) if work_item.assignee else "",
+            last_actions.get(work_item.instance_id),
+        )
+        is_partner = is_partner_under(work_item.business_key)  # Only partners need the masking lookups below.
+        if is_partner and is_hidden(read, work_item.element_id, work_item.task_id):
             owner, office = "", an_invited_office()
-        is_nameless = is_partner and act is not None and is_hidden(read, act.element_id, act.details.get("task"))
-        lines.append(
+        is_nameless = (
+            is_partner and action is not None and is_hidden(read, action.element_id, action.details.get("task"))
+        )
+        rows.append(
             Line(
-                item=item,
-                subject=subject.title if subject is not None else item.business_key,
+                item=work_item,
+                subject=subject.title if subject is not None else work_item.business_key,
                 subject_url=subject.url if subject is not None else "",
-                unit=unit_name(named, language=select_locale()) if named is not None else item.home,
+                unit=unit_name(unit, language=select_locale()) if unit is not None else work_item.home,
                 owner=owner,
                 office=office,
-                last_act=_last_act(item, act, {} if is_nameless else names),
-                cause=labels.label(labels.COUNTED_CAUSES, item.cause) if item.cause else "",
-                reminded=short_date(item.reminded_at) if item.reminded_at is not None else "",
-                outlook=outlooks.get(item.clock_id),
-                safe=safe_dates.get(item.task_id),
-                is_reminded_today=item.reminded_at is not None and day_of(item.reminded_at) == day_of(read.now),
+                last_act=_last_act(work_item, action, {} if is_nameless else names),
+                cause=labels.label(labels.COUNTED_CAUSES, work_item.cause) if work_item.cause else "",
+                reminded=short_date(work_item.reminded_at) if work_item.reminded_at is not None else "",
+                outlook=outlooks.get(work_item.clock_id),
+                safe=safe_dates.get(work_item.task_id),
+                is_reminded_today=work_item.reminded_at is not None
+                and day_of(work_item.reminded_at) == day_of(read.now),
             )
         )
-    return lines
+    return rows
 
 
-def _last_act(item: WorkItem, act: HistoryEntry | None, names: dict[str, str]) -> str:
-    """Say what was done last in the run of a task, and whether it was done to another task."""
-    if act is None:
+def _last_act(work_item: WorkItem, action: HistoryEntry | None, names: dict[str, str]) -> str:
+    """Describe the last action in a task's process instance, noting if it concerned another task."""
+    if action is None:
         return ""
-    words = _act_words(act, names)
-    return words if act.details.get("task") == item.task_id else str(_("At another task: %(act)s", act=words))
+    description = _act_words(action, names)
+    return (
+        description
+        if action.details.get("task") == work_item.task_id
+        else str(_("At another task: %(act)s", act=description))
+    )
 
 
-def _act_words(act: HistoryEntry, names: dict[str, str]) -> str:
-    said = labels.history_words(act.kind, act.actor, reason=act.details.get("reason"))
-    kind = str(_("a step was finished")) if act.kind == "task_completed" else said
-    if act.actor not in names:
-        return f"{short_date(act.at)} {kind}"
-    return str(_("%(date)s %(act)s by %(person)s", date=short_date(act.at), act=kind, person=names[act.actor]))
+def _act_words(action: HistoryEntry, names: dict[str, str]) -> str:
+    label = labels.history_words(action.kind, action.actor, reason=action.details.get("reason"))
+    kind = str(_("a step was finished")) if action.kind == "task_completed" else label
+    if action.actor not in names:
+        return f"{short_date(action.at)} {kind}"
+    return str(_("%(date)s %(act)s by %(person)s", date=short_date(action.at), act=kind, person=names[action.actor]))

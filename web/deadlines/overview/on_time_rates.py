@@ -1,4 +1,4 @@
-"""On-time rates by unit and month as a heat map, and the causes of delay with their sums."""
+"""Views for the heat map of on-time rates by unit and month, and for the counts of delay causes."""
 
 from __future__ import annotations
 
@@ -20,20 +20,20 @@ from workflows.deadlines.overview.on_time_rates import count_came_late
 @blueprint.get("/rates")
 @signed_in
 def rates() -> str:
-    """Show of the due dates of each month how many were met, by unit."""
-    asked = Asked.from_query(request.args)
+    """Show the share of each month's due dates that each unit met."""
+    filters = Asked.from_query(request.args)
     with reading() as read:
-        whole = own_extent(read)
+        full_extent = own_extent(read)
         months = months_until(read.now)
-        found = on_time_rates(read.session, asked.cut(whole), months, now=read.now)
-        came_late = 0 if found else count_came_late(read.session, asked.cut(whole), months, now=read.now)
-    sums = [sum((unit.months.get(month, Rate(0, 0)) for unit in found), Rate(0, 0)) for month in months]
+        unit_rates = on_time_rates(read.session, filters.cut(full_extent), months, now=read.now)
+        came_late = 0 if unit_rates else count_came_late(read.session, filters.cut(full_extent), months, now=read.now)
+    sums = [sum((unit.months.get(month, Rate(0, 0)) for unit in unit_rates), Rate(0, 0)) for month in months]
     return render_template(
         "deadlines/rates.html",
-        asked=asked,
-        choices=choices(whole, asked),
+        asked=filters,
+        choices=choices(full_extent, filters),
         months=months,
-        units=found,
+        units=unit_rates,
         came_late=came_late,
         sums=sums,
         whole=sum(sums, Rate(0, 0)),
@@ -48,33 +48,33 @@ def rates() -> str:
 @blueprint.get("/causes")
 @signed_in
 def causes() -> str:
-    """Show what late steps wait for, and those of one cause."""
-    asked = Asked.from_query(request.args)
+    """Count the late steps by cause, and list those with the selected cause."""
+    filters = Asked.from_query(request.args)
     cause = request.args.get("cause")
-    chosen = cause if cause in {"", *COUNTED_CAUSES} else None
+    selected_cause = cause if cause in {"", *COUNTED_CAUSES} else None
     with reading() as read:
-        whole = own_extent(read)
-        extent = asked.cut(whole)
+        full_extent = own_extent(read)
+        extent = filters.cut(full_extent)
         sums = sums_by_cause(read.session, extent, now=read.now)
-        found = worklist(
+        work_page = worklist(
             read.session,
             extent,
-            Wish(lateness=Lateness.LATE, cause=chosen),
+            Wish(lateness=Lateness.LATE, cause=selected_cause),
             now=read.now,
             days_off_of=days_off_of(read.session),
-            page=asked.page,
+            page=filters.page,
         )
         return render_template(
             "deadlines/causes.html",
-            asked=asked,
-            choices=choices(whole, asked),
+            asked=filters,
+            choices=choices(full_extent, filters),
             sums=sums,
             late=sum(entry.steps for entry in sums),
             explained=sum(entry.steps for entry in sums if entry.cause),
             most=max((entry.steps for entry in sums), default=1),
-            chosen=chosen,
-            found=found,
-            pagination=UncountedPage("page", found.page, found.more),
-            lines=lines_of(read, found.items, acts=False),
+            chosen=selected_cause,
+            found=work_page,
+            pagination=UncountedPage("page", work_page.page, work_page.more),
+            lines=lines_of(read, work_page.items, acts=False),
             now=read.now,
         )

@@ -1,4 +1,4 @@
-"""The deadline board and the list behind it."""
+"""The page with the deadline board and the list of its steps."""
 
 from __future__ import annotations
 
@@ -23,12 +23,12 @@ from workflows.organization.roles import UnitKind
 
 blueprint = Blueprint("deadlines", __name__, url_prefix="/deadlines")
 BOARD_FROM = 2
-"""Units from which the table of units by steps tells more than the list."""
+"""The number of units from which the board is more informative than the list alone."""
 
 
 @dataclass(frozen=True, slots=True)
 class Group:
-    """The units of a region or cluster, one after another; a region holds its clusters."""
+    """The board's rows for a region or a cluster. A region contains the groups of its clusters."""
 
     code: str
     name: str
@@ -39,47 +39,49 @@ class Group:
 
     @property
     def late(self) -> int:
-        """How many steps of it are late."""
+        """The number of late steps in the group."""
         return sum(row.late for row in self.rows) + sum(group.late for group in self.groups)
 
     @property
     def came_late(self) -> int:
-        """How many of those came after their date."""
+        """The number of late steps that arrived after their due date."""
         return sum(row.came_late for row in self.rows) + sum(group.came_late for group in self.groups)
 
     @property
     def open(self) -> int:
-        """How many due dates of it run."""
+        """The number of running deadlines in the group."""
         return sum(row.open for row in self.rows) + sum(group.open for group in self.groups)
 
 
 @blueprint.get("")
 @signed_in
 def index() -> str:
-    """Show who is late: units by steps, and the steps themselves, the longest overdue first."""
-    asked = Asked.from_query(request.args)
+    """Show the board of units and stages, and list the steps, the most overdue first."""
+    filters = Asked.from_query(request.args)
     with reading() as read:
         extent = own_extent(read)
         days_off = days_off_of(read.session)
         board = deadline_board(read.session, extent, now=read.now, days_off_of=days_off)
-        shown = [row for row in board.rows if _is_asked(row, asked)]
-        wish = Wish(asked.step, asked.lateness)
-        found = worklist(read.session, asked.cut(extent), wish, now=read.now, days_off_of=days_off, page=asked.page)
+        matching_rows = [row for row in board.rows if _is_asked(row, filters)]
+        criteria = Wish(filters.step, filters.lateness)
+        work_page = worklist(
+            read.session, filters.cut(extent), criteria, now=read.now, days_off_of=days_off, page=filters.page
+        )
         return render_template(
             "deadlines/index.html",
-            asked=asked,
+            asked=filters,
             board=board,
-            shown=shown,
-            groups=tuple(_regions(shown, asked)),
-            lines=lines_of(read, found.items),
-            found=found,
-            pagination=UncountedPage("page", found.page, found.more),
+            shown=matching_rows,
+            groups=tuple(_regions(matching_rows, filters)),
+            lines=lines_of(read, work_page.items),
+            found=work_page,
+            pagination=UncountedPage("page", work_page.page, work_page.more),
             worst=_worst(board),
-            choices=choices(extent, asked),
+            choices=choices(extent, filters),
             now=read.now,
             place_name=place_name,
             say=BoardWords(board.columns),
-            unit_address=_unit_address(asked),
+            unit_address=_unit_address(filters),
             place_title=place_title,
             may_act=may_act(read),
             board_from=BOARD_FROM,
@@ -88,7 +90,7 @@ def index() -> str:
 
 
 def place_name(place: Place) -> str:
-    """Return a unit as the row of a table names it: without the word for province."""
+    """Return a unit's short name for a table row, without the word for province."""
     if place.kind is UnitKind.CLUSTER:
         return str(_("Cluster level"))
     if place.kind is UnitKind.REGION:
@@ -97,12 +99,12 @@ def place_name(place: Place) -> str:
 
 
 def place_title(place: Place) -> str:
-    """Return a unit as it is written in a sentence."""
+    """Return a unit's full name, for use in a sentence."""
     return place.name_en if select_locale() == "en" else place.name_th
 
 
 def choices(extent: Extent, asked: Asked) -> dict[str, list[tuple[str, str]]]:
-    """Return the regions to which an extent can be cut, and the clusters of the region that is asked for."""
+    """Return the filter options: the visible regions, and the clusters of the selected region."""
     regions = dict.fromkeys(place.region for place in extent.places if place.region)
     clusters = dict.fromkeys(place.cluster for place in extent.places if place.cluster)
     return {
@@ -112,37 +114,39 @@ def choices(extent: Extent, asked: Asked) -> dict[str, list[tuple[str, str]]]:
 
 
 def address_of_steps() -> str:
-    """Return the address that the number of a due date is put behind: made once, not for each of many lines."""
+    """Return the URL to which a deadline's ID is appended. This avoids building one for every row."""
     return url_for("deadlines.show", clock_id=0).removesuffix("0")
 
 
-def _unit_address(asked: Asked) -> str:
-    """Return the address that a unit's code is put behind: made once, not for each of a thousand cells."""
-    parts: dict[str, Any] = dict(asked.query(unit=None, step=None, show=None))
-    address = url_for("deadlines.index", **parts)
-    return f"{address}{'&' if '?' in address else '?'}unit="
+def _unit_address(filters: Asked) -> str:
+    """Return the URL to which a unit's code is appended. This avoids building one for every cell."""
+    parts: dict[str, Any] = dict(filters.query(unit=None, step=None, show=None))
+    url = url_for("deadlines.index", **parts)
+    return f"{url}{'&' if '?' in url else '?'}unit="
 
 
-def _is_asked(row: Row, asked: Asked) -> bool:
+def _is_asked(row: Row, filters: Asked) -> bool:
     place = row.place
     return (
-        (not asked.region or place.region == asked.region)
-        and (not asked.cluster or place.cluster == asked.cluster)
-        and (not asked.unit or place.code == asked.unit)
+        (not filters.region or place.region == filters.region)
+        and (not filters.cluster or place.cluster == filters.cluster)
+        and (not filters.unit or place.code == filters.unit)
     )
 
 
-def _regions(rows: Sequence[Row], asked: Asked) -> Iterator[Group]:
-    for code, inside in groupby(rows, lambda row: row.place.region):
-        own: list[Row] = []
-        below: list[Row] = []
-        for row in inside:
-            (below if row.place.cluster else own).append(row)
+def _regions(rows: Sequence[Row], filters: Asked) -> Iterator[Group]:
+    for code, rows_in_region in groupby(rows, lambda row: row.place.region):
+        region_rows: list[Row] = []
+        cluster_rows: list[Row] = []
+        for row in rows_in_region:
+            (cluster_rows if row.place.cluster else region_rows).append(row)
         groups = tuple(
-            Group(cluster, cluster_name(cluster), "cluster", tuple(members), (), cluster in asked.folded)
-            for cluster, members in groupby(below, lambda row: row.place.cluster)
+            Group(cluster, cluster_name(cluster), "cluster", tuple(members), (), cluster in filters.folded)
+            for cluster, members in groupby(cluster_rows, lambda row: row.place.cluster)
         )
-        yield Group(code, region_name(code) if code else "", "region", tuple(own), groups, code in asked.folded)
+        yield Group(
+            code, region_name(code) if code else "", "region", tuple(region_rows), groups, code in filters.folded
+        )
 
 
 def _worst(board: DeadlineBoard) -> Row | None:

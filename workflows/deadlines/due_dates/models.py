@@ -1,4 +1,7 @@
-"""The tables of clocks (clock_*): each due date of a task, and all that ever happened to it."""
+"""The tables (clock_*) for task deadlines, their history and the escalation policies.
+
+In the stored names, a clock is a deadline, a ladder is an escalation policy and a rung is one of its levels.
+"""
 
 from __future__ import annotations
 
@@ -9,7 +12,7 @@ from engine import Base
 from workflows.core.database.columns import BIG, Day, Key, Moment, Ref, Txt
 from workflows.core.database.running_command import FromRequest
 
-# As a literal, because a partial index serves only a query that says the same words.
+# These conditions are literals, because a partial index serves only queries that use the same text.
 LADDERED = text("next_at IS NOT NULL")
 COUNTED = text("period IS NOT NULL AND ended_at IS NULL")
 OPEN = text("ended_at IS NULL")
@@ -18,15 +21,15 @@ WAITING = text("next_at IS NOT NULL")
 
 
 class Clock(Base):
-    """A due date: what started it, by which rule and basis, until when (first and now), how it ended."""
+    """A task's deadline: its start, its rule and legal basis, its original and current due date, and its end."""
 
     __tablename__ = "clock_clock"
-    # What the ladder does next, in order; a clock that is over, or whose ladder is, is not in it.
+    # The first index is the escalation queue. It omits deadlines that have ended or have no level left.
     __table_args__ = (
         Index("ix_clock_clock_next", "next_at", "id", sqlite_where=LADDERED, postgresql_where=LADDERED),
-        # What is counted again when the calendar changes.
+        # Finds the deadlines to recalculate when the calendar changes.
         Index("ix_clock_clock_counted", "id", sqlite_where=COUNTED, postgresql_where=COUNTED),
-        # The deadline board sums what runs by unit and step, its list begins with the longest overdue.
+        # The deadline board counts running deadlines by unit and step, and lists the most overdue first.
         Index(
             "ix_clock_clock_open",
             "unit",
@@ -38,9 +41,9 @@ class Clock(Base):
             postgresql_where=RUNNING,
         ),
         Index("ix_clock_clock_open_due", "due", "id", sqlite_where=RUNNING, postgresql_where=RUNNING),
-        # What was due in a month, and how much of it was met.
+        # Counts the deadlines that were due in a month, and how many were met.
         Index("ix_clock_clock_due", "due", "unit", "state", "started_at"),
-        # Whose ladder changes when that of a process, step or role does.
+        # Finds the deadlines affected when the escalation policy of a process, step or role changes.
         Index("ix_clock_clock_step", "process_id", "element_id", "role", sqlite_where=OPEN, postgresql_where=OPEN),
     )
 
@@ -52,43 +55,44 @@ class Clock(Base):
     element_id: Mapped[Txt]
     name: Mapped[Txt]
     unit: Mapped[Txt]
-    groups: Mapped[Txt]  # comma-separated: who owns it while nobody has the task
+    groups: Mapped[Txt]  # The comma-separated groups that are responsible while the task has no assignee.
     users: Mapped[Txt]
     assignee: Mapped[Txt | None]
-    started_by: Mapped[Txt]  # the event that started it
+    started_by: Mapped[Txt]  # The event that started the deadline.
     started_at: Mapped[Moment]
-    rule: Mapped[Txt]  # as the diagram says it
+    rule: Mapped[Txt]  # The rule as written in the diagram.
     basis: Mapped[Txt]
     original_due: Mapped[Moment]
     due: Mapped[Moment]
-    # What the present due date is the sum of: `working-days:5` from a day on. None where it is a date that was set, by
-    # the diagram, a cycle's calendar or an order.
+    # The period from which the current due date was calculated, such as `working-days:5`. It is None for a fixed date
+    # that the diagram, a cycle's calendar or an order has set.
     period: Mapped[Txt | None]
     period_from: Mapped[Day | None]
     state: Mapped[Txt]
-    paused_on: Mapped[Day | None]  # the day from which it stands still
+    paused_on: Mapped[Day | None]  # The day on which the deadline was paused.
     ended_at: Mapped[Moment | None]
     working_days_late: Mapped[int | None]
-    role: Mapped[Txt] = mapped_column(server_default="")  # of the first group
-    ladder: Mapped[Txt] = mapped_column(server_default="")  # that the diagram names; empty where it names none
-    # When it got this due date and ladder, if not at its start: nothing before is caught up with.
+    role: Mapped[Txt] = mapped_column(server_default="")  # The role of the first group.
+    ladder: Mapped[Txt] = mapped_column(server_default="")  # The policy named in the diagram, or empty.
+    # When the current due date and policy took effect, if not at the start. Earlier levels are not triggered.
     laddered_since: Mapped[Moment | None]
-    climbed: Mapped[int | None]  # the rung that was climbed last for this due date
+    climbed: Mapped[int | None]  # The last escalation level that was triggered for this due date.
     next_rung: Mapped[int | None]
-    next_at: Mapped[Moment | None]  # when it is looked at next: at the latest when its next rung stands
+    # When the deadline is next checked, at the latest when its next level is due.
+    next_at: Mapped[Moment | None]
 
 
 CAME_LATE = Clock.__table__.c.started_at > Clock.__table__.c.due
-"""The date had passed before the task came (`workflows.core.calendar.came_late`), for sums that the database makes."""
+"""The SQL version of `workflows.core.calendar.came_late`: the due date had passed before the task arrived."""
 
 
 class ClockEvent(Base):
-    """One line of a clock's history; append-only."""
+    """One entry in a deadline's history. The table is append-only."""
 
     __tablename__ = "clock_event"
 
     id: Mapped[Key]
-    clock_id: Mapped[Ref] = mapped_column(ForeignKey("clock_clock.id"), index=True)  # read with its clock
+    clock_id: Mapped[Ref] = mapped_column(ForeignKey("clock_clock.id"), index=True)  # Read by deadline.
     at: Mapped[Moment]
     kind: Mapped[Txt]
     actor: Mapped[Txt]
@@ -98,22 +102,22 @@ class ClockEvent(Base):
     reason: Mapped[Txt]
     order_ref: Mapped[Txt]
     rung: Mapped[int | None]
-    planned_at: Mapped[Moment | None]  # of a rung; how late it was is `at` less this
-    told: Mapped[Txt | None]  # JSON: persons, in which part
-    ladder: Mapped[Txt | None]  # of a rung: name and version
+    planned_at: Mapped[Moment | None]  # When an escalation level was scheduled. Its delay is `at` minus this.
+    told: Mapped[Txt | None]  # JSON that maps each notified person to their role as a recipient.
+    ladder: Mapped[Txt | None]  # For an escalation level, the name and version of its policy.
 
 
 class ClockOrder(Base):
-    """An order by which a clock was extended, paused or went on."""
+    """An official order that extended, paused or resumed a deadline."""
 
     __tablename__ = "clock_order"
 
     id: Mapped[Key]
-    clock_id: Mapped[Ref] = mapped_column(ForeignKey("clock_clock.id"), index=True)  # read with its clock
+    clock_id: Mapped[Ref] = mapped_column(ForeignKey("clock_clock.id"), index=True)  # Read by deadline.
     kind: Mapped[Txt]
     number: Mapped[Txt]
     dated: Mapped[Day]
-    authority: Mapped[Txt]  # who decided it
+    authority: Mapped[Txt]  # The authority that issued the order.
     reason: Mapped[Txt]
     old_due: Mapped[Moment]
     due: Mapped[Moment | None]
@@ -123,7 +127,7 @@ class ClockOrder(Base):
 
 
 class ClockDeed(Base):
-    """Something that a rung does beside telling people: once for each due date."""
+    """An action of an escalation level other than notifying people. It runs once for each due date."""
 
     __tablename__ = "clock_deed"
     __table_args__ = (
@@ -138,18 +142,18 @@ class ClockDeed(Base):
     deed: Mapped[Txt]
     value: Mapped[Txt]
     created_at: Mapped[Moment]
-    next_at: Mapped[Moment | None]  # when it is (next) tried
+    next_at: Mapped[Moment | None]  # The time of the next attempt.
     done_at: Mapped[Moment | None]
-    outcome: Mapped[Txt]  # `done`, or the code of what was in its way
+    outcome: Mapped[Txt]  # `done`, or the code of the error that prevented the action.
 
 
 class LadderRevision(Base, FromRequest):
-    """One change of the ladders: who made it, in which capacity, when and why."""
+    """One change to the escalation policies: who made it, in which capacity, when and why."""
 
     __tablename__ = "clock_ladder_revision"
 
     id: Mapped[Key]
-    stamp: Mapped[Txt] = mapped_column(unique=True)  # names the content for good, whatever happens to the number
+    stamp: Mapped[Txt] = mapped_column(unique=True)  # Identifies the content permanently, unlike the ID.
     at: Mapped[Moment]
     actor: Mapped[Txt]
     capacity: Mapped[Txt]
@@ -157,7 +161,7 @@ class LadderRevision(Base, FromRequest):
 
 
 class LadderVersion(Base):
-    """A version of a named ladder; versions are never changed, the newest is in force."""
+    """An immutable version of a named escalation policy. The newest version applies."""
 
     __tablename__ = "clock_ladder"
     __table_args__ = (UniqueConstraint("name", "version"),)
@@ -171,13 +175,13 @@ class LadderVersion(Base):
 
 
 class LadderUse(Base):
-    """For which process, step or role a ladder is; of the same three the newest row is in force."""
+    """Assigns an escalation policy to a process, step or role. For each combination, the newest row applies."""
 
     __tablename__ = "clock_ladder_use"
 
     id: Mapped[Key]
     revision_id: Mapped[Ref] = mapped_column(ForeignKey("clock_ladder_revision.id"))
-    process_id: Mapped[Txt]  # empty: any
-    element_id: Mapped[Txt]  # empty: any
-    role: Mapped[Txt]  # empty: any
-    ladder: Mapped[Txt]  # empty: none of its own any more
+    process_id: Mapped[Txt]  # Empty matches any process.
+    element_id: Mapped[Txt]  # Empty matches any step.
+    role: Mapped[Txt]  # Empty matches any role.
+    ladder: Mapped[Txt]  # Empty removes the assignment.

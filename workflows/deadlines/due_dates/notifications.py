@@ -1,4 +1,4 @@
-"""Names what people are told of a due date, and takes it back when the task is over: nobody has to read it any more."""
+"""Builds the keys of deadline notifications, and withdraws the notifications when the task ends."""
 
 from __future__ import annotations
 
@@ -17,40 +17,40 @@ from workflows.notifications.models import Notification
 from workflows.notifications.muting import take_back
 
 OVER: Final = "over"
-"""The reason that stands in the delivery log."""
+"""The reason that the delivery log records for a withdrawn notification."""
 
 _E: Final = ClockEvent.__table__.c
 _OF_CLOCK: Final[ColumnElement[int]] = literal_column(
     "clock_clock.id"
 )  # SQLite's dialect writes columns of RETURNING without their table
 WAS_TOLD: Final[ColumnElement[bool]] = exists().where(_E.clock_id == _OF_CLOCK, _E.told.is_not(None))
-"""Whether anybody was told anything of a clock."""
+"""Whether anybody has been notified about a deadline."""
 
 _TOLD: Final = Prepared(
     select(_E.kind, _E.at, _E.due, _E.rung, _E.told).where(_E.clock_id == bindparam("clock"), _E.told.is_not(None))
 )
 
 
-def key_of_rung(clock_id: int, rung: int, due: dt.datetime) -> str:
-    """Return the key under which people are told a rung of a due date."""
-    return f"clock:{clock_id}:{rung:+d}:{due.isoformat()}"
+def key_of_rung(deadline_id: int, level: int, due: dt.datetime) -> str:
+    """Return the notification key for one escalation level of a due date."""
+    return f"clock:{deadline_id}:{level:+d}:{due.isoformat()}"
 
 
-def key_of_reminder(clock_id: int, day: dt.date) -> str:
-    """Return the key under which people are reminded by hand on a day."""
-    return f"reminder:{clock_id}:{day.isoformat()}"
+def key_of_reminder(deadline_id: int, day: dt.date) -> str:
+    """Return the notification key for a manual reminder on a day."""
+    return f"reminder:{deadline_id}:{day.isoformat()}"
 
 
-def take_back_told(session: Session, clock_id: int, *, now: dt.datetime) -> None:
-    """Let all that people were told of a due date count as read, and what has not left yet stay here."""
+def take_back_told(session: Session, deadline_id: int, *, now: dt.datetime) -> None:
+    """Mark all notifications about a deadline as read, and cancel the deliveries not yet sent."""
     keys, people = set(), set()
-    for line in _TOLD.rows(session.connection(), {"clock": clock_id}):
-        is_rung = line["kind"] == ClockEventKind.RUNG
+    for event in _TOLD.rows(session.connection(), {"clock": deadline_id}):
+        is_escalation = event["kind"] == ClockEventKind.RUNG
         keys.add(
-            key_of_rung(clock_id, line["rung"], line["due"])
-            if is_rung
-            else key_of_reminder(clock_id, day_of(line["at"]))
+            key_of_rung(deadline_id, event["rung"], event["due"])
+            if is_escalation
+            else key_of_reminder(deadline_id, day_of(event["at"]))
         )
-        people |= json.loads(line["told"]).keys()
-    theirs = select(Notification.id).where(Notification.person_id.in_(people), Notification.key.in_(keys))
-    take_back(session, theirs, reason=OVER, now=now)
+        people |= json.loads(event["told"]).keys()
+    notification_ids = select(Notification.id).where(Notification.person_id.in_(people), Notification.key.in_(keys))
+    take_back(session, notification_ids, reason=OVER, now=now)

@@ -1,4 +1,4 @@
-"""Reads of clocks for pages: the clock of a task with its history, and how its due date was counted."""
+"""Reads a task's deadline with its history, and explains how its due date was calculated."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ _O: Final = ClockOrder.__table__.c
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ClockLine:
-    """One line of a clock's history."""
+    """One entry in a deadline's history. `rung` is the escalation level."""
 
     at: dt.datetime
     kind: ClockEventKind
@@ -42,14 +42,14 @@ class ClockLine:
     rung: int | None
     planned_at: dt.datetime | None
     told: Mapping[str, str]
-    """Persons, each with the part in which they were told."""
+    """The notified people, each with their role as a recipient."""
     ladder: str
-    """Of a rung: name and version of its ladder."""
+    """For an escalation level, the name and version of its policy."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class OrderLine:
-    """An order by which a clock was extended, paused or went on."""
+    """An official order that extended, paused or resumed a deadline."""
 
     kind: str
     number: str
@@ -64,7 +64,7 @@ class OrderLine:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ClockView:
-    """A clock as it stands, with its history, the oldest line first."""
+    """A deadline's current state with its history, oldest entry first. `Clock` explains the fields."""
 
     id: int
     task_id: str
@@ -74,7 +74,7 @@ class ClockView:
     unit: str
     role: str
     ladder: str
-    """The ladder that the diagram names, if any."""
+    """The escalation policy that the diagram names, if any."""
     laddered_since: dt.datetime
     climbed: int | None
     rule: str
@@ -84,7 +84,7 @@ class ClockView:
     original_due: dt.datetime
     due: dt.datetime
     period: str | None
-    """What the due date is the sum of (`working-days:5`), None where it was set."""
+    """The period from which the due date was calculated (`working-days:5`), or None for a fixed date."""
     period_from: dt.date | None
     state: ClockState
     paused_on: dt.date | None
@@ -97,16 +97,16 @@ class ClockView:
 
     @property
     def came_late(self) -> bool:
-        """Tell whether its date had passed before it began: its days are those since then."""
+        """Whether the due date had passed before the deadline started. Lateness then counts from the start."""
         return came_late(self.due, self.started_at)
 
 
 def find_clock(session: Session, task_id: str) -> ClockView | None:
-    """Return the clock of a task, None where the task never had a due date."""
+    """Return the deadline of a task, or None if the task never had a due date."""
     row = session.execute(select(Clock.__table__).where(_C.task_id == int(task_id))).first()
     if row is None:
         return None
-    lines = session.execute(
+    events = session.execute(
         select(ClockEvent.__table__).where(_E.clock_id == row.id).order_by(_E.id).limit(LONGEST_HISTORY)
     )
     orders = session.execute(
@@ -140,58 +140,69 @@ def find_clock(session: Session, task_id: str) -> ClockView | None:
         working_days_late=row.working_days_late,
         next_rung=row.next_rung,
         next_at=row.next_at,
-        history=tuple(_line(found) for found in lines),
-        orders=tuple(OrderLine(**found) for found in orders.mappings()),
+        history=tuple(_line(event) for event in events),
+        orders=tuple(OrderLine(**order) for order in orders.mappings()),
     )
 
 
 def is_paused(session: Session, task_id: str) -> bool:
-    """Tell whether an order has made the clock of a task stand still."""
+    """Return whether an order has paused the deadline of a task."""
     paused = select(_C.id).where(_C.task_id == int(task_id), _C.state == ClockState.PAUSED)
     return session.scalar(paused) is not None
 
 
-def sum_of(session: Session, clock: ClockView, areas_of: AreasOf) -> Explanation | None:
-    """Return how the due date of a clock is counted; None where it is a date that was set, not a period."""
-    if clock.period_from is None:
+def sum_of(session: Session, deadline: ClockView, areas_of: AreasOf) -> Explanation | None:
+    """Return how a deadline's due date is calculated, or None if it is a fixed date."""
+    if deadline.period_from is None:
         return None
-    return sum_of_rule(session, clock.period, clock.period_from, clock.unit, areas_of)
+    return sum_of_rule(session, deadline.period, deadline.period_from, deadline.unit, areas_of)
 
 
 def sum_of_rule(session: Session, rule: object, start: dt.date, unit: str, areas_of: AreasOf) -> Explanation | None:
-    """Return how a period from a day is counted, for a unit unless it says whose days count; None where it is none."""
-    found = read_count(rule, start)
-    if found is None:
+    """Return how a period is counted from a day, or None if the rule is not a period.
+
+    The calendar of `unit` applies unless the rule names another unit.
+    """
+    parsed = read_count(rule, start)
+    if parsed is None:
         return None
-    period, start = found
-    whose = period.whose or unit
-    return counted(read_calendar(session, areas_of(session, whose)), start, period.number, period.unit, whose)
+    period, start = parsed
+    calendar_unit = period.whose or unit
+    return counted(
+        read_calendar(session, areas_of(session, calendar_unit)), start, period.number, period.unit, calendar_unit
+    )
 
 
 BEGUN = select(Clock.task_id, Clock.started_at)
-"""When the work of tasks came, for `when_they_came` and for lists that are cut by it (`engine.CameLate`)."""
+"""Selects when each task's deadline started, for `when_they_came` and the filter `engine.CameLate`."""
 
-_BEGUN_OF: Final = PreparedOfSome(lambda ids: BEGUN.where(Clock.task_id.in_([cast(one, BigInteger) for one in ids])))
+_BEGUN_OF: Final = PreparedOfSome(
+    lambda ids: BEGUN.where(Clock.task_id.in_([cast(task_id, BigInteger) for task_id in ids]))
+)
 
 
 def when_they_came(session: Session, tasks: Sequence[Task]) -> dict[str, dt.datetime]:
-    """Return when tasks came, by their ids; one that has begun again by a repair came when its clock began."""
-    came = {task.id: task.created_at for task in tasks}
-    if after := [task.id for task in tasks if came_late(task.due_at, task.created_at)]:
-        came |= {str(row["task_id"]): row["started_at"] for row in _BEGUN_OF.rows(session.connection(), after)}
-    return came
+    """Return when each task arrived, by ID. A task restarted by a repair arrived when its deadline began."""
+    arrival_times = {task.id: task.created_at for task in tasks}
+    if late_task_ids := [task.id for task in tasks if came_late(task.due_at, task.created_at)]:
+        arrival_times |= {
+            str(row["task_id"]): row["started_at"] for row in _BEGUN_OF.rows(session.connection(), late_task_ids)
+        }
+    return arrival_times
 
 
-def plan_ahead(session: Session, clock: ClockView, areas_of: AreasOf) -> list[tuple[Step, dt.datetime]]:
-    """Return what the ladder of a running clock has still to say, and when."""
-    if clock.state is not ClockState.RUNNING:
+def plan_ahead(session: Session, deadline: ClockView, areas_of: AreasOf) -> list[tuple[Step, dt.datetime]]:
+    """Return the remaining escalation levels of a running deadline, each with its time."""
+    if deadline.state is not ClockState.RUNNING:
         return []
-    ladder = read_ladders(session).ladder_for(clock.process_id, clock.element_id, clock.role, clock.ladder)
-    days_off = read_calendar(session, areas_of(session, clock.unit)).days_off
-    planned, climbed, due = [], clock.climbed, late_from(clock.due, clock.started_at)
-    while (found := next_step(ladder.steps, due, days_off, climbed=climbed, since=clock.laddered_since)) is not None:
-        planned.append((found.step, found.at))
-        climbed = found.step.days
+    policy = read_ladders(session).ladder_for(deadline.process_id, deadline.element_id, deadline.role, deadline.ladder)
+    days_off = read_calendar(session, areas_of(session, deadline.unit)).days_off
+    planned, last_level, due = [], deadline.climbed, late_from(deadline.due, deadline.started_at)
+    while (
+        upcoming := next_step(policy.steps, due, days_off, climbed=last_level, since=deadline.laddered_since)
+    ) is not None:
+        planned.append((upcoming.step, upcoming.at))
+        last_level = upcoming.step.days
     return planned
 
 

@@ -1,4 +1,4 @@
-"""How often the due dates of tasks have changed, and when last: what calendars outside need to know to follow."""
+"""Reports how often and when due dates have changed, so that external calendars can follow them."""
 
 from __future__ import annotations
 
@@ -19,18 +19,18 @@ _CHANGES: Final = [str(kind) for kind in (_KINDS.MOVED, _KINDS.RESUMED, _KINDS.B
 
 @dataclass(frozen=True, slots=True)
 class Revision:
-    """How often a due date was moved, 0 at first, and when it got its present form."""
+    """The number of times that a due date has changed, starting at 0, and the time of the last change."""
 
     number: int
     at: dt.datetime
     clock: str
-    """Names the due date for good, also when a repair hands it to another task."""
+    """A permanent identifier of the deadline, which stays the same if a repair moves it to another task."""
 
 
 def revisions_of(session: Session, task_ids: Collection[str]) -> dict[str, Revision]:
-    """Return the revisions of the due dates of these tasks; those without a clock are missing."""
-    moved = (ClockEvent.clock_id == Clock.id) & ClockEvent.kind.in_(_CHANGES)
-    found = session.execute(
+    """Return the revision of each task's due date. Tasks without a deadline are omitted."""
+    is_change = (ClockEvent.clock_id == Clock.id) & ClockEvent.kind.in_(_CHANGES)
+    rows = session.execute(
         select(
             Clock.task_id,
             func.count(ClockEvent.id),
@@ -38,11 +38,11 @@ def revisions_of(session: Session, task_ids: Collection[str]) -> dict[str, Revis
             Clock.id,
             Clock.started_at,
         )
-        .join(ClockEvent, moved, isouter=True)
+        .join(ClockEvent, is_change, isouter=True)
         .where(Clock.task_id.in_({int(task_id) for task_id in task_ids}))
         .group_by(Clock.id, Clock.task_id, Clock.started_at)
     )
     return {
-        str(task): Revision(count, at, f"clock:{clock}:{started_at.isoformat()}")
-        for task, count, at, clock, started_at in found
+        str(task_id): Revision(count, at, f"clock:{deadline_id}:{started_at.isoformat()}")
+        for task_id, count, at, deadline_id, started_at in rows
     }

@@ -1,4 +1,4 @@
-"""The states of a clock, the lines of its history, and the rules by which a due date is counted."""
+"""The states of a deadline and the kinds of event in its history."""
 
 from __future__ import annotations
 
@@ -7,35 +7,35 @@ from typing import Final
 
 
 class ClockState(StrEnum):
-    """Where a clock stands. An open clock whose due date has passed is running still: it may yet be extended."""
+    """The state of a deadline. An overdue one is still running, because it may yet be extended."""
 
     RUNNING = "running"
-    PAUSED = "paused"  # by an order
-    MET = "met"  # done by its due date
-    MISSED = "missed"  # done after it
-    CANCELLED = "cancelled"  # the task was no longer needed
+    PAUSED = "paused"  # Paused by an official order.
+    MET = "met"  # The task was completed by its due date.
+    MISSED = "missed"  # The task was completed after its due date.
+    CANCELLED = "cancelled"  # The task was no longer needed.
 
 
 class ClockEventKind(StrEnum):
-    """What happened to a clock."""
+    """The kinds of event in a deadline's history."""
 
     OPENED = "opened"
     MOVED = "moved"
     PAUSED = "paused"
     RESUMED = "resumed"
-    BEGUN_AGAIN = "begun_again"  # its step begins anew by a repair, and the due date stays
-    REOPENED = "reopened"  # what had ended its task was taken back, and the due date stays
+    BEGUN_AGAIN = "begun_again"  # A repair restarted the step, and the due date stays.
+    REOPENED = "reopened"  # The end of the task was undone, and the due date stays.
     RUNG = "rung"
-    REMINDED = "reminded"  # by hand, from the deadline board
-    EXPLAINED = "explained"  # the unit said why it is late
-    REMARKED = "remarked"  # somebody above it added something
-    DEED = "deed"  # something that a rung did beside telling people
+    REMINDED = "reminded"  # Somebody sent a reminder from the deadline board.
+    EXPLAINED = "explained"  # The unit explained why it is late.
+    REMARKED = "remarked"  # A superior of the unit added a remark.
+    DEED = "deed"  # An escalation level ran an action other than a notification.
     MET = "met"
     MISSED = "missed"
     CANCELLED = "cancelled"
 
 
 TASK_OPENED: Final = "task_created"
-"""The event that starts a clock: its task waits for somebody."""
+"""The event that starts a deadline when its task is created."""
 DUE_GIVEN: Final = "task_due_changed"
-"""The event that starts a clock of a task that had no due date before."""
+"""The event that starts a deadline for a task that had no due date before."""

@@ -56,9 +56,9 @@ class ChangeCalendar(ChangeCommand[int]):
     def validate(self, uow: UnitOfWork) -> None:
         areas, hours = {NATION, *regions(), *clusters(), *provinces()}, self.change.hours
         require_valid(
-            area=all(one.area in areas for one in self.change.add)
-            and all(one.area in areas or uow.session.get(Unit, one.area) for one in hours),
-            closes=all(one.opens < one.closes for one in hours),
+            area=all(holiday.area in areas for holiday in self.change.add)
+            and all(schedule.area in areas or uow.session.get(Unit, schedule.area) for schedule in hours),
+            closes=all(schedule.opens < schedule.closes for schedule in hours),
         )
 
     @override
@@ -68,16 +68,25 @@ class ChangeCalendar(ChangeCommand[int]):
     @override
     def differences(self, uow: UnitOfWork) -> Sequence[Difference]:
         session, change = uow.session, self.change
-        rows = [Difference((day(one.date), Value("area", one.area)), (), _holiday(one)) for one in change.add]
-        for number in sorted({*change.withdraw, *awaited_among(session, change.add)}):
-            gone = get_holiday(session, number)
-            rows.append(Difference((day(gone.date), Value("area", gone.area)), _holiday(gone), ()))
+        rows = [
+            Difference((day(holiday.date), Value("area", holiday.area)), (), _holiday(holiday))
+            for holiday in change.add
+        ]
+        for holiday_id in sorted({*change.withdraw, *awaited_among(session, change.add)}):
+            withdrawn_holiday = get_holiday(session, holiday_id)
+            rows.append(
+                Difference(
+                    (day(withdrawn_holiday.date), Value("area", withdrawn_holiday.area)),
+                    _holiday(withdrawn_holiday),
+                    (),
+                )
+            )
         for hours in change.hours:
             areas = tuple(dict.fromkeys((*areas_of(session, hours.area), hours.area)))
             before = read_calendar(session, areas).hours_on(hours.valid_from)
             rows.append(Difference(_hours_item(hours), _hours(before), _hours(hours)))
-        withdrawn = (one for one in hours_of(session) if one.id in change.withdraw_hours)
-        rows += [Difference(_hours_item(one), _hours(one), ()) for one in withdrawn]
+        withdrawn = (schedule for schedule in hours_of(session) if schedule.id in change.withdraw_hours)
+        rows += [Difference(_hours_item(schedule), _hours(schedule), ()) for schedule in withdrawn]
         if change.announced_until is not None:
             item = (Value("calendar_field", "announced_until"),)
             rows.append(Difference(item, (day(announced_until_now(session)),), (day(change.announced_until),)))
@@ -113,27 +122,40 @@ def guard_calendar(session: Session, change: Change, actor: str) -> None:
 
 
 def _spans_provinces(session: Session, change: Change) -> bool:
-    """Count provinces that already have the same day off, or their own hours, so that splitting a change is no use."""
+    """Return whether a change concerns more than one province.
+
+    Provinces that already have the same holiday, or their own hours, count too. Approval therefore cannot be avoided by
+    splitting a change.
+    """
     if change.announced_until is not None or change.withdraw_hours:
         return True
-    days: list[SeedHoliday | HeldHoliday] = [*change.add, *(get_holiday(session, one) for one in change.withdraw)]
-    changed = {province_of(one.area) for one in days} | {province_of(one.area) for one in change.hours}
-    dates = {one.date for one in days}
-    others = [one.area for one in holidays_of(session, min(dates), max(dates)) if one.date in dates] if dates else []
-    others += [one.area for one in hours_of(session)] if change.hours else []
-    return None in changed or len(changed | (set(map(province_of, others)) - {None})) > 1
+    days: list[SeedHoliday | HeldHoliday] = [
+        *change.add,
+        *(get_holiday(session, holiday_id) for holiday_id in change.withdraw),
+    ]
+    changed_provinces = {province_of(holiday.area) for holiday in days} | {
+        province_of(hours.area) for hours in change.hours
+    }
+    dates = {holiday.date for holiday in days}
+    other_areas = (
+        [holiday.area for holiday in holidays_of(session, min(dates), max(dates)) if holiday.date in dates]
+        if dates
+        else []
+    )
+    other_areas += [holiday.area for holiday in hours_of(session)] if change.hours else []
+    return None in changed_provinces or len(changed_provinces | (set(map(province_of, other_areas)) - {None})) > 1
 
 
-def _holiday(one: SeedHoliday | HeldHoliday) -> tuple[Value, ...]:
-    values = [text(one.name), Value("holiday_kind", one.kind), text(one.source or "")]
-    for field, date in (("announced_on", one.announced_on), ("until", one.until)):
+def _holiday(holiday: SeedHoliday | HeldHoliday) -> tuple[Value, ...]:
+    values = [text(holiday.name), Value("holiday_kind", holiday.kind), text(holiday.source or "")]
+    for field, date in (("announced_on", holiday.announced_on), ("until", holiday.until)):
         values += [Value("calendar_field", field), day(date)] if date else []
     return tuple(values)
 
 
-def _hours_item(one: Hours | WorkingHours) -> tuple[Value, ...]:
-    return Value("calendar_field", "hours"), Value("hours_area", one.area), day(one.valid_from)
+def _hours_item(hours: Hours | WorkingHours) -> tuple[Value, ...]:
+    return Value("calendar_field", "hours"), Value("hours_area", hours.area), day(hours.valid_from)
 
 
-def _hours(one: Hours | WorkingHours) -> tuple[Value, ...]:
-    return Value("text", f"{one.opens:%H:%M}–{one.closes:%H:%M}"), Value("due_time", f"{one.due_at:%H:%M}")
+def _hours(hours: Hours | WorkingHours) -> tuple[Value, ...]:
+    return Value("text", f"{hours.opens:%H:%M}–{hours.closes:%H:%M}"), Value("due_time", f"{hours.due_at:%H:%M}")

@@ -1,4 +1,4 @@
-"""Writes days off as files for other programs: CSV that spreadsheets open as it stands, and iCalendar."""
+"""Exports holidays as CSV for spreadsheets and as iCalendar."""
 
 from __future__ import annotations
 
@@ -18,13 +18,13 @@ HEADS: Final = ("date", "name", "kind", "area", "source", "announced_on")
 
 
 def as_csv(holidays: Sequence[HeldHoliday | SeedHoliday]) -> bytes:
-    """Return a CSV file in UTF-8 with its mark, which `read_lines` takes back as it stands."""
+    """Return a UTF-8 CSV file with a byte order mark, which `read_lines` can import unchanged."""
     rows = [(day.date, day.name, day.kind, day.area, day.source, day.announced_on) for day in _announced(holidays)]
     return spreadsheets.as_csv(spreadsheets.Sheet("holidays", HEADS, rows))
 
 
 def as_icalendar(holidays: Sequence[HeldHoliday], *, name: str, now: dt.datetime) -> bytes:
-    """Return an iCalendar file with an all-day entry for each day off (RFC 5545)."""
+    """Return an iCalendar file with an all-day entry for each holiday (RFC 5545)."""
     from icalendar import Calendar, Event
 
     calendar = Calendar()

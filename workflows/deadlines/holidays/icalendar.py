@@ -1,4 +1,4 @@
-"""Reads the entries of iCalendar files (RFC 5545) as the days that they mean in Thailand, whoever wrote them."""
+"""Reads the events of iCalendar files (RFC 5545) from any program as dates in Thailand."""
 
 from __future__ import annotations
 
@@ -20,10 +20,10 @@ if TYPE_CHECKING:
     from icalendar import Event
 
 KIND, AREA, ANNOUNCED_ON = "X-SAANPHAEN-KIND", "X-SAANPHAEN-AREA", "X-SAANPHAEN-ANNOUNCED-ON"
-"""What our own files say beside the standard's properties, so that nothing is lost between two installations."""
+"""Custom properties of our own exports, so that nothing is lost between two installations."""
 
 SHORTEST_DAY: Final = dt.timedelta(hours=6)
-"""What lasts less is an appointment, not a day off."""
+"""A shorter event is an appointment, not a holiday."""
 
 _FOLD: Final = re.compile(rb"\r?\n[ \t]")
 _WRITTEN: Final = re.compile(
@@ -32,41 +32,44 @@ _WRITTEN: Final = re.compile(
 )
 _SEPARATORS: Final = {"RRULE": ";", "RDATE": ",", "EXDATE": ","}
 _ONE: Final = dt.timedelta(days=1)
-_OWN_DAY: Final = {"BYMONTH": "month", "BYMONTHDAY": "day"}  # Outlook always says them
+_OWN_DAY: Final = {"BYMONTH": "month", "BYMONTHDAY": "day"}  # Outlook always writes these.
 _FOLLOWED: Final = {"FREQ", "COUNT", "UNTIL", "INTERVAL", "WKST", *_OWN_DAY}
 _LEAP_DAY: Final = (2, 29)
-_MOST: Final = 100  # times that one entry comes again
-_OBSERVANCES: Final = ("observance", "วันสำคัญ")  # how Google describes days on which everybody works
+_MOST: Final = 100  # The limit for one recurring event.
+_OBSERVANCES: Final = ("observance", "วันสำคัญ")  # Google's description of notable days that are working days.
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Entry:
-    """What an entry says of a day off; once for each time it comes again."""
+    """One occurrence of an iCalendar event, read as a holiday."""
 
     number: int
     name: str
     first: dt.date | None
-    """None where it names no day that can be read, or comes again in a way that no day off does."""
+    """None if the event has no readable date, or recurs in a way that holidays do not."""
     last: dt.date | None
     cancelled: bool
     worked: bool
     short: bool
-    """It lasts some hours."""
+    """Whether the event lasts only a few hours."""
     own: dict[str, str]
-    """Kind, area, source and day of announcement, where the file is one of ours."""
+    """The kind, area, source and announcement date, if the file is one of our own exports."""
 
 
 def unfolded(content: bytes) -> bytes:
-    """Join lines that were folded, also within a letter, as some programs do; other files stay as they are."""
-    begins = content.removeprefix(b"\xef\xbb\xbf").lstrip()[:15]
-    return _FOLD.sub(b"", content) if begins.upper() == b"BEGIN:VCALENDAR" else content
+    """Join the folded lines of an iCalendar file, and return any other file unchanged.
+
+    This works on bytes because some programs fold in the middle of a character.
+    """
+    prefix = content.removeprefix(b"\xef\xbb\xbf").lstrip()[:15]
+    return _FOLD.sub(b"", content) if prefix.upper() == b"BEGIN:VCALENDAR" else content
 
 
 def read_entries(text: str) -> Iterator[Entry]:
-    """Yield the days of all calendars in a text.
+    """Yield the occurrences of all events in an iCalendar text.
 
     Raises:
-        FileUnreadable: It is no iCalendar.
+        FileUnreadable: The text is not valid iCalendar.
     """
     from icalendar import Calendar
 
@@ -81,18 +84,18 @@ def read_entries(text: str) -> Iterator[Entry]:
     for number, (event, all_cancelled) in enumerate(events, 1):
         try:
             first = _start(event, "DTSTART")
-            stays = _last(event, first) - first if first else dt.timedelta()
+            duration = _last(event, first) - first if first else dt.timedelta()
             days, short = list(_days(event, first)) if first else [None], _is_short(event)
-        except (ArithmeticError, AttributeError, TypeError, ValueError):  # the library raises each for what is broken
-            days, stays, short = [None], dt.timedelta(), False
+        except (ArithmeticError, AttributeError, TypeError, ValueError):  # The library raises all of these.
+            days, duration, short = [None], dt.timedelta(), False
         for day in days:
             if "RECURRENCE-ID" not in event and (_says(event, "UID"), day) in replaced and day is not None:
-                continue  # another entry says where this one has gone
+                continue  # Another event replaces this occurrence.
             yield Entry(
                 number=number,
                 name=tidy(_says(event, "SUMMARY")),
                 first=day,
-                last=day + stays if day else None,
+                last=day + duration if day else None,
                 cancelled=all_cancelled or _says(event, "STATUS").upper() == "CANCELLED",
                 worked=_says(event, "DESCRIPTION").lower().startswith(_OBSERVANCES),
                 short=short,
@@ -101,7 +104,7 @@ def read_entries(text: str) -> Iterator[Entry]:
 
 
 def _said(line: re.Match[str]) -> str:
-    """Return a property without the parts that say nothing, as some programs write them; all of them: no property."""
+    """Return a property line without the empty parts that some programs write, or "" if all are empty."""
     separator = _SEPARATORS.get(line["name"].upper())
     value = line["value"].strip()
     if separator is not None:
@@ -111,8 +114,8 @@ def _said(line: re.Match[str]) -> str:
 
 
 def _events(calendar: Any) -> list[Event]:
-    found: list[Event] = calendar.walk("VEVENT")
-    return found
+    events: list[Event] = calendar.walk("VEVENT")
+    return events
 
 
 def _says(event: Any, name: str) -> str:
@@ -133,25 +136,28 @@ def _start(event: Event, name: str) -> dt.date | None:
 
 
 def _moment(event: Event, name: str) -> dt.date | dt.datetime | None:
-    """Return what a property says, in the common era; the library does not know 29 February of a Buddhist year."""
+    """Return the date or time in a property.
+
+    The library rejects 29 February of a Buddhist year, so that date is parsed here, into the Common Era.
+    """
     value = event.get(name)
     value = value[0] if isinstance(value, list) and value else value
     try:
-        found: object = getattr(value, "dt", None)
+        moment: object = getattr(value, "dt", None)
     except ValueError:
         return read_date(value.to_ical().decode()[:8]) if value is not None else None
-    return found if isinstance(found, dt.date) else None
+    return moment if isinstance(moment, dt.date) else None
 
 
 def _day(moment: dt.date | dt.datetime) -> dt.date | None:
-    """Return the day in Thailand: 17:00 UTC is midnight there, and a time without a zone is meant as it stands."""
+    """Return the date in Thailand, where 17:00 UTC is midnight. A time without a zone is taken as local."""
     if isinstance(moment, dt.datetime):
         moment = day_of(moment) if moment.tzinfo is not None else moment.date()
     return common_era(moment)
 
 
 def _last(event: Event, first: dt.date) -> dt.date:
-    """Return the last day that an entry takes; its end is the first moment that it does not."""
+    """Return the last day of an event. In iCalendar, the end of an event is exclusive."""
     end = _end(event)
     if end is None:
         return first
@@ -160,9 +166,9 @@ def _last(event: Event, first: dt.date) -> dt.date:
 
 
 def _end(event: Event) -> dt.date | dt.datetime | None:
-    end, lasts = _moment(event, "DTEND"), getattr(event.get("DURATION"), "dt", None)
-    if end is None and isinstance(lasts, dt.timedelta) and (start := _moment(event, "DTSTART")) is not None:
-        return start + lasts
+    end, duration = _moment(event, "DTEND"), getattr(event.get("DURATION"), "dt", None)
+    if end is None and isinstance(duration, dt.timedelta) and (start := _moment(event, "DTSTART")) is not None:
+        return start + duration
     return end
 
 
@@ -176,41 +182,54 @@ def _is_short(event: Event) -> bool:
 
 
 def _days(event: Event, first: dt.date) -> Iterator[dt.date | None]:
-    """Yield the days on which an entry begins: its own, those of its rule, and others that it names."""
+    """Yield the start date of each occurrence of an event, or None if its rule is not supported."""
     rule = event.get("RRULE")
-    again = _again(first, rule) if rule is not None else [first]
-    if again is None:
+    recurrences = _again(first, rule) if rule is not None else [first]
+    if recurrences is None:
         yield None
     else:
-        yield from sorted({*again, *_named(event, "RDATE")} - _named(event, "EXDATE"))
+        yield from sorted({*recurrences, *_named(event, "RDATE")} - _named(event, "EXDATE"))
 
 
 def _again(first: dt.date, rule: Any) -> list[dt.date] | None:
-    """Return the days of a rule, as far as the shipped calendar goes; None of one by which no day off comes again.
+    """Return a rule's dates up to the end of the built-in calendar, or None if it is not supported.
 
-    That is every year on the same day, or on several days running.
+    A holiday recurs either on the same date each year or on consecutive days, so only those rules are supported.
     """
     if isinstance(rule, list) or any(len(values) > 1 for values in rule.values()):
         return None
-    said = {name.upper(): values[0] for name, values in rule.items()}
-    often, by = str(said.get("FREQ")).upper(), {name: int(said[name]) for name in said.keys() & _OWN_DAY.keys()}
-    own = all(number == getattr(first, _OWN_DAY[name]) for name, number in by.items())
-    if often not in {"YEARLY", "DAILY"} or not own or said.keys() - _FOLLOWED or (by and often == "DAILY"):
+    parts = {name.upper(): values[0] for name, values in rule.items()}
+    frequency, date_parts = (
+        str(parts.get("FREQ")).upper(),
+        {name: int(parts[name]) for name in parts.keys() & _OWN_DAY.keys()},
+    )
+    matches_start = all(number == getattr(first, _OWN_DAY[name]) for name, number in date_parts.items())
+    if (
+        frequency not in {"YEARLY", "DAILY"}
+        or not matches_start
+        or parts.keys() - _FOLLOWED
+        or (date_parts and frequency == "DAILY")
+    ):
         return None
-    until = said.get("UNTIL")
+    until = parts.get("UNTIL")
     last = min(dt.date(LAST_YEAR, 12, 31), (_day(until) if until is not None else None) or dt.date.max)
-    every, most = max(1, int(said.get("INTERVAL", 1))), int(said.get("COUNT", _MOST))
-    if often == "DAILY":
-        days = (first + _ONE * later for later in range(0, max(0, (last - first).days + 1), every))
+    interval, count = max(1, int(parts.get("INTERVAL", 1))), int(parts.get("COUNT", _MOST))
+    if frequency == "DAILY":
+        days = (first + _ONE * offset for offset in range(0, max(0, (last - first).days + 1), interval))
     else:
-        years = range(first.year, last.year + 1, every)
-        exists = (year for year in years if (first.month, first.day) != _LEAP_DAY or isleap(year))
-        days = (day for year in exists if (day := first.replace(year=year)) <= last)
-    return list(islice(days, min(most, _MOST)))
+        years = range(first.year, last.year + 1, interval)
+        valid_years = (year for year in years if (first.month, first.day) != _LEAP_DAY or isleap(year))
+        days = (day for year in valid_years if (day := first.replace(year=year)) <= last)
+    return list(islice(days, min(count, _MOST)))
 
 
 def _named(event: Event, name: str) -> set[dt.date]:
-    held = event.get(name, [])
-    lists = held if isinstance(held, list) else [held]
-    days = (_day(each.dt) for one in lists for each in getattr(one, "dts", ()) if isinstance(each.dt, dt.date))
+    raw = event.get(name, [])
+    date_lists = raw if isinstance(raw, list) else [raw]
+    days = (
+        _day(moment.dt)
+        for date_list in date_lists
+        for moment in getattr(date_list, "dts", ())
+        if isinstance(moment.dt, dt.date)
+    )
     return {day for day in days if day is not None}

@@ -1,4 +1,4 @@
-"""Reads days off from the files of other programs: office spreadsheets and iCalendar, in all their encodings.
+"""Reads holidays from office spreadsheets and iCalendar files, in any of their encodings.
 
 Notes are skipped. Each line is returned with its content, or with the reason why it cannot be used. The sheets of a
 workbook can also be turned into text, so that a user can correct it on a page before it is read.
@@ -43,11 +43,11 @@ from workflows.imports.readers.values.holiday_dates import read_days
 __all__ = ["HolidayList", "ReadLine", "Trouble", "decode", "open_holidays", "read_holidays", "read_lines"]
 
 _SHEET: Final = re.compile(r"^=== (.+) ===[ \t]*\r?\n", re.MULTILINE)
-"""Stands above the lines of each sheet, unless the only sheet has a default name."""
+"""Matches the heading above each sheet's lines. It is omitted if the only sheet has a default name."""
 _DEFAULT_NAME: Final = re.compile(r"(?:sheet|table|แผ่น(?:งาน)?|ชีต) ?\d?|", re.IGNORECASE)
 _IN_NUMBERS: Final = re.compile(r"(?<!\d)(?:\d{1,2}[/.-]\d{1,2}[/.-]\d{2,4}|4\d{4}$)")
 _AFTER_DAY: Final = re.compile(r"(?<!\d)\d{1,2}\s*([ก-๙][ก-๙.]*)")
-_WIDEST_GAP: Final = 1_000  # empty rows that are written, so that lines are counted as in Excel
+_WIDEST_GAP: Final = 1_000  # Empty rows are written too, so that line numbers match those in Excel.
 MOST_LINES: Final = 5_000
 _ENTRY_HEADINGS: Final = ("iCalendar entry", "Date", "End", "Name", "Status", "Kind", "Area", "Source", "Announced on")
 _KIND: Final = TableKind(
@@ -69,10 +69,10 @@ class HolidayList:
 
 
 def decode(content: bytes) -> str:
-    """Return the text of a file; that of a workbook, or of a table of the web, is what its sheets show, as CSV.
+    """Return the text of a file. A workbook or an HTML table is converted to CSV.
 
     Raises:
-        FileUnreadable: It is neither text nor a workbook.
+        FileUnreadable: The file is neither text nor a workbook.
     """
     text = text_of(unfolded(content))
     return text_of_workbook(content) if text is None or is_web_page(text) else text
@@ -82,7 +82,7 @@ def open_holidays(content: bytes | str) -> Opened:
     """Return the sheets of a file or of typed text. An iCalendar file becomes one sheet with a row for each entry.
 
     Raises:
-        FileUnreadable: It cannot be opened.
+        FileUnreadable: The file cannot be opened.
     """
     if isinstance(content, bytes):
         text = text_of(unfolded(content))
@@ -104,7 +104,7 @@ def read_holidays(
         choices: The user's corrections to the interpretation.
 
     Raises:
-        FileUnreadable: It is not such a list, or it has too many days.
+        FileUnreadable: The file is not a list of holidays, or has too many days.
     """
     opened = open_holidays(content) if isinstance(content, bytes) else content
     if not any(sheet.rows for sheet in opened.sheets):
@@ -124,9 +124,10 @@ def _entry_rows(text: str) -> Iterator[Row]:
         flags = {Trouble.CANCELLED: entry.cancelled, Trouble.WORKED: entry.worked, Trouble.SOME_HOURS: entry.short}
         status = next((str(trouble) for trouble, is_set in flags.items() if is_set), None)
         kind = kind_named(entry.own.get("kind", ""))
-        own = map(entry.own.get, ("area", "source", "announced_on"))
+        custom_values = map(entry.own.get, ("area", "source", "announced_on"))
         yield Row(
-            number, [entry.number, entry.first, entry.last, entry.name, status, str(kind) if kind else None, *own]
+            number,
+            [entry.number, entry.first, entry.last, entry.name, status, str(kind) if kind else None, *custom_values],
         )
 
 
@@ -151,10 +152,11 @@ def _read(opened: Opened, interpreter: Interpreter, *, area_of: AreaOf, area: st
     return Reading(_with_repeats_marked(lines()), findings)
 
 
-def _with_repeats_marked(found: Iterator[ReadLine]) -> list[ReadLine]:
+def _with_repeats_marked(parsed_lines: Iterator[ReadLine]) -> list[ReadLine]:
+    """Mark duplicate holidays and observances that are working days, and enforce the line limit."""
     lines: list[ReadLine] = []
     seen: set[tuple[dt.date, str, str]] = set()
-    for line in found:
+    for line in parsed_lines:
         if len(lines) >= MOST_LINES:
             raise FileUnreadable(
                 f"Expected at most {MOST_LINES} days off, but there are more.", reason=Reason.TOO_LARGE, most=MOST_LINES
@@ -171,22 +173,22 @@ def _with_repeats_marked(found: Iterator[ReadLine]) -> list[ReadLine]:
 
 
 def text_of_workbook(content: bytes) -> str:
-    """Return the sheets of a workbook as CSV, dates as 2027-04-13; those without a date only where none has one.
+    """Return the sheets of a workbook as CSV, with dates in the form 2027-04-13.
 
-    Hidden and struck-out cells are left out.
+    Sheets without dates are omitted unless no sheet has any. Hidden and struck-out cells are omitted too.
 
     Raises:
-        FileUnreadable: It is no workbook, broken, locked by a password, or too large.
+        FileUnreadable: The file is not a workbook, or is damaged, password-protected or too large.
     """
     opened, _skipped = prepare(open_file(content), Interpreter())
     dated = dated_sheets(opened.sheets)
-    written = io.StringIO()
-    table = csv.writer(written, lineterminator="\n")
+    output = io.StringIO()
+    writer = csv.writer(output, lineterminator="\n")
     for sheet in dated:
         if len(dated) > 1 or not _DEFAULT_NAME.fullmatch(sheet.name or ""):
-            written.write(f"=== {sheet.name} ===\n")
-        table.writerows(_rows(sheet))
-    return written.getvalue()
+            output.write(f"=== {sheet.name} ===\n")
+        writer.writerows(_rows(sheet))
+    return output.getvalue()
 
 
 def dated_sheets(sheets: Sequence[Sheet]) -> list[Sheet]:
@@ -200,30 +202,32 @@ def dated_sheets(sheets: Sequence[Sheet]) -> list[Sheet]:
 
 
 def sheets_of_text(text: str) -> Iterator[tuple[str, str]]:
-    """Yield the name and the text of each sheet; what is no workbook is one without a name."""
-    heads = list(_SHEET.finditer(text))
-    if not heads or text[: heads[0].start()].strip():
+    """Yield the name and text of each sheet. A text without sheet headings is one unnamed sheet."""
+    headings = list(_SHEET.finditer(text))
+    if not headings or text[: headings[0].start()].strip():
         yield "", text
         return
-    ends = [head.start() for head in heads[1:]] + [len(text)]
-    for head, end in zip(heads, ends, strict=True):
-        yield head[1], text[head.end() : end]
+    ends = [heading.start() for heading in headings[1:]] + [len(text)]
+    for heading, end in zip(headings, ends, strict=True):
+        yield heading[1], text[heading.end() : end]
 
 
 def _may_be_dated(cell: str) -> bool:
-    """Tell whether a cell names a day, also in a sentence or in a way that is not understood: its sheet is shown."""
+    """Return whether a cell seems to contain a date, even in a sentence or in an unsupported format."""
     text = canonical(cell)
     return bool(read_days(text)) or _IN_NUMBERS.search(text) is not None or any(map(month_of, _AFTER_DAY.findall(text)))
 
 
 def _rows(sheet: Sheet) -> list[list[str]]:
-    """Return the rows as texts, what is merged in each of them."""
+    """Return a sheet's rows as text, repeating a merged cell in each of its rows."""
     merged = filled_down(sheet)
     rows: list[list[str]] = []
-    before = 0
+    previous_number = 0
     for row in sheet.rows:
-        rows += [[]] * min(row.number - before - 1, _WIDEST_GAP)
-        values = (value or merged.get((row.number, at)) for at, value in enumerate(row.values))
-        rows.append(["" if at in sheet.hidden_columns else tidy(shown(value)) for at, value in enumerate(values)])
-        before = row.number
+        rows += [[]] * min(row.number - previous_number - 1, _WIDEST_GAP)
+        values = (value or merged.get((row.number, column)) for column, value in enumerate(row.values))
+        rows.append(
+            ["" if column in sheet.hidden_columns else tidy(shown(value)) for column, value in enumerate(values)]
+        )
+        previous_number = row.number
     return rows

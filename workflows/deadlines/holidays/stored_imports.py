@@ -43,8 +43,8 @@ def load_holidays(content: str) -> HolidayList:
 def close_import(stored: StoredImport, added: Sequence[SeedHoliday], revision: int, now: dt.datetime) -> None:
     """Record that an import has added holidays in a revision of the calendar."""
     listed = load_holidays(stored.content).lines
-    keys = [holiday_key(one.holiday.date, one.holiday.area) for one in listed if one.holiday]
-    lines = [one for one in listed if one.trouble and one.holiday not in added]
+    keys = [holiday_key(line.holiday.date, line.holiday.area) for line in listed if line.holiday]
+    lines = [line for line in listed if line.trouble and line.holiday not in added]
     outcome = {"added": len(added), "revision": revision}
     mark_applied(stored, outcome=outcome, rejected=dump({"lines": lines, "findings": []}), now=now, item_keys=keys)
     stored.options, stored.undo = "{}", dump(HolidayRecord(revision))

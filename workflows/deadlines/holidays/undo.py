@@ -71,7 +71,7 @@ class UndoHolidayImport(UndoImport):
     @override
     def written_items(self, uow: UnitOfWork, stored: StoredImport, /) -> dict[str, str]:
         added = select(Holiday).filter_by(added_in=_revision(uow.session, stored).id, withdrawn_in=None)
-        return {holiday_key(one.date, one.area): one.name for one in uow.session.scalars(added)}
+        return {holiday_key(holiday.date, holiday.area): holiday.name for holiday in uow.session.scalars(added)}
 
     @override
     def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
@@ -87,14 +87,15 @@ def _revision(session: Session, stored: StoredImport) -> CalendarRevision:
 
 
 def _opposite(session: Session, stored: StoredImport) -> ChangeCalendar:
+    """Return the command that reverses the calendar revision of an import."""
     revision = _revision(session, stored)
     added = select(Holiday.id).filter_by(added_in=revision.id, withdrawn_in=None).order_by(Holiday.id)
-    columns = select(*(getattr(Holiday, one.name) for one in fields(SeedHoliday)))
+    columns = select(*(getattr(Holiday, field.name) for field in fields(SeedHoliday)))
     replaced = session.execute(columns.filter_by(withdrawn_in=revision.id).order_by(Holiday.id))
     earlier = select(CalendarRevision.announced_until).where(CalendarRevision.id < revision.id)
     until = session.scalar(earlier.order_by(CalendarRevision.id.desc()).limit(1))
     change = Change(
-        add=[SeedHoliday(**one._asdict() | {"kind": Kind(one.kind)}) for one in replaced],
+        add=[SeedHoliday(**row._asdict() | {"kind": Kind(row.kind)}) for row in replaced],
         withdraw=session.scalars(added).all(),
         announced_until=until if until != revision.announced_until == announced_until_now(session) else None,
     )
@@ -111,14 +112,18 @@ def _deadlines(uow: UnitOfWork, change: Change, *, since: dt.datetime) -> Iterat
     )
     events = select(ClockEvent.id).where(ClockEvent.clock_id == Clock.id, ClockEvent.at >= since)
     escalated = events.where(ClockEvent.kind == ClockEventKind.RUNG).exists().label("escalated")
-    counted = select(Clock.__table__, escalated).where(Clock.period.is_not(None), was_open).order_by(Clock.id)
-    after = 0
-    while clocks := session.execute(counted.where(Clock.id > after).limit(_BATCH)).all():
-        after = clocks[-1].id
-        present, undone = ({one.clock_id: one.due for one in counter.moved(clocks)} for counter in counters)
-        for clock in clocks:
-            due = undone.get(clock.id, clock.due)
-            has_passed = due < (clock.ended_at or uow.now)
-            if due != present.get(clock.id, clock.due) and (has_passed or (clock.escalated and not clock.ended_at)):
-                name = f"{clock.name} ({clock.business_key or clock.unit})"
+    query = select(Clock.__table__, escalated).where(Clock.period.is_not(None), was_open).order_by(Clock.id)
+    last_id = 0
+    while deadlines := session.execute(query.where(Clock.id > last_id).limit(_BATCH)).all():
+        last_id = deadlines[-1].id
+        current_dates, dates_after_undo = (
+            {move.clock_id: move.due for move in counter.moved(deadlines)} for counter in counters
+        )
+        for deadline in deadlines:
+            due = dates_after_undo.get(deadline.id, deadline.due)
+            has_passed = due < (deadline.ended_at or uow.now)
+            if due != current_dates.get(deadline.id, deadline.due) and (
+                has_passed or (deadline.escalated and not deadline.ended_at)
+            ):
+                name = f"{deadline.name} ({deadline.business_key or deadline.unit})"
                 yield Dependency(Use.DEADLINE_PASSED if has_passed else Use.ESCALATED, name)

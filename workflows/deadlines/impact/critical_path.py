@@ -37,10 +37,14 @@ class Timing:
         self.end: dict[Node, dt.date] = {}
         self.awaited: dict[Node, list[Node]] = {}
         for node in nodes:
-            racing = [one for one in node.racing if self.undated_step(one) is None]
-            first = min((self.end[one] for one in racing), default=None)
-            self.awaited[node] = [one for one in racing if self.end[one] == first] or list(node.after)
-            start = self.start[node] = max((self.end[one] for one in self.awaited[node]), default=context.start)
+            racing = [predecessor for predecessor in node.racing if self.undated_step(predecessor) is None]
+            first = min((self.end[predecessor] for predecessor in racing), default=None)
+            self.awaited[node] = [predecessor for predecessor in racing if self.end[predecessor] == first] or list(
+                node.after
+            )
+            start = self.start[node] = max(
+                (self.end[predecessor] for predecessor in self.awaited[node]), default=context.start
+            )
             self.end[node] = self._earliest_end(node, start)
             if node.is_fixed and self.source(node) is not Source.OBSERVED:
                 self.end[node] = max(self.end[node], targets.get(node.cycle_step) or node.due(context.start) or start)
@@ -69,14 +73,14 @@ class Timing:
                 limit = limit._replace(day=self._latest_start(node, limit.day))
                 for previous in self.awaited[node]:
                     required[previous].append(limit)
-        found = {}
+        node_limits = {}
         for node in self.nodes:
-            if limits := [limit for one in (node, *node.cancelled_by) for limit in required[one]]:
+            if limits := [limit for related in (node, *node.cancelled_by) for limit in required[related]]:
                 limit = min(limits)
-                found[node] = (
+                node_limits[node] = (
                     limit._replace(day=self.context.days_off.last_working(limit.day)) if node.is_task else limit
                 )
-        return found
+        return node_limits
 
     def _earliest_end(self, node: Node, start: dt.date) -> dt.date:
         """Return the end of the time that a node needs. A fixed date is a deadline, and reserves no time."""

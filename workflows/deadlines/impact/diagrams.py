@@ -11,8 +11,8 @@ from workflows.processes.deploy_rules.exemptions import shipped_ways
 
 def shipped(process_id: str) -> Process | None:
     """Return a process as this release ships it."""
-    ways = shipped_ways(process_id)
-    return ways.process if ways else None
+    paths = shipped_ways(process_id)
+    return paths.process if paths else None
 
 
 def definitions(read: UnitOfWork, process_id: str | None = None) -> Iterator[ProcessDefinition]:
@@ -33,10 +33,10 @@ class Library:
     def get(self, process_id: str) -> Process | None:
         """Return a process. A shipped one counts even before the first cycle deploys it."""
         if process_id not in self._known:
-            found = None
+            deployed = None
             with suppress(ProcessNotFound):
-                found = self._read.deployments.process(self._read.deployments.latest(process_id).id)
-            self._known[process_id] = found or shipped(process_id)
+                deployed = self._read.deployments.process(self._read.deployments.latest(process_id).id)
+            self._known[process_id] = deployed or shipped(process_id)
         return self._known[process_id]
 
     def called(self, element: Element, process_id: str) -> Process | None:
@@ -44,7 +44,11 @@ class Library:
         call = element.call
         if call is None or call.binding not in {"version", "versionTag"}:
             return self.get(process_id)
-        for one in definitions(self._read, process_id):
-            if one.version == call.version if call.binding == "version" else one.version_tag == call.version_tag:
-                return self._read.deployments.process(one.id)
+        for definition in definitions(self._read, process_id):
+            if (
+                definition.version == call.version
+                if call.binding == "version"
+                else definition.version_tag == call.version_tag
+            ):
+                return self._read.deployments.process(definition.id)
         return self.get(process_id)

@@ -31,13 +31,17 @@ class Diagram:
     def __init__(self, process: Process) -> None:
         self.process = process
         self._flows = {
-            one.id: [flow for key in one.outgoing if (flow := process.flows[key]).target in process.children[one.scope]]
-            for one in process.elements.values()
+            element.id: [
+                flow
+                for key in element.outgoing
+                if (flow := process.flows[key]).target in process.children[element.scope]
+            ]
+            for element in process.elements.values()
         }
         for source, target in link_targets(process).items():
             self._flows[source].append(SequenceFlow("", source, target))
         self._exceptions = {(source, condition) for source, _target, condition in flows_of(process.id) if condition}
-        writers = Counter(name for one in process.elements.values() for name in results_of(one))
+        writers = Counter(name for element in process.elements.values() for name in results_of(element))
         self.ambiguous = {name for name, count in writers.items() if count > 1}
         """The variables that several elements set, so that their value depends on the path."""
 
@@ -48,22 +52,22 @@ class Diagram:
     def starts(self, scope: str) -> list[str]:
         """Return the elements with which the process or a subprocess starts."""
         inside = self.children(scope)
-        events = [one for one in inside if one.kind is ElementKind.START_EVENT or one.instantiate]
-        plain = [one for one in events if not one.events]
-        return [one.id for one in [*(plain or events), *filter(begins_alone, inside)]]
+        events = [element for element in inside if element.kind is ElementKind.START_EVENT or element.instantiate]
+        plain = [element for element in events if not element.events]
+        return [element.id for element in [*(plain or events), *filter(begins_alone, inside)]]
 
     def check(self) -> None:
         """Raise `NotCalculable` if a path breaks off or never ends, because the dates would mislead."""
         if not self.starts(self.process.id):
             raise NotCalculable(Reason.BROKEN_PATH)
         for scope in self.process.children:
-            kinds = {one.kind for one in self.children(scope)}
+            kinds = {element.kind for element in self.children(scope)}
             for key in walk_from(self.starts(scope), self._targets):
-                one = self.process.elements[key]
-                dead_end = not self._flows[key] and one.kind is not ElementKind.END_EVENT
-                endless = one.kind is ElementKind.START_EVENT and not self._can_end(key, set())
-                if endless or (ElementKind.START_EVENT in kinds and (dead_end or begins_alone(one))):
-                    raise NotCalculable(Reason.BROKEN_PATH, one.name or one.id)
+                element = self.process.elements[key]
+                dead_end = not self._flows[key] and element.kind is not ElementKind.END_EVENT
+                endless = element.kind is ElementKind.START_EVENT and not self._can_end(key, set())
+                if endless or (ElementKind.START_EVENT in kinds and (dead_end or begins_alone(element))):
+                    raise NotCalculable(Reason.BROKEN_PATH, element.name or element.id)
 
     def followed(self, element: Element, evaluate: Callable[[Expression], object]) -> list[SequenceFlow]:
         """Return the outgoing flows on the expected path. If a choice stays open, all its forward branches count."""
@@ -71,12 +75,12 @@ class Diagram:
         if len(flows) <= 1 or not self.is_choice(element):
             return flows
         if element.kind is ElementKind.EVENT_BASED_GATEWAY:
-            timers = {one.id for one in self.timeouts(element)}
+            timers = {timer.id for timer in self.timeouts(element)}
             replies = [flow for flow in flows if flow.target not in timers]
             forward = [flow for flow in replies if not self._leads_back(flow)] or replies
             return forward[:1] if self._exceptions else forward  # the shipped diagrams list the usual event first
         possible, certain = [], False
-        for flow in sorted(flows, key=lambda one: one.id == element.default_flow):
+        for flow in sorted(flows, key=lambda outgoing: outgoing.id == element.default_flow):
             if certain and (flow.id == element.default_flow or element.kind is ElementKind.EXCLUSIVE_GATEWAY):
                 break
             value = evaluate(flow.condition) if flow.condition else UNKNOWN
@@ -99,7 +103,7 @@ class Diagram:
         """Return the timers that interrupt an activity, or that end a gateway's wait for a message."""
         is_gateway = element.kind is ElementKind.EVENT_BASED_GATEWAY
         events = [self.process.elements[key] for key in (self._targets(element.id) if is_gateway else element.boundary)]
-        timers = [one for one in events if one.event_kind is EventKind.TIMER and one.interrupting]
+        timers = [event for event in events if event.event_kind is EventKind.TIMER and event.interrupting]
         return [] if is_gateway and len(timers) == len(events) else timers
 
     def _targets(self, key: str) -> list[str]:
@@ -128,5 +132,5 @@ class Diagram:
 def results_of(element: Element) -> dict[str, Expression]:
     """Return the variables that an element's script and output mappings set."""
     script = element.script
-    own = {script.result_variable: script.expression} if script and script.result_variable else {}
-    return own | {output.target: output.source for output in element.outputs}
+    script_results = {script.result_variable: script.expression} if script and script.result_variable else {}
+    return script_results | {output.target: output.source for output in element.outputs}

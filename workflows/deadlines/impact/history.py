@@ -18,7 +18,7 @@ MIN_CASES: Final = 3
 
 
 class History:
-    """The history that a user may see. It reads each process once."""
+    """The observed task durations that a user may see. Each process is read once."""
 
     def __init__(self, read: UnitOfWork, sight: Sight | None, min_cases: int = MIN_CASES) -> None:
         self._read, self._sight, self._min_cases = read, sight, min_cases
@@ -37,13 +37,13 @@ class History:
         if missing := {node.process_id for node in nodes} - self._processes:
             self._spreads |= observed_durations(self._read, missing, self._sight, min_completed=self._min_cases)
             self._processes |= missing
-        found = {}
+        durations = {}
         for node in nodes:
             spread = self._spreads.get(node.key, Spread())
             days = spread.median if basis is Basis.MEDIAN else spread.p90
             if node.is_task and days is not None:
-                found[node.key] = math.ceil(days)
-        return found
+                durations[node.key] = math.ceil(days)
+        return durations
 
     def median(self, key: tuple[str, str]) -> tuple[int | None, int]:
         """Return the median that `durations` used for a task, and the number of cases behind it."""

@@ -50,19 +50,19 @@ from workflows.plans.states import CycleKind, CycleState
 from workflows.processes.calendar_steps import CALENDAR_NAMES
 
 
-def draft_impact(read: UnitOfWork, draft_id: int, sight: Sight | None = None) -> DraftImpact:
+def draft_impact(read: UnitOfWork, draft_id: int, visibility: Sight | None = None) -> DraftImpact:
     """Return what a draft does to the dates of every process that uses it, or why that cannot be calculated.
 
-    Observed durations come from the plans within `sight`. Without it, only due dates are used.
+    Observed durations come from the plans within `visibility`. Without it, only due dates are used.
 
     Raises:
         DraftNotFound: The draft does not exist.
     """
     read.drafts.get(draft_id)
-    return bundles_impact(read, read.drafts.bundles(draft_id), sight)
+    return bundles_impact(read, read.drafts.bundles(draft_id), visibility)
 
 
-def bundles_impact(read: UnitOfWork, bundles: Iterable[Bundle], sight: Sight | None = None) -> DraftImpact:
+def bundles_impact(read: UnitOfWork, bundles: Iterable[Bundle], visibility: Sight | None = None) -> DraftImpact:
     """Return `draft_impact` for processes that are already parsed, such as an earlier version."""
     drafted = {bundle.process.id: bundle.process for bundle in bundles}
     if not drafted:
@@ -70,12 +70,12 @@ def bundles_impact(read: UnitOfWork, bundles: Iterable[Bundle], sight: Sight | N
     try:
         for process in drafted.values():
             Diagram(process).check()
-        return _Calculation(read, drafted, sight).impact()
+        return _Calculation(read, drafted, visibility).impact()
     except NotCalculable as error:
         return DraftImpact(reason=error.reason, reason_element=error.element)
 
 
-def meets_all_milestones(read: UnitOfWork, bundles: Iterable[Bundle], sight: Sight | None = None) -> bool:
+def meets_all_milestones(read: UnitOfWork, bundles: Iterable[Bundle], visibility: Sight | None = None) -> bool:
     """Return whether the drafted processes are known to miss no milestone on any basis.
 
     This is quicker than `bundles_impact`, because it needs no slack, critical path or schedule of the version in force.
@@ -84,13 +84,15 @@ def meets_all_milestones(read: UnitOfWork, bundles: Iterable[Bundle], sight: Sig
     try:
         for process in drafted.values():
             Diagram(process).check()
-        calculation = _Calculation(read, drafted, sight)
+        calculation = _Calculation(read, drafted, visibility)
         return all(map(calculation.is_on_time, calculation.roots()))
     except NotCalculable:
         return False
 
 
 class _Calculation:
+    """Calculates the schedules of the processes that a draft affects, with and without the draft."""
+
     def __init__(self, read: UnitOfWork, drafted: Mapping[str, Process], sight: Sight | None) -> None:
         self._read, self._drafted = read, drafted
         self._before, self._after = Library(read), Library(read, drafted)
@@ -99,7 +101,7 @@ class _Calculation:
         newest = select(Cycle).where(Cycle.state == CycleState.ISSUED).order_by(Cycle.id.desc()).limit(1)
         self._kind = CycleKind.ACTION_PLAN if drafted.keys() & {ACTION_PLAN, ACTION_CYCLE} else CycleKind.NEW_PLAN
         self._cycle = read.session.scalar(newest.where(in_family(self._kind)))
-        self._own = sorted({*drafted, *(one.key for one in definitions(read))} - set(ORDER))
+        self._own = sorted({*drafted, *(definition.key for definition in definitions(read))} - set(ORDER))
 
     def impact(self) -> DraftImpact:
         impacts = tuple(map(self._compare, self.roots()))
@@ -133,24 +135,25 @@ class _Calculation:
         def called(key: str) -> list[str]:
             process = self._after.get(key)
             elements = process.elements.values() if process else ()
-            return [one.call.process_id.text.strip('" ') for one in elements if one.call]
+            return [element.call.process_id.text.strip('" ') for element in elements if element.call]
 
         return set(walk_from(roots, called))
 
     def _partners(self, root: str, library: Library) -> list[str]:
         """Return the other processes for whose messages a process waits."""
 
-        def names(key: str, side: int) -> set[str]:
+        def message_names(key: str, side: int) -> set[str]:
+            """Return the messages that a process sends (`side` 0) or waits for (`side` 1)."""
             process = library.get(key)
-            return {messages_of(one)[side] for one in process.elements.values()} - {""} if process else set()
+            return {messages_of(element)[side] for element in process.elements.values()} - {""} if process else set()
 
         def senders(key: str) -> list[str]:
-            awaited = names(key, 1)
-            return [other for other in self._own if awaited and awaited & names(other, 0)]
+            awaited = message_names(key, 1)
+            return [other for other in self._own if awaited and awaited & message_names(other, 0)]
 
         inside = self._used([root])
-        own = [key for key in walk_from(sorted(inside), senders) if key not in inside]
-        return [NATIONAL, *own] if root in {PROVINCE, CLUSTER, ACTION_PLAN} else own
+        custom_partners = [key for key in walk_from(sorted(inside), senders) if key not in inside]
+        return [NATIONAL, *custom_partners] if root in {PROVINCE, CLUSTER, ACTION_PLAN} else custom_partners
 
     def _context(self, root: str) -> Context:
         session, start, cycle = self._read.session, day_of(self._read.now), self._cycle
@@ -214,7 +217,9 @@ class _Calculation:
             comparisons.append(Comparison(basis, before, after, _changes(before, after), cases))
         process = self._after.get(root)
         name = process.name if process and process.name else root
-        provisional = context.calendar.not_announced(context.start, max(one.after.end for one in comparisons))
+        provisional = context.calendar.not_announced(
+            context.start, max(comparison.after.end for comparison in comparisons)
+        )
         calls_draft = any(key != root and key in self._drafted for key in self._used([root]))
         return ProcessImpact(root, name, context.unit, context.start, tuple(comparisons), provisional, calls_draft)
 
@@ -232,11 +237,14 @@ class _Calculation:
 
 
 def _changes(before: Schedule | None, after: Schedule) -> tuple[MilestoneChange, ...]:
-    old = {one.code: one for one in before.milestones} if before else {}
-    new = {one.code: one for one in after.milestones}
-    either = filter(None, map((old | new).get, CALENDAR_NAMES))
+    old = {milestone.code: milestone for milestone in before.milestones} if before else {}
+    new = {milestone.code: milestone for milestone in after.milestones}
+    milestones = filter(None, map((old | new).get, CALENDAR_NAMES))
     return tuple(
-        MilestoneChange(one.code, one.name, one.deadline, old.get(one.code), new.get(one.code)) for one in either
+        MilestoneChange(
+            milestone.code, milestone.name, milestone.deadline, old.get(milestone.code), new.get(milestone.code)
+        )
+        for milestone in milestones
     )
 
 
@@ -264,7 +272,7 @@ def _steps(timing: Timing) -> Iterator[tuple[Node, StepDates]]:
     for node in timing.nodes:
         source, start = timing.source(node), timing.start[node]
         end = open_until.get(node, timing.end[node.ends_with or node])
-        end = min([end, *(timing.end[one] for one in node.cancelled_by)])
+        end = min([end, *(timing.end[canceller] for canceller in node.cancelled_by)])
         if source is None or end < start or (source is Source.TIMER and end < timing.end[node]):
             continue
         latest = limits[node].day if node in limits else None
@@ -306,11 +314,16 @@ def _critical_path(timing: Timing, last: Node, steps: Mapping[Node, StepDates]) 
     chain.reverse()
     drawn = dict.fromkeys(chain)
     for node in chain:  # A notice period has no flows, so the diagram shows those between invitation and meeting.
-        if any(one.source is Source.NOTICE for one in node.after):
+        if any(predecessor.source is Source.NOTICE for predecessor in node.after):
             between = next(iter(node.after))
             while between not in drawn and between.after:
                 drawn[between], between = None, next(iter(between.after))
-    flows = ((node.process_id, flow) for node in drawn for one, flow in node.after.items() if flow and one in drawn)
+    flows = (
+        (node.process_id, flow)
+        for node in drawn
+        for predecessor, flow in node.after.items()
+        if flow and predecessor in drawn
+    )
     return CriticalPath(
         steps=tuple(steps[node] for node in chain if node in steps),
         elements=tuple(dict.fromkeys(node.key for node in drawn if node.element)),

@@ -52,7 +52,7 @@ class Network:
 
     def keep_senders(self, message: str) -> None:
         """Drop everything added so far that does not lead to sending a message."""
-        needed = {one for node in self._nodes if node.sends == message for one in node.ancestors()}
+        needed = {ancestor for node in self._nodes if node.sends == message for ancestor in node.ancestors()}
         self._nodes = [node for node in self._nodes if node in needed]
         for node in self._nodes:
             node.milestone, node.cancelled_by = "", []
@@ -102,7 +102,7 @@ class Network:
                 ends[last] = ""
             if element.event_kind is EventKind.TERMINATE and not choices.get(element.id):
                 terminating.append(last)
-        for handler in (one for one in diagram.children(scope.id) if one.triggered_by_event):
+        for handler in (child for child in diagram.children(scope.id) if child.triggered_by_event):
             for start in diagram.children(handler.id):
                 if start.kind is ElementKind.START_EVENT and (message := messages_of(start)[1]):
                     self._listeners.append((message, replace(scope, id=handler.id, position=())))
@@ -115,7 +115,7 @@ class Network:
         seen: dict[str, tuple[Element, Variables, list[SequenceFlow]]] = {}
         finished: dict[str, None] = {}
         stack: list[tuple[str, Variables | None]] = [(key, scope.variables) for key in starts]
-        while stack:  # depth first; an entry without variables marks the way back out of an element
+        while stack:  # Depth first. An entry without variables marks leaving an element.
             key, variables = stack.pop()
             if variables is None:
                 finished[key] = None
@@ -124,7 +124,9 @@ class Network:
                 known = self._assign(variables, results_of(element), diagram.ambiguous)
                 flows = self._followed(replace(scope, variables=known), element)
                 flows = [
-                    one for one in flows if one.target in finished or (one.target not in seen and one.target != key)
+                    flow
+                    for flow in flows
+                    if flow.target in finished or (flow.target not in seen and flow.target != key)
                 ]
                 seen[key] = (element, variables, flows)
                 stack += [(key, None), *((flow.target, known) for flow in flows)]
@@ -143,7 +145,9 @@ class Network:
             last = self._once(replace(scope, variables={**scope.variables, **item}), element, last)
         if element.kind is ElementKind.EVENT_BASED_GATEWAY:
             return last
-        gateways = [one.element for one in after if one.element and one.element.kind is ElementKind.EVENT_BASED_GATEWAY]
+        gateways = [
+            node.element for node in after if node.element and node.element.kind is ElementKind.EVENT_BASED_GATEWAY
+        ]
         timers = [timer for host in (element, *gateways) for timer in scope.diagram.timeouts(host)]
         if not timers:
             return last
@@ -159,19 +163,20 @@ class Network:
 
     def _items(self, scope: _Scope, element: Element) -> list[Variables]:
         """Return the variables of each consecutive pass. Parallel instances, or an unknown number, count as one."""
-        many = element.multi_instance
-        size = (many.input_collection or many.cardinality) if many else None
-        if many is None or size is None or scope.position:
+        multi_instance = element.multi_instance
+        size = (multi_instance.input_collection or multi_instance.cardinality) if multi_instance else None
+        if multi_instance is None or size is None or scope.position:
             return [{}]
         value = self._constant(scope, size)
         items: list[Variables] = [{}]
         if isinstance(value, list):
-            items = [{many.input_element or "": item} for item in value]
+            items = [{multi_instance.input_element or "": item} for item in value]
         elif isinstance(value, int | Decimal) or (isinstance(value, str) and value.isdecimal()):
             items *= int(max(Decimal(0), min(Decimal(value), Decimal(MAX_NODES))))
-        return items if many.sequential else items[:1]
+        return items if multi_instance.sequential else items[:1]
 
     def _once(self, scope: _Scope, element: Element, previous: Node) -> Node:
+        """Add one pass through an element, and return its last node."""
         if inner := self._inner(scope, element):
             return self._unfold(inner, previous)
         node = self._node(scope, element, {previous: ""})
@@ -196,19 +201,21 @@ class Network:
     def _inner(self, scope: _Scope, element: Element) -> _Scope | None:
         """Return the scope that a subprocess or call activity opens."""
         diagram, key, position = scope.diagram, element.id, scope.position[1:]
-        here = (diagram.process.id, element.id)
+        element_key = (diagram.process.id, element.id)
         if element.call:
             name = self._constant(scope, element.call.process_id)
             if name is UNKNOWN and not position:
                 return None
             called = position[0][0] if position else self._library.called(element, str(name))
-            if called is None or here in scope.outer:
+            if called is None or element_key in scope.outer:
                 raise NotCalculable(Reason.UNKNOWN_CALL, element.name or element.id)
             diagram, key = self._diagram(called), called.id
         elif not diagram.children(element.id):
             return None
-        variables = self._assign(scope.variables, {one.target: one.source for one in element.inputs}, diagram.ambiguous)
-        return _Scope(diagram, key, variables, position, (*scope.outer, here))
+        variables = self._assign(
+            scope.variables, {mapping.target: mapping.source for mapping in element.inputs}, diagram.ambiguous
+        )
+        return _Scope(diagram, key, variables, position, (*scope.outer, element_key))
 
     def _constant(self, scope: _Scope, expression: Expression) -> object:
         self._context.track(expression)

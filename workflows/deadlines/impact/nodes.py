@@ -28,7 +28,7 @@ class Node:
     racing: list[Node] = field(default_factory=list, repr=False)
     cancelled_by: list[Node] = field(default_factory=list, repr=False)
     ends_with: Node | None = field(default=None, repr=False)  # a later node until which the task stays open
-    source: Source | None = None  # None for what takes no time and is not listed
+    source: Source | None = None  # None for a node that takes no time and is not listed.
     due: Callable[[dt.date], dt.date | None] = lambda _start: None
     is_fixed: bool = False  # `due` does not depend on the start
     cycle_step: str = ""  # the step of the cycle's calendar on whose date it is due
@@ -49,7 +49,7 @@ class Node:
 
     @property
     def is_task(self) -> bool:
-        """Whether a person completes it."""
+        """Whether the node is a task that a person completes."""
         is_work = self.source not in {None, Source.NOTICE}
         return is_work and self.element is not None and self.element.kind is ElementKind.USER_TASK
 
@@ -84,8 +84,9 @@ def set_duration(node: Node, element: Element, variables: Variables, context: Co
 
 
 def _apply_rule(node: Node, element: Element, rule: Expression, variables: Variables, context: Context) -> None:
-    for given in element.inputs:
-        context.track(given.source, given.target)
+    """Set a node's due date function and the source of its duration from a due date or timer expression."""
+    for input_mapping in element.inputs:
+        context.track(input_mapping.source, input_mapping.target)
     context.track(rule)
 
     @cache
@@ -102,6 +103,6 @@ def _apply_rule(node: Node, element: Element, rule: Expression, variables: Varia
         node.source = Source.TIMER
         return
     node.source = Source.FIXED_DATE if node.is_fixed else Source.PERIOD
-    named = read_cycle_date(context.value(rule, variables, context.start))
-    if named and named.distance is None and named.step in context.deadlines:
-        node.cycle_step = named.step
+    cycle_date = read_cycle_date(context.value(rule, variables, context.start))
+    if cycle_date and cycle_date.distance is None and cycle_date.step in context.deadlines:
+        node.cycle_step = cycle_date.step

@@ -16,7 +16,7 @@ class Basis(StrEnum):
 
 
 class Source(StrEnum):
-    """What decides how long one step takes."""
+    """The source of one step's duration."""
 
     PERIOD = "period"
     FIXED_DATE = "fixed_date"
@@ -27,7 +27,7 @@ class Source(StrEnum):
 
 
 class Verdict(StrEnum):
-    """What a draft does to a milestone."""
+    """The effect of a draft on a milestone."""
 
     MET = "met"
     NEWLY_MISSED = "newly_missed"
@@ -87,7 +87,7 @@ class Milestone:
     name: str
     deadline: dt.date
     date: dt.date
-    earliest: dt.date  # if its own task does not wait for the deadline
+    earliest: dt.date  # The date if the milestone's own task does not wait for the deadline.
     slack: int  # from `earliest` to the deadline, less what later shipped steps need; negative if it is missed
     path: CriticalPath
     at_risk: bool  # it follows a missed milestone, so it is met only if the steps between make up the delay
@@ -106,7 +106,7 @@ class Schedule:
     milestones: tuple[Milestone, ...]
     end: dt.date
     days: int
-    path: CriticalPath  # to the end
+    path: CriticalPath  # The critical path to the end of the process.
 
 
 @dataclass(frozen=True, slots=True)
@@ -148,7 +148,7 @@ class ProcessImpact:
 
     process_id: str
     name: str
-    unit: str  # whose holidays and cycle dates were used
+    unit: str  # The unit whose holidays and cycle dates were used.
     start: dt.date
     comparisons: tuple[Comparison, ...]
     provisional: bool  # some holidays of the period have not been announced yet

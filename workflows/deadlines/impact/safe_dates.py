@@ -33,17 +33,17 @@ from workflows.processes.calendar_steps import CALENDAR_NAMES
 
 _CYCLES: Final = select(Cycle).where(Cycle.code.in_(bindparam("keys")))
 _calculated: Final = Cache[Hashable, "_Calculation"](256)
-"""Recent results by everything that they depend on, so an entry cannot become stale."""
+"""Caches recent results. The key contains all their inputs, so an entry cannot become stale."""
 
 
 class _Calculation(NamedTuple):
     dates: list[SafeDate]
     depends_on_unit: bool
-    inputs: object  # Holds the objects whose identity is in the key, so that no others can get it.
+    inputs: object  # Keeps the objects alive whose `id()` is in the cache key, so that the IDs are not reused.
 
 
 class OpenTask(Protocol):
-    """What identifies an open task, such as a row of the deadline list."""
+    """Any object that identifies an open task, such as a row of the deadline list."""
 
     @property
     def task_id(self) -> str:
@@ -63,10 +63,13 @@ def plan_safe_dates(read: UnitOfWork, plan_key: str) -> list[SafeDate]:
     return _plan_dates(read, plan_key, History(read, None))
 
 
-def plan_past_pace(read: UnitOfWork, plan_key: str, sight: Sight) -> dict[tuple[str, str], PastPace]:
+def plan_past_pace(read: UnitOfWork, plan_key: str, visibility: Sight) -> dict[tuple[str, str], PastPace]:
     """Return a plan's safe dates with observed durations, by process and element, or nothing without history."""
-    history = History(read, sight, min_cases=1)  # a province completes most steps only once a year
-    latest = {(one.process_id, one.element_id): one.latest for one in _plan_dates(read, plan_key, history)}
+    history = History(read, visibility, min_cases=1)  # a province completes most steps only once a year
+    latest = {
+        (safe_date.process_id, safe_date.element_id): safe_date.latest
+        for safe_date in _plan_dates(read, plan_key, history)
+    }
     paces = {key: PastPace(date, *history.median(key)) for key, date in latest.items()}
     return paces if any(pace.cases for pace in paces.values()) else {}
 
@@ -77,13 +80,13 @@ def _plan_dates(read: UnitOfWork, plan_key: str, history: History) -> list[SafeD
         return []
     waits = _waits(read.session, read, plan.process_instance_id)
     plans = _RunningPlans(read, {instance for instance, _element in waits}, history)
-    found: dict[tuple[str, str], SafeDate] = {}
+    dates_by_step: dict[tuple[str, str], SafeDate] = {}
     for wait in waits:
         for date in plans.dates_from(*wait):
-            known = found.setdefault((date.process_id, date.element_id), date)
-            if (not date.is_open, date.latest) < (not known.is_open, known.latest):
-                found[date.process_id, date.element_id] = date
-    return sorted(found.values(), key=lambda date: (date.latest, not date.is_open))
+            existing = dates_by_step.setdefault((date.process_id, date.element_id), date)
+            if (not date.is_open, date.latest) < (not existing.is_open, existing.latest):
+                dates_by_step[date.process_id, date.element_id] = date
+    return sorted(dates_by_step.values(), key=lambda date: (date.latest, not date.is_open))
 
 
 def task_safe_dates(
@@ -93,7 +96,7 @@ def task_safe_dates(
 
     `variables` are those of instances that the caller has already read.
     """
-    waits = {item.task_id: (int(item.instance_id), item.element_id) for item in items}
+    waits = {task.task_id: (int(task.instance_id), task.element_id) for task in items}
     if not waits:
         return {}
     plans = _RunningPlans(read, {instance for instance, _element in waits.values()}, History(read, None))
@@ -123,7 +126,9 @@ def _overdue_work(nodes: Collection[Node], context: Context) -> dict[tuple[str, 
         due = dates.get(node.cycle_step)
         if due is None or due >= context.start or node.is_open or node.cycle_step in statutory:
             continue
-        earlier = [dates[one.cycle_step] for one in node.ancestors() if one.cycle_step and one is not node]
+        earlier = [
+            dates[ancestor.cycle_step] for ancestor in node.ancestors() if ancestor.cycle_step and ancestor is not node
+        ]
         since = max(earlier or [date for date in dates.values() if date < due], default=due)
         days[node.key] = max(0, context.days_off.between(since, due))
     return days
@@ -140,11 +145,11 @@ class _RunningPlans:
         self._processes = {version: read.deployments.process(version) for version in versions}
         keys = {row.business_key for row in self._instances.values() if row.business_key}
         self._plans = find_documents(session, keys)
-        of_plans = [
+        plan_cycles = [
             shared_row(session, Cycle, cycle_id) for cycle_id in {plan.cycle_id for plan in self._plans.values()}
         ]
-        other_keys = keys - self._plans.keys() - {cycle.code for cycle in of_plans}
-        self._cycles = [*of_plans, *(session.scalars(_CYCLES, {"keys": list(other_keys)}) if other_keys else ())]
+        other_keys = keys - self._plans.keys() - {cycle.code for cycle in plan_cycles}
+        self._cycles = [*plan_cycles, *(session.scalars(_CYCLES, {"keys": list(other_keys)}) if other_keys else ())]
         self._calendars = CycleCalendars(session, [cycle.id for cycle in self._cycles])
         self._returns = dates_to_be_back(session, [key for key, plan in self._plans.items() if plan.submitted_at])
         self._shared: dict[Hashable, list[SafeDate]] = {}
@@ -154,19 +159,34 @@ class _RunningPlans:
         """Return the safe dates of the task at which an instance waits and of all tasks after it."""
         position, key = self._position(instance_id, element_id)
         plan, session = self._plans.get(key), self._read.session
-        cycle = next((one for one in self._cycles if (one.id == plan.cycle_id if plan else one.code == key)), None)
+        cycle = next(
+            (
+                candidate
+                for candidate in self._cycles
+                if (candidate.id == plan.cycle_id if plan else candidate.code == key)
+            ),
+            None,
+        )
         if cycle is None or not position:
             return []
         unit = plan.unit if plan else NATION
         days = dict(self._calendars.of(cycle.id, unit))
-        back = self._returns.get(key)
-        if back:
-            days |= {step: (back, True) for step in days if step not in UNAFFECTED_BY_RETURN}
+        resubmission_due = self._returns.get(key)
+        if resubmission_due:
+            days |= {step: (resubmission_due, True) for step in days if step not in UNAFFECTED_BY_RETURN}
         is_resubmission = plan is not None and plan.submitted_at is not None
         calendar = read_calendar(session, areas_of(session, unit))
         place = tuple((id(process), element) for process, element in position)
         meeting = self._meeting_day(instance_id, position[-1][0].elements[element_id])
-        situation = (place, cycle.id, tuple(days.items()), calendar.days_off, is_resubmission, back, meeting)
+        situation = (
+            place,
+            cycle.id,
+            tuple(days.items()),
+            calendar.days_off,
+            is_resubmission,
+            resubmission_due,
+            meeting,
+        )
         if situation in self._shared:
             return self._shared[situation]
 
@@ -175,7 +195,9 @@ class _RunningPlans:
             milestones = context.deadlines
             ahead = {step: date for step, date in milestones.items() if date >= self._today}
             if is_resubmission:  # The plan has already met or missed the dates on its way to the first submission.
-                binding = UNAFFECTED_BY_RETURN | ({"submission"} if back or "submission" in ahead else set())
+                binding = UNAFFECTED_BY_RETURN | (
+                    {"submission"} if resubmission_due or "submission" in ahead else set()
+                )
                 milestones, ahead = {step: date for step, date in milestones.items() if step in binding}, {}
             if meeting:  # The invitation already names the day, so the notice period counts back from that.
                 milestones = milestones | {"consultation": min(meeting, milestones.get("consultation", meeting))}
@@ -193,7 +215,7 @@ class _RunningPlans:
 
     def _meeting_day(self, instance_id: int, element: Element) -> dt.date | None:
         """Return the day of the meeting of which an open task gives notice."""
-        if not any(one.target == NOTICE_OF for one in element.inputs):
+        if not any(input_mapping.target == NOTICE_OF for input_mapping in element.inputs):
             return None
         variables = self.variables.get(instance_id) or _variables(self._read.session, self._read, instance_id)
         return day(mapping(variables.get("meeting")), "date")
@@ -225,7 +247,7 @@ class _RunningPlans:
         ]
 
     def _position(self, instance_id: int, element_id: str) -> tuple[Position, str]:
-        """Return where an element lies within its plan or national review, and the business key of that."""
+        """Return an element's position within its plan or national review, and that instance's business key."""
         position: list[tuple[Process, str]] = []
         row, key = self._instances.get(instance_id), ""
         while row is not None and (process := self._processes[row.definition_id]).id not in CYCLES:

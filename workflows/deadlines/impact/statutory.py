@@ -1,4 +1,4 @@
-"""What the calculation must know about the statutory process that its diagrams do not say."""
+"""Facts about the statutory process that the schedule calculation needs and its diagrams do not state."""
 
 from __future__ import annotations
 
@@ -46,7 +46,8 @@ def work_of(element: Element) -> str:
 def milestone_of(process_id: str, element: Element) -> str:
     """Return the calendar step that an element fulfils, or an empty string.
 
-    The service task that records the act counts, so a draft cannot hide a delay by changing a task's name or due date.
+    The service task that records the action counts, so a draft cannot hide a delay by changing a task's name or due
+    date.
     """
     if element.work and work_of(element) in {"plan.record_decision", "review.record"}:
         headers = element.work.headers
@@ -60,7 +61,7 @@ def is_meeting(element: Element) -> bool:
 
 
 def expected_results(*, by_letter: bool) -> dict[str, object]:
-    """Return what the shipped service tasks answer on the expected path, where the default flows would leave it."""
+    """Return the results of the shipped service tasks on the expected path, where default flows leave it."""
     return {
         "by_letter": by_letter,
         "arrival": {"recorders": "office" if by_letter else None, "settled": False, "objection": False},

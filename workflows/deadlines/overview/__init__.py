@@ -1,8 +1,8 @@
-"""Who is late, why, and what will be late: boards over all due dates that run, as far as somebody sees.
+"""Overviews of the running deadlines that a user may see: which are late, why, and which will be late.
 
-`extent_of(session, sight, at)` says how far; `deadline_board`, `worklist`, `due_days`, `on_time_rates` and
-`sums_by_cause` read, `forecast_steps` and `forecast_plan` look ahead; `remind` and `record_cause` write, in the
-transaction of whoever asks.
+`extent_of` determines the visible units. `deadline_board`, `worklist`, `due_days`, `on_time_rates` and `sums_by_cause`
+are queries. `forecast_steps` and `forecast_plan` make forecasts. `remind` and `record_cause` write in the caller's
+transaction.
 """
 
 from __future__ import annotations

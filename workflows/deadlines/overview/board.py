@@ -1,4 +1,4 @@
-"""The deadline board: units down, steps across, over all work whose due date still runs."""
+"""Builds the deadline board, which counts running deadlines with a row per unit and a column per stage."""
 
 from __future__ import annotations
 
@@ -18,16 +18,16 @@ from workflows.deadlines.overview.visibility import Extent, Place, home_of
 from workflows.plans.rules.steps import Stage
 
 DUE_SOON: Final = 3
-"""Working days before the due day from which a step is due soon."""
+"""A step is due soon if at most this many working days are left."""
 
 DaysOffOf = Callable[[str], DaysOff]
-"""Gives the days off of a unit."""
+"""Returns the non-working days of a unit."""
 
 _C: Final = Clock.__table__.c
 
 
 class Lateness(StrEnum):
-    """How a step stands, the most pressing first."""
+    """The urgency of a step, the most urgent first."""
 
     LATE = "late"
     SOON = "soon"
@@ -36,7 +36,10 @@ class Lateness(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Cell:
-    """The open steps of one unit in one column; `working_days` it is late by, or has left, where it presses most."""
+    """The open steps of one unit in one column.
+
+    `working_days` is the number of days by which the most urgent step is late, or that it has left.
+    """
 
     column: str
     lateness: Lateness
@@ -44,62 +47,62 @@ class Cell:
     first_due: dt.datetime
     open: int
     late: int
-    after_date: int = 0  # how many of the late ones came after their date
+    after_date: int = 0  # The number of late steps that arrived after their due date.
 
     @property
     def came_late(self) -> bool:
-        """Tell whether all that are late came after their date."""
+        """Whether all late steps arrived after their due date."""
         return 0 < self.late == self.after_date
 
 
 @dataclass(frozen=True, slots=True)
 class Row:
-    """One unit."""
+    """The board's row for one unit."""
 
     place: Place
     cells: Mapping[str, Cell]
 
     @property
     def open(self) -> int:
-        """How many due dates run."""
+        """The number of running deadlines."""
         return sum(cell.open for cell in self.cells.values())
 
     @property
     def late(self) -> int:
-        """How many of them have passed."""
+        """The number of overdue deadlines."""
         return sum(cell.late for cell in self.cells.values())
 
     @property
     def came_late(self) -> int:
-        """How many of those had passed before their task came."""
+        """The number of deadlines that had passed before their task arrived."""
         return sum(cell.after_date for cell in self.cells.values())
 
     @property
     def own_late(self) -> int:
-        """How many of them passed while the task was there."""
+        """The number of deadlines that passed while the unit had the task."""
         return self.late - self.came_late
 
     @property
     def worst(self) -> int:
-        """By how many working days the latest of those is late."""
+        """The longest delay, in working days, among the deadlines that `own_late` counts."""
         return max((cell.working_days for cell in self.cells.values() if cell.late > cell.after_date), default=0)
 
 
 @dataclass(frozen=True, slots=True)
 class DeadlineBoard:
-    """The board; columns in which nothing is open are left out."""
+    """The deadline board. Columns without open steps are omitted."""
 
     columns: tuple[Stage, ...]
     rows: tuple[Row, ...]
 
     @property
     def open(self) -> int:
-        """How many due dates run."""
+        """The number of running deadlines."""
         return sum(row.open for row in self.rows)
 
     @property
     def late(self) -> int:
-        """How many of them have passed."""
+        """The number of overdue deadlines."""
         return sum(row.late for row in self.rows)
 
 
@@ -124,31 +127,34 @@ class _Sum:
     came_late: int
     due: dt.datetime
     since: dt.datetime
-    own_due: dt.datetime | None  # the first of those that came in time
+    own_due: dt.datetime | None  # The earliest due date among the tasks that arrived in time.
 
 
 def deadline_board(session: Session, extent: Extent, *, now: dt.datetime, days_off_of: DaysOffOf) -> DeadlineBoard:
-    """Return the board of an extent; one question to the database, however much is open."""
-    wanted = _OPEN.where(extent.counts(session, _C.unit)).group_by(_C.unit, _C.process_id, _C.element_id)
+    """Return the board for the visible units, using one query however many deadlines are open."""
+    query = _OPEN.where(extent.counts(session, _C.unit)).group_by(_C.unit, _C.process_id, _C.element_id)
     sums: dict[str, dict[str, _Sum]] = {}
-    for unit, process_id, element_id, *summed in session.connection().execute(wanted, {"now": now}).all():
-        more = _Sum(*summed)
+    for unit, process_id, element_id, *summed in session.connection().execute(query, {"now": now}).all():
+        step_totals = _Sum(*summed)
         cells = sums.setdefault(home_of(unit), {})
         column = column_of(process_id, element_id)
-        known = cells.get(column)
-        if known is None:
-            cells[column] = more
+        cell_totals = cells.get(column)
+        if cell_totals is None:
+            cells[column] = step_totals
         else:
-            known.open += more.open
-            known.late += more.late
-            known.came_late += more.came_late
-            known.due = min(known.due, more.due)
-            known.since = min(known.since, more.since)
-            known.own_due = min(filter(None, (known.own_due, more.own_due)), default=None)
+            cell_totals.open += step_totals.open
+            cell_totals.late += step_totals.late
+            cell_totals.came_late += step_totals.came_late
+            cell_totals.due = min(cell_totals.due, step_totals.due)
+            cell_totals.since = min(cell_totals.since, step_totals.since)
+            cell_totals.own_due = min(filter(None, (cell_totals.own_due, step_totals.own_due)), default=None)
     rows = tuple(
         Row(
             place,
-            {column: _cell(column, found, now, days_off_of(place.code)) for column, found in sums[place.code].items()},
+            {
+                column: _cell(column, totals, now, days_off_of(place.code))
+                for column, totals in sums[place.code].items()
+            },
         )
         for place in extent.places
         if place.code in sums
@@ -156,18 +162,21 @@ def deadline_board(session: Session, extent: Extent, *, now: dt.datetime, days_o
     return DeadlineBoard(tuple(_used(rows)), rows)
 
 
-def standing(due: dt.datetime, came: dt.datetime, now: dt.datetime, days_off: DaysOff) -> tuple[Lateness, int]:
-    """Return how a due date stands, and the working days that it is late by since it came, or has left."""
+def standing(due: dt.datetime, arrived_at: dt.datetime, now: dt.datetime, days_off: DaysOff) -> tuple[Lateness, int]:
+    """Return a deadline's urgency, and the working days by which it is late or that it has left.
+
+    For a task that arrived after its due date, the delay counts from its arrival.
+    """
     if due < now:
-        return Lateness.LATE, days_off.between(day_of(late_from(due, came)), day_of(now))
-    left = days_off.between(day_of(now), day_of(due))
-    return (Lateness.SOON if left <= DUE_SOON else Lateness.ON_TIME), left
+        return Lateness.LATE, days_off.between(day_of(late_from(due, arrived_at)), day_of(now))
+    days_left = days_off.between(day_of(now), day_of(due))
+    return (Lateness.SOON if days_left <= DUE_SOON else Lateness.ON_TIME), days_left
 
 
-def _cell(column: str, found: _Sum, now: dt.datetime, days_off: DaysOff) -> Cell:
-    since = found.own_due if found.own_due is not None and found.own_due < now else found.since
-    lateness, days = standing(found.due, since, now, days_off)
-    return Cell(column, lateness, days, found.due, found.open, found.late, found.came_late)
+def _cell(column: str, totals: _Sum, now: dt.datetime, days_off: DaysOff) -> Cell:
+    since = totals.own_due if totals.own_due is not None and totals.own_due < now else totals.since
+    lateness, days = standing(totals.due, since, now, days_off)
+    return Cell(column, lateness, days, totals.due, totals.open, totals.late, totals.came_late)
 
 
 def _used(rows: Iterable[Row]) -> Iterable[Stage]:

@@ -10,7 +10,7 @@ from workflows.processes.definitions import stages
 
 OTHER: Final = "other"
 _REVIEW: Final = frozenset({"screening", "regional_review", "policy_committee", "cabinet"})
-"""What the nation does with a plan stands in the one column in which the plan's unit waits for it."""
+"""The stages of the national review, which share one column."""
 _OF_ACTION_PLANS: Final = {"proposals": "data_returns", "ranking": "draft"}
 
 COLUMNS: Final = (*BOARD_STAGES, Stage(OTHER, "งานอื่น", ""))
@@ -18,17 +18,22 @@ _KNOWN: Final = frozenset(stage.code for stage in BOARD_STAGES)
 
 
 def column_of(process_id: str, element_id: str) -> str:
-    """Return the column of an element; one of a diagram that nobody shipped is other work."""
+    """Return the column of an element. Elements of custom processes count as other work."""
     return _columns().get((process_id, element_id), OTHER)
 
 
 def elements_of(column: str) -> list[tuple[str, str]]:
-    """Return the elements of a column, by process and element; of other work those that are known to be elsewhere."""
-    return sorted(element for element, found in _columns().items() if (found == column) is (column != OTHER))
+    """Return the process and element IDs of a column.
+
+    For `OTHER`, return those of all other columns instead, for the caller to exclude.
+    """
+    return sorted(
+        element for element, element_column in _columns().items() if (element_column == column) is (column != OTHER)
+    )
 
 
 @cache
 def _columns() -> dict[tuple[str, str], str]:
-    found = {key: "review" if stage in _REVIEW else shown_in(stage, key[1]) for key, stage in stages().items()}
-    found = {key: _OF_ACTION_PLANS.get(stage, stage) for key, stage in found.items()}
-    return {element: stage for element, stage in found.items() if stage in _KNOWN}
+    columns = {key: "review" if stage in _REVIEW else shown_in(stage, key[1]) for key, stage in stages().items()}
+    columns = {key: _OF_ACTION_PLANS.get(stage, stage) for key, stage in columns.items()}
+    return {element: stage for element, stage in columns.items() if stage in _KNOWN}

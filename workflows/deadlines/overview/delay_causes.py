@@ -1,4 +1,4 @@
-"""Why steps are late: a cause from a short list, said by the late office; remarks of others; and sums of causes."""
+"""Records the cause of a delay and superiors' remarks on it, and counts the late steps by cause."""
 
 from __future__ import annotations
 
@@ -32,23 +32,23 @@ _POLICY: Final = Authority(Directory())
 
 
 class Cause(StrEnum):
-    """The usual causes of a late step in the planning of provinces; their words are the pages' own."""
+    """The usual causes of a late step in provincial planning. The web layer provides their labels."""
 
-    CIRCULAR = "circular"  # criteria, forms or dates of the centre came late or changed
-    AGENCY_DATA = "agency_data"  # data of an agency has not come
-    CONSULTATION = "consultation"  # the consultation is not over
-    QUORUM = "quorum"  # the committee had no quorum, or did not meet
-    DECISION = "decision"  # waits for somebody above to decide or sign
-    MEMBER_INPUT = "member_input"  # a member province has not sent its input to the cluster
-    STAFF = "staff"  # the post is vacant, or its holder has just changed
-    DISASTER = "disaster"  # flood, drought, epidemic: the office had other work
-    SYSTEM = "system"  # a system or the line did not work
-    OTHER = "other"  # the note says which
+    CIRCULAR = "circular"  # The national criteria, forms or dates came late or changed.
+    AGENCY_DATA = "agency_data"  # An agency has not sent its data.
+    CONSULTATION = "consultation"  # The consultation has not ended.
+    QUORUM = "quorum"  # The committee had no quorum or did not meet.
+    DECISION = "decision"  # A superior has yet to decide or sign.
+    MEMBER_INPUT = "member_input"  # A member province has not sent its input to the cluster.
+    STAFF = "staff"  # The position is vacant, or its holder has just changed.
+    DISASTER = "disaster"  # The office was occupied with a flood, drought or epidemic.
+    SYSTEM = "system"  # A system or the network connection failed.
+    OTHER = "other"  # The note gives the cause.
 
 
 @dataclass(frozen=True, slots=True)
 class CauseSum:
-    """What one cause comes to; an empty cause is what nobody has given one for."""
+    """The totals of the late steps with one cause. An empty `cause` means that none was recorded."""
 
     cause: str
     steps: int
@@ -57,78 +57,82 @@ class CauseSum:
 
 
 def record_cause(
-    uow: UnitOfWork, extent: Extent, clock_id: int, cause: str, note: str, *, days_off_of: DaysOffOf
+    uow: UnitOfWork, extent: Extent, deadline_id: int, cause: str, note: str, *, days_off_of: DaysOffOf
 ) -> None:
-    """Write why a step is late; the newest counts, and each stays in the history of the due date.
+    """Record why a step is late. The newest cause applies, and all stay in the deadline's history.
 
     Raises:
-        DeadlineNotFound: The due date does not run, or lies outside of the extent.
-        NotAuthorized: The actor is not in the unit whose work it is.
+        DeadlineNotFound: The deadline is not running, or is outside the visible units.
+        NotAuthorized: The actor is not in the responsible unit.
         CauseRefused: The step is not late, the cause is unknown, or the note is missing or too long.
     """
     session, now, actor = uow.session, uow.now, uow.actor
     note = "\n".join(note.strip().splitlines())
-    item = _work(uow, extent, clock_id, "explain", days_off_of)
+    work_item = _work(uow, extent, deadline_id, "explain", days_off_of)
     if cause not in set(Cause) or len(note) > LONGEST_NOTE or (cause == Cause.OTHER and not note):
         raise CauseRefused(cause=cause)
-    _check_late(item)
-    said = {"cause": cause, "note": note, "actor": actor.id, "capacity": actor.capacity, "at": now}
+    _check_late(work_item)
+    values = {"cause": cause, "note": note, "actor": actor.id, "capacity": actor.capacity, "at": now}
     connection = session.connection()
-    lock_cause(session, clock_id)
-    if not connection.execute(update(DelayCause).where(_D.clock_id == clock_id).values(said)).rowcount:
-        connection.execute(insert(DelayCause).values(clock_id=clock_id, **said))
-    _write(uow, item, ClockEventKind.EXPLAINED, f"{cause}: {note}" if note else cause)
+    lock_cause(session, deadline_id)
+    if not connection.execute(update(DelayCause).where(_D.clock_id == deadline_id).values(values)).rowcount:
+        connection.execute(insert(DelayCause).values(clock_id=deadline_id, **values))
+    _write(uow, work_item, ClockEventKind.EXPLAINED, f"{cause}: {note}" if note else cause)
 
 
-def lock_cause(session: Session, clock_id: int) -> None:
+def lock_cause(session: Session, deadline_id: int) -> None:
     """Lock a due date's row, so that two people record its cause one after the other."""
-    session.connection().execute(select(_C.id).where(_C.id == clock_id).with_for_update())
+    session.connection().execute(select(_C.id).where(_C.id == deadline_id).with_for_update())
 
 
-def add_remark(uow: UnitOfWork, extent: Extent, clock_id: int, note: str, *, days_off_of: DaysOffOf) -> None:
-    """Add to the history of a late step what somebody above its office says, under their name; its cause stays.
+def add_remark(uow: UnitOfWork, extent: Extent, deadline_id: int, note: str, *, days_off_of: DaysOffOf) -> None:
+    """Add a superior's remark to the history of a late step, without changing its cause.
 
     Raises:
-        DeadlineNotFound: The due date does not run, or lies outside of the extent.
-        NotAuthorized: The actor is neither in the unit whose work it is nor in one above it.
+        DeadlineNotFound: The deadline is not running, or is outside the visible units.
+        NotAuthorized: The actor is neither in the responsible unit nor in one above it.
         CauseRefused: The step is not late, or the remark is missing or too long.
     """
-    item = _work(uow, extent, clock_id, "remark", days_off_of)
+    work_item = _work(uow, extent, deadline_id, "remark", days_off_of)
     note = "\n".join(note.strip().splitlines())
     if not note or len(note) > LONGEST_NOTE:
-        raise CauseRefused(f"Expected a remark of 1 to {LONGEST_NOTE} signs, but got {len(note)}.", clock_id=clock_id)
-    _check_late(item)
-    _write(uow, item, ClockEventKind.REMARKED, note)
+        raise CauseRefused(
+            f"Expected a remark of 1 to {LONGEST_NOTE} signs, but got {len(note)}.", clock_id=deadline_id
+        )
+    _check_late(work_item)
+    _write(uow, work_item, ClockEventKind.REMARKED, note)
 
 
-def _work(uow: UnitOfWork, extent: Extent, clock_id: int, act: str, days_off_of: DaysOffOf) -> WorkItem:
-    item = find_item(uow.session, extent, clock_id, now=uow.now, days_off_of=days_off_of)
-    if item is None:
-        raise DeadlineNotFound(clock_id=clock_id)
-    _POLICY.check_unit(uow.session, act, uow.actor, uow.now, unit=item.unit)
-    return item
+def _work(uow: UnitOfWork, extent: Extent, deadline_id: int, action: str, days_off_of: DaysOffOf) -> WorkItem:
+    work_item = find_item(uow.session, extent, deadline_id, now=uow.now, days_off_of=days_off_of)
+    if work_item is None:
+        raise DeadlineNotFound(clock_id=deadline_id)
+    _POLICY.check_unit(uow.session, action, uow.actor, uow.now, unit=work_item.unit)
+    return work_item
 
 
-def _check_late(item: WorkItem) -> None:
-    if item.lateness is not Lateness.LATE:
-        raise CauseRefused("Expected a late step, but its due date has not passed.", clock_id=item.clock_id)
+def _check_late(work_item: WorkItem) -> None:
+    if work_item.lateness is not Lateness.LATE:
+        raise CauseRefused("Expected a late step, but its due date has not passed.", clock_id=work_item.clock_id)
 
 
 def _write(uow: UnitOfWork, item: WorkItem, kind: ClockEventKind, reason: str) -> None:
-    said = line(
+    event = line(
         item.clock_id, kind, uow.now, actor=uow.actor.id, capacity=uow.actor.capacity, due=item.due, reason=reason
     )
-    uow.session.connection().execute(insert(ClockEvent), said)
+    uow.session.connection().execute(insert(ClockEvent), event)
 
 
 def sums_by_cause(session: Session, extent: Extent, *, now: dt.datetime) -> tuple[CauseSum, ...]:
-    """Return what the late steps of an extent wait for, the most frequent first, those without a cause last."""
+    """Count the visible late steps by cause, the most frequent first and those without a cause last."""
     cause = CAUSE.label("why")
-    found = session.connection().execute(
+    rows = session.connection().execute(
         select(cause, func.count().label("steps"), func.count(_C.unit.distinct()), func.min(_C.due))
         .select_from(Clock.__table__.outerjoin(DelayCause.__table__, _D.clock_id == _C.id))
         .where(RUNNING, _C.due < bindparam("now", type_=_C.due.type), extent.counts(session, _C.unit))
         .group_by(cause),
         {"now": now},
     )
-    return tuple(sorted((CauseSum(*row) for row in found), key=lambda one: (not one.cause, -one.steps, one.cause)))
+    return tuple(
+        sorted((CauseSum(*row) for row in rows), key=lambda total: (not total.cause, -total.steps, total.cause))
+    )

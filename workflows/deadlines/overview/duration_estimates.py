@@ -1,6 +1,7 @@
-"""How long a step takes, learnt from past ones: Kaplan-Meier over whole working days, open steps counted as censored.
+"""Estimates a step's duration in working days with the Kaplan-Meier method. Open steps count as censored.
 
-E. L. Kaplan and P. Meier, "Nonparametric Estimation from Incomplete Observations", JASA 53 (1958). Pure, no database.
+See E. L. Kaplan and P. Meier, "Nonparametric Estimation from Incomplete Observations", JASA 53 (1958). This module does
+not use the database.
 """
 
 from __future__ import annotations
@@ -14,16 +15,16 @@ from dataclasses import dataclass
 
 @dataclass(frozen=True, slots=True)
 class Durations:
-    """The distribution of a duration: at `days[i]` a share of `ended[i]` has ended, of all that were ever begun."""
+    """The distribution of a duration. After `days[i]` days, the fraction `ended[i]` of all steps has ended."""
 
     days: tuple[int, ...]
     ended: tuple[float, ...]
     cases: int
-    """How many ended ones it rests on."""
+    """The number of completed steps on which the estimate is based."""
 
     @classmethod
     def learn(cls, ended: Iterable[int], still_open: Iterable[int] = ()) -> Durations:
-        """Estimate it from how long ended ones took, and how long open ones have taken so far, in working days."""
+        """Estimate the distribution from the working days of completed steps and of open steps so far."""
         events, censored = Counter(ended), Counter(still_open)
         at_risk = events.total() + censored.total()
         days, shares, surviving = [], [], 1.0
@@ -36,20 +37,20 @@ class Durations:
         return cls(tuple(days), tuple(shares), events.total())
 
     def quantile(self, share: float, *, waited: int = 0) -> int | None:
-        """Return after how many days in all this share has ended, of those that were open after `waited` days.
+        """Return the total days after which a fraction of the steps still open after `waited` days has ended.
 
-        None where so many never did among the past ones: the answer lies beyond what is known.
+        The result is None if the past steps never reached that fraction.
         """
         return self._after(waited, share)
 
-    def draw(self, chance: random.Random, *, waited: int = 0) -> int | None:
-        """Draw a duration of one that is open after `waited` days; None where it is longer than any known one."""
-        return self._after(waited, chance.random())
+    def draw(self, rng: random.Random, *, waited: int = 0) -> int | None:
+        """Draw a random duration for a step still open after `waited` days, or None if beyond all known ones."""
+        return self._after(waited, rng.random())
 
     def _after(self, waited: int, share: float) -> int | None:
-        """Return when this share has ended of those that had not before `waited` days."""
+        """Return the quantile of the steps that had not ended before `waited` days."""
         first = bisect_left(self.days, waited)
         before = self.ended[first - 1] if first else 0.0
-        # A hair below: sums of shares that are equal on paper may differ in the last place.
-        place = bisect_left(self.ended, before + share * (1 - before) - 1e-12, lo=first)
-        return self.days[place] if place < len(self.days) else None
+        # The small tolerance absorbs floating-point error in sums that are mathematically equal.
+        index = bisect_left(self.ended, before + share * (1 - before) - 1e-12, lo=first)
+        return self.days[index] if index < len(self.days) else None

@@ -1,4 +1,4 @@
-"""What the deadline room refuses, and why."""
+"""The errors of reminders and delay causes on the deadline board."""
 
 from __future__ import annotations
 

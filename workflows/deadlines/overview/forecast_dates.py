@@ -1,4 +1,4 @@
-"""The likely end of a step, or of all that a plan has before it: days by which half, and four of five, have ended."""
+"""Forecasts the end of a step or of a plan, as the dates of the 50th and 80th percentile."""
 
 from __future__ import annotations
 
@@ -12,18 +12,18 @@ from workflows.core.calendar import DaysOff
 from workflows.deadlines.overview.duration_estimates import Durations
 
 FEWEST_CASES: Final = 10
-"""Ended cases below which nothing is forecast: the fifth longest of fewer says little about four of five."""
+"""The minimum number of completed cases for a forecast. With fewer, the 80th percentile is unreliable."""
 RUNS: Final = 1_000
-"""Times that the rest of a plan is played; the share of a day is then right within two percent or so."""
+"""The number of simulations of a plan's remaining stages, which gives an accuracy of about two percent."""
 LIKELY, SAFE = 0.5, 0.8
 
 
 @dataclass(frozen=True, slots=True)
 class Outlook:
-    """When something is likely to end.
+    """The forecast end of a step or a plan.
 
-    `likely` is the day by which half of such cases ended, `safe` that of four in five. None where too few did so among
-    the past ones; both are None where `enough` is false.
+    `likely` is the day by which half of similar cases ended, and `safe` the day by which four in five did. Each is None
+    if too few past cases ended. Both are None if `enough` is false.
     """
 
     likely: dt.date | None
@@ -32,55 +32,55 @@ class Outlook:
 
     @property
     def enough(self) -> bool:
-        """Tell whether there are enough past cases to say anything."""
+        """Whether there are enough past cases for a forecast."""
         return self.cases >= FEWEST_CASES
 
 
-def outlook_of_step(durations: Durations, begun: dt.date, today: dt.date, days_off: DaysOff) -> Outlook:
+def outlook_of_step(durations: Durations, started_on: dt.date, today: dt.date, days_off: DaysOff) -> Outlook:
     """Return when an open step is likely to end, given that it has not ended yet."""
     if durations.cases < FEWEST_CASES:
         return Outlook(None, None, durations.cases)
-    waited = max(0, days_off.between(begun, today))
+    waited = max(0, days_off.between(started_on, today))
     likely, safe = (durations.quantile(share, waited=waited) for share in (LIKELY, SAFE))
-    return Outlook(_day(begun, likely, today, days_off), _day(begun, safe, today, days_off), durations.cases)
+    return Outlook(_day(started_on, likely, today, days_off), _day(started_on, safe, today, days_off), durations.cases)
 
 
 def outlook_of_path(
-    path: Sequence[Durations], begun: dt.date, today: dt.date, days_off: DaysOff, *, seed: int
+    path: Sequence[Durations], started_on: dt.date, today: dt.date, days_off: DaysOff, *, seed: int
 ) -> Outlook:
-    """Return when the last of the stages before a plan is likely to end; the first of them began on a day.
+    """Forecast the end of a plan's remaining stages, given the day on which the first of them started.
 
-    The rest of the plan is played many times, each stage drawn by itself, from the seed: the same plan on the same day
-    gives the same answer. It rests on as many cases as the stage with the fewest.
+    The stages are simulated many times, each with an independent random duration. The seed makes the result the same
+    for the same plan on the same day. The number of cases is that of the stage with the fewest.
     """
     cases = min((stage.cases for stage in path), default=0)
     if cases < FEWEST_CASES:
         return Outlook(None, None, cases)
-    waited = max(0, days_off.between(begun, today))
-    chance = random.Random(seed)  # noqa: S311 (a forecast, no secret)
-    ends = sorted(_play(path, waited, chance) for _run in range(RUNS))
+    waited = max(0, days_off.between(started_on, today))
+    rng = random.Random(seed)  # noqa: S311 (a forecast, no secret)
+    ends = sorted(_play(path, waited, rng) for _run in range(RUNS))
     likely, safe = (ends[int(share * RUNS) - 1] for share in (LIKELY, SAFE))
     return Outlook(
-        _day(begun, None if likely == _NEVER else likely, today, days_off),
-        _day(begun, None if safe == _NEVER else safe, today, days_off),
+        _day(started_on, None if likely == _NEVER else likely, today, days_off),
+        _day(started_on, None if safe == _NEVER else safe, today, days_off),
         cases,
     )
 
 
 _NEVER: Final = 1_000_000
-"""Days of a run in which a stage took longer than any known one."""
+"""The result of a simulation in which a stage took longer than any known case."""
 
 
-def _play(path: Sequence[Durations], waited: int, chance: random.Random) -> int:
+def _play(path: Sequence[Durations], waited: int, rng: random.Random) -> int:
     total = 0
-    for place, stage in enumerate(path):
-        drawn = stage.draw(chance, waited=0 if place else waited)
+    for index, stage in enumerate(path):
+        drawn = stage.draw(rng, waited=0 if index else waited)
         if drawn is None:
             return _NEVER
         total += drawn
     return total
 
 
-def _day(begun: dt.date, days: int | None, today: dt.date, days_off: DaysOff) -> dt.date | None:
-    """Return the day so many working days after the beginning, but none that has passed."""
-    return max(days_off.shift(begun, days), today) if days is not None else None
+def _day(started_on: dt.date, days: int | None, today: dt.date, days_off: DaysOff) -> dt.date | None:
+    """Return the date that is some working days after the start, or today if that has passed."""
+    return max(days_off.shift(started_on, days), today) if days is not None else None

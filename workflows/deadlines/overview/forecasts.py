@@ -1,4 +1,4 @@
-"""Reads past durations and forecasts: when open steps, and whole plans, are likely to end."""
+"""Forecasts when open steps and whole plans will end, from past durations."""
 
 from __future__ import annotations
 
@@ -24,11 +24,11 @@ from workflows.plans.rules.steps import STAGES
 from workflows.plans.states import FINAL_STATES, Level, StepState, is_action_key
 
 ENDED_LOOKED_AT: Final = 100
-"""The latest ended steps of a kind, or plans of a level: what things take changes over the years."""
+"""How many of the latest completed steps or plans are used. Durations change over the years."""
 OPEN_LOOKED_AT: Final = 200
-"""With them come those that were begun since and are open, the longest waiting first; a cycle has fewer."""
+"""How many open steps that started since then are used, oldest first. A cycle has fewer than this."""
 _ASIDE: Final = "cluster_inputs"
-"""A province's input to its cluster goes its own way beside the plan: nothing waits for it."""
+"""A province's input to its cluster runs alongside the plan, and nothing waits for it."""
 
 _S: Final = Step.__table__.c
 _D: Final = Document.__table__.c
@@ -53,9 +53,9 @@ _STAGES_BEGUN: Final = (
 
 @dataclass(frozen=True, slots=True)
 class _Learnt:
-    """What was learnt about a kind of steps, and from when it is."""
+    """The estimate for one kind of step, with the inputs that decide whether it is still current."""
 
-    newest: int | None  # the step that had ended last
+    newest: int | None  # The ID of the newest completed step.
     day: dt.date
     days_off: DaysOff
     durations: Durations
@@ -67,51 +67,62 @@ _LEARNT: Final[WeakKeyDictionary[Engine, dict[tuple[str, str], _Learnt]]] = Weak
 def forecast_steps(
     session: Session, items: Iterable[WorkItem], *, now: dt.datetime, days_off: DaysOff
 ) -> dict[int, Outlook]:
-    """Return when open steps are likely to end, by clock: from the latest ones of the same kind, in all units."""
-    known: dict[tuple[str, str], Durations] = {}
-    found = {}
+    """Forecast the end of open steps, by deadline ID, from the latest steps of the same kind in all units."""
+    durations_by_kind: dict[tuple[str, str], Durations] = {}
+    forecasts = {}
     for item in items:
         kind = (item.process_id, item.element_id)
-        if kind not in known:
-            known[kind] = _durations_of(session, *kind, now=now, days_off=days_off)
-        found[item.clock_id] = outlook_of_step(known[kind], day_of(item.started_at), day_of(now), days_off)
-    return found
+        if kind not in durations_by_kind:
+            durations_by_kind[kind] = _durations_of(session, *kind, now=now, days_off=days_off)
+        forecasts[item.clock_id] = outlook_of_step(
+            durations_by_kind[kind], day_of(item.started_at), day_of(now), days_off
+        )
+    return forecasts
 
 
 def forecast_plan(session: Session, document_id: int, *, now: dt.datetime, days_off: DaysOff) -> Outlook | None:
-    """Return when a plan is likely to come to its end; None where it has, has not begun, or is an action plan.
+    """Forecast the end of a plan. Return None if it has ended, has not started or is an action plan.
 
-    A stage lasts from its beginning to that of the next one, with all that was sent back and waited for between; one
-    that a plan passed by took no time. What stages last is learnt from the latest plans of the same level.
+    A stage lasts from its start to the start of the next one, including any returns and waiting. A skipped stage takes
+    no time. The durations are estimated from the latest plans of the same level.
     """
     plan = shared_row(session, Document, document_id)
     if plan.state in FINAL_STATES or is_action_key(plan.plan_key):
         return None
     newest_first = sorted(STEPS.of(session, document_id), key=lambda step: step.opened_at, reverse=True)
-    begun = {step.stage: step.opened_at for step in newest_first} | _review_begun(plan)
+    stage_starts = {step.stage: step.opened_at for step in newest_first} | _review_begun(plan)
     codes = [stage.code for stage in STAGES[Level(plan.level)] if stage.code != _ASIDE]
-    reached = [code for code in codes if code in begun]
+    reached = [code for code in codes if code in stage_starts]
     if not reached:
         return None
     path = codes[codes.index(reached[-1]) :]
-    passages = _passages(session, plan.level, codes, now=now, days_off=days_off)
+    stage_durations = _passages(session, plan.level, codes, now=now, days_off=days_off)
     return outlook_of_path(
-        [passages[code] for code in path], day_of(begun[reached[-1]]), day_of(now), days_off, seed=document_id
+        [stage_durations[code] for code in path],
+        day_of(stage_starts[reached[-1]]),
+        day_of(now),
+        days_off,
+        seed=document_id,
     )
 
 
 def _durations_of(
     session: Session, process_id: str, element_id: str, *, now: dt.datetime, days_off: DaysOff
 ) -> Durations:
-    """Return how long steps of a kind take: learnt each day, and as soon as a newer one has ended."""
+    """Return the durations of a kind of step. The estimate is renewed daily and when a newer step ends."""
     kind = (_S.process_id == process_id, _S.element_id == element_id)
     newest = session.scalar(select(_S.id).where(*kind, _S.state == StepState.DONE).order_by(_S.id.desc()).limit(1))
-    learnt = _LEARNT.setdefault(session.connection().engine, {})
-    known = learnt.get((process_id, element_id))
-    if known is None or known.newest != newest or known.day != day_of(now) or known.days_off is not days_off:
-        found = _learn(session, kind, now=now, days_off=days_off)
-        known = learnt[process_id, element_id] = _Learnt(newest, day_of(now), days_off, found)
-    return known.durations
+    estimates = _LEARNT.setdefault(session.connection().engine, {})
+    estimate = estimates.get((process_id, element_id))
+    if (
+        estimate is None
+        or estimate.newest != newest
+        or estimate.day != day_of(now)
+        or estimate.days_off is not days_off
+    ):
+        durations = _learn(session, kind, now=now, days_off=days_off)
+        estimate = estimates[process_id, element_id] = _Learnt(newest, day_of(now), days_off, durations)
+    return estimate.durations
 
 
 def _learn(
@@ -129,8 +140,10 @@ def _learn(
     opened = select(_S.opened_at).where(*kind, _S.state == StepState.OPEN, _S.id > done[-1].id)
     waiting = connection.scalars(opened.order_by(_S.id).limit(OPEN_LOOKED_AT)).all()
     today, between = day_of(now), days_off.between
-    ended = [max(0, between(day_of(begun), day_of(over) if over else today)) for _id, begun, over in done]
-    still_open = [max(0, between(day_of(begun), today)) for begun in waiting]
+    ended = [
+        max(0, between(day_of(opened_at), day_of(done_at) if done_at else today)) for _id, opened_at, done_at in done
+    ]
+    still_open = [max(0, between(day_of(opened_at), today)) for opened_at in waiting]
     return Durations.learn(ended, still_open)
 
 
@@ -141,20 +154,20 @@ def _passages(
     plans = {row.id: row for row in _latest_plans(session, level)}
     ended: dict[str, list[int]] = {code: [] for code in codes}
     still_open: dict[str, list[int]] = {code: [] for code in codes}
-    for document_id, begun in _begun(session, list(plans.values())).items():
-        reached = [code for code in codes if code in begun]
+    for document_id, stage_starts in _begun(session, list(plans.values())).items():
+        reached = [code for code in codes if code in stage_starts]
         if not reached:
             continue
-        days = [day_of(begun[code]) for code in reached]
+        days = [day_of(stage_starts[code]) for code in reached]
         for code, (first, following) in zip(reached, pairwise(days), strict=False):
             ended[code].append(max(0, days_off.between(first, following)))
         for code in codes[: codes.index(reached[-1])]:
-            if code not in begun:
+            if code not in stage_starts:
                 ended[code].append(0)
         plan = plans[document_id]
-        over = plan.state in FINAL_STATES
+        has_ended = plan.state in FINAL_STATES
         last = plan.announced_on or day_of(now)
-        (ended if over else still_open)[reached[-1]].append(max(0, days_off.between(days[-1], last)))
+        (ended if has_ended else still_open)[reached[-1]].append(max(0, days_off.between(days[-1], last)))
     return {code: Durations.learn(ended[code], still_open[code]) for code in codes}
 
 
@@ -167,12 +180,14 @@ def _latest_plans(session: Session, level: str) -> list[Row[*tuple[Any, ...]]]:
 
 def _begun(session: Session, plans: Sequence[Row[*tuple[Any, ...]]]) -> dict[int, dict[str, dt.datetime]]:
     """Return when the stages of plans began."""
-    found: dict[int, dict[str, dt.datetime]] = {plan.id: {} for plan in plans}
-    for document_id, stage, at in session.connection().execute(_STAGES_BEGUN, {"plans": list(found)}) if plans else ():
-        found[document_id][stage] = at
-    return {plan.id: found[plan.id] | _review_begun(plan) for plan in plans}
+    starts: dict[int, dict[str, dt.datetime]] = {plan.id: {} for plan in plans}
+    for document_id, stage, started_at in (
+        session.connection().execute(_STAGES_BEGUN, {"plans": list(starts)}) if plans else ()
+    ):
+        starts[document_id][stage] = started_at
+    return {plan.id: starts[plan.id] | _review_begun(plan) for plan in plans}
 
 
 def _review_begun(plan: Document | Row[*tuple[Any, ...]]) -> dict[str, dt.datetime]:
-    """Return the beginning of the national review, which is when the plan was handed in."""
+    """Return the start of the national review, which is when the plan was submitted."""
     return {"review": plan.submitted_at} if plan.submitted_at else {}

@@ -1,4 +1,4 @@
-"""Reminding the owner of a step by hand: once a day for each due date, and kept in its history."""
+"""Sends manual reminders about a deadline, at most one a day, and records them in its history."""
 
 from __future__ import annotations
 
@@ -31,78 +31,79 @@ _POLICY: Final = Authority(Directory())
 _POSITIONS: Final = OrganizationPositions()
 
 
-def remind(uow: UnitOfWork, extent: Extent, clock_id: int, *, days_off_of: DaysOffOf) -> tuple[str, ...]:
-    """Remind the owner of a step that its due date is near or has passed; returns the persons who were told.
+def remind(uow: UnitOfWork, extent: Extent, deadline_id: int, *, days_off_of: DaysOffOf) -> tuple[str, ...]:
+    """Remind the owners of a step that its due date is near or has passed, and return their IDs.
 
-    Who has the task is told, else all who may take it; a position that nobody holds is answered for by the one above.
+    The assignee is notified, or else everybody who may claim the task. A vacant position is replaced by the one above
+    it.
 
     Raises:
-        DeadlineNotFound: The due date does not run, or lies outside of the extent.
-        NotAuthorized: The actor may not remind the unit whose work it is.
-        AlreadyReminded: Somebody has reminded of it today.
+        DeadlineNotFound: The deadline is not running, or is outside the visible units.
+        NotAuthorized: The actor may not remind the responsible unit.
+        AlreadyReminded: A reminder has already been sent today.
         NobodyToRemind: Nobody holds the position, nor one above it.
     """
     session, now, actor = uow.session, uow.now, uow.actor
-    # Whoever comes second waits here, and then sees the reminder of the first.
-    session.connection().execute(select(_C.id).where(_C.id == clock_id, RUNNING).with_for_update())
-    item = find_item(session, extent, clock_id, now=now, days_off_of=days_off_of)
-    if item is None:
-        raise DeadlineNotFound(clock_id=clock_id)
-    _POLICY.check_unit(session, "remind", actor, now, unit=item.unit)
-    if item.reminded_at is not None and day_of(item.reminded_at) == day_of(now):
-        raise AlreadyReminded(clock_id=clock_id, at=item.reminded_at)
-    ownership = Ownership(item.assignee, item.users, item.groups, item.unit)
-    people = people_of(Remembered(_POSITIONS, session, now), ownership, (Audience.OWNER,))
-    if not people:
-        raise NobodyToRemind(clock_id=clock_id)
-    key = key_of_reminder(clock_id, day_of(now))
-    facts = _facts(item) | {"by": actor.id, "by_capacity": actor.capacity}
+    # Lock the row, so that a concurrent request waits and then sees this reminder.
+    session.connection().execute(select(_C.id).where(_C.id == deadline_id, RUNNING).with_for_update())
+    work_item = find_item(session, extent, deadline_id, now=now, days_off_of=days_off_of)
+    if work_item is None:
+        raise DeadlineNotFound(clock_id=deadline_id)
+    _POLICY.check_unit(session, "remind", actor, now, unit=work_item.unit)
+    if work_item.reminded_at is not None and day_of(work_item.reminded_at) == day_of(now):
+        raise AlreadyReminded(clock_id=deadline_id, at=work_item.reminded_at)
+    ownership = Ownership(work_item.assignee, work_item.users, work_item.groups, work_item.unit)
+    recipients = people_of(Remembered(_POSITIONS, session, now), ownership, (Audience.OWNER,))
+    if not recipients:
+        raise NobodyToRemind(clock_id=deadline_id)
+    key = key_of_reminder(deadline_id, day_of(now))
+    facts = _facts(work_item) | {"by": actor.id, "by_capacity": actor.capacity}
     notices = [
-        Notice(person_id=told.person, kind=_kind(item), key=key, facts=facts | _part(told), urgent=True)
-        for told in people
+        Notice(person_id=recipient.person, kind=_kind(work_item), key=key, facts=facts | _part(recipient), urgent=True)
+        for recipient in recipients
     ]
     notify(session, notices, now=now)
     session.connection().execute(
         insert(ClockEvent),
         line(
-            clock_id,
+            deadline_id,
             ClockEventKind.REMINDED,
             now,
             actor=actor.id,
             capacity=actor.capacity,
-            due=item.due,
-            told=json.dumps({told.person: str(told.part) for told in people}, ensure_ascii=False),
+            due=work_item.due,
+            told=json.dumps({recipient.person: str(recipient.part) for recipient in recipients}, ensure_ascii=False),
         ),
     )
-    return tuple(told.person for told in people)
+    return tuple(recipient.person for recipient in recipients)
 
 
-def _kind(item: WorkItem) -> MessageKind:
-    if item.lateness is Lateness.LATE:
+def _kind(work_item: WorkItem) -> MessageKind:
+    if work_item.lateness is Lateness.LATE:
         return MessageKind.OVERDUE
-    return MessageKind.DUE_TODAY if item.working_days == 0 else MessageKind.DUE_SOON
+    return MessageKind.DUE_TODAY if work_item.working_days == 0 else MessageKind.DUE_SOON
 
 
 def _part(told: Told) -> dict[str, object]:
     return {"as": str(told.part), "group": told.group}
 
 
-def _facts(item: WorkItem) -> dict[str, object]:
+def _facts(work_item: WorkItem) -> dict[str, object]:
     """Return the facts that every message about a due date has (`MessageKind`)."""
-    late = item.lateness is Lateness.LATE
+    late = work_item.lateness is Lateness.LATE
     return {
-        "clock": item.clock_id,
-        "task_id": item.task_id,
-        "name": item.name,
-        "process_id": item.process_id,
-        "element_id": item.element_id,
-        "business_key": item.business_key,
-        "unit": item.unit,
-        "due": item.due.isoformat(),
-        "rung": item.working_days if late else -item.working_days,
-        "working_days_late": item.working_days if late else 0,
-        "working_days_left": 0 if late else item.working_days,
-        "came_late": came_late(item.due, item.started_at),
-        "assignee": item.assignee,
+        "clock": work_item.clock_id,
+        "task_id": work_item.task_id,
+        "name": work_item.name,
+        "process_id": work_item.process_id,
+        "element_id": work_item.element_id,
+        "business_key": work_item.business_key,
+        "unit": work_item.unit,
+        "due": work_item.due.isoformat(),
+        "rung": work_item.working_days if late else -work_item.working_days,
+        "working_days_late": work_item.working_days if late else 0,
+        "working_days_left": 0 if late else work_item.working_days,
+        "came_late": came_late(work_item.due, work_item.started_at),
+        "assignee": work_item.assignee,
         "late_seconds": 0,
     }

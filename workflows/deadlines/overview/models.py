@@ -1,4 +1,4 @@
-"""The tables of the deadline room (deadline_*): why steps are late, as their owners and heads say."""
+"""The table (deadline_*) of the causes that offices give for late steps."""
 
 from __future__ import annotations
 
@@ -13,12 +13,12 @@ from workflows.deadlines.due_dates.models import CAME_LATE
 
 
 class DelayCause(Base):
-    """Why a step is late, as said last; what was said before stands in the history of its clock."""
+    """The latest recorded cause of a late step. Earlier causes are in the deadline's history."""
 
     __tablename__ = "deadline_cause"
 
     clock_id: Mapped[int] = mapped_column(BIG, ForeignKey("clock_clock.id"), primary_key=True, autoincrement=False)
-    cause: Mapped[Txt] = mapped_column(index=True)  # the list and the sums by cause
+    cause: Mapped[Txt] = mapped_column(index=True)  # Indexed for filtering and counting by cause.
     note: Mapped[Txt]
     actor: Mapped[Txt]
     capacity: Mapped[Txt]
@@ -26,7 +26,7 @@ class DelayCause(Base):
 
 
 CAME_AFTER_ITS_DATE: Final = "came_late"
-"""The cause that nobody has to say, and nobody can choose."""
+"""The automatic cause for a task that arrived after its due date. Users cannot select it."""
 
 CAUSE: Final = func.coalesce(DelayCause.__table__.c.cause, case((CAME_LATE, CAME_AFTER_ITS_DATE), else_=""))
-"""Why a clock is late: what its office has said, else that it came so; empty where there is neither."""
+"""The cause of a delay in SQL: the recorded one, else `CAME_AFTER_ITS_DATE` if it applies, else ""."""

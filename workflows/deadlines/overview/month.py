@@ -1,4 +1,4 @@
-"""The due dates of a month, day by day, as far as somebody sees."""
+"""Lists the due dates of a month by day, for the units that a user may see."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from workflows.deadlines.due_dates.states import ClockState
 from workflows.deadlines.overview.visibility import Extent
 
 MOST_NAMED: Final = 300
-"""Due dates of a month that are named on its page; where there are more, a day is opened for them."""
+"""The most due dates that a month's page lists. If there are more, the user opens a single day."""
 
 _C: Final = Clock.__table__.c
 _CAME_LATE: Final = CAME_LATE.label("came_late")
@@ -23,18 +23,18 @@ _CAME_LATE: Final = CAME_LATE.label("came_late")
 
 @dataclass(frozen=True, slots=True)
 class DueDay:
-    """How much is or was due on a day, how much of it is still open, and how much is late or was missed."""
+    """The number of steps due on a day, with how many are open and how many are late or were missed."""
 
     day: dt.date
     count: int = 0
     open: int = 0
     late: int = 0
-    came_late: int = 0  # it came after the day: that is neither late nor open
+    came_late: int = 0  # Steps that arrived after this day. They count as neither late nor open.
 
 
 @dataclass(frozen=True, slots=True)
 class DueStep:
-    """One due date, with what became of it."""
+    """One step's due date and its state."""
 
     clock_id: int
     business_key: str
@@ -43,18 +43,18 @@ class DueStep:
     due: dt.datetime
     state: ClockState
     is_late: bool
-    came_late: bool = False  # it came after its date, and is not called late
+    came_late: bool = False  # The task arrived after its due date, so it does not count as late.
     element_id: str = ""
     task_id: str = ""
 
     @property
     def is_open(self) -> bool:
-        """Tell whether the step waits still."""
+        """Whether the step is still open."""
         return self.state in (ClockState.RUNNING, ClockState.PAUSED)
 
 
 def month_after(month: dt.date, count: int = 1) -> dt.date:
-    """Return the first day of the month so many months later (earlier, where negative)."""
+    """Return the first day of the month that is `count` months later, or earlier if negative."""
     index = month.year * 12 + month.month - 1 + count
     return dt.date(index // 12, index % 12 + 1, 1)
 
@@ -62,20 +62,20 @@ def month_after(month: dt.date, count: int = 1) -> dt.date:
 def due_days(
     session: Session, extent: Extent, first: dt.date, end: dt.date, *, now: dt.datetime
 ) -> dict[dt.date, DueDay]:
-    """Return the days from `first` until before `end` on which something is or was due; cancelled ones count not."""
-    alike = (_C.due, _C.state, _CAME_LATE)
-    sums = select(*alike, func.count()).where(*_between(session, extent, first, end)).group_by(*alike)
+    """Count the due dates on each day from `first` up to but excluding `end`, ignoring cancelled ones."""
+    group_columns = (_C.due, _C.state, _CAME_LATE)
+    sums = select(*group_columns, func.count()).where(*_between(session, extent, first, end)).group_by(*group_columns)
     days: dict[dt.date, DueDay] = {}
     for due, state, came_late, count in session.connection().execute(sums):
         day = day_of(due)
-        known = days.get(day, DueDay(day))
-        open_, late = (False, False) if came_late else _standing(ClockState(state), due, now)
+        totals = days.get(day, DueDay(day))
+        is_open, is_late = (False, False) if came_late else _standing(ClockState(state), due, now)
         days[day] = replace(
-            known,
-            count=known.count + count,
-            open=known.open + count * open_,
-            late=known.late + count * late,
-            came_late=known.came_late + count * came_late,
+            totals,
+            count=totals.count + count,
+            open=totals.open + count * is_open,
+            late=totals.late + count * is_late,
+            came_late=totals.came_late + count * came_late,
         )
     return days
 
@@ -83,10 +83,10 @@ def due_days(
 def steps_due(
     session: Session, extent: Extent, first: dt.date, end: dt.date, *, now: dt.datetime, limit: int = MOST_NAMED
 ) -> tuple[DueStep, ...]:
-    """Return what is due from `first` until before `end`, by date, at most `limit`."""
-    wanted = select(_C.id, _C.business_key, _C.name, _C.unit, _C.due, _C.state, _CAME_LATE, _C.element_id, _C.task_id)
-    found = wanted.where(*_between(session, extent, first, end)).order_by(_C.due, _C.unit, _C.id).limit(limit)
-    return tuple(_step(row, now) for row in session.connection().execute(found))
+    """Return at most `limit` steps that are due from `first` up to but excluding `end`, by date."""
+    columns = select(_C.id, _C.business_key, _C.name, _C.unit, _C.due, _C.state, _CAME_LATE, _C.element_id, _C.task_id)
+    query = columns.where(*_between(session, extent, first, end)).order_by(_C.due, _C.unit, _C.id).limit(limit)
+    return tuple(_step(row, now) for row in session.connection().execute(query))
 
 
 def _between(session: Session, extent: Extent, first: dt.date, end: dt.date) -> tuple[ColumnElement[bool], ...]:
@@ -118,6 +118,6 @@ def _step(row: Any, now: dt.datetime) -> DueStep:
 
 
 def _standing(state: ClockState, due: dt.datetime, now: dt.datetime) -> tuple[bool, bool]:
-    """Tell whether a step is open, and whether it is late or was missed."""
-    open_ = state in (ClockState.RUNNING, ClockState.PAUSED)
-    return open_, state is ClockState.MISSED or (state is ClockState.RUNNING and due < now)
+    """Return whether a step is open, and whether it is late or was missed."""
+    is_open = state in (ClockState.RUNNING, ClockState.PAUSED)
+    return is_open, state is ClockState.MISSED or (state is ClockState.RUNNING and due < now)

@@ -1,4 +1,4 @@
-"""On-time rates: of the due dates of a month, how many were met, by unit; and the days of one month with theirs."""
+"""Calculates on-time rates: the share of each month's due dates that each unit met."""
 
 from __future__ import annotations
 
@@ -23,14 +23,14 @@ _COUNTS: Final = or_(_C.state.in_((ClockState.MET, ClockState.MISSED)), RUNNING)
 
 @dataclass(frozen=True, slots=True)
 class Rate:
-    """Of the due dates that came, those that were met."""
+    """The number of deadlines that fell due, and the number that were met."""
 
     due: int
     met: int
 
     @property
     def percent(self) -> int:
-        """The share of those met, rounded down, so that 100 means all of them."""
+        """The percentage of deadlines met, rounded down so that 100 means all of them."""
         return self.met * 100 // self.due if self.due else 0
 
     def __add__(self, other: Rate) -> Rate:
@@ -42,7 +42,7 @@ NOTHING: Final = Rate(0, 0)
 
 @dataclass(frozen=True, slots=True)
 class UnitRates:
-    """One unit, month by month; a month in which nothing was due is missing."""
+    """A unit's rates by month. Months in which nothing was due are omitted."""
 
     place: Place
     months: Mapping[dt.date, Rate]
@@ -63,33 +63,40 @@ def months_until(now: dt.datetime, count: int = MONTHS) -> tuple[dt.date, ...]:
 def on_time_rates(
     session: Session, extent: Extent, months: Sequence[dt.date], *, now: dt.datetime
 ) -> tuple[UnitRates, ...]:
-    """Return the rates of an extent for months in a row.
+    """Return the on-time rates of the visible units for consecutive months.
 
-    A due date belongs to the month in which it fell, as it stands now: extended ones to the later month. One that has
-    passed while its step is open was not met; one that has not come yet, stands still or was cancelled, counts nowhere;
-    nor does one that had passed before its task came, nor work done before adoption.
+    A deadline belongs to the month of its current due date, so an extended one counts in the later month. An overdue
+    open step counts as not met. Future, paused and cancelled deadlines are excluded, as are those that had passed
+    before their task arrived, and work done before adoption.
     """
-    begins = [_begin(month) for month in months]
-    came = ~CAME_LATE & _COUNTS
+    month_starts = [_begin(month) for month in months]
+    is_counted = ~CAME_LATE & _COUNTS
     if earlier := tasks_before_adoption(session):
-        came &= _C.task_id.not_in(earlier)
-    bucket = _bucket(begins[1:])
-    wanted = (
+        is_counted &= _C.task_id.not_in(earlier)
+    bucket = _bucket(month_starts[1:])
+    query = (
         select(_C.unit, bucket, func.count(), func.sum(case((_C.state == ClockState.MET, 1), else_=0)))
-        .where(_C.due >= begins[0], _C.due < bindparam("now", type_=_C.due.type), came, extent.counts(session, _C.unit))
+        .where(
+            _C.due >= month_starts[0],
+            _C.due < bindparam("now", type_=_C.due.type),
+            is_counted,
+            extent.counts(session, _C.unit),
+        )
         .group_by(_C.unit, bucket)
     )
     sums: dict[str, dict[dt.date, Rate]] = {}
-    for unit, place, due, met in session.connection().execute(wanted, {"now": now}):
-        of_unit = sums.setdefault(home_of(unit), {})
-        of_unit[months[place]] = of_unit.get(months[place], NOTHING) + Rate(due, met)
+    for unit, month_index, due, met in session.connection().execute(query, {"now": now}):
+        unit_rates = sums.setdefault(home_of(unit), {})
+        unit_rates[months[month_index]] = unit_rates.get(months[month_index], NOTHING) + Rate(due, met)
     return tuple(UnitRates(place, sums[place.code]) for place in extent.places if place.code in sums)
 
 
 def count_came_late(session: Session, extent: Extent, months: Sequence[dt.date], *, now: dt.datetime) -> int:
-    """Count the due dates of these months that no rate has because they had passed before their tasks came."""
-    fell = (_C.due >= _begin(months[0]), _C.due < now)
-    return session.scalar(select(func.count()).where(*fell, CAME_LATE, _COUNTS, extent.counts(session, _C.unit))) or 0
+    """Count the due dates that the rates exclude because they had passed before their tasks arrived."""
+    in_period = (_C.due >= _begin(months[0]), _C.due < now)
+    return (
+        session.scalar(select(func.count()).where(*in_period, CAME_LATE, _COUNTS, extent.counts(session, _C.unit))) or 0
+    )
 
 
 def _bucket(ends: Sequence[dt.datetime]) -> ColumnElement[int]:

@@ -1,4 +1,4 @@
-"""How far somebody sees: the units whose due dates stand on their boards, in the order of the country."""
+"""Determines the units whose deadlines a user may see, ordered by region and cluster."""
 
 from __future__ import annotations
 
@@ -19,12 +19,15 @@ from workflows.organization.structure.installation_scope import served_units
 from workflows.organization.structure.region_tree import GroupedUnit, grouping_at
 from workflows.plans.access.visibility import Sight
 
-_OUTSIDE: Final = ""  # of what lies in no region or cluster
+_OUTSIDE: Final = ""  # The region or cluster code of a unit that belongs to none.
 
 
 @dataclass(frozen=True, slots=True)
 class Place:
-    """A unit with a row of its own: the nation, a region, a cluster, a province; agencies count to their province."""
+    """A unit with its own row on the board: the nation, a region, a cluster or a province.
+
+    The work of an agency counts towards its province.
+    """
 
     code: str
     name_th: str
@@ -36,14 +39,18 @@ class Place:
 
 @dataclass(frozen=True, slots=True)
 class Extent:
-    """Places in the order of the country; `units` are the codes whose work counts to them, None for all there are."""
+    """The places that a user sees, ordered by region and cluster.
+
+    `units` holds the codes of the units whose work counts towards them, or None for all units. `is_cut` means that a
+    filter has narrowed the places.
+    """
 
     places: tuple[Place, ...]
     units: frozenset[str] | None
     is_cut: bool = False
 
     def counts(self, session: Session, column: Any) -> ColumnElement[bool]:
-        """Return the condition that a column names a unit whose work counts to one of the places."""
+        """Return the SQL condition that a column names a unit whose work counts towards one of the places."""
         if self.is_cut:
             codes = {place.code for place in self.places}
             units = frozenset(codes | _inside(session, codes))
@@ -55,7 +62,7 @@ class Extent:
         return condition
 
     def cut(self, *, region: str = "", cluster: str = "", unit: str = "") -> Extent:
-        """Return the part of it in a region, cluster or single place; what is empty cuts nothing."""
+        """Narrow the extent to a region, a cluster or one place. Empty arguments are ignored."""
         if not (region or cluster or unit):
             return self
         places = tuple(
@@ -74,11 +81,11 @@ def home_of(unit: str) -> str:
     return province_of(unit) or unit
 
 
-def extent_of(session: Session, sight: Sight, at: dt.datetime) -> Extent:
-    """Return what somebody sees at a moment: the nation all, others their unit and what is in it.
+def extent_of(session: Session, visibility: Sight, at: dt.datetime) -> Extent:
+    """Return the places that a user sees: all for national users, or else their unit and those within it.
 
-    A province sees its cluster too, to which it contributes. Unlike the plans of a cycle, which keep the grouping of
-    their year, running work stands where its unit belongs today.
+    A province also sees its cluster, to which it contributes. Open work is grouped by where its unit belongs today,
+    unlike the plans of a cycle, which keep the grouping of their year.
     """
     country = tuple(_country(session, at))
     if (served := served_units(session, at)) is not None:
@@ -86,11 +93,11 @@ def extent_of(session: Session, sight: Sight, at: dt.datetime) -> Extent:
         working = session.scalars(select(Clock.unit).where(RUNNING).distinct())
         shown = served | {home_of(unit) for unit in working}
         country = tuple(place for place in country if place.code in shown)
-    elif sight.is_national:
+    elif visibility.is_national:
         return Extent(country, None)
-    seen = tuple(place for place in country if sight.is_national or _is_seen(place, sight, country))
-    codes = {place.code for place in seen}
-    return Extent(seen, frozenset(codes | _inside(session, codes)))
+    visible_places = tuple(place for place in country if visibility.is_national or _is_seen(place, visibility, country))
+    codes = {place.code for place in visible_places}
+    return Extent(visible_places, frozenset(codes | _inside(session, codes)))
 
 
 def _country(session: Session, at: dt.datetime) -> Iterator[Place]:
@@ -108,13 +115,18 @@ def _place(unit: GroupedUnit | Unit, region: str, cluster: str) -> Place:
     return Place(unit.code, unit.name_th, unit.name_en, UnitKind(unit.kind), region, cluster)
 
 
-def _is_seen(place: Place, sight: Sight, country: Collection[Place]) -> bool:
-    if not sight.home:
+def _is_seen(place: Place, visibility: Sight, country: Collection[Place]) -> bool:
+    if not visibility.home:
         return False
-    if sight.home in (place.code, place.region, place.cluster):
+    if visibility.home in (place.code, place.region, place.cluster):
         return True
-    own = next((other for other in country if other.code == sight.home), None)
-    return sight.upward and own is not None and own.kind is UnitKind.PROVINCE and place.code == own.cluster
+    home_place = next((other for other in country if other.code == visibility.home), None)
+    return (
+        visibility.upward
+        and home_place is not None
+        and home_place.kind is UnitKind.PROVINCE
+        and place.code == home_place.cluster
+    )
 
 
 def _inside(session: Session, provinces: Collection[str]) -> set[str]:

@@ -1,4 +1,4 @@
-"""The work behind the board: due dates that run, the longest overdue first, with owner, cause and last reminder."""
+"""Lists the running deadlines, the most overdue first, with their owner, cause and last reminder."""
 
 from __future__ import annotations
 
@@ -30,9 +30,9 @@ _E: Final = ClockEvent.__table__.c
 
 @dataclass(frozen=True, slots=True)
 class Wish:
-    """What is asked for: a column of the board, how pressing (None is everything that is open), and for which cause.
+    """Filters the list by board column, urgency and cause of delay.
 
-    An empty cause is what nobody has given one for, None asks for none.
+    A `lateness` or `cause` of None matches everything. An empty `cause` matches steps with no recorded cause.
     """
 
     column: str = ""
@@ -42,7 +42,7 @@ class Wish:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class WorkItem:
-    """One step whose due date runs."""
+    """An open step with a running deadline."""
 
     clock_id: int
     task_id: str
@@ -62,7 +62,7 @@ class WorkItem:
     due: dt.datetime
     lateness: Lateness
     working_days: int
-    """Late by, or left."""
+    """The working days by which the step is late, or that it has left."""
     cause: str
     cause_note: str
     reminded_at: dt.datetime | None
@@ -70,7 +70,7 @@ class WorkItem:
 
 @dataclass(frozen=True, slots=True)
 class WorkPage:
-    """One page of the list; `more` tells whether another follows."""
+    """One page of the list. `more` is true if another page follows."""
 
     items: tuple[WorkItem, ...]
     page: int
@@ -80,7 +80,7 @@ class WorkPage:
 def worklist(
     session: Session,
     extent: Extent,
-    wish: Wish,
+    criteria: Wish,
     *,
     now: dt.datetime,
     days_off_of: DaysOffOf,
@@ -93,38 +93,38 @@ def worklist(
     conditions: list[ColumnElement[bool] | TextClause] = [
         RUNNING,
         extent.counts(session, _C.unit),
-        *_of_column(wish.column),
+        *_of_column(criteria.column),
     ]
-    conditions += _pressing(wish.lateness, now, days_off_of)
-    if wish.cause is not None:
-        conditions.append(CAUSE.in_([wish.cause]))
-    wanted = _rows(*conditions).order_by(_C.due, _C.id).offset(skip + (page - 1) * size).limit(size + 1)
-    found = session.connection().execute(wanted).all()
-    reminded = reminded_at(session, [row.id for row in found[:size]])
-    items = tuple(_item(row, reminded.get(row.id), now, days_off_of) for row in found[:size])
-    return WorkPage(items, page, more=len(found) > size)
+    conditions += _pressing(criteria.lateness, now, days_off_of)
+    if criteria.cause is not None:
+        conditions.append(CAUSE.in_([criteria.cause]))
+    query = _rows(*conditions).order_by(_C.due, _C.id).offset(skip + (page - 1) * size).limit(size + 1)
+    rows = session.connection().execute(query).all()
+    reminded = reminded_at(session, [row.id for row in rows[:size]])
+    items = tuple(_item(row, reminded.get(row.id), now, days_off_of) for row in rows[:size])
+    return WorkPage(items, page, more=len(rows) > size)
 
 
 def find_item(
-    session: Session, extent: Extent, clock_id: int, *, now: dt.datetime, days_off_of: DaysOffOf
+    session: Session, extent: Extent, deadline_id: int, *, now: dt.datetime, days_off_of: DaysOffOf
 ) -> WorkItem | None:
-    """Return one open step of an extent; None where it is not open, or lies outside of it."""
-    row = session.connection().execute(_rows(RUNNING, _C.id == clock_id, extent.counts(session, _C.unit))).first()
+    """Return one open step, or None if its deadline is not running or is outside the extent."""
+    row = session.connection().execute(_rows(RUNNING, _C.id == deadline_id, extent.counts(session, _C.unit))).first()
     if row is None:
         return None
-    return _item(row, reminded_at(session, [clock_id]).get(clock_id), now, days_off_of)
+    return _item(row, reminded_at(session, [deadline_id]).get(deadline_id), now, days_off_of)
 
 
-def reminded_at(session: Session, clocks: Collection[int]) -> Mapping[int, dt.datetime]:
-    """Return when somebody last reminded of these due dates; those of which nobody did are missing."""
-    if not clocks:
+def reminded_at(session: Session, deadline_ids: Collection[int]) -> Mapping[int, dt.datetime]:
+    """Return the time of the last manual reminder for each deadline that has had one."""
+    if not deadline_ids:
         return {}
-    told = (
+    query = (
         select(_E.clock_id, func.max(_E.at))
-        .where(_E.clock_id.in_(clocks), _E.kind == ClockEventKind.REMINDED)
+        .where(_E.clock_id.in_(deadline_ids), _E.kind == ClockEventKind.REMINDED)
         .group_by(_E.clock_id)
     )
-    return {row[0]: row[1] for row in session.connection().execute(told)}
+    return {row[0]: row[1] for row in session.connection().execute(query)}
 
 
 def _rows(*conditions: ColumnElement[bool] | TextClause) -> Select[Any]:

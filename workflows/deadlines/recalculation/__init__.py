@@ -1,7 +1,7 @@
-"""Counts the open due dates again when the calendar changes: look first, then announce; batches do the rest.
+"""Recalculates open due dates when the calendar changes.
 
-`preview` tells what a `Change` of the calendar would move, `announce` makes it; `Recounting` is the duty of the engine
-that moves due dates, their timers and their history, and tells the owners.
+`preview` reports which due dates a `Change` would move, and `announce` applies it. The scheduled job `Recounting` then
+moves the due dates and their timers in batches, records their history and notifies the owners.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
-"""The open clocks that a change of the calendar may move, and what each comes to by a calendar.
+"""Finds the open deadlines that a calendar change may move, and calculates their new due dates.
 
-Those are the ones whose due date is the sum of a period, and those due on a set day on which the offices now close: it
-runs to the next working day (Administrative Procedure Act B.E. 2539 s. 64).
+A deadline may move if it was calculated from a period, or if its fixed date has become a holiday. Such a date moves to
+the next working day (Administrative Procedure Act B.E. 2539 s. 64).
 """
 
 from __future__ import annotations
@@ -21,16 +21,16 @@ from workflows.deadlines.due_dates.models import COUNTED, Clock
 from workflows.deadlines.due_dates.states import ClockState
 
 CalendarOf = Callable[[Sequence[str]], Calendar]
-"""Gives the calendar of the areas that a unit lies in."""
+"""Returns the calendar for the areas in which a unit lies."""
 
 _C: Final = Clock.__table__.c
-_RUNNING: Final = _C.state == str(ClockState.RUNNING)  # a paused one is counted when it goes on
-_SATURDAY: Final = 5  # as `date.weekday` counts
+_RUNNING: Final = _C.state == str(ClockState.RUNNING)  # A paused deadline is recalculated when it resumes.
+_SATURDAY: Final = 5  # As numbered by `date.weekday`.
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class MovedClock:
-    """A due date that a calendar puts on another moment."""
+    """A deadline whose due date changes under a new calendar."""
 
     clock_id: int
     task_id: str
@@ -45,46 +45,49 @@ class MovedClock:
 
 @dataclass(frozen=True, slots=True)
 class Closing:
-    """Days that were announced as days off, and when: what is set for one of them afterwards is meant so."""
+    """Days that were newly announced as holidays, and the time of the announcement.
+
+    A due date that is set to one of these days after that time is deliberate, and does not move.
+    """
 
     days: Collection[dt.date]
     at: dt.datetime
     before: Collection[tuple[dt.date, str]] = ()
-    """Which of them were days off already, in some area: day and area."""
+    """The day and area of the holidays that already existed in the same period."""
 
 
 def closing_of(
     session: Session, added: Iterable[tuple[dt.date, str]], at: dt.datetime, *, revision: int | None = None
 ) -> Closing:
-    """Return the days that become days off in an area; one that only gets another name or source was one before.
+    """Return the days that become holidays in an area. A new name or source does not make a holiday new.
 
     Args:
-        session: Where.
-        added: Days with their areas, as a change adds them.
-        at: When it is announced.
-        revision: That of the change; None before it is made.
+        session: The database session.
+        added: The days that the change adds, each with its area.
+        at: The time of the announcement.
+        revision: The calendar revision of the change, or None before it is saved.
     """
     days = set(added)
     if not days:
         return Closing((), at)
     within = Holiday.date.between(min(days)[0], max(days)[0])
     before = in_force(Holiday, revision - 1) if revision is not None else (Holiday.withdrawn_in.is_(None),)
-    found = session.execute(select(Holiday.date, Holiday.area).where(within, Holiday.until.is_(None), *before))
-    known = {(row.date, row.area) for row in found}
-    return Closing({day for day, _area in days - known}, at, known)
+    rows = session.execute(select(Holiday.date, Holiday.area).where(within, Holiday.until.is_(None), *before))
+    existing = {(row.date, row.area) for row in rows}
+    return Closing({day for day, _area in days - existing}, at, existing)
 
 
 def count_clocks(session: Session, closing: Closing) -> int:
-    """Return how many open clocks are to be looked at when offices close on some days."""
+    """Return the number of running deadlines that have to be checked after a calendar change."""
     return session.scalar(select(func.count()).select_from(Clock).where(_RUNNING, _which(closing))) or 0
 
 
 def read_clocks(
     session: Session, closing: Closing, *, after: int, limit: int, since: dt.datetime | None = None
 ) -> Sequence[Row[Any]]:
-    """Return the next open clocks to be looked at, by number; `since`: those started from then on."""
-    found = select(Clock.__table__).where(_RUNNING, _which(closing), _C.id > after).order_by(_C.id).limit(limit)
-    return session.execute(found if since is None else found.where(_C.started_at >= since)).all()
+    """Return the next batch of deadlines to check, by ID. `since` excludes those that started earlier."""
+    query = select(Clock.__table__).where(_RUNNING, _which(closing), _C.id > after).order_by(_C.id).limit(limit)
+    return session.execute(query if since is None else query.where(_C.started_at >= since)).all()
 
 
 def _which(closing: Closing) -> ColumnElement[bool]:
@@ -96,46 +99,46 @@ def _which(closing: Closing) -> ColumnElement[bool]:
 
 
 class Counter:
-    """Counts clocks by a calendar; that of a unit is looked for once."""
+    """Recalculates due dates under a calendar. Each unit's calendar is looked up once."""
 
     def __init__(self, session: Session, areas_of: AreasOf, calendar_of: CalendarOf, closing: Closing) -> None:
         self._session = session
         self._areas_of = areas_of
         self._calendar_of = calendar_of
-        # On a weekend offices were closed before.
+        # Offices were already closed on weekends.
         self._closed = {day for day in closing.days if day.weekday() < _SATURDAY}
         self._before = closing.before
         self._calendars: dict[str, Calendar] = {}
         self._dues: dict[tuple[str, str, dt.date], dt.datetime] = {}
 
-    def moved(self, clocks: Sequence[Row[Any]]) -> Iterator[MovedClock]:
-        """Yield the clocks that are due at another moment than they say."""
-        for clock in clocks:
-            period, start = clock.period or str(THAT_DAY), clock.period_from or day_of(clock.due)
-            if clock.period is None and not self._closes(clock.unit, start):
+    def moved(self, deadlines: Sequence[Row[Any]]) -> Iterator[MovedClock]:
+        """Yield the deadlines whose recalculated due date differs from the stored one."""
+        for deadline in deadlines:
+            period, start = deadline.period or str(THAT_DAY), deadline.period_from or day_of(deadline.due)
+            if deadline.period is None and not self._closes(deadline.unit, start):
                 continue
-            due = self._due(clock.unit, period, start)
-            if due != clock.due:
+            due = self._due(deadline.unit, period, start)
+            if due != deadline.due:
                 yield MovedClock(
-                    clock_id=clock.id,
-                    task_id=str(clock.task_id),
-                    name=clock.name,
-                    unit=clock.unit,
-                    business_key=clock.business_key,
+                    clock_id=deadline.id,
+                    task_id=str(deadline.task_id),
+                    name=deadline.name,
+                    unit=deadline.unit,
+                    business_key=deadline.business_key,
                     period=period,
                     period_from=start,
-                    old_due=clock.due,
+                    old_due=deadline.due,
                     due=due,
                 )
 
     def _closes(self, unit: str, day: dt.date) -> bool:
-        """Tell whether the offices of a unit were open on a day and now are not."""
+        """Return whether a day was a working day for a unit and no longer is."""
         if day not in self._closed or self._calendar(unit).days_off.is_working(day):
             return False
         return all((day, area) not in self._before for area in self._areas_of(self._session, unit))
 
     def _due(self, unit: str, text: str, start: dt.date) -> dt.datetime:
-        key = (unit, text, start)  # thousands of clocks begin on the same day with the same step
+        key = (unit, text, start)  # Cached because thousands of deadlines share their step and start date.
         if key not in self._dues:
             period = read_period(text)
             assert period is not None, "only what was counted from a period has one"
@@ -149,8 +152,8 @@ class Counter:
 
 
 def by_unit(moved: Sequence[MovedClock]) -> Mapping[str, int]:
-    """Return how many clocks move in each unit, the most first."""
-    found: dict[str, int] = {}
-    for clock in moved:
-        found[clock.unit] = found.get(clock.unit, 0) + 1
-    return dict(sorted(found.items(), key=lambda each: (-each[1], each[0])))
+    """Return the number of moved deadlines in each unit, the highest first."""
+    counts: dict[str, int] = {}
+    for deadline in moved:
+        counts[deadline.unit] = counts.get(deadline.unit, 0) + 1
+    return dict(sorted(counts.items(), key=lambda unit_count: (-unit_count[1], unit_count[0])))

@@ -28,17 +28,19 @@ class NoteRequired(DomainError):
 
 
 def announce(uow: UnitOfWork, change: Change, *, note: str) -> Recount:
-    """Change the calendar in the name of who acts; open due dates follow in batches, at once or by the worker.
+    """Change the calendar as the current actor, and queue the recalculation of open due dates.
+
+    The recalculation runs in batches, either at once or in the worker.
 
     Args:
         uow: The transaction.
-        change: Days off and working hours that are added and withdrawn.
-        note: Why: the announcement behind it. It stands in the history of every due date that moves.
+        change: The holidays and working hours to add and withdraw.
+        note: The reason, such as the announcement. It is recorded in the history of every due date that moves.
 
     Raises:
-        NoteRequired: There is none.
-        HolidayRefused: A day off has no name, lies in no time that is planned for, or stands in the calendar already.
-        HolidayNotFound: What is to be withdrawn is not in force.
+        NoteRequired: The note is empty.
+        HolidayRefused: A holiday has no name, is outside the supported years or is already in the calendar.
+        HolidayNotFound: A holiday to withdraw is not in force.
         UnknownUnit: No area has this code.
     """
     if not note.strip():
@@ -56,10 +58,10 @@ def announce(uow: UnitOfWork, change: Change, *, note: str) -> Recount:
         areas_of_code(hours.area)
     session, now = uow.session, uow.now
     revision = change_calendar(session, change, actor=uow.actor.id, note=note.strip(), now=now)
-    wait_for_count(session)  # nobody hears of a due date that is about to move
+    wait_for_count(session)  # Hold back notifications about due dates that are about to move.
     look_again(session, now)
     total = count_clocks(session, closing_of(session, change.closes, now, revision=revision))
-    recount = Recount(revision_id=revision, at=now, total=total, seen=0, moved=0, upto=0, next_at=now)
-    session.add(recount)
+    recalculation = Recount(revision_id=revision, at=now, total=total, seen=0, moved=0, upto=0, next_at=now)
+    session.add(recalculation)
     session.flush()
-    return recount
+    return recalculation

@@ -1,7 +1,8 @@
-"""Moves open due dates to where the calendar puts them now: in batches, each clock once, whoever is killed meanwhile.
+"""The scheduled job that moves open due dates after a calendar change.
 
-Plugged in as a duty of the engine: `Recounting(areas_of=…, positions=OrganizationPositions())`. A batch claims its
-recount by row; the due dates that it moves, their history and how far it has come are one transaction.
+It is registered with the engine as `Recounting(areas_of=…, positions=OrganizationPositions())`. Each batch locks the
+row of its recalculation, and saves the moved due dates, their history and its progress in one transaction. Each
+deadline therefore moves once, even if a worker is killed.
 """
 
 from __future__ import annotations
@@ -30,10 +31,10 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 BATCH: Final = 250
-"""Clocks that are looked at in one transaction: on SQLite nobody else writes meanwhile."""
+"""The number of deadlines checked in one transaction. On SQLite, it blocks all other writers."""
 
 LAST_LOOK: Final = dt.timedelta(minutes=1)
-"""After which nothing can be under way any more that was counted by the calendar of before."""
+"""The time after which all transactions that used the previous calendar have ended."""
 
 _LONGEST_REF: Final = 500
 _R: Final = Recount.__table__.c
@@ -44,22 +45,25 @@ _DUE: Final = (
     .where(UNFINISHED, _R.next_at <= bindparam("now"))
     .order_by(_R.next_at, _R.id)
     .limit(1)
-    .with_for_update(skip_locked=True)  # on SQLite the transaction has the database to itself
+    .with_for_update(skip_locked=True)  # On SQLite, the transaction locks the whole database.
 )
 
 
 def _note(insert: type[postgresql.Insert | sqlite.Insert]) -> Prepared:
-    """Note what was moved; what a recount has moved, it may have to move on when announcements follow each other."""
-    noted = insert(RecountedClock)
+    """Prepare the statement that records a move.
+
+    It is an upsert because one recalculation may move a deadline again if announcements follow each other.
+    """
+    statement = insert(RecountedClock)
     key = ["recount_id", "clock_id"]
-    return Prepared(noted.on_conflict_do_update(index_elements=key, set_={"due": noted.excluded.due}))
+    return Prepared(statement.on_conflict_do_update(index_elements=key, set_={"due": statement.excluded.due}))
 
 
 _NOTE: Final = {"sqlite": _note(sqlite.Insert), "postgresql": _note(postgresql.Insert)}
 
 
 class Recounting(TimedDuty):
-    """A duty of the engine: the recounts that are under way."""
+    """The scheduled job that carries out the pending recalculations of due dates."""
 
     next_due = _EARLIEST
 
@@ -68,67 +72,71 @@ class Recounting(TimedDuty):
         self._positions = positions
 
     def run(self, uow: UnitOfWork) -> int:
-        """Look at a batch of clocks; returns how many, and 1 for the end of a recount."""
+        """Check one batch of deadlines and return their number, or 1 for an empty last batch."""
         session = uow.session
-        recount = session.scalars(_DUE, {"now": uow.now}).first()
-        if recount is None:
+        recalculation = session.scalars(_DUE, {"now": uow.now}).first()
+        if recalculation is None:
             return 0
-        late_comers = recount.ended_at is not None
-        since = recount.at - LAST_LOOK if late_comers else None
-        closing = Closing((), recount.at) if late_comers else _closing_of(session, recount)
-        clocks = read_clocks(session, closing, after=recount.upto, limit=BATCH, since=since)
-        counter = Counter(session, self._areas_of, lambda areas: read_calendar(session, areas), closing)
-        moved = self._move(uow, recount, list(counter.moved(clocks)))
-        go_on(session, [clock.id for clock in clocks if clock.id not in moved], uow.now)
-        recount.moved += len(moved)
-        if clocks:
-            recount.upto = clocks[-1].id
-        if not late_comers:
-            recount.seen += len(clocks)
-        if len(clocks) < BATCH:
-            if moved or not late_comers:
-                tell_owners(session, recount, self._positions, now=uow.now)
-            _end(recount, uow.now)
+        is_final_pass = recalculation.ended_at is not None
+        since = recalculation.at - LAST_LOOK if is_final_pass else None
+        closing = Closing((), recalculation.at) if is_final_pass else _closing_of(session, recalculation)
+        deadlines = read_clocks(session, closing, after=recalculation.upto, limit=BATCH, since=since)
+        calculator = Counter(session, self._areas_of, lambda areas: read_calendar(session, areas), closing)
+        moved = self._move(uow, recalculation, list(calculator.moved(deadlines)))
+        go_on(session, [deadline.id for deadline in deadlines if deadline.id not in moved], uow.now)
+        recalculation.moved += len(moved)
+        if deadlines:
+            recalculation.upto = deadlines[-1].id
+        if not is_final_pass:
+            recalculation.seen += len(deadlines)
+        if len(deadlines) < BATCH:
+            if moved or not is_final_pass:
+                tell_owners(session, recalculation, self._positions, now=uow.now)
+            _end(recalculation, uow.now)
         session.flush()
-        return max(len(clocks), 1)
+        return max(len(deadlines), 1)
 
-    def _move(self, uow: UnitOfWork, recount: Recount, clocks: Sequence[MovedClock]) -> frozenset[int]:
-        """Move due dates and return whose clocks did; what was finished since it was read stays."""
-        if not clocks:
+    def _move(self, uow: UnitOfWork, recalculation: Recount, deadlines: Sequence[MovedClock]) -> frozenset[int]:
+        """Move due dates and return the IDs of the moved deadlines. Tasks that have just ended are skipped."""
+        if not deadlines:
             return frozenset()
-        reason, order_ref = _why(uow.session, recount)
-        moments = {clock.task_id: clock.due for clock in clocks}
+        reason, order_ref = _why(uow.session, recalculation)
+        moments = {deadline.task_id: deadline.due for deadline in deadlines}
         tasks = uow.tasks.set_due_of_many(moments, reason=reason, order_ref=order_ref)
-        moved = [clock for clock in clocks if clock.task_id in tasks]
+        moved = [deadline for deadline in deadlines if deadline.task_id in tasks]
         connection = uow.session.connection()
-        keep_counts(uow.session, ((each.task_id, each.period, each.period_from) for each in moved))
-        dues = ({"clock_id": each.clock_id, "old_due": each.old_due, "due": each.due} for each in moved)
-        _NOTE[connection.dialect.name].put(connection, *({"recount_id": recount.id, **each} for each in dues))
-        return frozenset(clock.clock_id for clock in moved)
+        keep_counts(uow.session, ((deadline.task_id, deadline.period, deadline.period_from) for deadline in moved))
+        moves = (
+            {"clock_id": deadline.clock_id, "old_due": deadline.old_due, "due": deadline.due} for deadline in moved
+        )
+        _NOTE[connection.dialect.name].put(connection, *({"recount_id": recalculation.id, **move} for move in moves))
+        return frozenset(deadline.clock_id for deadline in moved)
 
 
-def _end(recount: Recount, now: dt.datetime) -> None:
-    """End a recount; once more it looks at what was being written while the calendar changed."""
-    if recount.ended_at is None:
-        recount.ended_at = now
-        recount.upto = 0
-        recount.next_at = now + LAST_LOOK
+def _end(recalculation: Recount, now: dt.datetime) -> None:
+    """End a pass. After the first, schedule a final one for deadlines written during the calendar change."""
+    if recalculation.ended_at is None:
+        recalculation.ended_at = now
+        recalculation.upto = 0
+        recalculation.next_at = now + LAST_LOOK
     else:
-        recount.next_at = None
+        recalculation.next_at = None
 
 
-def _closing_of(session: Session, recount: Recount) -> Closing:
-    revision = recount.revision_id
+def _closing_of(session: Session, recalculation: Recount) -> Closing:
+    revision = recalculation.revision_id
     added = select(Holiday.date, Holiday.area).where(Holiday.added_in == revision, Holiday.until.is_(None))
-    return closing_of(session, [(row.date, row.area) for row in session.execute(added)], recount.at, revision=revision)
+    return closing_of(
+        session, [(row.date, row.area) for row in session.execute(added)], recalculation.at, revision=revision
+    )
 
 
-def _why(session: Session, recount: Recount) -> tuple[str, str]:
-    """Return what stands in the history of what moves: the reason of the change, and the sources behind it."""
-    note = session.scalar(select(CalendarRevision.note).where(CalendarRevision.id == recount.revision_id)) or ""
+def _why(session: Session, recalculation: Recount) -> tuple[str, str]:
+    """Return the reason for a calendar change and its sources, for the history of the moved deadlines."""
+    note = session.scalar(select(CalendarRevision.note).where(CalendarRevision.id == recalculation.revision_id)) or ""
     sources = session.scalars(
         select(Holiday.source)
-        .where(Holiday.added_in == recount.revision_id, Holiday.source.is_not(None))
+        .where(Holiday.added_in == recalculation.revision_id, Holiday.source.is_not(None))
         .distinct()
         .order_by(Holiday.source)
         .limit(5)

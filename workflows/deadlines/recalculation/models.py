@@ -1,4 +1,4 @@
-"""The tables of recounts (recount_*): each change of the calendar that moves due dates, and every one that it moved."""
+"""The tables (recount_*) that record each recalculation of due dates and the deadlines that it moved."""
 
 from __future__ import annotations
 
@@ -8,12 +8,12 @@ from sqlalchemy.orm import Mapped, mapped_column
 from engine import Base
 from workflows.core.database.columns import BIG, Key, Moment, Ref
 
-# As a literal, because a partial index serves only a query that says the same words.
+# This condition is a literal, because a partial index serves only queries that use the same text.
 UNFINISHED = text("next_at IS NOT NULL")
 
 
 class Recount(Base):
-    """The open clocks are counted again after a revision of the calendar: how far that has come."""
+    """The progress of recalculating the open deadlines after one calendar revision."""
 
     __tablename__ = "recount_run"
     __table_args__ = (Index("ix_recount_run_next_at", "next_at", sqlite_where=UNFINISHED, postgresql_where=UNFINISHED),)
@@ -21,16 +21,16 @@ class Recount(Base):
     id: Mapped[Key]
     revision_id: Mapped[Ref] = mapped_column(ForeignKey("cal_revision.id"), unique=True)
     at: Mapped[Moment]
-    total: Mapped[int]  # clocks to look at, as counted when it began
+    total: Mapped[int]  # The number of deadlines to check, as counted at the start.
     seen: Mapped[int]
     moved: Mapped[int]
-    upto: Mapped[Ref]  # the last clock that was looked at; what is killed goes on after it
-    next_at: Mapped[Moment | None]  # when its next batch is due; None when it is over
+    upto: Mapped[Ref]  # The ID of the last deadline checked. An interrupted job resumes after it.
+    next_at: Mapped[Moment | None]  # When the next batch is due, or None once the recalculation is over.
     ended_at: Mapped[Moment | None]
 
 
 class RecountedClock(Base):
-    """A due date that a recount moved; once in each, whatever happens to who does it."""
+    """A deadline that a recalculation moved. It has one row per recalculation, even after a retry."""
 
     __tablename__ = "recount_clock"
 

@@ -1,4 +1,4 @@
-"""What a change of the calendar would do to open due dates, told before anything is changed."""
+"""Previews the effect of a calendar change on open due dates."""
 
 from __future__ import annotations
 
@@ -17,30 +17,30 @@ _TOGETHER = 5_000
 
 @dataclass(frozen=True, slots=True)
 class Preview:
-    """What would move."""
+    """The deadlines that a calendar change would move."""
 
     looked_at: int
     moved: tuple[MovedClock, ...]  # the earliest new due date first
-    units: Mapping[str, int]  # how many of each unit
-    late_before: int  # of what moves
+    units: Mapping[str, int]  # The number of moved deadlines by unit.
+    late_before: int  # The number of moved deadlines that are overdue before the change.
     late_after: int
 
 
 def preview(session: Session, change: Change, *, areas_of: AreasOf, now: dt.datetime) -> Preview:
-    """Count all open due dates by the calendar as it would be; writes nothing."""
+    """Recalculate all open due dates under the changed calendar, without writing anything."""
     closing = closing_of(session, change.closes, now)
-    counter = Counter(session, areas_of, Draft(session, change).calendar_of, closing)
+    calculator = Counter(session, areas_of, Draft(session, change).calendar_of, closing)
     moved: list[MovedClock] = []
     looked_at = after = 0
-    while clocks := read_clocks(session, closing, after=after, limit=_TOGETHER):
-        after = clocks[-1].id
-        looked_at += len(clocks)
-        moved.extend(counter.moved(clocks))
-    moved.sort(key=lambda clock: (clock.due, clock.unit, clock.clock_id))
+    while deadlines := read_clocks(session, closing, after=after, limit=_TOGETHER):
+        after = deadlines[-1].id
+        looked_at += len(deadlines)
+        moved.extend(calculator.moved(deadlines))
+    moved.sort(key=lambda deadline: (deadline.due, deadline.unit, deadline.clock_id))
     return Preview(
         looked_at=looked_at,
         moved=tuple(moved),
         units=by_unit(moved),
-        late_before=sum(clock.old_due < now for clock in moved),
-        late_after=sum(clock.due < now for clock in moved),
+        late_before=sum(deadline.old_due < now for deadline in moved),
+        late_after=sum(deadline.due < now for deadline in moved),
     )

@@ -1,4 +1,4 @@
-"""Updates the clocks and notifies the owners of tasks when an order gives a calendar step a new date."""
+"""Updates the deadlines and notifies the owners of tasks when an order reschedules a calendar step."""
 
 from __future__ import annotations
 

@@ -30,20 +30,21 @@ _TITLE: Final = re.compile("วันหยุด|^ประกาศ|ปฏิ�
 _FISCAL: Final = re.compile(r"ปีงบ|\bfy|fiscal", re.IGNORECASE)
 _ISSUED: Final = re.compile(r"(?:ณ|เมื่อ|ลง) ?วันที่.*|ที่ ?\d+/\d{4}")
 _AREA: Final = re.compile(r"(?=(?:จังหวัด|จ\.) ?([ก-๎]{3,20})|(ภาค[ก-๎]{3,20}))")
-_LIMITED: Final = re.compile("ยกเว้น ?(?:จังหวัด|ภาค)|ชายแดน|ตอนบน|ตอนล่าง")  # It is not exactly the area that it names.
+# The area is qualified, so it is inexact.
+_LIMITED: Final = re.compile("ยกเว้น ?(?:จังหวัด|ภาค)|ชายแดน|ตอนบน|ตอนล่าง")
 _WORDS: Final = re.compile(r"ประจำ|เดือน|[\s\d()_,:-]+")
 _MONTH_AND_DAY: Final = re.compile(r"([A-Za-z]+,? )?([A-Za-z]+)\.? (\d\d?(?: ?[-–] ?\d\d?)?)(?:st|nd|rd|th)?")
 _PERIOD: Final = re.compile(r"(\d{4})(?:-(0[1-9]|1[0-2]))?")
 
 
 def is_title(text: str) -> bool:
-    """Tell whether a text above the first holiday of a list without headings is a title."""
+    """Return whether a text above the first holiday of a list without headings is a title."""
     text = _ISSUED.sub("", canonical(text))
     return is_period(text) or bool((_TITLE.search(text) or text.startswith("จังหวัด")) and not names_day(text))
 
 
 def is_period(text: str) -> bool:
-    """Tell whether a text is only a year, a month, or both."""
+    """Return whether a text is only a year, a month, or both."""
     years, rest = split_years(text)
     rest = rest.removeprefix("ประจำ").removeprefix("เดือน").strip()
     if not rest:
@@ -56,8 +57,8 @@ def _months(text: str) -> list[int]:
 
 
 def _years(text: str) -> list[int]:
-    told = read_cell(text) if _months(text) else None  # เม.ย. 70
-    return [told.first.year] if told else split_years(text)[0]
+    date_range = read_cell(text) if _months(text) else None  # For example, เม.ย. 70 (April 2570).
+    return [date_range.first.year] if date_range else split_years(text)[0]
 
 
 class Context:
@@ -74,7 +75,7 @@ class Context:
         self._january: int | None = None  # the year of a January that follows December
 
     def is_heading(self, text: str) -> bool:
-        """Tell whether a text alone in its row states the period or the area of the rows below it."""
+        """Return whether a text alone in its row states the period or the area of the rows below it."""
         text = _ISSUED.sub("", canonical(text))
         is_stated = is_title(text) and not text.startswith("วันหยุดชดเชย") and (_years(text) or self._areas(text))
         return bool(is_period(text) or self._area_of(text) or is_stated)
@@ -104,11 +105,12 @@ class Context:
             self._month = number
         if (english := _MONTH_AND_DAY.fullmatch(text)) and month_of(english[2]):
             text = english.expand(r"\1\3 \2")
-        if is_day_only(text) and (known := self._month or self._period[1]):
-            text = f"{text} {MONTHS[known - 1]}"
+        if is_day_only(text) and (context_month := self._month or self._period[1]):
+            text = f"{text} {MONTHS[context_month - 1]}"
         return with_year(text, partial(self._year_of, row))
 
     def _year_of(self, row: int, month: int) -> int | None:
+        """Return the calendar year of a month, asking the user if January directly follows December."""
         year = self._year or self._period[0]
         if year is None or self._is_fiscal:
             return year and calendar_year_of_month(year, month)
@@ -131,6 +133,7 @@ class Context:
 
     @cached_property
     def _period(self) -> tuple[int | None, int | None]:
+        """The year and month in the table's titles. The user is asked if the year is unclear."""
         years = {year: source for text, source in self._titles for year in _years(text)}
         months = {month for text, _source in self._titles for month in _months(text)}
         suffix = f"-{min(months):02}" if len(months) == 1 else ""
@@ -148,21 +151,22 @@ class Context:
         )
         is_clear = len(years) == 1 or (has_dates and not years)
         choice = self._interpreter.decide(proposal) if is_clear else self._interpreter.ask(proposal, "holiday_year")
-        found = _PERIOD.fullmatch(choice.value)
-        month = found[2] if found and found[2] else suffix[1:]
-        return read_typed_year(found[1]) if found else None, int(month) if month else None
+        match = _PERIOD.fullmatch(choice.value)
+        month = match[2] if match and match[2] else suffix[1:]
+        return read_typed_year(match[1]) if match else None, int(month) if month else None
 
     @cached_property
     def _table_area(self) -> str | None:
+        """The area of the whole table. The user is asked if it is ambiguous."""
         stated = {area: source for text, source in self._titles for area in self._areas(text)}
-        given = [self._given_area] if self._given_area and self._given_area != NATION else []
-        areas = list(dict.fromkeys([*given, *stated]))
-        is_limited = not given and any(_LIMITED.search(text) for text, _source in self._titles)
+        selected = [self._given_area] if self._given_area and self._given_area != NATION else []
+        areas = list(dict.fromkeys([*selected, *stated]))
+        is_limited = not selected and any(_LIMITED.search(text) for text, _source in self._titles)
         proposal = Choice(
             aspect=Aspect.AREA,
             sheet=self._table.sheet.name,
             value=next(iter(areas), NATION),
-            origin=Origin.FILE if stated else Origin.USER if given else Origin.ASSUMED,
+            origin=Origin.FILE if stated else Origin.USER if selected else Origin.ASSUMED,
             source=next(iter(stated.values()), None),
         )
         if is_limited or len(areas) > 1:
@@ -172,8 +176,8 @@ class Context:
 
     def _areas(self, text: str) -> list[str]:
         """Return the areas that a title names. Thai has no space after a name, so the longest known prefix counts."""
-        found = [self._area_of(word) for word in (split_years(text)[1], *text.split()) if word]
+        areas = [self._area_of(word) for word in (split_years(text)[1], *text.split()) if word]
         for name in map("".join, _AREA.findall(text)):
             prefixes = (self._area_of(name[:end]) for end in range(len(name), 2, -1))
-            found.append(next(filter(None, prefixes), None))
-        return list(dict.fromkeys(filter(None, found)))
+            areas.append(next(filter(None, prefixes), None))
+        return list(dict.fromkeys(filter(None, areas)))

@@ -85,7 +85,7 @@ FIELDS: Final = (*_HEADS, "kind_tick", "sentence")
 
 
 def field_of(heading: str) -> str | None:
-    """Return what a column holds by its plain heading."""
+    """Return the field that a column holds, given its normalised heading."""
     return _KNOWN.get(heading)
 
 
@@ -96,9 +96,9 @@ def headed_tables(sheet: Sheet) -> list[Table]:
 
 def tables_of(sheet: Sheet) -> list[Table]:
     """Return the holiday tables of a sheet."""
-    found = headed_tables(sheet)
-    if found or not sheet.rows:
-        return [*map(with_inferred_columns, found)]
+    tables = headed_tables(sheet)
+    if tables or not sheet.rows:
+        return [*map(with_inferred_columns, tables)]
     rows = [texts_of(sheet, row) for row in sheet.rows]
     first = next((index for index, texts in enumerate(rows) if len(texts) != 1 or not is_title(texts[0])), 0)
     titles = [(CellRef(sheet.name, row.number), rows[index][0]) for index, row in enumerate(sheet.rows[:first])]
@@ -111,24 +111,28 @@ def tables_of(sheet: Sheet) -> list[Table]:
 def with_inferred_columns(table: Table) -> Table:
     """Find the tick columns. Of several columns for one field, keep the one whose heading fits best."""
     rank = {word: index for index, word in enumerate(_KNOWN)}
-    columns, taken = [], set[str | None]()
-    for column in sorted(table.columns, key=lambda one: rank.get(plain_heading(one.heading), len(rank))):
+    columns, used_fields = [], set[str | None]()
+    for column in sorted(table.columns, key=lambda column: rank.get(plain_heading(column.heading), len(rank))):
         texts = [text for row in table.rows if column.at < len(row.values) and (text := shown(row.values[column.at]))]
         field = column.field
-        if field == "weekday" and "date" not in taken:
+        if field == "weekday" and "date" not in used_fields:
             field = "date"
         if column.levels and kind_named(column.levels[-1]) and are_marks(texts):
             field = "kind_tick"
-        elif column.is_hidden or field in taken:
+        elif column.is_hidden or field in used_fields:
             field = None
-        taken.add(field)
+        used_fields.add(field)
         columns.append(replace(column, field=field))
-    return replace(table, columns=sorted(columns, key=lambda one: one.at))
+    return replace(table, columns=sorted(columns, key=lambda column: column.at))
 
 
 def texts_of(sheet: Sheet, row: Row) -> list[str]:
     """Return the visible texts of a row."""
-    return [text for at, one in enumerate(row.values) if at not in sheet.hidden_columns and (text := tidy(shown(one)))]
+    return [
+        text
+        for index, cell in enumerate(row.values)
+        if index not in sheet.hidden_columns and (text := tidy(shown(cell)))
+    ]
 
 
 def sentence_of(texts: Sequence[str]) -> str:
@@ -146,7 +150,10 @@ def _dated(text: str) -> str:
 
 
 def _has_date_cell(cells: Sequence[str]) -> bool:
-    """Tell whether a date has a cell of its own; the commas of `งานประจำปี 12, 14 พฤษภาคม` make no cells."""
+    """Return whether a date has a cell of its own.
+
+    A sentence that was split at the commas in a list of days, such as `งานประจำปี 12, 14 พฤษภาคม`, does not count.
+    """
     if any(starmap(_is_day_and_month, pairwise(cells))):
         return True
     if len(cells) <= 1 or (_LISTS_DAYS.search(cells[0]) and not _NUMBER_OF_NAME.search(cells[0])):
@@ -159,24 +166,24 @@ def _is_day_and_month(day: str, month: str) -> bool:
 
 
 def _guessed(sheet: Sheet) -> list[Column]:
-    """Take the column that holds most dates, and the other one that holds most names."""
+    """Guess the columns of a table without headings, from where most dates and most names appear."""
     dates, names, weekdays = Counter[int](), Counter[int](), Counter[int]()
     months, years = Counter[int](), Counter[int]()
     for row in sheet.rows:
-        for at, (left, text) in enumerate(pairwise(["", *(tidy(shown(one)) for one in row.values)])):
-            if at in sheet.hidden_columns:
+        for index, (left, text) in enumerate(pairwise(["", *(tidy(shown(cell)) for cell in row.values)])):
+            if index in sheet.hidden_columns:
                 continue
-            if _is_day_and_month(left, text) and not any(read_days(_dated(shown(one))) for one in row.values):
-                dates[at - 1] += 1
-                months[at] += 1
+            if _is_day_and_month(left, text) and not any(read_days(_dated(shown(cell))) for cell in row.values):
+                dates[index - 1] += 1
+                months[index] += 1
             elif left in MONTHS and read_typed_year(text):
-                years[at] += 1
+                years[index] += 1
             elif read_days(_dated(text)) or read_date(text, month_first=True):
-                dates[at] += 1
+                dates[index] += 1
             elif any(map(str.isalpha, text)):
-                (weekdays if _WEEKDAYS.fullmatch(text) else names)[at] += 1
+                (weekdays if _WEEKDAYS.fullmatch(text) else names)[index] += 1
     fields = {max(sorted(dates), key=dates.__getitem__, default=0): "date"}
-    for field, found in (("month", months), ("year", years), ("name", names), ("weekday", weekdays)):
-        if free := sorted(found.keys() - fields.keys()):
-            fields[max(free, key=found.__getitem__)] = field
-    return [Column(at, "", field) for at, field in sorted(fields.items())]
+    for field, counts in (("month", months), ("year", years), ("name", names), ("weekday", weekdays)):
+        if free := sorted(counts.keys() - fields.keys()):
+            fields[max(free, key=counts.__getitem__)] = field
+    return [Column(index, "", field) for index, field in sorted(fields.items())]

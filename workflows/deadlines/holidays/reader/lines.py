@@ -28,7 +28,7 @@ _MIDNIGHT: Final = re.compile(r"(?:0?0[:.]00(?:[:.]00)?|12:00(?::00)? ?AM)(?: ?�
 _TIME: Final = re.compile(r"(\d{1,2})[:.](\d{2})(?:[:.]\d{2})? ?([AP]M)?", re.IGNORECASE)
 _CANCELLED: Final = re.compile(r"ยกเลิก|งดหยุด|ไม่หยุด|ไม่(?:ถือ)?เป็นวันหยุด|เลื่อน(?:ออก)?ไป|\bcancell?ed\b", re.IGNORECASE)
 _ONLY: Final = re.compile(r"เฉพาะ|ยกเว้น|\b(?:only|except)\b", re.IGNORECASE)
-LONGEST_STAY: Final = 31  # days of one entry; a calendar's longer ones are no days off
+LONGEST_STAY: Final = 31  # A longer calendar entry is not a holiday.
 
 AreaOf = Callable[[str], str | None]
 """Finds the area that a word names: a code, a province or region in Thai or English."""
@@ -43,26 +43,29 @@ _KINDS: Final[Mapping[str, Kind]] = {
 
 
 class Trouble(StrEnum):
-    """Why a line needs a look."""
+    """The reason why a user has to check a line."""
 
     NO_DATE = "no_date"
-    NO_SUCH_DAY = "no_such_day"  # 31 June
+    NO_SUCH_DAY = "no_such_day"  # For example, 31 June.
     NO_NAME = "no_name"
-    NO_AREA = "no_area"  # it names one that nobody knows
+    NO_AREA = "no_area"  # The line names an unknown area.
     NO_KIND = "no_kind"
-    TOO_LONG = "too_long"  # it lasts longer than days off do
-    WORKED = "worked"  # offices are open: Labour Day, Children's Day
-    REPEATED = "repeated"  # it stands in the file before
-    CANCELLED = "cancelled"  # the file says so itself
-    OTHER_WEEKDAY = "other_weekday"  # "Monday, 9 February" is a Tuesday: one of the two is wrong
-    SOME_HOURS = "some_hours"  # a meeting in somebody's calendar
-    LIMITED = "limited"  # its remark says "only in Long district"
-    A_PERSON = "a_person"  # a roster of who is on duty
+    TOO_LONG = "too_long"  # The entry lasts longer than any holiday.
+    WORKED = "worked"  # Offices are open, as on Labour Day or Children's Day.
+    REPEATED = "repeated"  # The same holiday appears earlier in the file.
+    CANCELLED = "cancelled"  # The file marks the holiday as cancelled.
+    OTHER_WEEKDAY = "other_weekday"  # The weekday does not match the date, so one of them is wrong.
+    SOME_HOURS = "some_hours"  # The entry lasts a few hours, like a meeting.
+    LIMITED = "limited"  # A remark restricts the holiday, such as "only in Long district".
+    A_PERSON = "a_person"  # The name is a person's, as in a duty roster.
 
 
 @dataclass(frozen=True, slots=True)
 class ReadLine:
-    """One day off of a file, or why there is none; `number` is the row (of iCalendar: the entry), from 1."""
+    """One holiday read from a file, or the reason why a row gives none.
+
+    `number` is that of the row or of the iCalendar event, counted from 1.
+    """
 
     number: int
     text: str
@@ -70,9 +73,9 @@ class ReadLine:
     trouble: Trouble | None = None
     remark: str = ""
     sheet: str = ""
-    """Its name, where a workbook has days off on several."""
+    """The sheet's name, if the workbook has holidays on several sheets."""
     at: Place = Place(None, 0)  # noqa: RUF009 (it is immutable)
-    """Its row in the opened file."""
+    """The location of the row in the opened file."""
 
 
 def kind_named(text: str) -> Kind | None:
@@ -81,32 +84,32 @@ def kind_named(text: str) -> Kind | None:
 
 
 def lines_of_row(
-    number: int, text: str, cells: Mapping[str, str], where: str | None, month_first: Collection[str]
+    number: int, text: str, cells: Mapping[str, str], area: str | None, month_first: Collection[str]
 ) -> Iterator[ReadLine]:
-    """Yield a line for each day of a row in the area `where`. The fields in `month_first` put the month first."""
+    """Yield a line for each day of a row in an area. The fields in `month_first` put the month first."""
     name = without_stray_quote(tidy(cells.get("name", "")))
     is_stated = cells.get("kind", "").removeprefix("วันหยุด").removeprefix("ราชการ")
-    kind = kind_named(cells["kind"]) if is_stated else _kind_of(name, where or NATION)
-    if where is None or kind is None:
-        yield ReadLine(number, text, trouble=Trouble.NO_AREA if where is None else Trouble.NO_KIND)
+    kind = kind_named(cells["kind"]) if is_stated else _kind_of(name, area or NATION)
+    if area is None or kind is None:
+        yield ReadLine(number, text, trouble=Trouble.NO_AREA if area is None else Trouble.NO_KIND)
         return
     spans = days_of(cells.get("date", ""), month_first="date" in month_first)
     if spans and cells.get("end"):
         first, last = spans[0][0], read_date(cells["end"], month_first="end" in month_first)
         if last and last > first and _MIDNIGHT.fullmatch(cells.get("end_time", "")):
-            last -= dt.timedelta(days=1)  # Outlook ends a day off at the first moment of the next one
+            last -= dt.timedelta(days=1)  # Outlook ends an all-day event at the start of the next day.
         spans = [(first, last)] if last else []
     if not spans and any(map(names_no_such_day, (cells.get("date", text), cells.get("end", "")))):
         yield ReadLine(number, text, trouble=Trouble.NO_SUCH_DAY)
         return
     announced = read_date(cells.get("announced_on", ""), month_first="announced_on" in month_first)
-    model = SeedHoliday(dt.date.min, name, kind, where, cells.get("source") or None, announced)
-    for line in _days(number, text, spans, model, _doubt(text, cells, spans) if spans else None):
+    template = SeedHoliday(dt.date.min, name, kind, area, cells.get("source") or None, announced)
+    for line in _days(number, text, spans, template, _doubt(text, cells, spans) if spans else None):
         yield replace(line, remark=tidy(cells.get("remark", "")))
 
 
 def _doubt(text: str, cells: Mapping[str, str], spans: Sequence[Span]) -> Trouble | None:
-    """Return why a row that has days and a name may be no day off."""
+    """Return why a row that has dates and a name may not be a holiday."""
     if "entry" in cells:
         return next((trouble for trouble in Trouble if trouble == cells.get("status")), None)
     if _CANCELLED.search(text.replace(cells.get("source", ""), "")):
@@ -122,37 +125,40 @@ def _doubt(text: str, cells: Mapping[str, str], spans: Sequence[Span]) -> Troubl
 
 
 def _time_of(text: str) -> dt.timedelta | None:
-    if (found := _TIME.match(text)) is None:
+    if (match := _TIME.match(text)) is None:
         return None
-    hours = int(found[1]) % 12 + 12 * (found[3].upper() == "PM") if found[3] else int(found[1])
-    return dt.timedelta(hours=hours, minutes=int(found[2]))
+    hours = int(match[1]) % 12 + 12 * (match[3].upper() == "PM") if match[3] else int(match[1])
+    return dt.timedelta(hours=hours, minutes=int(match[2]))
 
 
 def days_of(text: str, *, month_first: bool = False) -> list[Span]:
     """Return the days that a date cell names."""
     if days := read_days(text, month_first=month_first):
         return days
-    told = read_cell(text) if text.isdecimal() else None  # as Excel keeps days: 46447
-    return [(told.first, told.last)] if told is not None and told.first == told.last else []
+    date_range = read_cell(text) if text.isdecimal() else None  # An Excel serial date, such as 46447.
+    return (
+        [(date_range.first, date_range.last)] if date_range is not None and date_range.first == date_range.last else []
+    )
 
 
 def _days(
-    number: int, text: str, spans: Sequence[Span], model: SeedHoliday, doubt: Trouble | None
+    number: int, text: str, spans: Sequence[Span], template: SeedHoliday, problem: Trouble | None
 ) -> Iterator[ReadLine]:
     """Yield a line for each day of an entry."""
     if not spans:
         yield ReadLine(number, text, trouble=Trouble.NO_DATE)
-    elif not model.name or model.name.isdecimal():
+    elif not template.name or template.name.isdecimal():
         yield ReadLine(number, text, trouble=Trouble.NO_NAME)
     elif not all(0 <= (last - first).days < LONGEST_STAY for first, last in spans):
         yield ReadLine(number, text, trouble=Trouble.TOO_LONG)
     else:
         for first, last in spans:
-            for later in range((last - first).days + 1):
-                yield ReadLine(number, text, replace(model, date=first + dt.timedelta(days=later)), doubt)
+            for offset in range((last - first).days + 1):
+                yield ReadLine(number, text, replace(template, date=first + dt.timedelta(days=offset)), problem)
 
 
 def _kind_of(name: str, area: str) -> Kind:
+    """Infer a holiday's kind from its area and from the Thai words for "substitute" and "special"."""
     if "ชดเชย" in name:
         return Kind.SUBSTITUTION
     if area != NATION:

@@ -48,12 +48,14 @@ class HolidayReader:
 
     def __init__(self, table: Table, tally: RowTally, context: Context) -> None:
         if not table.of_field("entry"):
-            dates = [at for field in _DATES for at in table.of_field(field)]
+            dates = [index for field in _DATES for index in table.of_field(field)]
             table = with_restored_dates(table, dates, tally.interpreter, Pattern.SORTED)
         self._table, self._sheet, self._tally, self._context = table, table.sheet, tally, context
-        visible = [one for one in table.columns if not one.is_hidden]
-        self._columns = {one.field: one.at for one in reversed(visible) if one.field and one.field != "kind_tick"}
-        self._ticks = {(one.levels or [""])[-1]: one.at for one in visible if one.field == "kind_tick"}
+        visible = [column for column in table.columns if not column.is_hidden]
+        self._columns = {
+            column.field: column.at for column in reversed(visible) if column.field and column.field != "kind_tick"
+        }
+        self._ticks = {(column.levels or [""])[-1]: column.at for column in visible if column.field == "kind_tick"}
         self._merged, self._dittos = filled_down(table.sheet), Dittos()
         self._records: list[_Record] = []
         self.findings = [*columns_left_out(table)[1], *row_findings(table)]
@@ -75,15 +77,17 @@ class HolidayReader:
             yield from (replace(line, at=Place(self._sheet.name, record.row.number)) for line in lines)
 
     def _month_first(self) -> set[str]:
-        dates = {at: field for field, at in self._columns.items() if field in _DATES}
+        """Return the date fields that are written with the month first."""
+        dates = {index: field for field, index in self._columns.items() if field in _DATES}
         weekdays = {record.row.number: record.cells.get("weekday", "") for record in self._records}
         rows = replace(self._table, rows=[record.row for record in self._records])
-        found = month_first_columns(
+        indexes = month_first_columns(
             rows, sorted(dates), self._tally.interpreter, Pattern.SORTED, {self._columns.get("date"): weekdays}
         )
-        return {dates[at] for at in found}
+        return {dates[index] for index in indexes}
 
     def _data_rows(self) -> Iterator[tuple[Row, list[str]]]:
+        """Yield the data rows with their texts, skipping notes and totals and applying group headings."""
         is_signed = False
         for row in self._table.rows:
             texts = texts_of(self._sheet, row)
@@ -119,22 +123,24 @@ class HolidayReader:
         return self._own(row, self._columns[field]) if field in self._columns else ""
 
     @staticmethod
-    def _own(row: Row, at: int) -> str:
-        return tidy(shown(row.values[at])) if at < len(row.values) else ""
+    def _own(row: Row, index: int) -> str:
+        return tidy(shown(row.values[index])) if index < len(row.values) else ""
 
-    def _value(self, row: Row, at: int) -> str:
-        value = self._dittos.resolve(at, self._own(row, at) or tidy(shown(self._merged.get((row.number, at)))))
+    def _value(self, row: Row, index: int) -> str:
+        """Return a cell's text, resolving merged cells and ditto marks."""
+        value = self._dittos.resolve(index, self._own(row, index) or tidy(shown(self._merged.get((row.number, index)))))
         return "" if is_ditto(value) else shown(value)
 
     def _add_row(self, row: Row, texts: Sequence[str]) -> None:
+        """Add a record for a row, or join the row to the previous record if it continues it."""
         last = self._records[-1] if self._records else None
         is_unnumbered = bool(last and last.cells.get("number") and not self._cell(row, "number"))
-        values = {at: self._value(row, at) for at in (*self._columns.values(), *self._ticks.values())}
-        cells = {field: unescape(values[at]) for field, at in self._columns.items()}
-        is_rest = texts == [cells.get("name")] and (
+        values = {index: self._value(row, index) for index in (*self._columns.values(), *self._ticks.values())}
+        cells = {field: unescape(values[index]) for field, index in self._columns.items()}
+        continues_name = texts == [cells.get("name")] and (
             _REST_OF_NAME.match(texts[0]) or (is_unnumbered and not cells.get("date"))
         )
-        if last and is_rest and self._join(row, last):
+        if last and continues_name and self._join(row, last):
             last.cells["name"] = f"{last.cells['name']} {cells['name']}"
             last.text = f"{last.text} {cells['name']}"
             return
@@ -143,7 +149,7 @@ class HolidayReader:
         for field in ("date", "end"):
             date = _with_words_above(cells.get(field, ""), last.cells.get(field, "") if last else "")
             cells[field] = self._context.dated(row.number, date, cells.get("month", ""), cells.get("year", ""))
-        if kinds := ticked({heading: values[at] for heading, at in self._ticks.items()}):
+        if kinds := ticked({heading: values[index] for heading, index in self._ticks.items()}):
             cells["kind"] = ", ".join(kinds)
         if len(kinds) > 1:
             self.findings.append(several_answers(Place(self._sheet.name, row.number), "kind", kinds))
@@ -151,23 +157,24 @@ class HolidayReader:
         text = (
             cells.get("name", "")
             if "entry" in cells
-            else ",".join(values.get(at) or self._value(row, at) for at in visible)
+            else ",".join(values.get(index) or self._value(row, index) for index in visible)
         )
         self._records.append(_Record(row, text, cells, self._context.area(cells.get("area", ""))))
 
     def _join(self, row: Row, last: _Record) -> bool:
+        """Return whether a row may be joined to the previous record, and record a finding if so."""
         if not self._tally.may_join(row, self._columns.get("number")):
             return False
-        at, other = (Place(self._sheet.name, one.number) for one in (row, last.row))
-        self.findings.append(Finding(code=Code.JOINED, at=at, other=other, kind="record"))
+        place, previous_place = (Place(self._sheet.name, joined_row.number) for joined_row in (row, last.row))
+        self.findings.append(Finding(code=Code.JOINED, at=place, other=previous_place, kind="record"))
         return True
 
     def _ends_sentence(self, text: str) -> bool:
-        """Tell whether a line completes the previous one, which the page broke before the end of its date."""
+        """Return whether a line completes the previous one, which was wrapped before the end of its date."""
         if "sentence" not in self._columns or not self._records or split_sentence(self._records[-1].text):
             return False
-        own, whole = split_sentence(text), split_sentence(f"{self._records[-1].text} {text}")
-        return bool(whole and whole[1]) and not (own and own[1])
+        alone, joined = split_sentence(text), split_sentence(f"{self._records[-1].text} {text}")
+        return bool(joined and joined[1]) and not (alone and alone[1])
 
     def _add_sentence(self, row: Row, texts: Sequence[str]) -> None:
         text = sentence_of(texts)
