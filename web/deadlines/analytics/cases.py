@@ -72,7 +72,10 @@ def _figure(read: Reading, selection: Selection) -> Figure:
         tab = "returns" if subset in {Subset.RETURNS, Subset.REWORK} else "heatmap"
         return Figure(tab, str(labels.SUBSETS[subset]), find, is_step=True)
     if text := query.get("level"):
-        level, acted = int(text) if re.fullmatch(r"-?[0-9]{1,6}", text) else abort(404), query.get("acted") == "1"
+        if not re.fullmatch(r"-?[0-9]{1,6}", text):
+            abort(404)
+        level = int(text)
+        acted = query.get("acted") == "1"
         label = f"{when_words(level)} · {_('Followed by action') if acted else _('Times fired')}"
         return Figure("escalations", label, partial(escalation_cases, read, selection, level, acted=acted))
     if path := query.get("path"):

@@ -58,7 +58,8 @@ class Filters:
 
 def read_filters(read: Reading) -> Filters:
     """Read the request. A process or version that the user cannot choose gives 404."""
-    visibility, query = sight(), request.args
+    visibility = sight()
+    query = request.args
     home_process = "cluster-plan" if visibility.home in clusters() else "provincial-plan"
     latest = {definition.key: definition for definition in definitions(read)}
     default = home_process if home_process in latest else next(iter(latest), None) or abort(404)
@@ -92,7 +93,8 @@ def read_filters(read: Reading) -> Filters:
 
 def fields_of(read: Reading, filters: Filters) -> list[Field]:
     """Return the filters that are set or that offer a choice."""
-    choices, active = filter_choices(read, filters.selection), filters.active
+    choices = filter_choices(read, filters.selection)
+    active = filters.active
     units = sorted(((code, area_name(code)) for code in choices.units), key=lambda unit: name_order(unit[1]))
     fields = []
     for name, label, options in (

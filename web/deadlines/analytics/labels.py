@@ -51,4 +51,6 @@ def median(time: Spread) -> str:
 
 def days(value: float | None, *, at_least: bool = False) -> str:
     """Format a number of working days, which may be missing or only a lower bound."""
-    return "–" if value is None else f"≥\N{NO-BREAK SPACE}{value:,}" if at_least else f"{value:,}"
+    if value is None:
+        return "–"
+    return f"≥\N{NO-BREAK SPACE}{value:,}" if at_least else f"{value:,}"

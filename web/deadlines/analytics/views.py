@@ -50,7 +50,8 @@ class Heatmap:
     """The steps of a report. The colours divide the slowest task's median into four equal ranges."""
 
     def __init__(self, report: StepReport, filters: Filters, process: Process) -> None:
-        self._process, bottleneck = process, report.bottleneck
+        self._process = process
+        bottleneck = report.bottleneck
         longest = max(int(bottleneck.total.median or 0) if bottleneck else 0, _LEVELS - 1)
         self._limits = [longest * level // _LEVELS for level in range(1, _LEVELS)]
         self.rows = [self._row(step, filters, process) for step in report.steps if _is_listed(step)]
@@ -86,13 +87,15 @@ class Heatmap:
 
     def _only_listens(self, row: Row) -> bool:
         """Return whether a wait always starts again, like the one for late input. Such a wait delays nothing."""
-        flows, elements = self._process.flows.values(), self._process.elements
+        flows = self._process.flows.values()
+        elements = self._process.elements
         before = {flow.source for flow in flows if flow.target == row.shape}
         after = {flow.target for flow in flows if flow.source == row.shape}
         return any(elements[key].kind is ElementKind.PARALLEL_GATEWAY for key in before & after)
 
     def _row(self, step: StepStats, filters: Filters, process: Process) -> Row:
-        is_own, median = step.process_id == process.id, step.total.median
+        is_own = step.process_id == process.id
+        median = step.total.median
         shape = step.element_id if is_own else _caller(process, step.process_id)
         return Row(
             stats=step,

@@ -28,7 +28,8 @@ _FURTHEST: Final = 366
 def ahead() -> str:
     """Show who would be notified on a day if nothing changed. The default is the next working day."""
     with reading() as read:
-        today, days = bangkok_date(read.now), _working_days(read)
+        today = bangkok_date(read.now)
+        days = _working_days(read)
         day = _day(request.args.get("day", ""), today, next(day for day in days if day > today))
         unit = request.args.get("unit", "")
         forecast = who_is_told(

@@ -240,8 +240,12 @@ def _rung(row: Mapping[str, object]) -> Rung:
         Act(Deed.ESCALATION, _text(row, "escalation")) if row.get("escalation") else None,
     ]
     position = _text(row, "position")
-    recipients = [*_texts(row, "tells"), *([f"{POSITION if '@' in position else ROLE}{position}"] if position else [])]
-    interval, days = _whole(row, "every"), _whole(row, "days")
+    recipients = _texts(row, "tells")
+    if position:
+        prefix = POSITION if "@" in position else ROLE
+        recipients.append(f"{prefix}{position}")
+    interval = _whole(row, "every")
+    days = _whole(row, "days")
     max_times = min(MOST_TIMES, max(0, FURTHEST - days) // interval + 1) if interval else 1
     return Rung(
         days=days,
@@ -280,7 +284,8 @@ _REFUSED_AT: Final = {
 
 def _refusal_words(error: LadderRefused) -> str:
     """Return the message for a rejected policy or assignment."""
-    reason, number = str(error.facts["why"]), error.facts.get("rung", "")
+    reason = str(error.facts["why"])
+    number = error.facts.get("rung", "")
     if error.facts.get("known"):
         return str(_("There is an escalation policy with this short name already."))
     texts = {

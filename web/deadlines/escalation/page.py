@@ -85,12 +85,12 @@ def _versions(session: Session, name: str) -> list[Version]:
     )
     return [
         Version(
-            version.version,
-            translated(version.title),
-            say_rungs(read_rungs(version.rungs)),
-            revision.at,
-            names[revision.actor, revision.at, revision.request_id],
-            revision.reason,
+            number=version.version,
+            title=translated(version.title),
+            rungs=say_rungs(read_rungs(version.rungs)),
+            at=revision.at,
+            who=names[revision.actor, revision.at, revision.request_id],
+            reason=revision.reason,
         )
         for version, revision in rows
     ]

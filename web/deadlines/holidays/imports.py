@@ -215,7 +215,8 @@ class HolidayImporter(TableImporter):
 
     @override
     def save_draft(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        form, lines = request.form, load_holidays(stored.content).lines
+        form = request.form
+        lines = load_holidays(stored.content).lines
         typed = {name: form[name] for name in ("note", "area") if name in form}
         if "text" in form:
             typed["text"] = mask_numbers(form["text"])
@@ -261,7 +262,9 @@ def file_form() -> str:
 @requires_role(ADMINISTRATOR)
 def file_submit() -> tuple[str, int] | Response:
     """Preview a file's holidays and the due dates that they would move, or import them."""
-    importer, import_id, errors = HolidayImporter(), request.form.get("import_id", 0, type=int), []
+    importer = HolidayImporter()
+    import_id = request.form.get("import_id", 0, type=int)
+    errors = []
     try:
         is_unchanged = False
         if import_id and not flow.uploaded_file():
@@ -295,7 +298,10 @@ def _update(importer: HolidayImporter, import_id: int) -> tuple[int, bool]:
     with reading() as read:
         stored = importer.find(read, import_id)
         require_preview(stored, request.form.get("revision", type=int))
-        options, name, revision, area = options_of(stored), stored.name, stored.revision, _area(request.form)
+        options = options_of(stored)
+        name = stored.name
+        revision = stored.revision
+        area = _area(request.form)
         is_same_text = (
             request.form.get("text", options["text"]).strip().splitlines() == options["text"].strip().splitlines()
         )

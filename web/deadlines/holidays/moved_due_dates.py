@@ -93,7 +93,8 @@ def carry_out(change: Change, *, note: str) -> int | None:
 
 def move_on() -> None:
     """Run the recalculation briefly, so that a small one is finished before the next page loads."""
-    scheduled_job, until = recounting(), monotonic() + AT_ONCE
+    scheduled_job = recounting()
+    until = monotonic() + AT_ONCE
     while monotonic() < until and transact(scheduled_job.run, actor=SYSTEM):
         pass
 

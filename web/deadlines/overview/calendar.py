@@ -30,7 +30,8 @@ NAMED = 3
 _WEEK = 7
 _FRIDAY = 5
 _WEEKENDS = DaysOff()
-_FIRST_YEAR, _LAST_YEAR = 2000, 2150
+_FIRST_YEAR = 2000
+_LAST_YEAR = 2150
 
 
 @dataclass(frozen=True, slots=True)

@@ -17,7 +17,8 @@ from workflows.core.charts import Area, AreaMap, Category
 from workflows.deadlines.overview import Extent, Row, deadline_board
 from workflows.organization.roles import UnitKind
 
-WEEK, MONTH = 5, 22
+WEEK = 5
+MONTH = 22
 """The number of working days in a week and in a month, for the map's categories."""
 
 

@@ -22,6 +22,7 @@ from web.deadlines.overview.views import blueprint, place_title
 from workflows.core.calendar import came_late
 from workflows.core.spreadsheets import Sheet, Value
 from workflows.deadlines.overview import (
+    DueStep,
     Extent,
     Lateness,
     Outlook,
@@ -121,12 +122,18 @@ def _calendar(read: Reading, extent: Extent, _filters: Asked) -> Sheet:
             translated(step.name),
             _title(subjects, step.business_key),
             labels.label(labels.CLOCK_STATES, step.state.value),
-            came_late_words(0) if step.came_late else _("late") if step.is_late else "",
+            _lateness_label(step),
         )
         for step in steps
     ]
     name = _("Due dates %(month)s", month=month_name(month))
     return Sheet(name, (_("Due"), _("Step"), _("Plan"), _("State"), _("Late")), rows)
+
+
+def _lateness_label(step: DueStep) -> str:
+    if step.came_late:
+        return came_late_words(0)
+    return str(_("late")) if step.is_late else ""
 
 
 def _title(subjects: Mapping[str, Subject], key: str) -> str:

@@ -43,7 +43,8 @@ class Asked:
     @classmethod
     def from_query(cls, query: MultiDict[str, str]) -> Asked:
         """Parse a query string."""
-        show, step = query.get("show", ""), query.get("step", "")
+        show = query.get("show", "")
+        step = query.get("step", "")
         region, cluster = areas_asked(query)
         return cls(
             region=region,

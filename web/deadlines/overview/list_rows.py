@@ -68,13 +68,12 @@ def lines_of(read: Reading, work_items: Sequence[WorkItem], *, acts: bool = True
         users = ", ".join(names.get(user, user) for user in work_item.users)
         office = offices.get(work_item.groups[0], work_item.groups[0]) if work_item.groups else users
         unit = units.get(work_item.home)
-        owner, action = (
-            names.get(work_item.assignee, work_item.assignee) if work_item.assignee else "",
-            last_actions.get(work_item.instance_id),
-        )
+        owner = names.get(work_item.assignee, work_item.assignee) if work_item.assignee else ""
+        action = last_actions.get(work_item.instance_id)
         is_partner = is_partner_under(work_item.business_key)  # Only partners need the masking lookups below.
         if is_partner and is_hidden(read, work_item.element_id, work_item.task_id):
-            owner, office = "", an_invited_office()
+            owner = ""
+            office = an_invited_office()
         is_nameless = (
             is_partner and action is not None and is_hidden(read, action.element_id, action.details.get("task"))
         )

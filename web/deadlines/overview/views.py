@@ -139,7 +139,10 @@ def _regions(rows: Sequence[Row], filters: Asked) -> Iterator[Group]:
         region_rows: list[Row] = []
         cluster_rows: list[Row] = []
         for row in rows_in_region:
-            (cluster_rows if row.place.cluster else region_rows).append(row)
+            if row.place.cluster:
+                cluster_rows.append(row)
+            else:
+                region_rows.append(row)
         groups = tuple(
             Group(cluster, cluster_name(cluster), "cluster", tuple(members), (), cluster in filters.folded)
             for cluster, members in groupby(cluster_rows, lambda row: row.place.cluster)

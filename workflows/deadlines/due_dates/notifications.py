@@ -20,9 +20,8 @@ OVER: Final = "over"
 """The reason that the delivery log records for a withdrawn notification."""
 
 _E: Final = ClockEvent.__table__.c
-_OF_CLOCK: Final[ColumnElement[int]] = literal_column(
-    "clock_clock.id"
-)  # SQLite's dialect writes columns of RETURNING without their table
+# A literal, because SQLite's dialect writes the columns of RETURNING without their table.
+_OF_CLOCK: Final[ColumnElement[int]] = literal_column("clock_clock.id")
 WAS_TOLD: Final[ColumnElement[bool]] = exists().where(_E.clock_id == _OF_CLOCK, _E.told.is_not(None))
 """Whether anybody has been notified about a deadline."""
 
@@ -43,7 +42,8 @@ def key_of_reminder(deadline_id: int, day: dt.date) -> str:
 
 def take_back_told(session: Session, deadline_id: int, *, now: dt.datetime) -> None:
     """Mark all notifications about a deadline as read, and cancel the deliveries not yet sent."""
-    keys, people = set(), set()
+    keys = set()
+    people = set()
     for event in _TOLD.rows(session.connection(), {"clock": deadline_id}):
         is_escalation = event["kind"] == ClockEventKind.RUNG
         keys.add(

@@ -197,7 +197,9 @@ def plan_ahead(session: Session, deadline: ClockView, areas_of: AreasOf) -> list
         return []
     policy = read_ladders(session).ladder_for(deadline.process_id, deadline.element_id, deadline.role, deadline.ladder)
     days_off = read_calendar(session, areas_of(session, deadline.unit)).days_off
-    planned, last_level, due = [], deadline.climbed, late_from(deadline.due, deadline.started_at)
+    planned = []
+    last_level = deadline.climbed
+    due = late_from(deadline.due, deadline.started_at)
     while (
         upcoming := next_step(policy.steps, due, days_off, climbed=last_level, since=deadline.laddered_since)
     ) is not None:

@@ -54,7 +54,8 @@ class ChangeCalendar(ChangeCommand[int]):
 
     @override
     def validate(self, uow: UnitOfWork) -> None:
-        areas, hours = {NATION, *regions(), *clusters(), *provinces()}, self.change.hours
+        areas = {NATION, *regions(), *clusters(), *provinces()}
+        hours = self.change.hours
         require_valid(
             area=all(holiday.area in areas for holiday in self.change.add)
             and all(schedule.area in areas or uow.session.get(Unit, schedule.area) for schedule in hours),
@@ -67,7 +68,8 @@ class ChangeCalendar(ChangeCommand[int]):
 
     @override
     def differences(self, uow: UnitOfWork) -> Sequence[Difference]:
-        session, change = uow.session, self.change
+        session = uow.session
+        change = self.change
         rows = [
             Difference((day(holiday.date), Value("area", holiday.area)), (), _holiday(holiday))
             for holiday in change.add
@@ -142,14 +144,16 @@ def _spans_provinces(session: Session, change: Change) -> bool:
         if dates
         else []
     )
-    other_areas += [holiday.area for holiday in hours_of(session)] if change.hours else []
+    if change.hours:
+        other_areas += [hours.area for hours in hours_of(session)]
     return None in changed_provinces or len(changed_provinces | (set(map(province_of, other_areas)) - {None})) > 1
 
 
 def _holiday(holiday: SeedHoliday | HeldHoliday) -> tuple[Value, ...]:
     values = [text(holiday.name), Value("holiday_kind", holiday.kind), text(holiday.source or "")]
     for field, date in (("announced_on", holiday.announced_on), ("until", holiday.until)):
-        values += [Value("calendar_field", field), day(date)] if date else []
+        if date:
+            values += [Value("calendar_field", field), day(date)]
     return tuple(values)
 
 

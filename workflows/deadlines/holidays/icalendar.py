@@ -19,7 +19,9 @@ from workflows.imports.readers.values.dates import common_era, read_date
 if TYPE_CHECKING:
     from icalendar import Event
 
-KIND, AREA, ANNOUNCED_ON = "X-SAANPHAEN-KIND", "X-SAANPHAEN-AREA", "X-SAANPHAEN-ANNOUNCED-ON"
+KIND = "X-SAANPHAEN-KIND"
+AREA = "X-SAANPHAEN-AREA"
+ANNOUNCED_ON = "X-SAANPHAEN-ANNOUNCED-ON"
 """Custom properties of our own exports, so that nothing is lost between two installations."""
 
 SHORTEST_DAY: Final = dt.timedelta(hours=6)
@@ -85,9 +87,12 @@ def read_entries(text: str) -> Iterator[Entry]:
         try:
             first = _start(event, "DTSTART")
             duration = _last(event, first) - first if first else dt.timedelta()
-            days, short = list(_days(event, first)) if first else [None], _is_short(event)
+            days = list(_days(event, first)) if first else [None]
+            short = _is_short(event)
         except (ArithmeticError, AttributeError, TypeError, ValueError):  # The library raises all of these.
-            days, duration, short = [None], dt.timedelta(), False
+            days = [None]
+            duration = dt.timedelta()
+            short = False
         for day in days:
             if "RECURRENCE-ID" not in event and (_says(event, "UID"), day) in replaced and day is not None:
                 continue  # Another event replaces this occurrence.
@@ -166,18 +171,21 @@ def _last(event: Event, first: dt.date) -> dt.date:
 
 
 def _end(event: Event) -> dt.date | dt.datetime | None:
-    end, duration = _moment(event, "DTEND"), getattr(event.get("DURATION"), "dt", None)
+    end = _moment(event, "DTEND")
+    duration = getattr(event.get("DURATION"), "dt", None)
     if end is None and isinstance(duration, dt.timedelta) and (start := _moment(event, "DTSTART")) is not None:
         return start + duration
     return end
 
 
 def _is_short(event: Event) -> bool:
-    start, end = _moment(event, "DTSTART"), _end(event)
+    start = _moment(event, "DTSTART")
+    end = _end(event)
     if not isinstance(start, dt.datetime) or not isinstance(end, dt.datetime):
         return False
     if start.tzinfo is None or end.tzinfo is None:
-        start, end = start.replace(tzinfo=None), end.replace(tzinfo=None)
+        start = start.replace(tzinfo=None)
+        end = end.replace(tzinfo=None)
     return dt.timedelta() < end - start < SHORTEST_DAY
 
 
@@ -199,10 +207,8 @@ def _again(first: dt.date, rule: Any) -> list[dt.date] | None:
     if isinstance(rule, list) or any(len(values) > 1 for values in rule.values()):
         return None
     parts = {name.upper(): values[0] for name, values in rule.items()}
-    frequency, date_parts = (
-        str(parts.get("FREQ")).upper(),
-        {name: int(parts[name]) for name in parts.keys() & _OWN_DAY.keys()},
-    )
+    frequency = str(parts.get("FREQ")).upper()
+    date_parts = {name: int(parts[name]) for name in parts.keys() & _OWN_DAY.keys()}
     matches_start = all(number == getattr(first, _OWN_DAY[name]) for name, number in date_parts.items())
     if (
         frequency not in {"YEARLY", "DAILY"}
@@ -213,7 +219,8 @@ def _again(first: dt.date, rule: Any) -> list[dt.date] | None:
         return None
     until = parts.get("UNTIL")
     last = min(dt.date(LAST_YEAR, 12, 31), (_day(until) if until is not None else None) or dt.date.max)
-    interval, count = max(1, int(parts.get("INTERVAL", 1))), int(parts.get("COUNT", _MOST))
+    interval = max(1, int(parts.get("INTERVAL", 1)))
+    count = int(parts.get("COUNT", _MOST))
     if frequency == "DAILY":
         days = (first + _ONE * offset for offset in range(0, max(0, (last - first).days + 1), interval))
     else:

@@ -166,7 +166,11 @@ def _with_repeats_marked(parsed_lines: Iterator[ReadLine]) -> list[ReadLine]:
             lines.append(line)
             continue
         key = (holiday.date, holiday.area, holiday.name)
-        trouble = Trouble.REPEATED if key in seen else Trouble.WORKED if is_worked(holiday.name) else None
+        trouble: Trouble | None = None
+        if key in seen:
+            trouble = Trouble.REPEATED
+        elif is_worked(holiday.name):
+            trouble = Trouble.WORKED
         seen.add(key)
         lines.append(replace(line, trouble=trouble))
     return lines

@@ -24,7 +24,8 @@ class HolidayReader(TableReader):
     kinds = (ImportKind.HOLIDAYS.value,)
 
     def __init__(self, area_of: Callable[[str], str | None], area: str, text: str = "") -> None:
-        self.area_of, self.area = area_of, area
+        self.area_of = area_of
+        self.area = area
         self.options = {"area": area, "text": text}
 
     @override
@@ -47,7 +48,8 @@ def close_import(stored: StoredImport, added: Sequence[SeedHoliday], revision: i
     lines = [line for line in listed if line.trouble and line.holiday not in added]
     outcome = {"added": len(added), "revision": revision}
     mark_applied(stored, outcome=outcome, rejected=dump({"lines": lines, "findings": []}), now=now, item_keys=keys)
-    stored.options, stored.undo = "{}", dump(HolidayRecord(revision))
+    stored.options = "{}"
+    stored.undo = dump(HolidayRecord(revision))
 
 
 def holiday_key(day: dt.date, area: str) -> str:

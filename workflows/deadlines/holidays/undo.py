@@ -60,7 +60,8 @@ class UndoHolidayImport(UndoImport):
 
     @override
     def dependencies(self, uow: UnitOfWork, stored: StoredImport, /) -> Iterable[Dependency]:
-        revision, change = _revision(uow.session, stored), _opposite(uow.session, stored).change
+        revision = _revision(uow.session, stored)
+        change = _opposite(uow.session, stored).change
         in_force = select(Holiday.added_in).filter_by(withdrawn_in=None).correlate(None)
         corrected = select(Holiday.name).where(Holiday.added_in == revision.id, Holiday.withdrawn_in.in_(in_force))
         edited = [Dependency(Use.EDITED, name) for name in uow.session.scalars(corrected.order_by(Holiday.date))]
@@ -104,7 +105,8 @@ def _opposite(session: Session, stored: StoredImport) -> ChangeCalendar:
 
 def _deadlines(uow: UnitOfWork, change: Change, *, since: dt.datetime) -> Iterator[Dependency]:
     """Yield the deadlines that the holidays moved, if somebody has used the extra time or was reminded of them."""
-    session, closing = uow.session, Closing((), uow.now)
+    session = uow.session
+    closing = Closing((), uow.now)
     calendars = partial(read_calendar, session), Draft(session, change).calendar_of
     counters = [Counter(session, areas_of, calendar, closing) for calendar in calendars]
     was_open = (Clock.state == ClockState.RUNNING) | (

@@ -88,7 +88,8 @@ class Context:
     def __init__(
         self, session: Session, unit: str, start: dt.date, days: CycleDays, cycle: Cycle | None, *, by_letter: bool
     ) -> None:
-        self.unit, self.start = unit, start
+        self.unit = unit
+        self.start = start
         self.calendar = read_calendar(session, areas_of(session, unit))
         self.days_off = self.calendar.days_off
         self.notice_days = cycle.notice_days if cycle else USUAL_NOTICE_DAYS
@@ -96,7 +97,8 @@ class Context:
         self.depends_on_unit = False
         """Whether a choice or duration has read the unit, so that the dates do not apply to other units."""
         self._of_unit = {"unit", "plan_key", "cluster_key"}
-        self._session, self._due_dates = session, _GivenDates(days)
+        self._session = session
+        self._due_dates = _GivenDates(days)
         working = UnitCalendar(areas_or_nation)
         self._functions: dict[str, Callable[..., Any]] = {
             engine.ADD_WORKING_DAYS: partial(working.add, session),

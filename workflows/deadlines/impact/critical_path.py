@@ -32,7 +32,10 @@ class Timing:
         self, nodes: Sequence[Node], context: Context, targets: Mapping[str, dt.date], observed: Observed
     ) -> None:
         """Run the forward pass. `targets` names the calendar steps whose tasks are planned before their due date."""
-        self.nodes, self.context, self.targets, self.observed = nodes, context, targets, observed
+        self.nodes = nodes
+        self.context = context
+        self.targets = targets
+        self.observed = observed
         self.start: dict[Node, dt.date] = {}
         self.end: dict[Node, dt.date] = {}
         self.awaited: dict[Node, list[Node]] = {}
@@ -84,7 +87,8 @@ class Timing:
 
     def _earliest_end(self, node: Node, start: dt.date) -> dt.date:
         """Return the end of the time that a node needs. A fixed date is a deadline, and reserves no time."""
-        source, days_off = self.source(node), self.context.days_off
+        source = self.source(node)
+        days_off = self.context.days_off
         if source is Source.OBSERVED:
             return days_off.next_working(days_off.shift(start, self.observed[node.key]))
         if source is Source.FIXED_DATE:

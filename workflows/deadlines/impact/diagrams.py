@@ -45,10 +45,10 @@ class Library:
         if call is None or call.binding not in {"version", "versionTag"}:
             return self.get(process_id)
         for definition in definitions(self._read, process_id):
-            if (
-                definition.version == call.version
-                if call.binding == "version"
-                else definition.version_tag == call.version_tag
-            ):
+            if call.binding == "version":
+                matches = definition.version == call.version
+            else:
+                matches = definition.version_tag == call.version_tag
+            if matches:
                 return self._read.deployments.process(definition.id)
         return self.get(process_id)

@@ -79,7 +79,8 @@ class Diagram:
             replies = [flow for flow in flows if flow.target not in timers]
             forward = [flow for flow in replies if not self._leads_back(flow)] or replies
             return forward[:1] if self._exceptions else forward  # the shipped diagrams list the usual event first
-        possible, certain = [], False
+        possible = []
+        certain = False
         for flow in sorted(flows, key=lambda outgoing: outgoing.id == element.default_flow):
             if certain and (flow.id == element.default_flow or element.kind is ElementKind.EXCLUSIVE_GATEWAY):
                 break

@@ -21,7 +21,9 @@ class History:
     """The observed task durations that a user may see. Each process is read once."""
 
     def __init__(self, read: UnitOfWork, sight: Sight | None, min_cases: int = MIN_CASES) -> None:
-        self._read, self._sight, self._min_cases = read, sight, min_cases
+        self._read = read
+        self._sight = sight
+        self._min_cases = min_cases
         self._processes: set[str] = set()
         self._spreads: dict[tuple[str, str], Spread] = {}
 

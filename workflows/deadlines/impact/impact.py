@@ -94,8 +94,10 @@ class _Calculation:
     """Calculates the schedules of the processes that a draft affects, with and without the draft."""
 
     def __init__(self, read: UnitOfWork, drafted: Mapping[str, Process], sight: Sight | None) -> None:
-        self._read, self._drafted = read, drafted
-        self._before, self._after = Library(read), Library(read, drafted)
+        self._read = read
+        self._drafted = drafted
+        self._before = Library(read)
+        self._after = Library(read, drafted)
         self._history = History(read, sight)
         self._unit = served(read.session)
         newest = select(Cycle).where(Cycle.state == CycleState.ISSUED).order_by(Cycle.id.desc()).limit(1)
@@ -156,7 +158,9 @@ class _Calculation:
         return [NATIONAL, *custom_partners] if root in {PROVINCE, CLUSTER, ACTION_PLAN} else custom_partners
 
     def _context(self, root: str) -> Context:
-        session, start, cycle = self._read.session, day_of(self._read.now), self._cycle
+        session = self._read.session
+        start = day_of(self._read.now)
+        cycle = self._cycle
         if root not in ORDER:
             return Context(session, self._unit, start, {}, None, by_letter=False)
         if cycle is None:
@@ -171,7 +175,8 @@ class _Calculation:
         return Context(session, self._unit, start, days, cycle, by_letter=self._unit != NATION)
 
     def _network(self, root: str, library: Library, context: Context) -> tuple[list[Node], Node]:
-        network, process = Network(library, context), library.get(root)
+        network = Network(library, context)
+        process = library.get(root)
         if process is None:
             raise NotCalculable(Reason.NO_PROCESS)
         if root == CLUSTER and (province := library.get(PROVINCE)):
@@ -250,7 +255,8 @@ def _changes(before: Schedule | None, after: Schedule) -> tuple[MilestoneChange,
 
 def schedule_of(timing: Timing, last: Node) -> Schedule:
     """Return the schedule of the process that ends at the node `last`."""
-    steps, context = dict(_steps(timing)), timing.context
+    steps = dict(_steps(timing))
+    context = timing.context
     return Schedule(
         steps=tuple(sorted(steps.values(), key=lambda step: (step.start, step.end))),
         milestones=tuple(_milestones(timing, steps)),
@@ -261,7 +267,8 @@ def schedule_of(timing: Timing, last: Node) -> Schedule:
 
 
 def _steps(timing: Timing) -> Iterator[tuple[Node, StepDates]]:
-    context, between = timing.context, timing.context.days_off.between
+    context = timing.context
+    between = timing.context.days_off.between
     limits = timing.limits(context.deadlines, {} if timing.observed else context.deadlines)
     open_until = {
         timing.undated_step(branch): timing.end[node]
@@ -270,13 +277,15 @@ def _steps(timing: Timing) -> Iterator[tuple[Node, StepDates]]:
         if branch not in timing.awaited[node]
     }
     for node in timing.nodes:
-        source, start = timing.source(node), timing.start[node]
+        source = timing.source(node)
+        start = timing.start[node]
         end = open_until.get(node, timing.end[node.ends_with or node])
         end = min([end, *(timing.end[canceller] for canceller in node.cancelled_by)])
         if source is None or end < start or (source is Source.TIMER and end < timing.end[node]):
             continue
         latest = limits[node].day if node in limits else None
-        due, slack = node.due(start) if node.is_task else None, between(end, latest) if latest else None
+        due = node.due(start) if node.is_task else None
+        slack = between(end, latest) if latest else None
         yield node, StepDates(*node.key, node.name, source, start, end, between(start, end), due, latest, slack)
 
 
@@ -292,13 +301,16 @@ def _milestones(timing: Timing, steps: Mapping[Node, StepDates]) -> Iterator[Mil
         nodes = [node for node in timing.nodes if node.milestone == code]
         if not nodes or code not in context.deadlines:
             continue
-        last, deadline = max(nodes, key=timing.end.__getitem__), context.deadlines[code]
-        earliest, at_risk = timing.end[last], False
+        last = max(nodes, key=timing.end.__getitem__)
+        deadline = context.deadlines[code]
+        earliest = timing.end[last]
+        at_risk = False
         if last not in missed:  # The time for which the milestone's own task waits for its date is free for other work.
             prompt = Timing(timing.nodes, context, {**timing.targets, code: dt.date.min}, timing.observed)
             earliest = max(prompt.end[node] for node in nodes)
             at_risk = any(node in missed for node in walk_from(nodes, timing.awaited.__getitem__))
-        slack, path = context.slack(earliest, deadline), _critical_path(timing, last, steps)
+        slack = context.slack(earliest, deadline)
+        path = _critical_path(timing, last, steps)
         if code in timing.targets and not timing.observed:  # The shipped steps after it need the remaining days.
             slack = min(slack, max(0, context.slack(earliest, timing.targets[code])))
         yield Milestone(code, name, deadline, timing.end[last], earliest, slack, path, at_risk)
@@ -317,7 +329,8 @@ def _critical_path(timing: Timing, last: Node, steps: Mapping[Node, StepDates]) 
         if any(predecessor.source is Source.NOTICE for predecessor in node.after):
             between = next(iter(node.after))
             while between not in drawn and between.after:
-                drawn[between], between = None, next(iter(between.after))
+                drawn[between] = None
+                between = next(iter(between.after))
     flows = (
         (node.process_id, flow)
         for node in drawn

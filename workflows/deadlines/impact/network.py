@@ -40,7 +40,8 @@ class Network:
     """Collects the nodes of one or more processes."""
 
     def __init__(self, library: Library, context: Context) -> None:
-        self._library, self._context = library, context
+        self._library = library
+        self._context = context
         self._nodes: list[Node] = []
         self._listeners: list[tuple[str, _Scope]] = []
         self._diagrams: dict[int, Diagram] = {}  # by the identity of the process, which the diagram keeps alive
@@ -55,7 +56,8 @@ class Network:
         needed = {ancestor for node in self._nodes if node.sends == message for ancestor in node.ancestors()}
         self._nodes = [node for node in self._nodes if node in needed]
         for node in self._nodes:
-            node.milestone, node.cancelled_by = "", []
+            node.milestone = ""
+            node.cancelled_by = []
 
     def connected(self) -> list[Node]:
         """Connect receivers to their senders, and return all nodes so that each follows its predecessors."""
@@ -65,7 +67,8 @@ class Network:
         for receiver in (node for node in self._nodes if node.receives):
             for sender in self._nodes:
                 if sender.sends == receiver.receives and receiver not in sender.ancestors():
-                    receiver.after[sender], receiver.source = "", None
+                    receiver.after[sender] = ""
+                    receiver.source = None
         return list(TopologicalSorter({node: node.after for node in self._nodes}).static_order())
 
     def _diagram(self, process: Process) -> Diagram:
@@ -81,7 +84,8 @@ class Network:
 
     def _unfold(self, scope: _Scope, entry: Node) -> Node:
         """Add the expected path through a scope, and return the node at which the scope ends."""
-        diagram, first = scope.diagram, len(self._nodes)
+        diagram = scope.diagram
+        first = len(self._nodes)
         owner = diagram.process.elements.get(scope.id)
         one_by_one = owner is not None and owner.ad_hoc is not None and owner.ad_hoc.sequential
         arriving: dict[str, dict[Node, str]] = {}
@@ -157,8 +161,9 @@ class Network:
     def _race(self, end: Node, racing: list[Node], first: int) -> Node:
         """Let the first of `racing` end a part of the network, and cancel the nodes from index `first` on."""
         end.racing = racing
-        for node in self._nodes[first:-1] if racing else ():
-            node.cancelled_by.append(end)
+        if racing:
+            for node in self._nodes[first:-1]:
+                node.cancelled_by.append(end)
         return end
 
     def _items(self, scope: _Scope, element: Element) -> list[Variables]:
@@ -181,7 +186,8 @@ class Network:
             return self._unfold(inner, previous)
         node = self._node(scope, element, {previous: ""})
         node.sends, node.receives = messages_of(element)
-        node.milestone, node.is_open = statutory.milestone_of(node.process_id, element), bool(scope.position)
+        node.milestone = statutory.milestone_of(node.process_id, element)
+        node.is_open = bool(scope.position)
         set_duration(node, element, scope.variables, self._context)
         return self._with_notice(scope, node) if node.source and statutory.is_meeting(element) else node
 
@@ -200,7 +206,9 @@ class Network:
 
     def _inner(self, scope: _Scope, element: Element) -> _Scope | None:
         """Return the scope that a subprocess or call activity opens."""
-        diagram, key, position = scope.diagram, element.id, scope.position[1:]
+        diagram = scope.diagram
+        key = element.id
+        position = scope.position[1:]
         element_key = (diagram.process.id, element.id)
         if element.call:
             name = self._constant(scope, element.call.process_id)
@@ -209,7 +217,8 @@ class Network:
             called = position[0][0] if position else self._library.called(element, str(name))
             if called is None or element_key in scope.outer:
                 raise NotCalculable(Reason.UNKNOWN_CALL, element.name or element.id)
-            diagram, key = self._diagram(called), called.id
+            diagram = self._diagram(called)
+            key = called.id
         elif not diagram.children(element.id):
             return None
         variables = self._assign(

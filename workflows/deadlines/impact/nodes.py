@@ -98,7 +98,8 @@ def _apply_rule(node: Node, element: Element, rule: Expression, variables: Varia
 
     if due(context.start) is None:
         return
-    node.due, node.is_fixed = due, due(context.start) == due(context.start + _MUCH_LATER)
+    node.due = due
+    node.is_fixed = due(context.start) == due(context.start + _MUCH_LATER)
     if not node.is_task:
         node.source = Source.TIMER
         return

@@ -51,7 +51,8 @@ class NotCalculable(Exception):
 
     def __init__(self, reason: Reason, element: str = "") -> None:
         super().__init__(f"The schedule cannot be calculated: {reason} {element}")
-        self.reason, self.element = reason, element
+        self.reason = reason
+        self.element = element
 
 
 @dataclass(frozen=True, slots=True)

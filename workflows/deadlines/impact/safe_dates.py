@@ -120,7 +120,8 @@ def _variables(_session: Session, read: UnitOfWork, instance_id: int) -> Variabl
 
 def _overdue_work(nodes: Collection[Node], context: Context) -> dict[tuple[str, str], int]:
     """Return the working days that the calendar gave each remaining preparatory task whose date has passed."""
-    dates, statutory = context.deadlines, {node.milestone for node in nodes}
+    dates = context.deadlines
+    statutory = {node.milestone for node in nodes}
     days = {}
     for node in nodes:
         due = dates.get(node.cycle_step)
@@ -138,8 +139,11 @@ class _RunningPlans:
     """Reads the data of many instances at once, and calculates only once for plans that are in the same situation."""
 
     def __init__(self, read: UnitOfWork, instance_ids: Collection[int], history: History) -> None:
-        self._read, self._library, session = read, Library(read), read.session
-        self._today, self._history = day_of(read.now), history
+        self._read = read
+        self._library = Library(read)
+        session = read.session
+        self._today = day_of(read.now)
+        self._history = history
         self._instances = with_callers(session, instance_ids)
         versions = {row.definition_id for row in self._instances.values()}
         self._processes = {version: read.deployments.process(version) for version in versions}
@@ -158,7 +162,8 @@ class _RunningPlans:
     def dates_from(self, instance_id: int, element_id: str) -> list[SafeDate]:
         """Return the safe dates of the task at which an instance waits and of all tasks after it."""
         position, key = self._position(instance_id, element_id)
-        plan, session = self._plans.get(key), self._read.session
+        plan = self._plans.get(key)
+        session = self._read.session
         cycle = next(
             (
                 candidate
@@ -198,7 +203,8 @@ class _RunningPlans:
                 binding = UNAFFECTED_BY_RETURN | (
                     {"submission"} if resubmission_due or "submission" in ahead else set()
                 )
-                milestones, ahead = {step: date for step, date in milestones.items() if step in binding}, {}
+                milestones = {step: date for step, date in milestones.items() if step in binding}
+                ahead = {}
             if meeting:  # The invitation already names the day, so the notice period counts back from that.
                 milestones = milestones | {"consultation": min(meeting, milestones.get("consultation", meeting))}
             dates = self._calculate(position, context, milestones, ahead)
@@ -249,7 +255,8 @@ class _RunningPlans:
     def _position(self, instance_id: int, element_id: str) -> tuple[Position, str]:
         """Return an element's position within its plan or national review, and that instance's business key."""
         position: list[tuple[Process, str]] = []
-        row, key = self._instances.get(instance_id), ""
+        row = self._instances.get(instance_id)
+        key = ""
         while row is not None and (process := self._processes[row.definition_id]).id not in CYCLES:
             element: Element | None = process.elements.get(element_id)
             if element is None or element.attached_to:
@@ -257,6 +264,7 @@ class _RunningPlans:
             while element is not None:
                 position.insert(0, (process, element.id))
                 element = process.elements.get(element.scope)
-            key, element_id = row.business_key or "", row.parent_element_id or ""
+            key = row.business_key or ""
+            element_id = row.parent_element_id or ""
             row = self._instances.get(row.parent_id or 0)
         return position, key

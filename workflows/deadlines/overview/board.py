@@ -176,7 +176,15 @@ def standing(due: dt.datetime, arrived_at: dt.datetime, now: dt.datetime, days_o
 def _cell(column: str, totals: _Sum, now: dt.datetime, days_off: DaysOff) -> Cell:
     since = totals.own_due if totals.own_due is not None and totals.own_due < now else totals.since
     lateness, days = standing(totals.due, since, now, days_off)
-    return Cell(column, lateness, days, totals.due, totals.open, totals.late, totals.came_late)
+    return Cell(
+        column=column,
+        lateness=lateness,
+        working_days=days,
+        first_due=totals.due,
+        open=totals.open,
+        late=totals.late,
+        after_date=totals.came_late,
+    )
 
 
 def _used(rows: Iterable[Row]) -> Iterable[Stage]:

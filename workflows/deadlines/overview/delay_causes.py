@@ -66,7 +66,9 @@ def record_cause(
         NotAuthorized: The actor is not in the responsible unit.
         CauseRefused: The step is not late, the cause is unknown, or the note is missing or too long.
     """
-    session, now, actor = uow.session, uow.now, uow.actor
+    session = uow.session
+    now = uow.now
+    actor = uow.actor
     note = "\n".join(note.strip().splitlines())
     work_item = _work(uow, extent, deadline_id, "explain", days_off_of)
     if cause not in set(Cause) or len(note) > LONGEST_NOTE or (cause == Cause.OTHER and not note):

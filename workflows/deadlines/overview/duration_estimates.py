@@ -25,9 +25,12 @@ class Durations:
     @classmethod
     def learn(cls, ended: Iterable[int], still_open: Iterable[int] = ()) -> Durations:
         """Estimate the distribution from the working days of completed steps and of open steps so far."""
-        events, censored = Counter(ended), Counter(still_open)
+        events = Counter(ended)
+        censored = Counter(still_open)
         at_risk = events.total() + censored.total()
-        days, shares, surviving = [], [], 1.0
+        days = []
+        shares = []
+        surviving = 1.0
         for day in sorted(events.keys() | censored.keys()):
             if events[day]:
                 surviving *= 1 - events[day] / at_risk

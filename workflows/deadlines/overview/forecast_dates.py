@@ -15,7 +15,8 @@ FEWEST_CASES: Final = 10
 """The minimum number of completed cases for a forecast. With fewer, the 80th percentile is unreliable."""
 RUNS: Final = 1_000
 """The number of simulations of a plan's remaining stages, which gives an accuracy of about two percent."""
-LIKELY, SAFE = 0.5, 0.8
+LIKELY = 0.5
+SAFE = 0.8
 
 
 @dataclass(frozen=True, slots=True)

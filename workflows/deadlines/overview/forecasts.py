@@ -139,7 +139,8 @@ def _learn(
         return Durations.learn([])
     opened = select(_S.opened_at).where(*kind, _S.state == StepState.OPEN, _S.id > done[-1].id)
     waiting = connection.scalars(opened.order_by(_S.id).limit(OPEN_LOOKED_AT)).all()
-    today, between = day_of(now), days_off.between
+    today = day_of(now)
+    between = days_off.between
     ended = [
         max(0, between(day_of(opened_at), day_of(done_at) if done_at else today)) for _id, opened_at, done_at in done
     ]
@@ -181,10 +182,9 @@ def _latest_plans(session: Session, level: str) -> list[Row[*tuple[Any, ...]]]:
 def _begun(session: Session, plans: Sequence[Row[*tuple[Any, ...]]]) -> dict[int, dict[str, dt.datetime]]:
     """Return when the stages of plans began."""
     starts: dict[int, dict[str, dt.datetime]] = {plan.id: {} for plan in plans}
-    for document_id, stage, started_at in (
-        session.connection().execute(_STAGES_BEGUN, {"plans": list(starts)}) if plans else ()
-    ):
-        starts[document_id][stage] = started_at
+    if plans:
+        for document_id, stage, started_at in session.connection().execute(_STAGES_BEGUN, {"plans": list(starts)}):
+            starts[document_id][stage] = started_at
     return {plan.id: starts[plan.id] | _review_begun(plan) for plan in plans}
 
 

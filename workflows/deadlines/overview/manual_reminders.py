@@ -43,7 +43,9 @@ def remind(uow: UnitOfWork, extent: Extent, deadline_id: int, *, days_off_of: Da
         AlreadyReminded: A reminder has already been sent today.
         NobodyToRemind: Nobody holds the position, nor one above it.
     """
-    session, now, actor = uow.session, uow.now, uow.actor
+    session = uow.session
+    now = uow.now
+    actor = uow.actor
     # Lock the row, so that a concurrent request waits and then sees this reminder.
     session.connection().execute(select(_C.id).where(_C.id == deadline_id, RUNNING).with_for_update())
     work_item = find_item(session, extent, deadline_id, now=now, days_off_of=days_off_of)

@@ -73,9 +73,9 @@ def due_days(
         days[day] = replace(
             totals,
             count=totals.count + count,
-            open=totals.open + count * is_open,
-            late=totals.late + count * is_late,
-            came_late=totals.came_late + count * came_late,
+            open=totals.open + (count if is_open else 0),
+            late=totals.late + (count if is_late else 0),
+            came_late=totals.came_late + (count if came_late else 0),
         )
     return days
 
@@ -102,18 +102,17 @@ def _between(session: Session, extent: Extent, first: dt.date, end: dt.date) -> 
 def _step(row: Any, now: dt.datetime) -> DueStep:
     state = ClockState(row.state)
     _open, late = _standing(state, row.due, now)
-    key, came_late = row.business_key or "", row.came_late
     return DueStep(
-        row.id,
-        key,
-        row.name,
-        row.unit,
-        row.due,
-        state,
-        late and not came_late,
-        came_late,
-        row.element_id,
-        str(row.task_id),
+        clock_id=row.id,
+        business_key=row.business_key or "",
+        name=row.name,
+        unit=row.unit,
+        due=row.due,
+        state=state,
+        is_late=late and not row.came_late,
+        came_late=row.came_late,
+        element_id=row.element_id,
+        task_id=str(row.task_id),
     )
 
 

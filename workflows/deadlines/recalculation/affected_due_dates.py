@@ -93,7 +93,8 @@ def read_clocks(
 def _which(closing: Closing) -> ColumnElement[bool]:
     if not closing.days:
         return and_(COUNTED)
-    first, last = end_of(min(closing.days) - dt.timedelta(days=1)), end_of(max(closing.days))
+    first = end_of(min(closing.days) - dt.timedelta(days=1))
+    last = end_of(max(closing.days))
     was_set = func.coalesce(_C.laddered_since, _C.started_at) <= closing.at
     return or_(COUNTED, and_(_C.period.is_(None), _C.ended_at.is_(None), _C.due > first, _C.due <= last, was_set))
 
@@ -114,7 +115,8 @@ class Counter:
     def moved(self, deadlines: Sequence[Row[Any]]) -> Iterator[MovedClock]:
         """Yield the deadlines whose recalculated due date differs from the stored one."""
         for deadline in deadlines:
-            period, start = deadline.period or str(THAT_DAY), deadline.period_from or day_of(deadline.due)
+            period = deadline.period or str(THAT_DAY)
+            start = deadline.period_from or day_of(deadline.due)
             if deadline.period is None and not self._closes(deadline.unit, start):
                 continue
             due = self._due(deadline.unit, period, start)

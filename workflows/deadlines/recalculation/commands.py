@@ -56,7 +56,8 @@ def announce(uow: UnitOfWork, change: Change, *, note: str) -> Recount:
             )
     for hours in change.hours:
         areas_of_code(hours.area)
-    session, now = uow.session, uow.now
+    session = uow.session
+    now = uow.now
     revision = change_calendar(session, change, actor=uow.actor.id, note=note.strip(), now=now)
     wait_for_count(session)  # Hold back notifications about due dates that are about to move.
     look_again(session, now)

@@ -65,7 +65,10 @@ class Context:
     """The context of one table. A choice is only made, and a question only asked, when a row needs it."""
 
     def __init__(self, table: Table, interpreter: Interpreter, area_of: AreaOf, area: str | None) -> None:
-        self._table, self._interpreter, self._area_of, self._given_area = table, interpreter, area_of, area
+        self._table = table
+        self._interpreter = interpreter
+        self._area_of = area_of
+        self._given_area = area
         self._titles = [Title(_ISSUED.sub("", canonical(text)), source) for text, source in titles_of(table)]
         self._is_fiscal = next((bool(_FISCAL.search(text)) for text, _source in self._titles if _years(text)), False)
         self._year: int | None = None
@@ -84,7 +87,8 @@ class Context:
         """Apply a group heading to the rows that follow."""
         heading = _ISSUED.sub("", canonical(heading))
         if len(years := _years(heading)) == 1:
-            self._year, self._is_fiscal = years[0], _FISCAL.search(heading) is not None
+            self._year = years[0]
+            self._is_fiscal = _FISCAL.search(heading) is not None
         if not _months(heading) or years:
             self._previous = self._january = None
         self._month = next(iter(_months(heading)), self._month)
@@ -117,7 +121,8 @@ class Context:
         if month != 1:
             self._january = None
         elif self._previous == (year, len(MONTHS)):  # Either the next year begins, or the list starts again.
-            sheet, options = self._table.sheet.name, (str(year + 1), str(year))
+            sheet = self._table.sheet.name
+            options = (str(year + 1), str(year))
             proposal = Choice(
                 aspect=Aspect.PERIOD,
                 subject=str(row),
@@ -162,11 +167,17 @@ class Context:
         selected = [self._given_area] if self._given_area and self._given_area != NATION else []
         areas = list(dict.fromkeys([*selected, *stated]))
         is_limited = not selected and any(_LIMITED.search(text) for text, _source in self._titles)
+        if stated:
+            origin = Origin.FILE
+        elif selected:
+            origin = Origin.USER
+        else:
+            origin = Origin.ASSUMED
         proposal = Choice(
             aspect=Aspect.AREA,
             sheet=self._table.sheet.name,
             value=next(iter(areas), NATION),
-            origin=Origin.FILE if stated else Origin.USER if selected else Origin.ASSUMED,
+            origin=origin,
             source=next(iter(stated.values()), None),
         )
         if is_limited or len(areas) > 1:

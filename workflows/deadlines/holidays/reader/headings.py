@@ -111,7 +111,8 @@ def tables_of(sheet: Sheet) -> list[Table]:
 def with_inferred_columns(table: Table) -> Table:
     """Find the tick columns. Of several columns for one field, keep the one whose heading fits best."""
     rank = {word: index for index, word in enumerate(_KNOWN)}
-    columns, used_fields = [], set[str | None]()
+    columns = []
+    used_fields = set[str | None]()
     for column in sorted(table.columns, key=lambda column: rank.get(plain_heading(column.heading), len(rank))):
         texts = [text for row in table.rows if column.at < len(row.values) and (text := shown(row.values[column.at]))]
         field = column.field
@@ -167,8 +168,11 @@ def _is_day_and_month(day: str, month: str) -> bool:
 
 def _guessed(sheet: Sheet) -> list[Column]:
     """Guess the columns of a table without headings, from where most dates and most names appear."""
-    dates, names, weekdays = Counter[int](), Counter[int](), Counter[int]()
-    months, years = Counter[int](), Counter[int]()
+    dates = Counter[int]()
+    names = Counter[int]()
+    weekdays = Counter[int]()
+    months = Counter[int]()
+    years = Counter[int]()
     for row in sheet.rows:
         for index, (left, text) in enumerate(pairwise(["", *(tidy(shown(cell)) for cell in row.values)])):
             if index in sheet.hidden_columns:

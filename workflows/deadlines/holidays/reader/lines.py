@@ -95,7 +95,8 @@ def lines_of_row(
         return
     spans = days_of(cells.get("date", ""), month_first="date" in month_first)
     if spans and cells.get("end"):
-        first, last = spans[0][0], read_date(cells["end"], month_first="end" in month_first)
+        first = spans[0][0]
+        last = read_date(cells["end"], month_first="end" in month_first)
         if last and last > first and _MIDNIGHT.fullmatch(cells.get("end_time", "")):
             last -= dt.timedelta(days=1)  # Outlook ends an all-day event at the start of the next day.
         spans = [(first, last)] if last else []
@@ -127,7 +128,11 @@ def _doubt(text: str, cells: Mapping[str, str], spans: Sequence[Span]) -> Troubl
 def _time_of(text: str) -> dt.timedelta | None:
     if (match := _TIME.match(text)) is None:
         return None
-    hours = int(match[1]) % 12 + 12 * (match[3].upper() == "PM") if match[3] else int(match[1])
+    hours = int(match[1])
+    if meridiem := match[3]:
+        hours %= 12
+        if meridiem.upper() == "PM":
+            hours += 12
     return dt.timedelta(hours=hours, minutes=int(match[2]))
 
 

@@ -50,13 +50,17 @@ class HolidayReader:
         if not table.of_field("entry"):
             dates = [index for field in _DATES for index in table.of_field(field)]
             table = with_restored_dates(table, dates, tally.interpreter, Pattern.SORTED)
-        self._table, self._sheet, self._tally, self._context = table, table.sheet, tally, context
+        self._table = table
+        self._sheet = table.sheet
+        self._tally = tally
+        self._context = context
         visible = [column for column in table.columns if not column.is_hidden]
         self._columns = {
             column.field: column.at for column in reversed(visible) if column.field and column.field != "kind_tick"
         }
         self._ticks = {(column.levels or [""])[-1]: column.at for column in visible if column.field == "kind_tick"}
-        self._merged, self._dittos = filled_down(table.sheet), Dittos()
+        self._merged = filled_down(table.sheet)
+        self._dittos = Dittos()
         self._records: list[_Record] = []
         self.findings = [*columns_left_out(table)[1], *row_findings(table)]
 
@@ -173,14 +177,16 @@ class HolidayReader:
         """Return whether a line completes the previous one, which was wrapped before the end of its date."""
         if "sentence" not in self._columns or not self._records or split_sentence(self._records[-1].text):
             return False
-        alone, joined = split_sentence(text), split_sentence(f"{self._records[-1].text} {text}")
+        alone = split_sentence(text)
+        joined = split_sentence(f"{self._records[-1].text} {text}")
         return bool(joined and joined[1]) and not (alone and alone[1])
 
     def _add_sentence(self, row: Row, texts: Sequence[str]) -> None:
         text = sentence_of(texts)
         if self._ends_sentence(text):
             last = self._records.pop()
-            row, text = last.row, f"{last.text} {text}"
+            row = last.row
+            text = f"{last.text} {text}"
         parts = split_sentence(self._context.dated(row.number, text) if names_day(text) else text)
         cells = {"date": parts[0], "name": parts[1]} if parts else {}
         self._records.append(_Record(row, text, cells, self._context.area("")))
@@ -188,7 +194,8 @@ class HolidayReader:
 
 def _with_words_above(date: str, above: str) -> str:
     """Resolve the ditto marks for the month and year in a date such as `13 " "`."""
-    words, earlier = date.split(), above.split()
+    words = date.split()
+    earlier = above.split()
     if len(words) != len(earlier):
         return date
     return " ".join(other if is_ditto(word) else word for word, other in zip(words, earlier, strict=True))
